@@ -15,7 +15,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'backup': ['config', 'core', 'network', 'pod', 'storage', 'workload'],
   'engines': ['backup', 'config', 'core', 'network', 'pod', 'workload'],
   'exposure': ['core', 'manifest', 'network', 'pod', 'workload'],
-  'app': ['config', 'core', 'exposure', 'manifest', 'network', 'pod', 'workload'],
+  'app': ['backup', 'config', 'core', 'exposure', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'engines/mysql': ['backup', 'config', 'core', 'engines', 'pod', 'workload'],
   'engines/postgresql': ['backup', 'config', 'core', 'engines', 'manifest', 'pod', 'workload'],
   'engines/rabbitmq': ['backup', 'config', 'core', 'engines', 'network', 'pod', 'workload'],

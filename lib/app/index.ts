@@ -4,6 +4,7 @@ export * from './program-props';
 export * from './run-once';
 export * from './scheduled-job';
 export * from './stateful-app';
+export * from './stateful-app-props';
 export * from './stateless-web-app';
 export * from './static-site';
 export * from './update-strategy';

@@ -108,6 +108,8 @@ export class Program {
 
   /** The volume claim templates. */
   public get claims(): PodClaim[] {
+    // throws if the list is incomplete
+    this.check.all(this.mounts.get, this.helpers.get);
     return this.volumes.claims;
   }
 

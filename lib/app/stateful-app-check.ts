@@ -1,30 +1,39 @@
+import type { Construct } from 'constructs';
+import { ResolvedSnapshotBackup, resolveSnapshotBackup } from '../backup';
 import { Attempt, Check, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
+import { checkSnapshotSource } from '../storage';
 import {
   MemberUpdate, PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
   checkServicePorts, checkSomeRemain, toServicePort, tolerated,
 } from '../workload';
 import type { Program } from './program';
-import type { StatefulAppProps } from './stateful-app';
+import type { StatefulAppProps } from './stateful-app-props';
 import { UpdateStrategy } from './update-strategy';
 
 /** The props that only a `StatefulApp` has, with all defaults applied. */
 interface ResolvedStatefulApp {
   readonly health: ResolvedHealth;
   readonly update: MemberUpdate;
+  readonly backup?: ResolvedSnapshotBackup;
+  /** The name of the backup. */
+  readonly restoreFrom?: string;
 }
 
 /** The names of all members are checked for conflicts at every synthesis. */
 const MAX_MEMBERS = 1000;
 
 /** Checks all props, and reports the errors of independent props together. `ports` are those of the main container. */
-export function checkStatefulApp(check: Check, props: StatefulAppProps, program: Program, ports: Attempt<ResolvedPort[]>): ResolvedStatefulApp {
+export function checkStatefulApp(app: Construct, props: StatefulAppProps, program: Program, ports: Attempt<ResolvedPort[]>): ResolvedStatefulApp {
+  const check = new Check(app);
   const allPorts = () => [...ports.get(), ...program.helperPorts];
   const clientPorts = () => allPorts().filter(({ internal }) => !internal);
-  const [, health, update] = check.all(
+  const [, health, update, backup, restoreFrom] = check.all(
     () => program.validate(),
     () => resolveHealth(check, props, program, ports),
     () => resolveUpdate(check, props),
+    () => props.backup === undefined ? undefined : resolveSnapshotBackup(app, props.backup, program.plain),
+    () => checkSnapshotSource(check, props.restoreFrom, props.adopt !== undefined),
     () => checkMembers(check, props, program),
     () => check.oneOf('podManagementPolicy', props.podManagementPolicy, Object.values(PodManagementPolicy)),
     () => checkRetention(check, '', props),
@@ -32,7 +41,9 @@ export function checkStatefulApp(check: Check, props: StatefulAppProps, program:
     () => checkAdoption(check, props, program, clientPorts().length > 0),
     () => checkAppMetrics(check, props.metrics, allPorts),
   );
-  return { health, update };
+  check.each(Object.entries({ backup, restoreFrom }), ([prop, value]) => check.that(value === undefined || program.claims.length > 0,
+    `${prop} applies to volumes of Volume.perPod(), and the app has none: add one, or leave ${prop} out`));
+  return { health, update, backup, restoreFrom };
 }
 
 function resolveHealth(check: Check, { health }: StatefulAppProps, program: Program, ports: Attempt<ResolvedPort[]>): ResolvedHealth {

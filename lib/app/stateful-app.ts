@@ -1,92 +1,13 @@
 import { ApiObject, Duration } from 'cdk8s';
 import { Construct } from 'constructs';
+import { RESERVED_FOR_SNAPSHOT_JOBS, ResolvedSnapshotBackup, SnapshotJob, memberTargets } from '../backup';
 import { Check, Labels, attempt, checkScope, quote } from '../core';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
-import { Health, HostSpread, PRE_STOP_SLEEP, Port, ResolvedPort, resolvePorts } from '../pod';
-import {
-  AdoptedStatefulSet, ClaimRetention, Metrics, PodManagementPolicy, StatefulWorkload, connectionTo, disruptionsOf, emitPodService, toServicePort,
-} from '../workload';
+import { HostSpread, PRE_STOP_SLEEP, ResolvedPort, resolvePorts } from '../pod';
+import { AdoptedStatefulSet, StatefulWorkload, connectionTo, disruptionsOf, emitPodService, toServicePort } from '../workload';
 import { Program } from './program';
-import type { ProgramProps } from './program-props';
 import { checkStatefulApp } from './stateful-app-check';
-import type { UpdateStrategy } from './update-strategy';
-
-/** Props of a `StatefulApp`. */
-export interface StatefulAppProps extends ProgramProps {
-  /** The number of pods (`replicas`), at most 1000. Scaling doesn't restart the other pods. */
-  readonly members: number;
-
-  /**
-   * Readiness, liveness and startup probes. Rolling updates and ordered starts wait for readiness before they continue with the next member, so a
-   * member should be ready only when it has caught up.
-   */
-  readonly health: Health;
-
-  /**
-   * The container ports. Members can connect to each other on all of them. Clients connect through the Service, which omits `internal` ports.
-   *
-   * @default - none: members accept no connections, not even from each other
-   */
-  readonly ports?: Port[];
-
-  /**
-   * Whether members are started and scaled down in parallel or in order. It is immutable in an existing StatefulSet: docs/stateful-app.md describes
-   * how to change it.
-   *
-   * @default PodManagementPolicy.PARALLEL
-   */
-  readonly podManagementPolicy?: PodManagementPolicy;
-
-  /**
-   * The update strategy of the StatefulSet: `RollingUpdate` or `OnDelete`.
-   *
-   * @default UpdateStrategy.rolling()
-   */
-  readonly updateStrategy?: UpdateStrategy;
-
-  /**
-   * Whether the app needs a majority of its members, as with Raft or Paxos. If so, `members` must be odd, each member needs its own node unless
-   * `scheduling.hostSpread` is set, and a majority must survive a node drain and the loss of one of `scheduling.zones`.
-   *
-   * @default false
-   */
-  readonly quorum?: boolean;
-
-  /**
-   * How many members may be evicted at the same time, as in a node drain (`maxUnavailable` of the PodDisruptionBudget).
-   *
-   * @default 1
-   */
-  readonly maxUnavailable?: number;
-
-  /**
-   * Whether the PersistentVolumeClaims are kept when the StatefulSet is deleted (`persistentVolumeClaimRetentionPolicy`).
-   *
-   * @default ClaimRetention.RETAIN
-   */
-  readonly whenDeleted?: ClaimRetention;
-
-  /**
-   * Whether the PersistentVolumeClaims of removed members are kept after a scale-down.
-   *
-   * @default ClaimRetention.RETAIN
-   */
-  readonly whenScaled?: ClaimRetention;
-
-  /**
-   * Prometheus scraping (PodMonitor) and alerting rules (PrometheusRule).
-   *
-   * @default - metrics aren't scraped
-   */
-  readonly metrics?: Metrics;
-
-  /**
-   * Adopts an existing StatefulSet of the same name, with its Service and its claims, without recreating them.
-   *
-   * @default - nothing is adopted
-   */
-  readonly adopt?: AdoptedStatefulSet;
-}
+import type { StatefulAppProps } from './stateful-app-props';
 
 /** For the suffixes of `<name>-binding-<target>` and of the pods' revision label. */
 const RESERVED_FOR_DERIVED_NAMES = 11;
@@ -120,6 +41,8 @@ export class StatefulApp extends Construct implements IConnectable {
   public readonly networkPolicy: NetworkPolicy;
   /** The pod names of the members: `<name>-0`, … */
   public readonly memberNames: string[];
+  /** The CronJob `<name>-backup`. Undefined without `backup`. */
+  public readonly backupCronJob?: ApiObject;
 
   private readonly check: Check;
   private readonly workload: StatefulWorkload;
@@ -135,8 +58,9 @@ export class StatefulApp extends Construct implements IConnectable {
     const { adopt: adopted } = props;
     const mainPorts = attempt(() => resolvePorts(check, 'ports', props.ports ?? []));
     const preStopSleep = mainPorts.ifValid?.some(({ internal }) => !internal) ? PRE_STOP_SLEEP : NO_SLEEP;
-    const program = new Program(this, id, props, { component: 'stateful', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep, hasStableNames: true, adopted });
-    const { health, update } = checkStatefulApp(check, props, program, mainPorts);
+    const reserved = props.backup === undefined ? RESERVED_FOR_DERIVED_NAMES : RESERVED_FOR_SNAPSHOT_JOBS;
+    const program = new Program(this, id, props, { component: 'stateful', reserved, preStopSleep, hasStableNames: true, adopted });
+    const { health, update, backup, restoreFrom } = checkStatefulApp(this, props, program, mainPorts);
     const ports = [...mainPorts.get(), ...program.helperPorts];
     this.clientPorts = ports.filter(({ internal }) => !internal);
     this.name = program.name;
@@ -153,6 +77,7 @@ export class StatefulApp extends Construct implements IConnectable {
       podManagementPolicy: props.podManagementPolicy,
       update,
       adopted,
+      restoreFrom,
     });
     program.addTo(this.workload);
     this.statefulSet = this.workload.statefulSet;
@@ -165,6 +90,7 @@ export class StatefulApp extends Construct implements IConnectable {
     this.serviceName = adopted?.hasAddress ? adopted.headlessService : adopted?.service ?? this.name;
     this.service = this.emitService(adopted);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports, networkPolicy: this.networkPolicy });
+    this.backupCronJob = backup && this.emitBackup(props, program, backup);
   }
 
   /**
@@ -202,6 +128,11 @@ export class StatefulApp extends Construct implements IConnectable {
    */
   public connectTo(target: IConnectable, options?: ConnectOptions): void {
     this.workload.connectTo(target, options);
+  }
+
+  private emitBackup({ members, metadata, imagePull, scheduling }: StatefulAppProps, program: Program, backup: ResolvedSnapshotBackup): ApiObject {
+    const targets = memberTargets(this.name, members, program.claims.map(({ name }) => name));
+    return new SnapshotJob(this, 'Backup', { name: this.name, backup, metadata, imagePull, scheduling, ...targets }).cronJob;
   }
 
   private emitService(adopted: AdoptedStatefulSet | undefined): ApiObject | undefined {

@@ -1,5 +1,5 @@
 import type { RecoveryTargetType } from './recovery-target';
-import type { BackupStoreType } from './store-address';
+import type { BackupStoreType } from './store-props';
 
 /** A path in an object store, as engines receive it. The files are mounted from optional Secrets: a missing file is an error, not a default. */
 export interface BackupLocation {

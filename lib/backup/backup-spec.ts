@@ -3,7 +3,7 @@ import type { FileSource, Variable } from '../config';
 import type { HelperContainer } from '../pod';
 import type { Right } from '../workload';
 import type { RecoveryTargetType } from './recovery-target';
-import type { BackupStoreType } from './store-address';
+import type { BackupStoreType } from './store-props';
 
 /** An engine's part of backups and restores. The library refuses the props that it doesn't support. */
 export interface BackupSpec {

@@ -1,99 +1,6 @@
-import type { AppSecret } from '../config';
-import { Check, copyOf } from '../core';
-import type { Peer } from '../network';
-import type { Account } from '../workload';
-import { BackupStoreType, StoreAddress, addressOf } from './store-address';
-
-/** The props that all object stores have. */
-export interface ObjectStoreProps {
-  /**
-   * The folder in the bucket that all paths begin with. Give each Kubernetes cluster its own, if they share the bucket.
-   *
-   * @default - none
-   */
-  readonly prefix?: string;
-
-  /**
-   * The URL of the store, without a path: `https://minio.example.com:9000`.
-   *
-   * @default - the public endpoint of the cloud
-   */
-  readonly endpoint?: string;
-
-  /**
-   * The Secret with the keys: `access-key-id` and `secret-access-key` for S3, `key.json` for Google Cloud Storage, `account-key` for Azure. New
-   * values are used without a restart.
-   *
-   * @default - none: `account` is required
-   */
-  readonly credentials?: AppSecret;
-
-  /**
-   * A cloud workload identity instead of keys, such as `Account.aws()` (IRSA). It is added to the ServiceAccounts that use the store.
-   *
-   * @default - none: `credentials` are required
-   */
-  readonly account?: Account;
-
-  /**
-   * The Secret with the CA of the endpoint, as `ca.crt`.
-   *
-   * @default - the CAs of the image
-   */
-  readonly ca?: AppSecret;
-
-  /**
-   * The CIDR blocks of the endpoint, for the egress rules of the NetworkPolicies.
-   *
-   * @default - its host, if it is an IP address or `EgressByName` is used; otherwise all public IPv4 addresses
-   */
-  readonly cidrs?: string[];
-
-  /**
-   * The pods of a store in this cluster, for the egress rules.
-   *
-   * @default - the store is outside the cluster
-   */
-  readonly pods?: Peer;
-
-  /**
-   * The port of these pods: the `targetPort` of their Service.
-   *
-   * @default - the port of `endpoint`
-   */
-  readonly podPort?: number;
-}
-
-/** A bucket of Amazon S3, or of a compatible store such as MinIO or Ceph. */
-export interface S3StoreProps extends ObjectStoreProps {
-  /** The name of the bucket, which must exist. */
-  readonly bucket: string;
-
-  /** The region of the bucket: `eu-central-1`. Most stores without regions expect `us-east-1`. */
-  readonly region: string;
-
-  /**
-   * Whether the bucket is part of the URL's path instead of its host name.
-   *
-   * @default - true with an `endpoint`, or if the name of the bucket has a dot
-   */
-  readonly pathStyle?: boolean;
-}
-
-/** A bucket of Google Cloud Storage. */
-export interface GcsStoreProps extends ObjectStoreProps {
-  /** The name of the bucket, which must exist. */
-  readonly bucket: string;
-}
-
-/** A container of Azure Blob Storage. */
-export interface AzureStoreProps extends ObjectStoreProps {
-  /** The name of the storage account. */
-  readonly storageAccount: string;
-
-  /** The name of the container, which must exist. */
-  readonly container: string;
-}
+import { Check, copyOf, quote } from '../core';
+import { StoreAddress, addressOf } from './store-address';
+import { AzureStoreProps, BackupStoreType, GcsStoreProps, ObjectStoreProps, S3StoreProps, SnapshotStoreProps } from './store-props';
 
 const STRUCTS = { s3: 'S3StoreProps', gcs: 'GcsStoreProps', azure: 'AzureStoreProps' } as const;
 
@@ -114,6 +21,11 @@ export class BackupStore {
     return new BackupStore(BackupStoreType.AZURE, copyOf(props));
   }
 
+  /** VolumeSnapshots in the namespace of the volumes. The cluster needs the snapshot controller, and a CSI driver that supports snapshots. */
+  public static snapshots(props: SnapshotStoreProps = {}): BackupStore {
+    return new BackupStore(BackupStoreType.SNAPSHOTS, copyOf(props));
+  }
+
   private constructor(
     /** The kind of the store. */
     public readonly type: BackupStoreType,
@@ -121,12 +33,29 @@ export class BackupStore {
   ) {}
 
   /**
-   * Returns the props and the address of the store.
+   * Returns the props and the address of an object store, and refuses snapshots.
    *
    * @internal
    */
   public _objectStore(check: Check, prop: string): { readonly props: ObjectStoreProps; readonly address: StoreAddress } {
+    if (this.type === BackupStoreType.SNAPSHOTS) {
+      throw check.error(`${prop} must be an object store, got BackupStore.snapshots(): use one such as BackupStore.s3()`);
+    }
     const props = check.props(prop, this.props, STRUCTS[this.type]);
     return { props, address: addressOf(check, prop, this.type, props) };
+  }
+
+  /**
+   * Returns the VolumeSnapshotClass, and refuses object stores.
+   *
+   * @internal
+   */
+  public _snapshotClass(check: Check, prop: string): string | undefined {
+    check.that(this.type === BackupStoreType.SNAPSHOTS, `${prop} must be a store for volumes, got ${quote(this.type)}: use BackupStore.snapshots()`);
+    const { snapshotClass } = check.props<SnapshotStoreProps>(prop, this.props, 'SnapshotStoreProps');
+    if (snapshotClass !== undefined) {
+      check.objectName(`${prop}.snapshotClass`, snapshotClass);
+    }
+    return snapshotClass;
   }
 }

@@ -12,7 +12,7 @@ import { StoreAccess, resolveAccess } from './store-access';
 
 /** Scheduled backups of a database or broker. Databases also archive their transaction log (WAL, binary log) continuously. */
 export interface ClusterBackup extends BackupSchedule {
-  /** The store. */
+  /** An object store, or for a database `BackupStore.snapshots()`, which has no log archive and no drill. */
   readonly store: BackupStore;
 
   /**

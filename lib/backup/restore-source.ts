@@ -11,7 +11,7 @@ export interface RestoreSource {
   /** The store. Read access is enough. */
   readonly store: BackupStore;
 
-  /** The `backup.path` of the cluster that wrote the backups: `<namespace>/<name>`, unless it was set. */
+  /** The `backup.path` of the cluster that wrote the backups: `<namespace>/<name>`, unless it was set. For snapshots, the backup's name. */
   readonly path: string;
 
   /**

@@ -5,8 +5,9 @@ import { Check, quote } from '../core';
 import { Connection } from '../network';
 import { Account, ResolvedAccount } from '../workload';
 import type { BackupLocation } from './backup-facts';
-import { BackupStore, ObjectStoreProps } from './backup-store';
+import { BackupStore } from './backup-store';
 import { StoreAddress, awsDomain } from './store-address';
+import type { ObjectStoreProps } from './store-props';
 
 /** The mount path of the configuration and the keys, in all pods that use a store. */
 export const BACKUP_PATH = '/etc/backup';

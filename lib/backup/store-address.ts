@@ -1,17 +1,7 @@
 import { isIP } from 'net';
 import { Check, quote } from '../core';
 import type { BackupLocation } from './backup-facts';
-import type { AzureStoreProps, S3StoreProps } from './backup-store';
-
-/** The kind of a `BackupStore`. */
-export enum BackupStoreType {
-  /** Amazon S3, or a compatible store. */
-  S3 = 's3',
-  /** Google Cloud Storage. */
-  GCS = 'gcs',
-  /** Azure Blob Storage. */
-  AZURE = 'azure',
-}
+import { AzureStoreProps, BackupStoreType, S3StoreProps } from './store-props';
 
 export type StoreAddress = Omit<BackupLocation, 'path' | 'credentialsFolder' | 'caFile' | 'passphraseFile'>;
 type Props = Partial<S3StoreProps & AzureStoreProps>;

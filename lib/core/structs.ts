@@ -168,6 +168,10 @@ export const STRUCTS = {
   FileOptions: {
     props: ['executable'],
   },
+  FolderBackupProps: {
+    props: ['folder', 'backup'],
+    struct: { backup: 'SnapshotBackup' },
+  },
   ForeignWorkloadOptions: {
     props: ['podLabels', 'containers'],
   },
@@ -294,8 +298,8 @@ export const STRUCTS = {
     props: ['name', 'storageClass', 'subPath'],
   },
   PersistentFolderProps: {
-    props: ['size', 'name', 'shared', 'storageClass', 'adopt'],
-    struct: { adopt: 'AdoptedFolder' },
+    props: ['size', 'name', 'shared', 'storageClass', 'adopt', 'restoreFrom'],
+    struct: { adopt: 'AdoptedFolder', restoreFrom: 'SnapshotSource' },
   },
   PodDns: {
     props: ['hostAliases', 'ndots', 'searches'],
@@ -524,15 +528,27 @@ export const STRUCTS = {
   SmtpConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'security'],
   },
+  SnapshotBackup: {
+    props: ['schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'before', 'after', 'resources', 'toolsImage'],
+    struct: { retention: 'BackupRetention', resources: 'Resources' },
+  },
+  SnapshotSource: {
+    props: ['backup'],
+  },
+  SnapshotStoreProps: {
+    props: ['snapshotClass'],
+  },
   StatefulAppProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'members', 'health', 'ports',
-      'podManagementPolicy', 'updateStrategy', 'quorum', 'maxUnavailable', 'whenDeleted', 'whenScaled', 'metrics', 'adopt',
+      'podManagementPolicy', 'updateStrategy', 'quorum', 'maxUnavailable', 'whenDeleted', 'whenScaled', 'metrics', 'backup', 'restoreFrom',
+      'adopt',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
-      init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', adopt: 'AdoptedStatefulSet',
+      init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', backup: 'SnapshotBackup',
+      restoreFrom: 'SnapshotSource', adopt: 'AdoptedStatefulSet',
     },
     moved: { pull: 'imagePull' },
   },

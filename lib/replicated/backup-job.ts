@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { BackupJobSpec, backupPrograms, longestInterval } from '../backup';
+import { BackupJobSpec, SnapshotJob, backupPrograms, longestInterval, memberTargets } from '../backup';
 import { Configuration, emitVersionedFiles, referenceTo, splitPrograms } from '../config';
 import { Check, Labels, sizeQuantity } from '../core';
 import { NetworkPolicy, Peer } from '../network';
@@ -43,6 +43,13 @@ export function emitBackups(parent: Construct, cluster: Cluster, ofMembers: Netw
   ];
   return Object.fromEntries(jobs.flatMap(({ schedule, ...job }) =>
     schedule === undefined ? [] : [[job.suffix, new BackupJob(scope, cluster, ofMembers, { ...job, schedule }).cronJob]]));
+}
+
+/** Creates the CronJob of a database whose `backup` has a snapshot store. Returns it by its suffix. */
+export function emitSnapshotBackup(scope: Construct, cluster: Cluster): { [suffix: string]: ApiObject } {
+  const { name, members, metadata, imagePull, storage, snapshots: { backup } } = cluster;
+  const props = { name, metadata, imagePull, scheduling: toolPodOptions(cluster).scheduling, ...memberTargets(name, members, [storage.claim.name]) };
+  return backup === undefined ? {} : { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup }).cronJob };
 }
 
 /** The CronJob of one type of backup, or of the drill. */

@@ -17,6 +17,7 @@ import type { ClusterKind, LoginProps } from './cluster-kind';
 import { checkUserSupport } from './database';
 import { Login, accountOf, checkCredentials } from './login';
 import type { ReplicatedWorkloadProps } from './replicated-workload';
+import { ClusterSnapshots, resolveSnapshots, usesSnapshots } from './snapshots';
 import { checkSpec } from './spec-check';
 
 /** A database or broker: its checked props with all defaults applied, and the spec of its engine. All its objects are created from this record. */
@@ -33,6 +34,7 @@ export interface Cluster extends ClusterSettings {
   readonly metadata: Metadata;
   readonly security: Security;
   readonly metrics?: Metrics;
+  readonly snapshots: ClusterSnapshots;
   /** The image of the controller and of the credentials Job. */
   readonly tools: Required<ToolsImage>;
   readonly controllerResources: ResolvedResources;
@@ -58,18 +60,19 @@ export function resolveCluster(scope: Construct, id: string, given: Props, kind:
   const { engine, metrics, metadata = {}, systemCredentials } = props;
   const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
     resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY });
-  const [bound, scheduling, imagePull, security, controllerResources, credentialsResources] = check.all(
+  const [bound, scheduling, imagePull, security, controllerResources, credentialsResources, snapshots] = check.all(
     () => bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind)),
     () => checkScheduling(check, 'scheduling', props.scheduling),
     () => checkPull(check, 'imagePull', props.imagePull),
     () => checkSecurity(check, 'security', props.security),
     () => toolResources('controllerResources', CONTROLLER),
     () => toolResources('credentialsResources', CREDENTIALS_JOB),
+    () => resolveSnapshots(scope, props.name ?? id, kind.component, props),
     () => metrics === undefined || check.instance('metrics', metrics, Metrics, 'Metrics.prometheus()'),
   );
   const { image, user, interpreter = PYTHON.interpreter } = bound.spec.tools ?? PYTHON;
   const cluster: Cluster = {
-    ...bound, engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources,
+    ...bound, engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources, snapshots,
     isSystemSecretGenerated: systemCredentials?.secretName === undefined,
     tools: { image, user, interpreter },
     programs: new SharedPrograms(scope, engine.product),
@@ -100,14 +103,14 @@ function resolveSettings(scope: Construct, id: string, props: Props, kind: Clust
       check.dnsLabel('name', name, RESERVED_FOR_DERIVED_NAMES);
       return check.all(
         () => kind.resolveLogins(scope, name, props),
-        () => props.backup === undefined ? undefined : resolveBackup(scope, name, props.backup),
+        () => props.backup === undefined || usesSnapshots(props.backup) ? undefined : resolveBackup(scope, name, props.backup),
       );
     },
     () => checkEngine(check, engine, kind),
     () => storageOf(scope, props.storage),
     () => membersOf(scope, props, kind),
     () => resolveResources(scope, props.resources, MEMBER),
-    () => props.restoreFrom === undefined ? undefined : resolveRestore(scope, props.restoreFrom),
+    () => props.restoreFrom === undefined || usesSnapshots(props.restoreFrom) ? undefined : resolveRestore(scope, props.restoreFrom),
     () => check.oneOf('durability', props.durability, Object.values(Durability)),
     () => check.boolean('confirmDataDeletion', confirmDataDeletion),
     () => checkMetadata(check, 'metadata', props.metadata),

@@ -101,6 +101,7 @@ export class Members {
       ownTmp: this.mounts.some(({ path }) => path === TMP),
       claims: [{ ...storage.claim, path: spec.dataPath }],
       retention: storage.retention,
+      restoreFrom: this.cluster.snapshots.restoreFrom,
       hostSpread: HostSpread.REQUIRED,
       pod: { scheduling, pull: imagePull, supplementalGroups: this.supplementalGroups() },
       podAnnotations: metadata.podAnnotations,

@@ -7,7 +7,7 @@ import type { Durability, Engine } from '../engines';
 import type { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
 import type { Architecture, HostSpread, ImagePull, ImagePullPolicy, Metadata, Resources, Scheduling, Security } from '../pod';
 import { MemberStorage, Metrics, StatefulWorkload, connectionTo, quorum } from '../workload';
-import { emitBackups } from './backup-job';
+import { emitBackups, emitSnapshotBackup } from './backup-job';
 import { Cluster, resolveCluster } from './cluster';
 import { kindOf } from './cluster-kind';
 import { Controller } from './controller';
@@ -218,7 +218,7 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     cluster.metrics?._emitForMembers(this, { name, labels, ports: spec.ports, networkPolicy }, spec.metrics!);
     const secrets = generateSecrets(this, cluster);
     const controller = spec.controller && new Controller(this, 'Controller', cluster, members, secrets);
-    this.cronJobs = emitBackups(this, cluster, networkPolicy);
+    this.cronJobs = { ...emitBackups(this, cluster, networkPolicy), ...emitSnapshotBackup(this, cluster) };
 
     cluster.plain.done();
     const broken = brokenRules(cluster, [...members.account.permissions, ...(controller?.permissions ?? [])]);
@@ -284,6 +284,7 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
    * @throws when the cluster has no `backup`
    */
   public restoreSource(target?: RecoveryTarget): RestoreSource {
+    new Check(this).that(this._cluster.snapshots.backup === undefined, 'its backups are volume snapshots, which can\'t be cloned: use an object store');
     new Check(this).that(this._cluster.backup !== undefined, 'it has no backups to restore from: set its prop backup');
     const { store, path, passphrase } = this._cluster.backup!.props;
     return { store, path, passphrase, target };

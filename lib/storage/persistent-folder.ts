@@ -4,6 +4,7 @@ import { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { Check, Labels, checkScope, quote, sizeQuantity } from '../core';
 import { emit, isInTree } from '../manifest';
+import { SnapshotSource, checkSnapshotSource, fromSnapshot } from './snapshot-source';
 import { StorageClass } from './storage-class';
 
 /** The access mode of a volume. @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/#access-modes */
@@ -68,10 +69,18 @@ export interface PersistentFolderProps {
    * @default - a new claim
    */
   readonly adopt?: AdoptedFolder;
+
+  /**
+   * Restores a new claim from a backup of a `FolderBackup`, or from any VolumeSnapshot of that name. Keep the prop afterwards: the `dataSource` of a
+   * claim is immutable.
+   *
+   * @default - the volume starts empty
+   */
+  readonly restoreFrom?: SnapshotSource;
 }
 
 /** Keeps Argo CD, Helm and Flux from pruning the claim: no manifest can restore its files. */
-const NO_PRUNE = {
+export const KEEP_CLAIM = {
   'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
   'helm.sh/resource-policy': 'keep',
   'kustomize.toolkit.fluxcd.io/prune': 'disabled',
@@ -97,9 +106,14 @@ export class PersistentFolder extends Construct {
   public constructor(scope: Construct, id: string, given: PersistentFolderProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { size, name = id, shared = false, storageClass, adopt } = check.props('props', given, 'PersistentFolderProps');
+    const { size, name = id, shared = false, storageClass, adopt, restoreFrom } = check.props('props', given, 'PersistentFolderProps');
     check.given('size', size, 'give it one such as Size.gibibytes(10)');
-    check.all(() => check.dnsLabel('name', name), () => check.size('size', size, MIN_SIZE), () => check.boolean('shared', shared));
+    const [backup] = check.all(
+      () => checkSnapshotSource(check, restoreFrom, adopt !== undefined),
+      () => check.dnsLabel('name', name),
+      () => check.size('size', size, MIN_SIZE),
+      () => check.boolean('shared', shared),
+    );
     const { accessModes = [shared ? AccessMode.READ_WRITE_MANY : AccessMode.READ_WRITE_ONCE], volumeName } = check.optionalProps('adopt', adopt);
     checkAccess(check, accessModes, shared);
     if (volumeName !== undefined) {
@@ -108,11 +122,12 @@ export class PersistentFolder extends Construct {
     this.name = name;
     this.shared = shared;
     this.claim = emit(this, 'Resource', k8s.KubePersistentVolumeClaim, {
-      metadata: { name, labels: new Labels(this, { instance: name, component: 'files' }).all, annotations: NO_PRUNE },
+      metadata: { name, labels: new Labels(this, { instance: name, component: 'files' }).all, annotations: KEEP_CLAIM },
       props: {
         spec: {
           accessModes,
           volumeName,
+          dataSource: backup === undefined ? undefined : fromSnapshot(backup),
           volumeMode: 'Filesystem',
           storageClassName: StorageClass._of(this, '', storageClass)._emit(this),
           resources: { requests: { storage: sizeQuantity(size) } },

@@ -5,7 +5,7 @@ import { Check, exemptionAnnotations, quote, sizeQuantity } from '../core';
 import { Names, emit } from '../manifest';
 import { ConnectOptions, IConnectable, NetworkPolicy, OpenPort, ResolvedTarget } from '../network';
 import type { ContainerPort, PodTemplate } from '../pod';
-import { AccessMode } from '../storage';
+import { AccessMode, KEEP_CLAIM, fromSnapshot, snapshotSuffix } from '../storage';
 import { AdoptedStatefulSet, adoptedAnnotation } from './adoption';
 import { Connector } from './connector';
 import { emitDisruptionBudget } from './disruption-budget';
@@ -46,6 +46,8 @@ export interface StatefulWorkloadProps extends ProgramPodProps {
   readonly update: MemberUpdate;
   /** The existing StatefulSet to adopt. */
   readonly adopted?: AdoptedStatefulSet;
+  /** The name of the backup whose VolumeSnapshots the claims are created from. */
+  readonly restoreFrom?: string;
 }
 
 const REVISIONS = 5;
@@ -84,11 +86,9 @@ export class StatefulWorkload extends Construct {
     this.check = new Check(scope);
     this.memberNames = memberNames(name, members);
     Names.of(this).select(this, labels.selector, props.adopted !== undefined);
-    for (const member of this.memberNames) {
+    for (const [ordinal, member] of this.memberNames.entries()) {
       Names.of(this).claim(this, { kind: 'core/Pod', name: member, creator: 'the StatefulSet creates' });
-      for (const claim of claims) {
-        Names.of(this).claim(this, { kind: 'core/PersistentVolumeClaim', name: `${claim.name}-${member}`, creator: 'the StatefulSet creates' });
-      }
+      claims.forEach((claim) => this.declareClaim(claim, ordinal));
     }
 
     // topology spread counts the pods of all revisions: an updated member stays with its volume
@@ -146,6 +146,20 @@ export class StatefulWorkload extends Construct {
 
   private get hasAddress(): boolean {
     return this.props.adopted?.hasAddress === true;
+  }
+
+  /** The StatefulSet uses existing claims of the right names. Restored claims precede it, because its template can name only one snapshot. */
+  private declareClaim(claim: MemberClaim, ordinal: number): void {
+    const { labels, restoreFrom } = this.props;
+    const name = `${claim.name}-${this.memberNames[ordinal]}`;
+    if (restoreFrom === undefined) {
+      Names.of(this).claim(this, { kind: 'core/PersistentVolumeClaim', name, creator: 'the StatefulSet creates' });
+      return;
+    }
+    emit(this, `Claim-${name}`, k8s.KubePersistentVolumeClaim, {
+      metadata: { name, labels: labels.all, annotations: KEEP_CLAIM },
+      props: { spec: { ...this.claimTemplate(claim).spec, dataSource: fromSnapshot(`${restoreFrom}${snapshotSuffix(claim.name, ordinal)}`) } },
+    });
   }
 
   private emitHeadlessService(): ApiObject {

@@ -1,4 +1,4 @@
-import { ApiObject } from 'cdk8s';
+import { ApiObject, Size } from 'cdk8s';
 import type { Chart } from 'cdk8s';
 import * as library from '../../lib';
 import { aCluster, aStore } from '../backup/given';
@@ -21,10 +21,12 @@ const NOT_RENDERED = /FileSource\.local|compose\(template\)|\.noSecrets|Connecti
 
 export const api = assembly();
 const testCases = new TestCases(api);
+const WITH_CLAIM = { volumes: { '/data': library.Volume.perPod(Size.gibibytes(1)) } };
 /** Props that a prop, or all props of a construct, depend on. */
 export const DEPENDENCIES: { [path: string]: object } = {
   'StatelessWebApp.autoscaling': { resources: { cpu: '500m' } }, 'StatelessWebApp.volumes': { replicas: 1, rollout: library.Rollout.recreate() },
   'StatefulApp': { health: library.Health.none('a test') }, 'StatefulApp.adopt': { podManagementPolicy: library.PodManagementPolicy.ORDERED_READY },
+  'StatefulApp.backup': WITH_CLAIM, 'StatefulApp.restoreFrom': WITH_CLAIM,
   'AppConfig': { files: { '/etc/a': library.FileSource.text('a') } },
   'EngineSpec.backup': { backup: { store: aStore() } }, 'EngineSpec.metrics': { metrics: library.Metrics.prometheus() },
 };
@@ -32,6 +34,9 @@ export const DEPENDENCIES: { [path: string]: object } = {
 /** Constructs that have no output of their own. */
 const WITH_CONSUMER: { [name: string]: (chart: Chart, props: any) => unknown } = {
   Migration: migration,
+  FolderBackup: (chart, props) => new library.FolderBackup(chart, 'backup', props?.backup === undefined || props.folder !== undefined
+    ? props
+    : { ...props, folder: new library.PersistentFolder(chart, 'uploads', { size: Size.gibibytes(1) }) }),
   AppConfig: (chart, props) => aWebApp(chart, { config: [new library.AppConfig(chart, 'settings', props)] }),
 };
 

@@ -36,6 +36,7 @@ const VALID_BY_STRUCT: { [prop: string]: unknown } = {
   'AdoptedPods.podLabels': { app: 'a' }, 'AdoptedWebApp.podLabels': { app: 'a' }, 'AdoptedStatefulSet.podLabels': { app: 'a' },
   'AdoptedService.portName': 'web', 'LoadBalancerExposure.sourceRanges': ['203.0.113.0/24'],
   'ReplicatedDatabaseProps.engine': postgresql(), 'MemberStorage.size': Size.gibibytes(50), 'DatabaseUser.name': 'reader',
+  'SnapshotBackup.store': library.BackupStore.snapshots(),
   'MemberMetrics.port': 'memo', 'RabbitmqAccess.account': 'api', 'RabbitmqPolicy.definition': { 'message-ttl': 60_000 },
   'PostgresLogicalSlot.database': 'orders',
   'S3StoreProps.region': 'eu-central-1', 'AzureStoreProps.storageAccount': 'acme', 'AzureStoreProps.container': 'backups',

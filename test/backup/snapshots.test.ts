@@ -1,0 +1,113 @@
+import { Chart, Size } from 'cdk8s';
+import { BackupStore, FolderBackup, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
+import { brokenReferences } from '../../lib/replicated/references';
+import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
+import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
+
+const store = BackupStore.snapshots();
+const size = Size.gibibytes(1);
+const volumes = { '/logs': Volume.perPod(size, { name: 'logs' }), '/data': Volume.perPod(size) };
+const restoreFrom = { backup: 'queue-20261124-020000' };
+
+const anApp = (props: Partial<StatefulAppProps> = {}) => Chart.of(aStatefulApp(aChart(), { members: 2, volumes, ...props }));
+const settingsOf = (chart: Chart) => JSON.parse(objectsOf(chart).find(({ data }) => data?.['settings.json']).data['settings.json']);
+const execRules = (chart: Chart, role: string) => objectOf(chart, 'Role', role).rules.filter(({ resources }: any) => resources[0] === 'pods/exec');
+
+function aFolderBackup(backup: SnapshotBackup): Chart {
+  const chart = aChart();
+  new FolderBackup(chart, 'backup', { folder: new PersistentFolder(chart, 'uploads', { size }), backup });
+  return chart;
+}
+
+describe('backup of a StatefulApp', () => {
+  test('snapshots all volumes of each member nightly, and keeps them for 14 days', () => {
+    const chart = anApp({ backup: { store } });
+    expect(objectOf(chart, 'CronJob', 'queue-backup').spec).toMatchObject({ schedule: '0 2 * * *', timeZone: 'Etc/UTC', concurrencyPolicy: 'Forbid' });
+    expect(settingsOf(chart)).toEqual({
+      name: 'queue', hooks: {}, retentionDays: 14, retentionCount: 1, deadlineSeconds: 21600,
+      groups: [{ 'data-queue-0': '-data-0', 'logs-queue-0': '-logs-0' }, { 'data-queue-1': '-data-1', 'logs-queue-1': '-logs-1' }],
+    });
+  });
+
+  test('passes class, retention and hooks unchanged', () => {
+    const hooks = { before: ['sh', '-c', 'echo "$(HOME)" \\ é'], after: ['thaw'] };
+    const backup = { store: BackupStore.snapshots({ snapshotClass: 'ebs' }), retention: { count: 3 }, ...hooks };
+    expect(settingsOf(anApp({ backup }))).toMatchObject({ snapshotClass: 'ebs', retentionCount: 3, hooks });
+  });
+
+  test('may run commands only with a hook, and only in the members', () => {
+    expect(execRules(anApp({ backup: { store } }), 'queue-backup')).toEqual([]);
+    expect(execRules(anApp({ backup: { store, before: ['sync'] } }), 'queue-backup')).toMatchObject([{ resourceNames: ['queue-0', 'queue-1'] }]);
+  });
+
+  test('changes no other object, and neither does a restore', () => {
+    expect(objectsOf(anApp({ backup: { store, before: ['sync'] }, restoreFrom }))).toEqual(expect.arrayContaining(objectsOf(anApp())));
+  });
+
+  test.each(KUBERNETES_MINORS)('is valid for Kubernetes %s', (minor) => {
+    const objects = objectsOf(anApp({ backup: { store, before: ['sync'] }, restoreFrom }));
+    expect([...objects.flatMap((object) => schemaErrors(object, minor)), ...brokenReferences(objects)]).toEqual([]);
+  });
+});
+
+describe('restore of a StatefulApp', () => {
+  test('creates each claim from its own snapshot, before the StatefulSet and safe from pruning', () => {
+    const objects = objectsOf(anApp({ name: 'copy', restoreFrom }));
+    const claims = objects.slice(0, objects.findIndex(({ kind }) => kind === 'StatefulSet')).filter(({ kind }) => kind === 'PersistentVolumeClaim');
+    expect(Object.fromEntries(claims.map(({ metadata, spec }) => [metadata.name, spec.dataSource.name]))).toEqual({
+      'data-copy-0': 'queue-20261124-020000-data-0', 'logs-copy-0': 'queue-20261124-020000-logs-0',
+      'data-copy-1': 'queue-20261124-020000-data-1', 'logs-copy-1': 'queue-20261124-020000-logs-1',
+    });
+    claims.forEach(({ metadata }) => expect(metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' }));
+  });
+});
+
+describe('a PersistentFolder', () => {
+  test('has one snapshot with the name of the backup', () => {
+    const chart = aFolderBackup({ store });
+    expect(settingsOf(chart)).toMatchObject({ name: 'uploads', groups: [{ uploads: '' }] });
+    expect(execRules(chart, 'uploads-backup')).toEqual([]);
+  });
+
+  test('is restored from that snapshot', () => {
+    const { claim } = new PersistentFolder(aChart(), 'uploads', { size, restoreFrom });
+    expect(claim.toJson().spec.dataSource).toEqual({ apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: restoreFrom.backup });
+  });
+});
+
+describe('a database with a snapshot store', () => {
+  const chart = Chart.of(aDatabase(aChart(), { backup: { store }, restoreFrom: { store, path: 'orders-20261124-020000' } }));
+
+  test('snapshots and restores the volume of each member', () => {
+    expect(settingsOf(chart).groups).toEqual([0, 1, 2].map((i) => ({ [`data-orders-${i}`]: `-data-${i}` })));
+    expect(objectOf(chart, 'PersistentVolumeClaim', 'data-orders-2').spec.dataSource.name).toBe('orders-20261124-020000-data-2');
+  });
+
+  test('has the same members and controller as without backups', () => {
+    expect(objectsOf(chart)).toEqual(expect.arrayContaining(objectsOf(aDatabase(aChart()))));
+  });
+});
+
+describe('invalid snapshot props', () => {
+  test.each<[string, () => unknown]>([
+    ['[shop/queue] backup.store must be a store for volumes', () => anApp({ backup: { store: BackupStore.s3({ bucket: 'b', region: 'r' }) } })],
+    ['[shop/queue] backup.before is empty: name a program, or leave it out', () => anApp({ backup: { store, before: [] } })],
+    ['[shop/queue] backup applies to volumes of Volume.perPod(), and the app has none', () => anApp({ volumes: {}, backup: { store } })],
+    ['[shop/queue] restoreFrom applies to volumes of Volume.perPod(), and the app has none', () => anApp({ volumes: {}, restoreFrom })],
+    ['[shop/queue] name must have at most 45 characters', () => anApp({ name: 'a'.repeat(46), backup: { store } })],
+    ['[shop/queue] restoreFrom.backup must be the name of an object', () => anApp({ restoreFrom: { backup: 'A' } })],
+    ['[shop/backup] backup.after: the value of --password looks like a secret', () => aFolderBackup({ store, after: ['thaw', '--password', 'hunter22'] })],
+    ['[shop/uploads] restoreFrom and adopt contradict each other', () => new PersistentFolder(aChart(), 'uploads', { size, restoreFrom, adopt: {} })],
+    ['[shop/orders] backup.drill doesn\'t apply to volume snapshots', () => aDatabase(aChart(), { backup: { store, drill: {} } })],
+    ['[shop/orders] restoreFrom.standby doesn\'t apply to volume snapshots', () => aDatabase(aChart(), { restoreFrom: { store, path: 'a', standby: true } })],
+    ['[shop/orders] restoreFrom.path must be a snapshot backup of a database with the same name', () => aDatabase(aChart(), { restoreFrom: { store, path: restoreFrom.backup } })],
+    ['[shop/orders] its backups are volume snapshots', () => aDatabase(aChart(), { backup: { store } }).restoreSource()],
+    ['[shop/events] backup.store must be an object store', () => aBroker(aChart(), undefined, { backup: { store } })],
+    ['[site/backup] folder is in the namespace \'shop\', and its backup in \'site\'', () => {
+      const folder = new PersistentFolder(aChart(), 'uploads', { size });
+      new FolderBackup(new Chart(folder.node.root, 'site', { namespace: 'site' }), 'backup', { folder, backup: { store } });
+    }],
+  ])('%s', (error, create) => {
+    expect(create).toThrow(error);
+  });
+});

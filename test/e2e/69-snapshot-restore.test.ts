@@ -1,0 +1,65 @@
+import { App, Chart, Size } from 'cdk8s';
+import { BackupStore, DatabaseEngine, Engine, HostSpread, MysqlVersion, PostgresVersion, ReplicatedDatabase, StorageClass } from '../../lib';
+import { NAMESPACE, apply, createNamespaces, kubectl, list, waitFor } from './cluster';
+import { MEMBERS, SELECTOR, engine, memberPods, settled, switchOver } from './engine';
+import { print, scenarioIf } from './scenario';
+import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, backUp } from './snapshots';
+import { restartApp } from './start-app';
+import { ROLLED_SECONDS, SETTLED_SECONDS } from './time-budgets';
+
+const ENGINES: Record<string, Engine | undefined> = {
+  postgresql: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }),
+  mysql: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }),
+};
+const databaseEngine = ENGINES[engine.clients.driver];
+const isPossible = HAS_SNAPSHOTS && databaseEngine !== undefined;
+const HOSTNAME = 'kubernetes.io/hostname';
+const store = BackupStore.snapshots({ snapshotClass: SNAPSHOT_CLASS });
+
+function synth(node: string, path?: string): string {
+  const chart = new Chart(new App(), 'snapshots', { namespace: NAMESPACE });
+  new ReplicatedDatabase(chart, engine.cluster, {
+    engine: databaseEngine!,
+    storage: { size: Size.gibibytes(10), storageClass: StorageClass.existing(SNAPSHOT_CLASS) },
+    resources: { cpu: '50m' },
+    scheduling: { hostSpread: HostSpread.PREFERRED, nodeSelector: { [HOSTNAME]: node } },
+    backup: { store, suspend: true },
+    restoreFrom: path === undefined ? undefined : { store, path },
+  });
+  return App.of(chart).synthYaml();
+}
+
+async function write(sql: string): Promise<void> {
+  const { primary } = await settled(MEMBERS, ROLLED_SECONDS);
+  await engine.lifecycle!.asSuperuser(primary.metadata.name, sql);
+}
+
+const rowsOn = async (member: string): Promise<string> => (await engine.lifecycle!.asSuperuser(member, 'select id from e2e.marks order by id')).join();
+
+describe('a database with volume snapshots', () => {
+  if (isPossible) afterAll(() => restartApp());
+
+  scenarioIf(isPossible, 'it needs a database and a VolumeSnapshotClass', 'is restored on another node, also after a later switchover', async () => {
+    const [first, second] = (await list('nodes')).slice(-2).map(({ metadata }) => metadata.labels![HOSTNAME]);
+    await createNamespaces();
+    await apply(synth(first));
+    await write('create schema e2e; create table e2e.marks (id int primary key); insert into e2e.marks values (1)');
+    const backup = await backUp(engine.cluster);
+    const { primary, members } = await settled();
+    await switchOver(members.find((member) => member !== primary.metadata.name)!);
+    await write('insert into e2e.marks values (2)');
+
+    await kubectl(['delete', `deployment/${engine.cluster}-controller`, `statefulset/${engine.cluster}`]);
+    await kubectl(['wait', 'pods', '--for=delete', '--timeout=10m', '-l', SELECTOR], { seconds: ROLLED_SECONDS });
+    await kubectl(['delete', 'pvc,configmaps', '-l', SELECTOR]);
+    const started = Date.now();
+    await apply(synth(second, backup));
+    await write('insert into e2e.marks values (3)');
+    print(69, `restore of ${MEMBERS} members from snapshots on another node: ${((Date.now() - started) / 1000).toFixed(0)} s`);
+
+    for (const { metadata: { name }, spec } of await memberPods()) {
+      await waitFor(`the new row on ${name}`, SETTLED_SECONDS, async () => (await rowsOn(name)).endsWith('3'));
+      expect([await rowsOn(name), spec.nodeSelector[HOSTNAME]]).toEqual(['1,3', second]);
+    }
+  });
+});

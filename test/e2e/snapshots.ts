@@ -1,0 +1,41 @@
+import { spawnSync } from 'node:child_process';
+import { KubeObject, get, kubectl, list, waitFor } from './cluster';
+import { scenarioIf } from './scenario';
+import { ROLLOUT_SECONDS } from './time-budgets';
+
+/** The name of a VolumeSnapshotClass, and of a StorageClass of the same driver whose volumes any node can mount. */
+export const SNAPSHOT_CLASS = process.env.E2E_SNAPSHOT_CLASS ?? 'csi';
+export const BACKUP_LABEL = 'cdk8s-patterns/backup';
+
+export const HAS_SNAPSHOTS = spawnSync(process.env.KUBECTL ?? 'kubectl', ['get', `volumesnapshotclass/${SNAPSHOT_CLASS}`]).status === 0;
+
+export const scenarioWithSnapshots = (name: string, body: () => Promise<void>): void =>
+  scenarioIf(HAS_SNAPSHOTS, `there is no VolumeSnapshotClass ${SNAPSHOT_CLASS}`, name, body);
+
+/** Runs the backup Job until its first attempt has ended, and returns its log. */
+export async function runBackup(name: string): Promise<string> {
+  await kubectl(['create', 'job', `--from=cronjob/${name}-backup`, 'now']);
+  try {
+    await waitFor('the backup to end', ROLLOUT_SECONDS, async () => {
+      const { status } = await get('job/now');
+      return Boolean(status.succeeded || status.failed);
+    });
+    return await kubectl(['logs', 'job/now']);
+  } finally {
+    await kubectl(['delete', 'job/now', '--cascade=foreground']);
+  }
+}
+
+/** Takes a backup, and returns its name. */
+export async function backUp(name: string): Promise<string> {
+  const log = await runBackup(name);
+  expect(log).toContain('is complete');
+  return /backup (\S+) is complete/.exec(log)![1];
+}
+
+/** The backups that exist and aren't being deleted, the oldest first. */
+export async function backupsOf(name: string): Promise<string[]> {
+  const snapshots: KubeObject[] = await list('volumesnapshots', BACKUP_LABEL);
+  const backups = snapshots.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.labels![BACKUP_LABEL]);
+  return [...new Set(backups)].filter((backup) => backup.startsWith(`${name}-`)).sort();
+}

@@ -5,6 +5,7 @@ const LIB = join(__dirname, '..', 'lib');
 
 /** The folders with an index, and their imports. A folder comes after all folders that it imports. */
 const LAYERS: { [folder: string]: string[] } = {
+  'objects': [],
   'core': [],
   'manifest': ['core'],
   'config': ['core', 'manifest'],
@@ -22,6 +23,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'migration': ['app', 'config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'replicated': ['backup', 'config', 'core', 'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'manifest', 'network', 'pod', 'workload'],
   'defaults': ['core', 'migration', 'network', 'pod', 'storage'],
+  'cli': ['objects'],
 };
 
 const SOURCES = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts') && file !== 'index.ts');

@@ -1,0 +1,47 @@
+/** The exit codes of all commands. */
+export enum ExitCode {
+  OK = 0,
+  /** The command ran, and its check failed. */
+  FAILED = 1,
+  /** The command has no result: its arguments or inputs are invalid, or a program that it needs failed. */
+  ERROR = 2,
+}
+
+/** An error that the user can correct. Its message names the problem, the value and the solution. */
+export class InputError extends Error {}
+
+/** An option such as `--format json`. Without `value` and `choices`, it is a flag. */
+export interface CommandOption {
+  readonly description: string;
+  /** The placeholder of the value in the help, such as `FILE`. */
+  readonly value?: string;
+  readonly choices?: string[];
+  readonly default?: string;
+  readonly short?: string;
+  /** Whether the option can be repeated. Its value is a list then. */
+  readonly multiple?: boolean;
+}
+
+/** The streams of a command. Both methods add a line break. */
+export interface Terminal {
+  /** Writes a result to standard output, without escaping. */
+  readonly print: (text: string) => void;
+  /** Writes one line to standard error, with control characters escaped. */
+  readonly warn: (line: string) => void;
+}
+
+/** One call of a command. */
+export interface Invocation extends Terminal {
+  readonly args: string[];
+  readonly options: { readonly [name: string]: any };
+}
+
+/** A subcommand of `cdk8s-patterns`. */
+export interface Command {
+  /** The forms of the arguments, such as `OLD NEW`. */
+  readonly usage: string[];
+  /** The help below the options. */
+  readonly details?: string;
+  readonly options: { readonly [name: string]: CommandOption };
+  run(invocation: Invocation): ExitCode | Promise<ExitCode>;
+}

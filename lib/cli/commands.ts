@@ -1,0 +1,12 @@
+import type { Command } from './command';
+
+/** A subcommand, whose code is loaded only when it is called. */
+export interface CommandEntry {
+  readonly name: string;
+  readonly summary: string;
+  load(): Promise<{ command: Command }>;
+}
+
+/** All subcommands, in the order of the help. */
+export const COMMANDS: CommandEntry[] = [
+];

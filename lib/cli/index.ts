@@ -1,0 +1,7 @@
+export * from './command';
+export * from './escape';
+export * from './input/cluster';
+export * from './input/parse';
+export * from './input/read';
+export * from './kubectl';
+export * from './run';

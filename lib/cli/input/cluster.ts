@@ -1,0 +1,45 @@
+import { KubeObject, groupOf } from '../../objects';
+import type { Kubectl } from '../kubectl';
+
+/** kubectl would wait forever for an API server that doesn't answer. */
+const TIMEOUT = '--request-timeout=60s';
+
+/** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
+export function resourceOf(object: KubeObject): string {
+  return [object.kind, groupOf(object)].filter(Boolean).join('.');
+}
+
+/** Reads objects from a cluster. It never writes. */
+export class ClusterReader {
+  /** Whether each resource of the cluster is namespaced. */
+  private readonly namespaced: Map<string, boolean>;
+
+  constructor(private readonly kubectl: Kubectl) {
+    const rows = kubectl.run(['api-resources', '--no-headers', TIMEOUT]).trim().split('\n').map((row) => row.trim().split(/\s+/).slice(-3));
+    this.namespaced = new Map(rows.map(([apiVersion, namespaced, kind]) => [resourceOf({ apiVersion, kind, metadata: {} }), namespaced === 'true']));
+  }
+
+  /** Whether the cluster has a resource, such as `Cluster.postgresql.cnpg.io`. */
+  public serves(resource: string): boolean {
+    return this.namespaced.has(resource);
+  }
+
+  /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */
+  public list(resources: string[], namespace?: string, selector?: string): KubeObject[] {
+    const served = resources.filter((resource) => this.serves(resource));
+    const scope = [namespace ? `--namespace=${namespace}` : '--all-namespaces', ...selector ? [`--selector=${selector}`] : []];
+    return served.length === 0 ? [] : this.get([served.join(','), ...scope]);
+  }
+
+  /** Returns the live versions of the objects that exist, with `managedFields`. Objects without a namespace are in `namespace`. */
+  public find(objects: KubeObject[], namespace: string): KubeObject[] {
+    const items = objects.filter((object) => object.metadata.name && this.serves(resourceOf(object))).map(({ apiVersion, kind, metadata }) =>
+      ({ apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace || namespace } }));
+    return items.length === 0 ? [] : this.get(['--filename=-', '--ignore-not-found'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  }
+
+  private get(args: string[], input?: string): KubeObject[] {
+    const result = JSON.parse(this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields', TIMEOUT], input).trim() || '{"items":[]}');
+    return result.items ?? [result];
+  }
+}

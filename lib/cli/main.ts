@@ -1,0 +1,17 @@
+#!/usr/bin/env node
+import { forTerminal } from './escape';
+import { run } from './run';
+
+// a reader such as `head` may close the pipe before the end
+process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'EPIPE') {
+    throw error;
+  }
+});
+
+void run(process.argv.slice(2), {
+  print: (text) => process.stdout.write(`${text}\n`),
+  warn: (line) => process.stderr.write(`${forTerminal(line)}\n`),
+}).then((code) => {
+  process.exitCode = code;
+});

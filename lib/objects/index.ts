@@ -1,0 +1,5 @@
+export * from './command-line';
+export * from './kube-object';
+export * from './label-selector';
+export * from './parse-quantity';
+export * from './pod-template';

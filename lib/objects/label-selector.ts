@@ -1,0 +1,9 @@
+/** Whether a label selector, with `matchLabels` and `matchExpressions`, selects the labels. An empty selector selects all labels. */
+export function selects(selector: any, labels: { [key: string]: string } | undefined): boolean {
+  const values = new Map(Object.entries(labels ?? {}));
+  return Object.entries(selector?.matchLabels ?? {}).every(([key, value]) => values.get(key) === value)
+    && (selector?.matchExpressions ?? []).every(({ key, operator, values: listed }: any) =>
+      ['In', 'NotIn'].includes(operator)
+        ? (listed ?? []).includes(values.get(key)) === (operator === 'In')
+        : values.has(key) === (operator === 'Exists'));
+}

@@ -1,6 +1,6 @@
 // Builds the package: jsii compiles it into build/ and writes its assembly, .jsii, which the reference, API.md, is made from.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 
 /** Node.js versions that this package supports longer than jsii does: without this, jsii prints a warning at each build. */
 const env = { JSII_SILENCE_WARNING_END_OF_LIFE_NODE_VERSION: '20', ...process.env };
@@ -8,10 +8,13 @@ const env = { JSII_SILENCE_WARNING_END_OF_LIFE_NODE_VERSION: '20', ...process.en
 /** JSII5018: the prop `internal` is a reserved word in C#, which isn't a target of this package. */
 const options = ['--generate-tsconfig', 'tsconfig.jsii.json', '--silence-warnings', 'JSII5018'];
 
+// an incremental build wouldn't write the modules again that the bundles have replaced
+rmSync('build', { recursive: true, force: true });
 const { status } = spawnSync(process.execPath, ['node_modules/jsii/bin/jsii', ...options], { stdio: 'inherit', env });
 if (status !== 0) {
   process.exit(status ?? 1);
 }
 // the compiler leaves out the programs that run inside containers, which the compiled classes read
 cpSync('lib', 'build', { recursive: true, filter: (source) => !source.endsWith('.ts') && !source.includes('__pycache__') });
+await import('./bundle.mjs');
 writeFileSync('API.md', execFileSync(process.execPath, ['reference.mjs'], { maxBuffer: Infinity }));

@@ -1,7 +1,9 @@
-// Writes the API reference as Markdown, from the jsii assembly: node reference.mjs [.jsii] > API.md
+// Writes the API reference as Markdown, from the jsii assembly: node reference.mjs [.jsii] [typescript|python] > API.md
 import { readFileSync } from 'node:fs';
+import { LANGUAGES } from './docs/site/languages.mjs';
 
 const { types, name: module } = JSON.parse(readFileSync(process.argv[2] ?? '.jsii', 'utf8'));
+const language = LANGUAGES[process.argv[3] ?? 'typescript'];
 const CONSTRUCT = 'constructs.Construct';
 
 const isInPackage = (fqn) => fqn?.startsWith(`${module}.`);
@@ -28,13 +30,13 @@ const deprecation = (reason) => reason && `**Deprecated:** ${reason.replace(/\.$
 function typeOf({ fqn, primitive, collection, union }) {
   if (collection !== undefined) {
     const inner = typeOf(collection.elementtype);
-    return collection.kind === 'map' ? `{ [name]: ${inner} }` : `${inner}[]`;
+    return collection.kind === 'map' ? language.map(inner) : language.list(inner);
   }
   if (union !== undefined) {
     return union.types.map(typeOf).join(' or ');
   }
   const name = fqn?.split('.').at(-1);
-  return name === undefined ? primitive : isInPackage(fqn) ? `[${name}](#${anchor(name)})` : name;
+  return name === undefined ? language.primitive(primitive) : isInPackage(fqn) ? `[${name}](#${anchor(name)})` : name;
 }
 
 function description({ summary, remarks, see, deprecated, custom = {} } = {}) {
@@ -59,23 +61,25 @@ function table(type) {
     return [];
   }
   const rows = type.datatype
-    ? properties.map(({ name, type: of, optional, docs }) => `| \`${name}\` | ${typeOf(of)} | ${description(docs)} | ${optional ? inline(docs?.default ?? '').replace(/^- /, '') : '**required**'} |`)
-    : properties.map(({ name, type: of, docs }) => `| \`${name}\` | ${typeOf(of)} | ${description(docs)} |`);
+    ? properties.map(({ name, type: of, optional, docs }) => `| \`${language.name(name)}\` | ${typeOf(of)} | ${description(docs)} | ${optional ? inline(docs?.default ?? '').replace(/^- /, '') : '**required**'} |`)
+    : properties.map(({ name, type: of, docs }) => `| \`${language.name(name)}\` | ${typeOf(of)} | ${description(docs)} |`);
   return [type.datatype ? '| prop | type | description | default |\n|---|---|---|---|' : '| property | type | description |\n|---|---|---|', ...rows, ''];
 }
 
-const parametersOf = ({ parameters = [] }) => parameters.map(({ name, type, optional }) => `${name}${optional ? '?' : ''}: ${typeOf(type)}`).join(', ');
+const parametersOf = ({ parameters = [] }) => parameters
+  .map((parameter, i) => language.parameter(parameter, typeOf(parameter.type), i === parameters.length - 1 && types[parameter.type.fqn]?.datatype))
+  .join(', ');
 
 function methods(type) {
   const inOrder = (type.methods ?? []).sort((a, b) => Number(b.static ?? false) - Number(a.static ?? false) || (a.name < b.name ? -1 : 1));
   return inOrder.flatMap((method) => {
-    const returns = method.returns === undefined ? '' : `: ${typeOf(method.returns.type)}`;
-    return [`- **${method.static ? `${type.name}.` : ''}${method.name}**(${parametersOf(method)})${returns}`, `  ${description(method.docs)}`.trimEnd()].filter((text) => text !== '');
+    const returns = method.returns === undefined ? '' : `${language.returns}${typeOf(method.returns.type)}`;
+    return [`- **${method.static ? `${type.name}.` : ''}${language.name(method.name)}**(${parametersOf(method)})${returns}`, `  ${description(method.docs)}`.trimEnd()].filter((text) => text !== '');
   });
 }
 
 function entry(type) {
-  const initializer = type.kind === 'class' && type.initializer !== undefined && !type.abstract ? [`\`new ${type.name}\`(${parametersOf(type.initializer)})`, ''] : [];
+  const initializer = type.kind === 'class' && type.initializer !== undefined && !type.abstract ? [`\`${language.create}${type.name}\`(${parametersOf(type.initializer)})`, ''] : [];
   const members = (type.members ?? []).map(({ name, docs }) => `- \`${name}\` ${description(docs)}`);
   const constants = (type.properties ?? []).filter((property) => property.static)
     .map(({ name, docs }) => `- **${type.name}.${name}** ${description(docs)}`);

@@ -30,7 +30,7 @@ function names(module: object): string {
   return Object.keys(module).filter((name) => /^[A-Z]/.test(name)).join(', ');
 }
 
-const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...readdirSync(join(ROOT, 'docs')).map((page) => `docs/${page}`)];
+const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...readdirSync(join(ROOT, 'docs')).filter((page) => page.endsWith('.md')).map((page) => `docs/${page}`)];
 const examples = pages.flatMap(examplesOf);
 
 /** The anchors of a page's headings, as GitHub generates them. */

@@ -1,0 +1,6 @@
+export * from './endpoint';
+export * from './flows';
+export * from './network';
+export * from './policy';
+export * from './selector';
+export * from './transition';

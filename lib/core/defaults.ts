@@ -18,6 +18,8 @@ export interface Origin {
   readonly from: 'given' | 'inherited' | 'library';
   /** The scope whose defaults provided the value. */
   readonly scope?: IConstruct;
+  /** The fact of the cluster profile that the value follows from. */
+  readonly fact?: string;
 }
 
 /**
@@ -28,6 +30,11 @@ export class Defaults {
   /** Returns the defaults of a construct. They can't be changed after this call. */
   public static of(construct: IConstruct): Defaults {
     return ((construct as any)[INSTANCE] ??= new Defaults(construct));
+  }
+
+  /** Returns one field from the nearest scope that sets it. Unlike `of`, this doesn't prevent later defaults. */
+  public static nearest<T>(construct: IConstruct | undefined, group: string, field: string): T | undefined {
+    return construct && ((construct as any)[SCOPE_DEFAULTS]?.groups[group]?.[field] ?? Defaults.nearest(construct.node.scope, group, field));
   }
 
   /** Returns the first construct in a scope that has read its defaults. */
@@ -92,8 +99,8 @@ export class Defaults {
   }
 
   /** Records a value that is derived from the defaults of a scope. */
-  public note(prop: string, value: unknown, scope: IConstruct | undefined): void {
-    this.origins.push(() => [{ prop, value, from: 'inherited', scope }]);
+  public note(prop: string, value: unknown, scope: IConstruct | undefined, fact?: string): void {
+    this.origins.push(() => [{ prop, value, from: 'inherited', scope, fact }]);
   }
 
   private lastOf(groups: string[], field: string): IConstruct | undefined {

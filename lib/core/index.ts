@@ -8,6 +8,7 @@ export * from './image-reference';
 export * from './ip-address';
 export * from './json';
 export * from './labels';
+export * from './profile-fact';
 export * from './quantity';
 export * from './quote';
 export * from './scope';

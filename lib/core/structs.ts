@@ -107,6 +107,9 @@ export const STRUCTS = {
     ],
     struct: { retention: 'BackupRetention', resources: 'Resources', scratchStorage: 'ScratchStorage', drill: 'RestoreDrill' },
   },
+  ClusterProfileProps: {
+    props: ['ipFamilies', 'userIds'],
+  },
   ConnectOptions: {
     props: ['name', 'env'],
   },
@@ -153,7 +156,7 @@ export const STRUCTS = {
     props: ['kubeScore', 'checkov', 'reason'],
   },
   ExplainedValue: {
-    props: ['path', 'prop', 'value', 'source', 'scope'],
+    props: ['path', 'prop', 'value', 'source', 'scope', 'fact'],
   },
   ExposureProps: {
     props: ['target', 'expose'],
@@ -286,7 +289,7 @@ export const STRUCTS = {
   PatternDefaultsProps: {
     props: [
       'stage', 'registryMirrors', 'imagePull', 'pull', 'labels', 'requiredLabels', 'scheduling', 'resources', 'sizes', 'security',
-      'storageClass', 'apiServer', 'ordering',
+      'storageClass', 'apiServer', 'ordering', 'cluster',
     ],
     struct: {
       imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults', sizes: 'Resources{}',

@@ -28,6 +28,13 @@ export interface ExplainedValue {
    * @default - the value isn't from PatternDefaults
    */
   readonly scope?: string;
+
+  /**
+   * The fact of the `ClusterProfile` that the value follows from, such as `userIds`.
+   *
+   * @default - the value isn't from a profile
+   */
+  readonly fact?: string;
 }
 
 const SOURCES = { given: ValueSource.PROP, inherited: ValueSource.DEFAULTS, library: ValueSource.LIBRARY };
@@ -48,20 +55,20 @@ export class Explanation {
 
   /** A readable report with one line for each value. */
   public get text(): string {
-    return this.values.map(({ path, prop, value, source, scope }) => `${path}: ${prop} is ${value}, ${describeSource(source, scope)}\n`).join('');
+    return this.values.map((one) => `${one.path}: ${one.prop} is ${one.value}, ${describeSource(one)}\n`).join('');
   }
 }
 
-function explained(path: string, { prop, value, from, scope }: Origin): ExplainedValue {
-  return { path, prop, value: format(value), source: SOURCES[from], scope: scope?.node.path };
+function explained(path: string, { prop, value, from, scope, fact }: Origin): ExplainedValue {
+  return { path, prop, value: format(value), source: SOURCES[from], scope: scope?.node.path, fact };
 }
 
-function describeSource(source: ValueSource, scope: string | undefined): string {
+function describeSource({ source, scope, fact }: ExplainedValue): string {
   switch (source) {
     case ValueSource.PROP:
       return 'from its props';
     case ValueSource.DEFAULTS:
-      return `from the defaults of ${scope === '' ? 'the app' : scope}`;
+      return `from ${fact === undefined ? 'the defaults' : `${fact} in the cluster profile`} of ${scope === '' ? 'the app' : scope}`;
     case ValueSource.LIBRARY:
       return 'the default of the library';
   }

@@ -1,8 +1,9 @@
-import { Check, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
+import { Check, PROFILE, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
 import { Ordering } from '../migration';
 import { checkApiServer } from '../network';
 import { Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
 import { StorageClass } from '../storage';
+import { ClusterProfile } from './cluster-profile';
 import type { PatternDefaultsProps } from './pattern-defaults';
 import { Groups, Stage, groupsOfStage } from './stage';
 
@@ -21,6 +22,10 @@ const API_SERVER = propsOf('ApiServer');
 type CurrentProp = Exclude<keyof PatternDefaultsProps, 'pull'>;
 
 const READERS: { readonly [prop in CurrentProp]: Reader } = {
+  cluster: (check, prop, value) => {
+    check.instance(prop, value, ClusterProfile, 'a factory such as ClusterProfile.eks() or ClusterProfile.of()');
+    return { [PROFILE]: { [PROFILE]: value._resolve(check, prop) } };
+  },
   stage: (check, prop, value) => {
     check.oneOf(prop, value, Object.values(Stage));
     return groupsOfStage(value);

@@ -1,3 +1,5 @@
+export * from './cluster-profile';
+export * from './cluster-profile-props';
 export * from './explanation';
 export * from './pattern-defaults';
 export * from './stage';

@@ -4,6 +4,7 @@ import type { Ordering } from '../migration';
 import type { ApiServer } from '../network';
 import type { ImagePull, Resources, Scheduling, Security } from '../pod';
 import type { StorageClass } from '../storage';
+import type { ClusterProfile } from './cluster-profile';
 import { Explanation } from './explanation';
 import { groupsOf } from './fields';
 import type { Stage } from './stage';
@@ -142,6 +143,13 @@ export interface PatternDefaultsProps {
    * @default Ordering.gate()
    */
   readonly ordering?: Ordering;
+
+  /**
+   * The kind of cluster: OpenShift, EKS, GKE, AKS, k3s, kind, or your own facts. It replaces the profile of an enclosing scope completely.
+   *
+   * @default ClusterProfile.of()
+   */
+  readonly cluster?: ClusterProfile;
 }
 
 const DEFAULTS = Symbol.for('cdk8s-patterns.pattern-defaults');

@@ -13,6 +13,7 @@ export * from './external/redis-connection';
 export * from './external/s3-connection';
 export * from './external/service-connection';
 export * from './external/smtp-connection';
+export * from './ip-family';
 export * from './network-policy';
 export * from './peer';
 export * from './target';

@@ -15,4 +15,5 @@ export * from './scheduling';
 export * from './security';
 export * from './spread';
 export * from './toleration';
+export * from './user-ids';
 export * from './volume';

@@ -6,3 +6,4 @@ export * from './engine-conformance';
 export * from './message-broker';
 export * from './replicated-database';
 export * from './replicated-workload';
+export * from './replicated-workload-props';

@@ -3,7 +3,8 @@ import { Check, quote } from '../core';
 import type { Connection } from '../network';
 import type { BrokerAccount } from './broker-account';
 import { clientConnection } from './endpoint';
-import { ReplicatedWorkload, ReplicatedWorkloadProps } from './replicated-workload';
+import { ReplicatedWorkload } from './replicated-workload';
+import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 
 /** The props of a `MessageBroker`. */
 export interface MessageBrokerProps extends ReplicatedWorkloadProps {

@@ -5,7 +5,8 @@ import type { Connection } from '../network';
 import type { Database } from './database';
 import { clientConnection } from './endpoint';
 import { Login, inObjectName, isAdditionalUser } from './login';
-import { ReplicatedWorkload, ReplicatedWorkloadProps } from './replicated-workload';
+import { ReplicatedWorkload } from './replicated-workload';
+import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 
 /** The props of a `ReplicatedDatabase`. */
 export interface ReplicatedDatabaseProps extends ReplicatedWorkloadProps {

@@ -3,7 +3,8 @@ import { Construct } from 'constructs';
 import { Durability, Engine } from '../engines';
 import type { Connection } from '../network';
 import { clientConnection } from './endpoint';
-import { ReplicatedWorkload, ReplicatedWorkloadProps } from './replicated-workload';
+import { ReplicatedWorkload } from './replicated-workload';
+import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 
 /** A test case of `EngineConformance`. */
 export interface TrialProps {

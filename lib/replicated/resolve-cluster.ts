@@ -1,0 +1,174 @@
+import { Size } from 'cdk8s';
+import type { Construct } from 'constructs';
+import { resolveBackup, resolveRestore } from '../backup';
+import { Credentials, PlainText, SharedPrograms } from '../config';
+import { Check, Defaults, Labels, isLabelValue, isPlain, quote } from '../core';
+import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
+import { ContainerKind, checkMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
+import {
+  CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, checkQuorumInZones, checkStorageSize, resolveStorage,
+} from '../workload';
+import { checkBackupSupport } from './backup-check';
+import type { Cluster } from './cluster';
+import type { ClusterKind, LoginProps } from './cluster-kind';
+import { checkUserSupport } from './database';
+import { accountOf, checkCredentials } from './login';
+import type { ReplicatedWorkloadProps } from './replicated-workload-props';
+import { resolveSnapshots, usesSnapshots } from './snapshots';
+import { checkSpec } from './spec-check';
+
+type Props = ReplicatedWorkloadProps & LoginProps;
+
+const MEMBERS = 3;
+const ACCEPTED_MEMBERS = [1, 3, 5, MOST_MEMBERS];
+const MEMBER: ContainerKind = { kind: 'members', cpu: '500m', cpuLimit: '2', memory: Size.gibibytes(1) };
+const CONTROLLER: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', memory: Size.mebibytes(96) };
+/** The length that `<name>-credentials-<digest>` adds. This is the longest derived name, and a label value of the Job's pods. */
+const RESERVED_FOR_DERIVED_NAMES = 23;
+
+/** Checks the props, applies the defaults, and calls the engine. Errors of independent props are reported together. */
+export function resolveCluster(scope: Construct, id: string, given: Props, kind: ClusterKind): Cluster {
+  const check = new Check(scope);
+  const props = check.props('props', given, kind.struct);
+  const { engine, metrics, metadata = {}, systemCredentials } = props;
+  const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
+    resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY });
+  const [bound, scheduling, imagePull, security, controllerResources, credentialsResources, snapshots] = check.all(
+    () => bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind)),
+    () => checkScheduling(check, 'scheduling', props.scheduling),
+    () => checkPull(check, 'imagePull', props.imagePull),
+    () => checkSecurity(check, 'security', props.security),
+    () => toolResources('controllerResources', CONTROLLER),
+    () => toolResources('credentialsResources', CREDENTIALS_JOB),
+    () => resolveSnapshots(scope, props.name ?? id, kind.component, props),
+    () => metrics === undefined || check.instance('metrics', metrics, Metrics, 'Metrics.prometheus()'),
+  );
+  const { image, user, interpreter = PYTHON.interpreter } = bound.spec.tools ?? PYTHON;
+  const cluster: Cluster = {
+    ...bound, engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources, snapshots,
+    isSystemSecretGenerated: systemCredentials?.secretName === undefined,
+    tools: { image, user, interpreter },
+    programs: new SharedPrograms(scope, engine.product),
+  };
+  const zones = zonesOf(scope, scheduling.zones);
+  check.all(
+    () => zones && checkQuorumInZones(check, cluster.members, zones),
+    () => refuseUnsupported(check, cluster, props),
+    () => checkBackupSupport(check, cluster),
+  );
+  if (props.members === 1) {
+    check.warn('it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is');
+  }
+  return cluster;
+}
+
+/** Resolves the props that the engine depends on. */
+function resolveSettings(scope: Construct, id: string, props: Props, kind: ClusterKind): ClusterSettings & Pick<Cluster, 'logins'> {
+  const check = new Check(scope);
+  const { name = id, engine, confirmDataDeletion = false, systemCredentials = Credentials.generated() } = props;
+  const [[logins, backup], , storage, members, resources, restoreFrom] = check.all(
+    () => {
+      check.dnsLabel('name', name, RESERVED_FOR_DERIVED_NAMES);
+      return check.all(
+        () => kind.resolveLogins(scope, name, props),
+        () => props.backup === undefined || usesSnapshots(props.backup) ? undefined : resolveBackup(scope, name, props.backup),
+      );
+    },
+    () => checkEngine(check, engine, kind),
+    () => storageOf(scope, props.storage),
+    () => membersOf(scope, props, kind),
+    () => resolveResources(scope, props.resources, MEMBER),
+    () => props.restoreFrom === undefined || usesSnapshots(props.restoreFrom) ? undefined : resolveRestore(scope, props.restoreFrom),
+    () => check.oneOf('durability', props.durability, Object.values(Durability)),
+    () => check.boolean('confirmDataDeletion', confirmDataDeletion),
+    () => checkMetadata(check, 'metadata', props.metadata),
+    () => checkCredentials(scope, 'systemCredentials', systemCredentials),
+  );
+  const [durability, labels] = check.all(
+    () => durabilityOf(check, engine, members, props.durability),
+    // the engine has the better message for an invalid version
+    () => labelsOf(scope, name, props, kind, isLabelValue(engine.version) ? engine.version : undefined),
+  );
+  const systemSecret = systemCredentials.secretName ?? `${name}-system`;
+  return { name, members, durability, confirmDataDeletion, resources, storage, labels, logins, systemSecret, backup, restoreFrom };
+}
+
+/** Calls the engine, and checks the spec that it returns. */
+function bindEngine(scope: Construct, props: Props, kind: ClusterKind, settings: ClusterSettings & Pick<Cluster, 'logins'>) {
+  const check = new Check(scope);
+  const { engine } = props;
+  const facts = ClusterFacts._of(scope, settings, settings.logins.map((login) => accountOf(scope, login)));
+  const returned = engine.bind(scope, facts);
+  check.that(isPlain(returned), () => `the engine's bind() must return an object, got ${quote(returned)}: return an EngineSpec`);
+  const spec = check.props('engine', returned, 'EngineSpec');
+  const plain = new PlainText(check, spec.noSecrets ?? {});
+  const systemPasswords = facts._passwords;
+  checkSpec(check, plain, spec, systemPasswords);
+  kind.checkEngine?.(check, engine.product, spec, props);
+  // a custom engine may choose its version in bind()
+  const hasVersion = settings.labels.all['app.kubernetes.io/version'] === engine.version;
+  const labels = hasVersion ? settings.labels : labelsOf(scope, settings.name, props, kind, engine.version);
+  return { ...settings, spec, plain, systemPasswords, labels, logins: spec.clientUri === undefined ? [] : settings.logins };
+}
+
+function checkEngine(check: Check, engine: Engine, { exampleEngine }: ClusterKind): void {
+  check.given('engine', engine, `use ${exampleEngine}`);
+  check.instance('engine', engine, Engine, exampleEngine);
+  check.that(typeof engine.bind === 'function', () => `engine must have a method bind(), got ${quote(engine)}: add one that returns an EngineSpec`);
+  check.dnsLabel('engine.product', engine.product);
+  check.list('engine.durabilities', engine.durabilities, (item, durability) => {
+    check.given(item, durability, 'name a Durability');
+    check.oneOf(item, durability, Object.values(Durability));
+  });
+}
+
+function storageOf(scope: Construct, storage: MemberStorage): ResolvedStorage {
+  const check = new Check(scope);
+  check.given('storage', storage, 'give it a size: { size: Size.gibibytes(50) }');
+  check.props('storage', storage);
+  return check.all(() => checkStorageSize(check, storage), () => resolveStorage(scope, storage))[1];
+}
+
+/** Returns the number of members. A default of 1 from `PatternDefaults` doesn't apply if another member has to confirm each write. */
+function membersOf(scope: Construct, { members: given, durability, engine }: Props, { component }: ClusterKind): number {
+  const [check, defaults] = [new Check(scope), Defaults.of(scope)];
+  const needsReplicas = () => durability === Durability.ZERO_LOSS || engine.durabilities.every((one) => one === Durability.ZERO_LOSS);
+  const groups = defaults.each<Pick<Props, 'members'>>('members').members === 1 && needsReplicas() ? [] : ['members'];
+  const { members } = defaults.resolve('', { members: given }, { members: MEMBERS }, ...groups);
+  if (!ACCEPTED_MEMBERS.includes(members)) {
+    const nearest = typeof members === 'number' && members > 3 ? (members > MOST_MEMBERS ? MOST_MEMBERS : 5) : 3;
+    throw check.error(`members must be odd to keep a quorum, and from 1 to ${MOST_MEMBERS}, got ${quote(members)}: use ${nearest}, or 1 for a ${component} that isn't replicated`);
+  }
+  check.that(members > 1 || durability !== Durability.ZERO_LOSS,
+    'durability ZERO_LOSS needs another member to confirm a write, got members 1: use 3, or Durability.AVAILABLE');
+  return members;
+}
+
+function durabilityOf(check: Check, { product, durabilities }: Engine, members: number, given: Durability | undefined): Durability {
+  const possible = durabilities.filter((one) => members > 1 || one !== Durability.ZERO_LOSS);
+  check.that(possible.length > 0, `${product} supports ${durabilities.join(' and ') || 'no durability'}, which needs other members to confirm a write, got members ${members}: use 3`);
+  const durability = given ?? possible[0];
+  check.that(possible.includes(durability), `durability is '${durability}', which ${product} doesn't support: use ${possible.join(' or ')}`);
+  return durability;
+}
+
+function labelsOf(scope: Construct, instance: string, { engine, metadata = {} }: Props, { component }: ClusterKind, version?: string): Labels {
+  return new Labels(scope, { instance, component, product: engine.product, version, partOf: metadata.partOf, extra: metadata.labels });
+}
+
+/** Refuses the props that would have no effect with this engine. */
+function refuseUnsupported(check: Check, { engine: { product }, spec, logins, systemPasswords, security }: Cluster, props: Props): void {
+  const { controllerResources, confirmDataDeletion, systemCredentials, storage, metrics } = props;
+  const hasController = spec.controller !== undefined;
+  check.all(
+    () => check.that(hasController || controllerResources === undefined, `controllerResources are given, and ${product} has no controller: leave them out`),
+    () => check.that(hasController || confirmDataDeletion !== true, `confirmDataDeletion is true, and ${product} has no controller, which would delete data: leave it out`),
+    () => check.that(hasController || storage.volumeAttributes === undefined,
+      `storage.volumeAttributes are given, and ${product} has no controller, which would apply them to the claims: leave them out`),
+    () => check.that(systemPasswords.length > 0 || systemCredentials === undefined, `systemCredentials are given, and ${product} has no system passwords: leave them out`),
+    () => check.that(metrics === undefined || spec.metrics !== undefined, `metrics are given, and members of ${product} export no Prometheus metrics: leave them out`),
+    () => check.each(['user', 'group'] as const, (id) => check.that((security[id] ?? spec.user) === spec.user,
+      `security.${id} must be ${spec.user}, which owns the data in the image of ${product}, got ${security[id]}: leave it out, or set the user in the engine's image`)),
+    () => checkUserSupport(check, product, logins, spec.userSupport),
+  );
+}

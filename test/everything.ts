@@ -1,6 +1,6 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import {
-  Account, AppConfig, AppSecret, Connection, FileSource, PersistentFolder, PodField, PodManagementPolicy, Port, RandomSecret, Security,
+  Account, AppConfig, AppSecret, BackupStore, Connection, FileSource, PersistentFolder, PodField, PodManagementPolicy, Port, RandomSecret, Security,
   StorageClass, UpdateStrategy, Variable, Volume,
 } from '../lib';
 import { aDatabase, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker } from './given';
@@ -38,6 +38,7 @@ export function everything(chart: Chart): Chart {
     ...program, volumes: { ...program.volumes, '/var/lib/queue': Volume.perPod(Size.gibibytes(10)), '/var/log/queue': log },
     sidecars: [{ name: 'shipper', image: 'ghcr.io/acme/shipper:1.0.0', volumes: { '/log': log }, ports: [Port.grpc('ship', 9100)] }],
     podManagementPolicy: PodManagementPolicy.ORDERED_READY, updateStrategy: UpdateStrategy.rolling({ partition: 1 }),
+    backup: { store: BackupStore.snapshots(), before: ['sync'], drill: { command: ['app', 'verify'] } },
   });
   queue.connectTo(app);
   const migration = aMigration(chart, { ...program, before: [app] });

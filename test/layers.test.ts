@@ -13,7 +13,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'network': ['config', 'core', 'manifest'],
   'pod': ['config', 'core', 'manifest', 'storage'],
   'workload': ['config', 'core', 'manifest', 'network', 'pod', 'storage'],
-  'backup': ['config', 'core', 'network', 'pod', 'storage', 'workload'],
+  'backup': ['config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'engines': ['backup', 'config', 'core', 'network', 'pod', 'workload'],
   'exposure': ['core', 'manifest', 'network', 'pod', 'workload'],
   'app': ['backup', 'config', 'core', 'exposure', 'manifest', 'network', 'pod', 'storage', 'workload'],

@@ -130,9 +130,10 @@ export class StatefulApp extends Construct implements IConnectable {
     this.workload.connectTo(target, options);
   }
 
-  private emitBackup({ members, metadata, imagePull, scheduling }: StatefulAppProps, program: Program, backup: ResolvedSnapshotBackup): ApiObject {
+  private emitBackup(app: StatefulAppProps, program: Program, backup: ResolvedSnapshotBackup): ApiObject {
+    const { members, metadata, imagePull, scheduling } = app;
     const targets = memberTargets(this.name, members, program.claims.map(({ name }) => name));
-    return new SnapshotJob(this, 'Backup', { name: this.name, backup, metadata, imagePull, scheduling, ...targets }).cronJob;
+    return new SnapshotJob(this, 'Backup', { name: this.name, app, backup, metadata, imagePull, scheduling, ...targets }).cronJob;
   }
 
   private emitService(adopted: AdoptedStatefulSet | undefined): ApiObject | undefined {

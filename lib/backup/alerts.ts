@@ -1,4 +1,6 @@
-import { Duration } from 'cdk8s';
+import { Chart, Duration } from 'cdk8s';
+import type { Construct } from 'constructs';
+import type { ContainerPort } from '../pod';
 import type { Alert } from '../workload';
 
 /** The age in seconds from which each task is overdue. Undefined for a task that doesn't run. */
@@ -8,11 +10,15 @@ export interface MaximumAges {
   readonly archive?: number;
 }
 
+/** The port of the pod that exports the status of backups. */
+export const BACKUP_METRICS: ContainerPort = { name: 'metrics', port: 9090 };
 const LAST_SUCCESS = 'last_success_timestamp_seconds';
 const FAILED = 'failed';
 
-/** Returns the alerts on the metrics of a controller. `selector`: the PromQL matchers of its pod. `deadline`: the longest run of a Job. */
-export function backupAlerts(selector: string, { backup, drill, archive }: MaximumAges, deadline: Duration): Alert[] {
+/** Returns the alerts on the metrics of a Deployment. `deadline`: the time by which the first backup must exist. */
+export function backupAlerts(scope: Construct, deployment: string, { backup, drill, archive }: MaximumAges, deadline: Duration): Alert[] {
+  const { namespace } = Chart.of(scope);
+  const selector = `${namespace === undefined ? '' : `namespace="${namespace}",`}pod=~"${deployment}-.+"`;
   const series = (metric: string, task: string) => `cdk8s_patterns_${task}_${metric}{${selector}}`;
   // without the label of the pod, so that a new controller doesn't reset the pending period
   const value = (metric: string, task: string) => `max by (namespace, job) (${series(metric, task)})`;

@@ -38,6 +38,7 @@ export class FolderBackup extends Construct {
       () => this.claimName(check, props.folder),
       () => resolveSnapshotBackup(this, props.backup, new PlainText(check, {}, SECRET_IN_HOOK)),
     );
+    check.that(backup.drill === undefined || backup.drill.image !== undefined, 'backup.drill.image is missing, and a folder has no image: name the one that has the command');
     this.cronJob = new SnapshotJob(this, 'Backup', { name, backup, groups: [{ [name]: '' }] }).cronJob;
     this.node.defaultChild = this.cronJob;
   }

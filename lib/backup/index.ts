@@ -9,6 +9,7 @@ export * from './folder-backup';
 export * from './recovery-target';
 export * from './restore-source';
 export * from './snapshot-backup';
+export * from './snapshot-drill';
 export * from './snapshot-job';
 export * from './store-access';
 export * from './store-address';

@@ -3,9 +3,11 @@ import type { Construct } from 'constructs';
 import type { PlainText } from '../config';
 import { Check } from '../core';
 import { ContainerKind, ResolvedResources, Resources, resolveResources } from '../pod';
-import { MIN_TOOL_MEMORY, PYTHON } from '../workload';
+import { MIN_TOOL_MEMORY, Metrics, PYTHON, checkAppMetrics } from '../workload';
+import { BACKUP_METRICS } from './alerts';
 import { BackupSchedule, ResolvedSchedule, resolveSchedule } from './backup-schedule';
 import { BackupStore } from './backup-store';
+import { ResolvedSnapshotDrill, SnapshotDrill, resolveSnapshotDrill } from './snapshot-drill';
 
 /** Scheduled backups of volumes as CSI VolumeSnapshots. */
 export interface SnapshotBackup extends BackupSchedule {
@@ -28,9 +30,23 @@ export interface SnapshotBackup extends BackupSchedule {
   readonly after?: string[];
 
   /**
+   * The restore test: a CronJob that restores the newest backup into temporary volumes, and runs your command on them.
+   *
+   * @default - no drill
+   */
+  readonly drill?: SnapshotDrill;
+
+  /**
+   * Prometheus metrics and alerts on the age and the result of backups and drills. The Deployment `<name>-backup-metrics` exports them.
+   *
+   * @default - scraped like the app, if it has `metrics`
+   */
+  readonly metrics?: Metrics;
+
+  /**
    * Requests and limits of the backup Job.
    *
-   * @default - 20m CPU with a limit of 500m; 96 MiB memory
+   * @default - 20m CPU, at most 500m; 96 MiB memory
    */
   readonly resources?: Resources;
 
@@ -48,6 +64,8 @@ export interface ResolvedSnapshotBackup extends ResolvedSchedule {
   readonly hooks: Pick<SnapshotBackup, 'before' | 'after'>;
   readonly resources: ResolvedResources;
   readonly image: string;
+  readonly drill?: ResolvedSnapshotDrill;
+  readonly metrics?: Metrics;
 }
 
 /** For `<name>-backup`, and the suffix of the Jobs of a CronJob. */
@@ -58,20 +76,22 @@ const CONTAINER: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', 
 export function resolveSnapshotBackup(scope: Construct, given: SnapshotBackup, plain: PlainText): ResolvedSnapshotBackup {
   const check = new Check(scope);
   const props = check.props('backup', given);
-  const { store, before, after, toolsImage: image = PYTHON.image } = props;
+  const { store, before, after, metrics, toolsImage: image = PYTHON.image } = props;
   const hooks = Object.entries({ before, after }).filter(([, command]) => command !== undefined);
-  const [snapshotClass, schedule, resources] = check.all(
+  const [snapshotClass, schedule, resources, drill] = check.all(
     () => {
       check.instance('backup.store', store, BackupStore, 'BackupStore.snapshots()');
       return store._snapshotClass(check, 'backup.store');
     },
     () => resolveSchedule(check, 'backup', props),
     () => resolveResources(scope, props.resources, CONTAINER, { prop: 'backup.resources', minMemory: MIN_TOOL_MEMORY }),
+    () => props.drill === undefined ? undefined : resolveSnapshotDrill(scope, props.drill, plain),
+    () => checkAppMetrics(check, metrics, () => [BACKUP_METRICS]),
     () => check.image('backup.toolsImage', image),
     () => check.each(hooks, ([hook, command]) => {
       check.command(`backup.${hook}`, command, 'name a program, or leave it out');
       plain.command(`backup.${hook}`, hook, command!);
     }),
   );
-  return { ...schedule, snapshotClass, resources, image, hooks: Object.fromEntries(hooks) };
+  return { ...schedule, snapshotClass, resources, image, drill, metrics, hooks: Object.fromEntries(hooks) };
 }

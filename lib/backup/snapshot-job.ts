@@ -1,14 +1,18 @@
-import { join } from 'path';
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
+import { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Files, SharedPrograms, emitVersionedFiles, referenceTo, script } from '../config';
+import { SharedPrograms, emitVersionedFiles, referenceTo } from '../config';
 import { Labels } from '../core';
-import { ImagePull, Metadata, Scheduling, resolveSecurity } from '../pod';
+import { emit } from '../manifest';
+import { ImagePull, Metadata, PodTemplate, Probe, Scheduling, Security, resolveSecurity } from '../pod';
 import { SNAPSHOT_GROUP, snapshotSuffix } from '../storage';
-import { JobWorkload, PYTHON, Permission, commonPrograms, memberNames } from '../workload';
+import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, commonPrograms, memberNames } from '../workload';
+import { BACKUP_METRICS, backupAlerts } from './alerts';
+import { backupPrograms } from './backup-programs';
 import { longestInterval } from './backup-schedule';
 import type { ResolvedSnapshotBackup } from './snapshot-backup';
+import type { ResolvedSnapshotDrill } from './snapshot-drill';
 
 /** The volumes of a backup. */
 interface SnapshotTargets {
@@ -25,6 +29,10 @@ interface SnapshotJobProps extends SnapshotTargets {
   readonly metadata?: Metadata;
   readonly imagePull?: ImagePull;
   readonly scheduling?: Scheduling;
+  /** The props of the app that the drill and the metrics default to. */
+  readonly app?: { readonly image: string; readonly security?: Security; readonly metrics?: Metrics };
+  /** Whether the owner has created the ConfigMap of the status. */
+  readonly hasStatus?: boolean;
 }
 
 const MOUNT_PATH = '/etc/backup';
@@ -32,47 +40,144 @@ const RETRIES = 2;
 /** The time for `after` when the pod is evicted, or has reached its deadline. */
 const TERMINATION_GRACE = Duration.minutes(2);
 const HISTORY = { successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 1 };
+/** A failed verification keeps its volumes, so it remains only long enough to read its logs. */
+const KEEP_VERIFICATION = Duration.hours(12);
+const EVENTS: Permission = { apiGroup: '', resource: 'events', verbs: ['create'] };
 
-/** The CronJob `<name>-backup`, which takes VolumeSnapshots and deletes expired ones. */
+/** The CronJob `<name>-backup`, which takes VolumeSnapshots and deletes expired ones, with its status, its drill and its metrics. */
 export class SnapshotJob extends Construct {
   public readonly cronJob: ApiObject;
 
+  private readonly status: string;
+  private readonly programs: k8s.VolumeProjection[];
+
   public constructor(scope: Construct, id: string, private readonly props: SnapshotJobProps) {
     super(scope, id);
-    const { name, groups, metadata, backup: { snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds } } = props;
-    const labels = new Labels(this, { instance: name, component: 'backup', partOf: metadata?.partOf, extra: metadata?.labels });
-    const settings = { name, groups, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds };
-    const data = { 'settings.json': `${JSON.stringify(settings, undefined, 2)}\n` };
-    const configMap = emitVersionedFiles(this, 'ConfigMap', { name: `${name}-backup`, labels: labels.all }, () => ({ data }));
-    const sources = [{ configMap: referenceTo(configMap) }, ...new SharedPrograms(this, 'snapshots').sourcesFor('backup', programs())];
-    const workload = this.createWorkload(labels);
-    workload.pod.addVolume({ name: 'backup', projected: { sources } }, { volume: 'backup', path: MOUNT_PATH, readOnly: true });
-    this.cronJob = workload.job;
+    const { name, app, hasStatus, backup: { drill, metrics } } = props;
+    const programs = { ...commonPrograms(), ...backupPrograms('shared', 'job', 'metrics', 'snapshots') };
+    this.programs = new SharedPrograms(this, 'snapshots').sourcesFor('backup', programs);
+    this.status = `${name}-backup-status`;
+    if (!hasStatus) {
+      // without `data`, so that an apply keeps the results
+      emit(this, 'Status', k8s.KubeConfigMap, { metadata: { name: this.status, labels: this.labelsOf('backup').all }, props: {}, fields: ['data'] });
+    }
+    this.cronJob = this.emitBackup(new Construct(this, 'backup'));
+    if (drill !== undefined) {
+      this.emitDrill(new Construct(this, 'drill'), drill);
+      this.emitVerification(new Construct(this, 'verify'), drill);
+    }
+    if (metrics ?? app?.metrics) {
+      this.emitExporter(new Construct(this, 'backup-metrics'));
+    }
   }
 
-  private createWorkload(labels: Labels): JobWorkload {
-    const { name, imagePull: pull, scheduling, backup: { image, resources, schedule, timeZone, suspend, deadlineSeconds } } = this.props;
-    const { user, ...groups } = resolveSecurity(this, 'security', undefined, PYTHON.user);
-    return new JobWorkload(this, 'Workload', {
-      name: `${name}-backup`,
-      labels,
-      user,
-      account: { permissions: this.permissions(), annotations: {}, callsApiServer: true },
-      pod: { pull, scheduling, ...groups },
-      terminationGrace: TERMINATION_GRACE,
-      container: { name: 'backup', image, resources, command: ['python3', `${MOUNT_PATH}/volume_snapshots.py`, `${MOUNT_PATH}/settings.json`] },
+  private emitBackup(scope: Construct): ApiObject {
+    const { groups, backup: { schedule, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds } } = this.props;
+    const { pod, job } = new JobWorkload(scope, 'Workload', {
+      ...this.toolPod(scope, 'volume_snapshots.py', this.backupPermissions()),
       run: { deadlineSeconds, retries: RETRIES },
-      // a missed run starts late instead of being skipped
-      repeat: { schedule, timeZone, suspend, startingDeadlineSeconds: longestInterval(schedule), concurrencyPolicy: 'Forbid', ...HISTORY },
+      repeat: this.repeat(schedule),
+    });
+    this.mountPrograms(scope, pod, { groups, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds });
+    return job;
+  }
+
+  private emitDrill(scope: Construct, { schedule, storageClassName }: ResolvedSnapshotDrill): void {
+    const { name, backup: { deadlineSeconds } } = this.props;
+    const { pod } = new JobWorkload(scope, 'Workload', {
+      ...this.toolPod(scope, 'snapshot_drill.py', [
+        { apiGroup: SNAPSHOT_GROUP, resource: 'volumesnapshots', verbs: ['list'] },
+        { apiGroup: 'batch', resource: 'cronjobs', verbs: ['get'], names: [`${name}-verify`] },
+        { apiGroup: 'batch', resource: 'jobs', verbs: ['create', 'get', 'delete'] },
+        this.statusPermission('patch'),
+        EVENTS,
+      ]),
+      run: { deadlineSeconds, retries: 0 },
+      repeat: this.repeat(schedule),
+    });
+    this.mountPrograms(scope, pod, { storageClass: storageClassName });
+  }
+
+  /** The template of the drill's Jobs. As a suspended CronJob, it is subject to patches, linters and admission policies. */
+  private emitVerification(scope: Construct, drill: ResolvedSnapshotDrill): void {
+    const { app, backup: { deadlineSeconds } } = this.props;
+    const { command, resources, schedule, image = app!.image, security = app?.security } = drill;
+    new JobWorkload(scope, 'Workload', {
+      ...this.podOf(scope, { image, command, resources }, security),
+      run: { deadlineSeconds, retries: 0, keepForSeconds: KEEP_VERIFICATION.toSeconds() },
+      repeat: { ...this.repeat(schedule), suspend: true },
     });
   }
 
-  private permissions(): Permission[] {
+  private emitExporter(scope: Construct): void {
+    const { app, backup: { schedule, drill, deadlineSeconds, metrics } } = this.props;
+    const tool = this.toolPod(scope, 'snapshot_exporter.py', [this.statusPermission('get')]);
+    const ports = [BACKUP_METRICS];
+    const container = { ...tool.container, ports, readiness: Probe.http('/metrics'), liveness: Probe.tcp() };
+    const { pod, networkPolicy } = new StatelessWorkload(scope, 'Workload', { ...tool, container, replicas: 1, singleton: true });
+    this.mountPrograms(scope, pod, { port: BACKUP_METRICS.port, tasks: drill ? ['backup', 'drill'] : ['backup'] });
+    const ages = { backup: longestInterval(schedule) + deadlineSeconds, drill: drill && longestInterval(drill.schedule) + deadlineSeconds };
+    const alerts = backupAlerts(scope, tool.name, ages, Duration.seconds(ages.backup));
+    const target = { name: tool.name, labels: tool.labels, ports, networkPolicy };
+    if (metrics === undefined) {
+      app!.metrics!._emitFor(scope, target, alerts);
+    } else {
+      metrics._emitForMembers(scope, target, { port: BACKUP_METRICS.name, alerts });
+    }
+  }
+
+  /** The pods of `<name>-<id of the scope>`. */
+  private podOf(scope: Construct, container: Omit<ProgramPodProps['container'], 'name'>, security?: Security, defaultUser?: number): ProgramPodProps {
+    const { name, imagePull: pull, scheduling } = this.props;
+    const { id } = scope.node;
+    const { user, writableRoot, ...groups } = resolveSecurity(scope, 'security', security, defaultUser);
+    return {
+      name: `${name}-${id}`,
+      labels: this.labelsOf(id),
+      user,
+      pod: { pull, scheduling, ...groups },
+      terminationGrace: TERMINATION_GRACE,
+      container: { ...container, name: id, writableRoot },
+    };
+  }
+
+  private toolPod(scope: Construct, program: string, permissions: Permission[]): ProgramPodProps {
+    const { image, resources } = this.props.backup;
+    const command = [...PYTHON.interpreter, `${MOUNT_PATH}/${program}`, `${MOUNT_PATH}/settings.json`];
+    const account = { permissions, annotations: {}, callsApiServer: true };
+    return { ...this.podOf(scope, { image, command, resources }, undefined, PYTHON.user), account };
+  }
+
+  private mountPrograms(scope: Construct, pod: PodTemplate, settings: object): void {
+    const [{ name }, { id }] = [this.props, scope.node];
+    const data = { 'settings.json': `${JSON.stringify({ name, ...settings }, undefined, 2)}\n` };
+    const configMap = emitVersionedFiles(scope, 'ConfigMap', { name: `${name}-${id}`, labels: this.labelsOf(id).all }, () => ({ data }));
+    const sources = [{ configMap: referenceTo(configMap) }, ...this.programs];
+    pod.addVolume({ name: 'backup', projected: { sources } }, { volume: 'backup', path: MOUNT_PATH, readOnly: true });
+  }
+
+  private labelsOf(component: string): Labels {
+    const { name, metadata } = this.props;
+    return new Labels(this, { instance: name, component, partOf: metadata?.partOf, extra: metadata?.labels });
+  }
+
+  /** A missed run starts late instead of being skipped. */
+  private repeat(schedule: string): RepeatProps {
+    const { timeZone, suspend } = this.props.backup;
+    return { schedule, timeZone, suspend, startingDeadlineSeconds: longestInterval(schedule), concurrencyPolicy: 'Forbid', ...HISTORY };
+  }
+
+  private statusPermission(verb: string): Permission {
+    return { apiGroup: '', resource: 'configmaps', verbs: [verb], names: [this.status] };
+  }
+
+  private backupPermissions(): Permission[] {
     const { groups, pods, backup: { hooks } } = this.props;
     return [
       { apiGroup: SNAPSHOT_GROUP, resource: 'volumesnapshots', verbs: ['create', 'get', 'list', 'delete'] },
       { apiGroup: '', resource: 'persistentvolumeclaims', verbs: ['get'], names: groups.flatMap(Object.keys) },
-      { apiGroup: '', resource: 'events', verbs: ['create'] },
+      this.statusPermission('patch'),
+      EVENTS,
       ...(Object.keys(hooks).length === 0 ? [] : [
         { apiGroup: '', resource: 'pods', verbs: ['list'] },
         // a WebSocket starts with a GET request, for which newer API servers also require `create`
@@ -87,13 +192,4 @@ export function memberTargets(name: string, members: number, volumes: string[]):
   const pods = memberNames(name, members);
   const claimsOf = (pod: string, ordinal: number) => [...volumes].sort().map((volume) => [`${volume}-${pod}`, snapshotSuffix(volume, ordinal)]);
   return { pods, groups: pods.map((pod, ordinal) => Object.fromEntries(claimsOf(pod, ordinal))) };
-}
-
-function programs(): Files {
-  const read = (folder: string, ...files: string[]) => files.map((file) => [file, script(join(__dirname, 'programs', folder), file)]);
-  return Object.fromEntries([
-    ...['http_client.py', 'kube_api.py'].map((file) => [file, commonPrograms()[file]]),
-    ...read('job', 'retention.py'),
-    ...read('snapshots', 'pod_exec.py', 'snapshot_hooks.py', 'volume_snapshots.py'),
-  ]);
 }

@@ -532,8 +532,14 @@ export const STRUCTS = {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'security'],
   },
   SnapshotBackup: {
-    props: ['schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'before', 'after', 'resources', 'toolsImage'],
-    struct: { retention: 'BackupRetention', resources: 'Resources' },
+    props: [
+      'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'before', 'after', 'drill', 'metrics', 'resources', 'toolsImage',
+    ],
+    struct: { retention: 'BackupRetention', drill: 'SnapshotDrill', resources: 'Resources' },
+  },
+  SnapshotDrill: {
+    props: ['command', 'image', 'schedule', 'resources', 'security', 'storageClass'],
+    struct: { resources: 'Resources', security: 'Security' },
   },
   SnapshotSource: {
     props: ['backup'],

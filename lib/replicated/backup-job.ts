@@ -49,7 +49,8 @@ export function emitBackups(parent: Construct, cluster: Cluster, ofMembers: Netw
 export function emitSnapshotBackup(scope: Construct, cluster: Cluster): { [suffix: string]: ApiObject } {
   const { name, members, metadata, imagePull, storage, snapshots: { backup } } = cluster;
   const props = { name, metadata, imagePull, scheduling: toolPodOptions(cluster).scheduling, ...memberTargets(name, members, [storage.claim.name]) };
-  return backup === undefined ? {} : { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup }).cronJob };
+  const hasStatus = cluster.restoreFrom !== undefined;
+  return backup === undefined ? {} : { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup, hasStatus }).cronJob };
 }
 
 /** The CronJob of one type of backup, or of the drill. */

@@ -1,6 +1,6 @@
-import { Chart, Duration } from 'cdk8s';
+import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { MaximumAges, backupAlerts, backupPrograms, longestInterval } from '../backup';
+import { BACKUP_METRICS, MaximumAges, ResolvedSchedule, backupAlerts, backupPrograms, longestInterval } from '../backup';
 import type { Files } from '../config';
 import type { Labels } from '../core';
 import type { NetworkPolicy } from '../network';
@@ -9,25 +9,26 @@ import type { Permission } from '../workload';
 import { isSuspended, statusName } from './backup-config';
 import type { Cluster } from './cluster';
 
-const METRICS: ContainerPort = { name: 'metrics', port: 9090 };
 /** A mark is written every minute, so the archive of an idle database advances too. */
 const MAXIMUM_ARCHIVE_AGE = Duration.minutes(10);
 
 /** The part of the controller that reports the status of backups, and requests the first backup (backup_monitor.py). */
 export class BackupMonitor {
-  public readonly programs: Files = backupPrograms('shared', 'controller');
+  public readonly programs: Files = backupPrograms('shared', 'metrics', 'controller');
   public readonly ports?: ContainerPort[];
   public readonly permissions: Permission[];
   /** The key `backupStatus` of the controller's configuration. */
   public readonly config: object;
 
+  private readonly schedule: ResolvedSchedule;
   private readonly ages: MaximumAges;
 
   public constructor(private readonly cluster: Cluster) {
     const cronJob = `${cluster.name}-backup`;
-    const { endpoint, bucket, path } = cluster.backup!.facts.location;
-    this.ages = maximumAges(cluster);
-    this.ports = cluster.metrics && [METRICS];
+    const store = cluster.backup?.facts.location;
+    const { schedule, suspend, deadlineSeconds } = this.schedule = cluster.backup ?? cluster.snapshots.backup!;
+    this.ages = store ? maximumAges(cluster) : { backup: longestInterval(schedule) + deadlineSeconds };
+    this.ports = cluster.metrics && [BACKUP_METRICS];
     this.permissions = [
       { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
       // an earlier lastScheduleTime starts a run. With permission to create Jobs instead, the controller could mount any Secret
@@ -36,9 +37,9 @@ export class BackupMonitor {
     this.config = {
       cronJob,
       // a new location clears the results, and starts a backup
-      location: `${endpoint}/${bucket}/${path}`,
-      suspended: isSuspended(cluster),
-      fullIntervalSeconds: longestInterval(cluster.backup!.schedule),
+      location: store ? `${store.endpoint}/${store.bucket}/${store.path}` : 'volume snapshots',
+      suspended: store ? isSuspended(cluster) : suspend,
+      fullIntervalSeconds: longestInterval(schedule),
       maximumAgeSeconds: this.ages,
       drill: this.ages.drill !== undefined,
       archive: this.ages.archive !== undefined,
@@ -48,10 +49,8 @@ export class BackupMonitor {
 
   /** Creates the PodMonitor and the alerts of the controller, if the cluster has `metrics`. */
   public emitMetrics(scope: Construct, name: string, labels: Labels, networkPolicy: NetworkPolicy): void {
-    const { namespace } = Chart.of(scope);
-    const selector = `${namespace === undefined ? '' : `namespace="${namespace}",`}pod=~"${name}-.+"`;
-    const alerts = backupAlerts(selector, this.ages, Duration.seconds(this.cluster.backup!.deadlineSeconds));
-    this.cluster.metrics?._emitFor(scope, { name, labels, ports: [METRICS], networkPolicy }, alerts);
+    const alerts = backupAlerts(scope, name, this.ages, Duration.seconds(this.schedule.deadlineSeconds));
+    this.cluster.metrics?._emitFor(scope, { name, labels, ports: [BACKUP_METRICS], networkPolicy }, alerts);
   }
 }
 

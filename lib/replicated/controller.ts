@@ -44,7 +44,7 @@ export class Controller extends Construct {
     this.spec = cluster.spec.controller!;
     this.name = `${cluster.name}-controller`;
     this.labels = new Labels(this, { instance: cluster.name, component: 'controller', product, partOf, extra });
-    this.backups = cluster.backup && new BackupMonitor(cluster);
+    this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(cluster);
     this.permissions = [...this.allPermissions(), ...this.backups?.permissions ?? []];
     const sources = this.emitFiles();
     const workload = this.createWorkload();

@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'util';
 import type { Construct } from 'constructs';
-import { BackupStoreType, ClusterBackup, ResolvedSnapshotBackup, RestoreSource, resolveSnapshotBackup } from '../backup';
+import { BackupStore, BackupStoreType, ClusterBackup, ResolvedSnapshotBackup, RestoreSource, resolveSnapshotBackup } from '../backup';
 import { PlainText } from '../config';
 import { Check, propsOf, quote } from '../core';
 
@@ -27,7 +28,9 @@ export function usesSnapshots(given: ClusterBackup | RestoreSource | undefined):
 export function resolveSnapshots(scope: Construct, name: string, component: string, props: BackupProps): ClusterSnapshots {
   const check = new Check(scope);
   check.each(['backup', 'restoreFrom'] as const, (prop) => check.that(component === 'database' || !usesSnapshots(props[prop]),
-    `${prop}.store must be an object store, got BackupStore.snapshots(): use one such as BackupStore.s3()`));
+    `${prop}.store must be an object store, got BackupStore.snapshots(), which can't capture a running broker consistently: use one such as BackupStore.s3()`));
+  check.that(!usesSnapshots(props.restoreFrom) || props.backup === undefined || usesSnapshots(props.backup),
+    'restoreFrom has volume snapshots, and backup an object store, whose archive may be ahead of them: restore without backup, then add it with a new path');
   const [backup, restoreFrom] = check.all(
     () => usesSnapshots(props.backup) ? resolveBackup(scope, props.backup!) : undefined,
     () => usesSnapshots(props.restoreFrom) ? backupName(check, name, props.restoreFrom!) : undefined,
@@ -37,12 +40,15 @@ export function resolveSnapshots(scope: Construct, name: string, component: stri
 
 function resolveBackup(scope: Construct, backup: ClusterBackup): ResolvedSnapshotBackup {
   const check = new Check(scope);
-  checkOnly(check, 'backup', backup, propsOf('SnapshotBackup'));
-  return resolveSnapshotBackup(scope, backup, new PlainText(check, {}));
+  const { drill, ...others } = backup;
+  checkOnly(check, 'backup', isDeepStrictEqual(drill, { enabled: false }) ? others : backup, [...propsOf('BackupSchedule'), 'store', 'resources']);
+  return resolveSnapshotBackup(scope, others, new PlainText(check, {}));
 }
 
 function backupName(check: Check, name: string, source: RestoreSource): string {
   const { path } = source;
+  check.instance('restoreFrom.store', source.store, BackupStore, 'BackupStore.snapshots()');
+  source.store._snapshotClass(check, 'restoreFrom.store');
   checkOnly(check, 'restoreFrom', source, ['store', 'path']);
   check.that(typeof path === 'string' && TIMESTAMP.test(path) && path.replace(TIMESTAMP, '') === name,
     `restoreFrom.path must be a snapshot backup of a database with the same name, such as '${name}-20261124-020000', got ${quote(path)}: `

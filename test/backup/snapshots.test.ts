@@ -1,17 +1,23 @@
 import { Chart, Size } from 'cdk8s';
-import { BackupStore, FolderBackup, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
+import { BackupStore, FolderBackup, Metrics, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
 import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
+import { aStore } from './given';
 
 const store = BackupStore.snapshots();
 const size = Size.gibibytes(1);
 const volumes = { '/logs': Volume.perPod(size, { name: 'logs' }), '/data': Volume.perPod(size) };
 const restoreFrom = { backup: 'queue-20261124-020000' };
 
+const drill = { command: ['queue', 'verify'] };
+
 const anApp = (props: Partial<StatefulAppProps> = {}) => Chart.of(aStatefulApp(aChart(), { members: 2, volumes, ...props }));
 const settingsOf = (chart: Chart) => JSON.parse(objectsOf(chart).find(({ data }) => data?.['settings.json']).data['settings.json']);
 const execRules = (chart: Chart, role: string) => objectOf(chart, 'Role', role).rules.filter(({ resources }: any) => resources[0] === 'pods/exec');
+
+const alertsOf = (chart: Chart, name: string) => objectOf(chart, 'PrometheusRule', name).spec.groups[0].rules.map(({ alert }: any) => alert);
+const BACKUP_ALERTS = ['BackupStatusMissing', 'BackupMissing', 'BackupTooOld', 'BackupFailed'];
 
 function aFolderBackup(backup: SnapshotBackup): Chart {
   const chart = aChart();
@@ -45,8 +51,34 @@ describe('backup of a StatefulApp', () => {
   });
 
   test.each(KUBERNETES_MINORS)('is valid for Kubernetes %s', (minor) => {
-    const objects = objectsOf(anApp({ backup: { store, before: ['sync'] }, restoreFrom }));
+    const objects = objectsOf(anApp({ backup: { store, before: ['sync'], drill }, restoreFrom }));
     expect([...objects.flatMap((object) => schemaErrors(object, minor)), ...brokenReferences(objects)]).toEqual([]);
+  });
+});
+
+describe('the drill of a StatefulApp', () => {
+  test('runs weekly, with the image and the user of the app, and without a token for the command', () => {
+    const chart = anApp({ image: 'ghcr.io/acme/queue:9.0.0', security: { user: 20_000 }, backup: { store, drill } });
+    expect(objectOf(chart, 'CronJob', 'queue-drill').spec).toMatchObject({ schedule: '0 5 * * 0', suspend: false });
+    const { suspend, jobTemplate } = objectOf(chart, 'CronJob', 'queue-verify').spec;
+    expect([suspend, jobTemplate.spec.template.spec]).toMatchObject([true, {
+      automountServiceAccountToken: false, securityContext: { runAsUser: 20_000 }, containers: [{ image: 'ghcr.io/acme/queue:9.0.0', ...drill }],
+    }]);
+  });
+});
+
+describe('the metrics of snapshots', () => {
+  const metrics = Metrics.prometheus({ labels: { release: 'main' } });
+
+  test('are scraped like the app', () => {
+    const chart = anApp({ metrics, backup: { store, drill } });
+    expect(alertsOf(chart, 'queue-backup-metrics')).toEqual([...BACKUP_ALERTS, 'RestoreDrillFailed', 'RestoreDrillTooOld']);
+    expect(objectOf(chart, 'PodMonitor', 'queue-backup-metrics').metadata.labels.release).toBe('main');
+  });
+
+  test('need a pod only if they are requested', () => {
+    expect(alertsOf(aFolderBackup({ store, metrics }), 'uploads-backup-metrics')).toEqual(BACKUP_ALERTS);
+    expect(objectsOf(aFolderBackup({ store })).map(({ kind }) => kind)).not.toContain('Deployment');
   });
 });
 
@@ -83,8 +115,18 @@ describe('a database with a snapshot store', () => {
     expect(objectOf(chart, 'PersistentVolumeClaim', 'data-orders-2').spec.dataSource.name).toBe('orders-20261124-020000-data-2');
   });
 
-  test('has the same members and controller as without backups', () => {
-    expect(objectsOf(chart)).toEqual(expect.arrayContaining(objectsOf(aDatabase(aChart()))));
+  test('has the same members as without backups', () => {
+    expect(objectOf(chart, 'StatefulSet', 'orders')).toEqual(aDatabase(aChart()).statefulSet.toJson());
+  });
+
+  test('has the alerts of its controller', () => {
+    const database = aDatabase(aChart(), { backup: { store, drill: { enabled: false } }, metrics: Metrics.prometheus() });
+    expect(alertsOf(Chart.of(database), 'orders-controller')).toEqual(BACKUP_ALERTS);
+  });
+
+  test('can be restored from an object store', () => {
+    const database = aDatabase(aChart(), { backup: { store }, restoreFrom: { store: aStore(), path: 'old/orders' } });
+    expect(objectsOf(database).filter(({ metadata }) => metadata.name === 'orders-backup-status')).toHaveLength(1);
   });
 });
 
@@ -97,6 +139,9 @@ describe('invalid snapshot props', () => {
     ['[shop/queue] name must have at most 45 characters', () => anApp({ name: 'a'.repeat(46), backup: { store } })],
     ['[shop/queue] restoreFrom.backup must be the name of an object', () => anApp({ restoreFrom: { backup: 'A' } })],
     ['[shop/backup] backup.after: the value of --password looks like a secret', () => aFolderBackup({ store, after: ['thaw', '--password', 'hunter22'] })],
+    ['[shop/backup] backup.drill.image is missing', () => aFolderBackup({ store, drill })],
+    ['[shop/queue] backup.drill.command is empty', () => anApp({ backup: { store, drill: { command: [] } } })],
+    ['[shop/orders] restoreFrom has volume snapshots, and backup an object store', () => aDatabase(aChart(), { backup: { store: aStore() }, restoreFrom: { store, path: 'orders-20261124-020000' } })],
     ['[shop/uploads] restoreFrom and adopt contradict each other', () => new PersistentFolder(aChart(), 'uploads', { size, restoreFrom, adopt: {} })],
     ['[shop/orders] backup.drill doesn\'t apply to volume snapshots', () => aDatabase(aChart(), { backup: { store, drill: {} } })],
     ['[shop/orders] restoreFrom.standby doesn\'t apply to volume snapshots', () => aDatabase(aChart(), { restoreFrom: { store, path: 'a', standby: true } })],

@@ -56,7 +56,7 @@ class Backup(unittest.TestCase):
     def call(self, method: str, path: str, body: Optional[dict] = None, **_: object) -> dict:
         if method != 'GET':
             self.step('%s %s' % (method, (body['metadata']['name'] if body else path)[-1]))
-        return {'items': self.pods, 'metadata': {'uid': 'uid'}, 'status': {'phase': 'Bound', **self.status}}
+        return {'items': self.pods, 'metadata': {'uid': 'uid'}, 'status': {'phase': 'Bound', 'capacity': {'storage': '1Gi'}, **self.status}}
 
     def test_one_member_is_frozen_at_a_time(self) -> None:
         volume_snapshots.Backup(SETTINGS).take()

@@ -1,16 +1,13 @@
 """Turns the status of backups, drills and log archiving into problems, Events and Prometheus metrics."""
-import http.server
-import socket
-import threading
 import time
 from typing import Callable, Dict, List, Optional
 
 import backup_status
+from backup_metrics import gauges, is_alive, serve
 from first_backup import FirstBackup, is_ready
 from hooks import Problem
 from status_report import timestamp
 
-KILLED_AFTER_SECONDS = 4 * backup_status.HEARTBEAT_SECONDS
 SUBJECTS = {'backup': 'the last backup', 'drill': 'the last restore drill', 'archive': 'log archiving'}
 OVERDUE = {
     'backup': 'no backup has succeeded since %s: check its CronJob and its Jobs',
@@ -64,8 +61,7 @@ class BackupMonitor:
         return {**self.recorded, **self.observed}.get('%s.%s' % (task, kind))
 
     def is_running(self, task: str) -> bool:
-        heartbeat = self.entry(task, 'running')
-        return bool(heartbeat) and time.time() - heartbeat['at'] <= KILLED_AFTER_SECONDS
+        return is_alive(self.entry(task, 'running'))
 
     def problem(self, task: str) -> Optional[Problem]:
         failure = self.failure(task)
@@ -88,28 +84,5 @@ class BackupMonitor:
 
     def metrics(self) -> str:
         """Empty until the status has been read, so that a restart of the controller raises no alert."""
-        values = {}
-        for task in self.tasks if self.recorded is not None else ():
-            values[task + '_last_success_timestamp_seconds'] = (self.entry(task, 'success') or {}).get('at', 0)
-            values[task + '_failed'] = bool(self.failure(task))
-        return ''.join('# TYPE cdk8s_patterns_%s gauge\ncdk8s_patterns_%s %d\n' % (name, name, value) for name, value in values.items())
-
-
-class Server(http.server.ThreadingHTTPServer):
-    address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
-
-
-def serve(port: int, metrics: Callable[[], str]) -> Server:
-    class Handler(http.server.BaseHTTPRequestHandler):
-        timeout = 10
-
-        def do_GET(self) -> None:
-            body = metrics().encode()
-            self.send_response_only(200)
-            self.send_header('Content-Type', 'text/plain; version=0.0.4')
-            self.end_headers()
-            self.wfile.write(body)
-
-    server = Server(('', port), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    return server
+        tasks = self.tasks if self.recorded is not None else ()
+        return ''.join(gauges(task, self.entry(task, 'success'), bool(self.failure(task))) for task in tasks)

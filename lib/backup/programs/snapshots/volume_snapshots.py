@@ -1,19 +1,19 @@
 """Takes one backup as VolumeSnapshots, and deletes expired backups. The argument is the file with the settings (snapshot-job.ts)."""
 import contextlib
 import json
-import signal
-import sys
 import time
 from typing import Collection, Dict, List, Optional
 
 import kube_api
 import retention
 import snapshot_hooks
+import snapshot_task
 
-API = 'snapshot.storage.k8s.io/v1'
+GROUP = 'snapshot.storage.k8s.io'
+API = GROUP + '/v1'
 # Labels: the construct, and the backup that a snapshot is part of.
 OWNER, BACKUP = 'cdk8s-patterns/backup-of', 'cdk8s-patterns/backup'
-# An annotation: JSON with the UID of the `claim`, and with the time (`at`) and the number of `snapshots` of the backup.
+# An annotation: JSON with the UID of the `claim` and its `size`, and with the time (`at`) and the number of `snapshots` of the backup.
 DETAILS = 'cdk8s-patterns/snapshot'
 # How long a program may remain frozen for the driver. The upload, which can take hours, comes after `after`.
 CUT_SECONDS = 300
@@ -21,17 +21,11 @@ POLL_SECONDS = 0.5
 MAX_POLL_SECONDS = 15
 
 
-def main(settings: dict) -> None:
-    # process 1 has no default handler. The exception makes `after` run.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit('the pod was terminated'))
-    try:
-        backup = Backup(settings)
-        backup.take()
-        backup.delete_expired()
-    except (OSError, SystemExit) as error:
-        report(settings['name'], 'Warning', 'BackupFailed', 'backup failed: %s' % error)
-        sys.exit(1)
-    report(settings['name'], 'Normal', 'BackupSucceeded', 'backup %s is complete' % backup.name)
+def back_up(settings: dict) -> str:
+    backup = Backup(settings)
+    backup.take()
+    backup.delete_expired()
+    return '%s is complete' % backup.name
 
 
 class Backup:
@@ -39,7 +33,7 @@ class Backup:
         self.settings = settings
         self.started = int(time.time())
         self.name = '%s-%s' % (settings['name'], time.strftime('%Y%m%d-%H%M%S', time.gmtime(self.started)))
-        self.uids = {claim: uid_of(claim) for group in settings['groups'] for claim in group}
+        self.claims = {claim: details_of(claim) for group in settings['groups'] for claim in group}
         self.created: List[str] = []
 
     def take(self) -> None:
@@ -56,7 +50,7 @@ class Backup:
             raise
 
     def create(self, claim: str, name: str) -> str:
-        details = json.dumps({'claim': self.uids[claim], 'at': self.started, 'snapshots': len(self.uids)})
+        details = json.dumps({**self.claims[claim], 'at': self.started, 'snapshots': len(self.claims)})
         kube_api.call('POST', snapshots_path(), {
             'apiVersion': API, 'kind': 'VolumeSnapshot',
             'metadata': {'name': name, 'labels': {OWNER: self.settings['name'], BACKUP: self.name}, 'annotations': {DETAILS: details}},
@@ -66,8 +60,8 @@ class Backup:
         return name
 
     def delete_expired(self) -> None:
-        snapshots = kube_api.call('GET', snapshots_path('?labelSelector=%s%%3D%s' % (OWNER, self.settings['name'])), timeout=30)['items']
-        for name in expired(snapshots, self.uids.values(), self.settings.get('retentionDays'), self.settings['retentionCount']):
+        snapshots, uids = snapshots_of(self.settings['name']), [details['claim'] for details in self.claims.values()]
+        for name in expired(snapshots, uids, self.settings.get('retentionDays'), self.settings['retentionCount']):
             kube_api.call('DELETE', snapshots_path('/' + name), timeout=30)
             print('deleted the expired snapshot %s' % name, flush=True)
 
@@ -77,17 +71,31 @@ def expired(snapshots: List[dict], uids: Collection[str], days: Optional[int], c
 
     Backups of none of the current claims never expire: an app that was recreated with empty volumes must not replace the backups of its data.
     """
+    current = {name: parts for name, parts in by_backup(snapshots).items() if any(part['claim'] in uids for part in parts)}
+    complete = complete_backups(current)
+    kept = complete.keys() - retention.expired(complete, days, count, now)
+    oldest_kept = min((complete[name] for name in kept), default=0)
+    return [part['name'] for parts in current.values() for part in parts if part['at'] < oldest_kept]
+
+
+def snapshots_of(owner: str) -> List[dict]:
+    return kube_api.call('GET', snapshots_path('?labelSelector=%s%%3D%s' % (OWNER, owner)), timeout=30)['items']
+
+
+def by_backup(snapshots: List[dict]) -> Dict[str, List[dict]]:
+    """Returns the DETAILS, the `name` and the state (`ready`) of the snapshots of each backup. Omits those that were created manually."""
     backups: Dict[str, List[dict]] = {}
     for snapshot in snapshots:
         metadata = snapshot['metadata']
         if BACKUP in metadata['labels'] and DETAILS in metadata.get('annotations', {}) and 'deletionTimestamp' not in metadata:
             part = {**json.loads(metadata['annotations'][DETAILS]), 'name': metadata['name'], 'ready': snapshot.get('status', {}).get('readyToUse')}
             backups.setdefault(metadata['labels'][BACKUP], []).append(part)
-    current = {name: parts for name, parts in backups.items() if any(part['claim'] in uids for part in parts)}
-    complete = {name: parts[0]['at'] for name, parts in current.items() if sum(bool(part['ready']) for part in parts) == parts[0]['snapshots']}
-    kept = complete.keys() - retention.expired(complete, days, count, now)
-    oldest_kept = min((complete[name] for name in kept), default=0)
-    return [part['name'] for parts in current.values() for part in parts if part['at'] < oldest_kept]
+    return backups
+
+
+def complete_backups(backups: Dict[str, List[dict]]) -> Dict[str, float]:
+    """Returns the time of each backup whose snapshots all exist and are ready."""
+    return {name: parts[0]['at'] for name, parts in backups.items() if sum(bool(part['ready']) for part in parts) == parts[0]['snapshots']}
 
 
 def wait_for(names: List[str], field: str, seconds: float) -> None:
@@ -113,29 +121,16 @@ def status_of(name: str) -> dict:
         return {'error': {'message': str(error)}}
 
 
-def uid_of(name: str) -> str:
+def details_of(name: str) -> Dict[str, str]:
     claim = kube_api.call('GET', '/api/v1/namespaces/%s/persistentvolumeclaims/%s' % (kube_api.read('namespace'), name), timeout=30)
     if claim['status'].get('phase') != 'Bound':
         raise OSError('the claim %s isn\'t bound to a volume' % name)
-    return claim['metadata']['uid']
+    return {'claim': claim['metadata']['uid'], 'size': claim['status']['capacity']['storage']}
 
 
 def snapshots_path(suffix: str = '') -> str:
     return '/apis/%s/namespaces/%s/volumesnapshots%s' % (API, kube_api.read('namespace'), suffix)
 
 
-def report(name: str, severity: str, reason: str, message: str) -> None:
-    """Logs the result, and creates an Event of the CronJob."""
-    print(message, flush=True)
-    namespace, now = kube_api.read('namespace'), time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())
-    with contextlib.suppress(OSError):
-        kube_api.call('POST', '/api/v1/namespaces/%s/events' % namespace, {
-            'metadata': {'generateName': name + '-backup-'}, 'type': severity, 'reason': reason, 'message': message,
-            'involvedObject': {'apiVersion': 'batch/v1', 'kind': 'CronJob', 'namespace': namespace, 'name': name + '-backup'},
-            'firstTimestamp': now, 'lastTimestamp': now,
-        })
-
-
 if __name__ == '__main__':
-    with open(sys.argv[1], encoding='utf-8') as file:
-        main(json.load(file))
+    snapshot_task.run('backup', back_up)

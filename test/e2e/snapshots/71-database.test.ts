@@ -1,11 +1,10 @@
 import { App, Chart, Size } from 'cdk8s';
-import { BackupStore, DatabaseEngine, Engine, HostSpread, MysqlVersion, PostgresVersion, ReplicatedDatabase, StorageClass } from '../../lib';
-import { NAMESPACE, apply, createNamespaces, kubectl, list, waitFor } from './cluster';
-import { MEMBERS, SELECTOR, engine, memberPods, settled, switchOver } from './engine';
-import { print, scenarioIf } from './scenario';
-import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, backUp } from './snapshots';
-import { restartApp } from './start-app';
-import { ROLLED_SECONDS, SETTLED_SECONDS } from './time-budgets';
+import { BackupStore, DatabaseEngine, Engine, HostSpread, MysqlVersion, PostgresVersion, ReplicatedDatabase, StorageClass } from '../../../lib';
+import { NAMESPACE, apply, kubectl, list, waitFor } from '../cluster';
+import { MEMBERS, engine, memberPods, settled, switchOver } from '../engine';
+import { print, scenarioIf } from '../scenario';
+import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, backUp, runSection } from './jobs';
+import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
 
 const ENGINES: Record<string, Engine | undefined> = {
   postgresql: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }),
@@ -23,7 +22,7 @@ function synth(node: string, path?: string): string {
     storage: { size: Size.gibibytes(10), storageClass: StorageClass.existing(SNAPSHOT_CLASS) },
     resources: { cpu: '50m' },
     scheduling: { hostSpread: HostSpread.PREFERRED, nodeSelector: { [HOSTNAME]: node } },
-    backup: { store, suspend: true },
+    backup: { store },
     restoreFrom: path === undefined ? undefined : { store, path },
   });
   return App.of(chart).synthYaml();
@@ -37,25 +36,22 @@ async function write(sql: string): Promise<void> {
 const rowsOn = async (member: string): Promise<string> => (await engine.lifecycle!.asSuperuser(member, 'select id from e2e.marks order by id')).join();
 
 describe('a database with volume snapshots', () => {
-  if (isPossible) afterAll(() => restartApp());
-
   scenarioIf(isPossible, 'it needs a database and a VolumeSnapshotClass', 'is restored on another node, also after a later switchover', async () => {
     const [first, second] = (await list('nodes')).slice(-2).map(({ metadata }) => metadata.labels![HOSTNAME]);
-    await createNamespaces();
     await apply(synth(first));
     await write('create schema e2e; create table e2e.marks (id int primary key); insert into e2e.marks values (1)');
+    await waitFor('the first backup', SETTLED_SECONDS, async () =>
+      (await kubectl(['events', '--for', `statefulset/${engine.cluster}`])).includes('BackupSucceeded'));
     const backup = await backUp(engine.cluster);
     const { primary, members } = await settled();
     await switchOver(members.find((member) => member !== primary.metadata.name)!);
     await write('insert into e2e.marks values (2)');
 
-    await kubectl(['delete', `deployment/${engine.cluster}-controller`, `statefulset/${engine.cluster}`]);
-    await kubectl(['wait', 'pods', '--for=delete', '--timeout=10m', '-l', SELECTOR], { seconds: ROLLED_SECONDS });
-    await kubectl(['delete', 'pvc,configmaps', '-l', SELECTOR]);
+    await runSection('Databases', engine.cluster);
     const started = Date.now();
     await apply(synth(second, backup));
     await write('insert into e2e.marks values (3)');
-    print(69, `restore of ${MEMBERS} members from snapshots on another node: ${((Date.now() - started) / 1000).toFixed(0)} s`);
+    print(71, `restore of ${MEMBERS} members from snapshots on another node: ${((Date.now() - started) / 1000).toFixed(0)} s`);
 
     for (const { metadata: { name }, spec } of await memberPods()) {
       await waitFor(`the new row on ${name}`, SETTLED_SECONDS, async () => (await rowsOn(name)).endsWith('3'));

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { KubeObject, get, kubectl, list, waitFor } from './cluster';
-import { scenarioIf } from './scenario';
-import { ROLLOUT_SECONDS } from './time-budgets';
+import { KubeObject, get, kubectl, list, waitFor } from '../cluster';
+import { documentedCommands, runDocumented } from '../documented-commands';
+import { scenarioIf } from '../scenario';
+import { ROLLOUT_SECONDS } from '../time-budgets';
 
 /** The name of a VolumeSnapshotClass, and of a StorageClass of the same driver whose volumes any node can mount. */
 export const SNAPSHOT_CLASS = process.env.E2E_SNAPSHOT_CLASS ?? 'csi';
@@ -12,11 +13,18 @@ export const HAS_SNAPSHOTS = spawnSync(process.env.KUBECTL ?? 'kubectl', ['get',
 export const scenarioWithSnapshots = (name: string, body: () => Promise<void>): void =>
   scenarioIf(HAS_SNAPSHOTS, `there is no VolumeSnapshotClass ${SNAPSHOT_CLASS}`, name, body);
 
-/** Runs the backup Job until its first attempt has ended, and returns its log. */
-export async function runBackup(name: string): Promise<string> {
-  await kubectl(['create', 'job', `--from=cronjob/${name}-backup`, 'now']);
+/** Runs the commands of a section of the docs, with the name of a backup or a database instead of the example's. */
+export function runSection(heading: string, name = ''): Promise<string> {
+  const blocks = documentedCommands('volume-snapshots.md', heading);
+  expect(blocks).not.toEqual([]);
+  return runDocumented(blocks.map((block) => block.replace(/queue-20261124-060000|stock/g, name)));
+}
+
+/** Runs the backup or the drill until its first attempt has ended, and returns its log. */
+export async function runJob(cronJob: string): Promise<string> {
+  await kubectl(['create', 'job', `--from=cronjob/${cronJob}`, 'now']);
   try {
-    await waitFor('the backup to end', ROLLOUT_SECONDS, async () => {
+    await waitFor(`the end of ${cronJob}`, ROLLOUT_SECONDS, async () => {
       const { status } = await get('job/now');
       return Boolean(status.succeeded || status.failed);
     });
@@ -28,9 +36,9 @@ export async function runBackup(name: string): Promise<string> {
 
 /** Takes a backup, and returns its name. */
 export async function backUp(name: string): Promise<string> {
-  const log = await runBackup(name);
+  const log = await runJob(`${name}-backup`);
   expect(log).toContain('is complete');
-  return /backup (\S+) is complete/.exec(log)![1];
+  return /(\S+) is complete/.exec(log)![1];
 }
 
 /** The backups that exist and aren't being deleted, the oldest first. */

@@ -1,12 +1,12 @@
 import { App, Chart, Size } from 'cdk8s';
-import { BackupStore, FolderBackup, Health, PersistentFolder, SnapshotBackup, StatefulApp, StorageClass, Volume, Worker } from '../../../lib';
+import { BackupStore, FolderBackup, Health, Metrics, PersistentFolder, SnapshotBackup, StatefulApp, StorageClass, Volume, Worker } from '../../../lib';
 import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../cluster';
 import { LOAD_IMAGE } from '../load';
 import { print } from '../scenario';
-import { BACKUP_LABEL, SNAPSHOT_CLASS, backUp, backupsOf, runBackup, scenarioWithSnapshots } from '../snapshots';
+import { SNAPSHOT_CLASS, backUp, backupsOf, runJob, runSection, scenarioWithSnapshots } from './jobs';
 import { ROLLOUT_SECONDS } from '../time-budgets';
 
-const MEMBERS = ['notes-0', 'notes-1'];
+const MEMBERS = ['queue-0', 'queue-1'];
 const HOSTNAME = 'kubernetes.io/hostname';
 const size = Size.gibibytes(1);
 const storageClass = StorageClass.existing(SNAPSHOT_CLASS);
@@ -24,6 +24,8 @@ const BACKUP: SnapshotBackup = {
   after: ['sh', '-c', 'echo thawed > /data/state'],
 };
 
+const SCRAPE = 'import urllib.request; print(urllib.request.urlopen("http://localhost:9090/metrics").read().decode())';
+
 const shell = async (pod: string, line: string): Promise<string> => (await exec(pod, ['sh', '-c', line])).trim();
 const inMembers = (line: string): Promise<string[]> => Promise.all(MEMBERS.map((pod) => shell(pod, line)));
 const instance = (name: string): string => `app.kubernetes.io/instance=${name}`;
@@ -34,19 +36,19 @@ async function deploy(name: string, count: number, build: (chart: Chart) => unkn
   build(chart);
   await apply(App.of(chart).synthYaml());
   return waitFor(`the pods of ${name}`, ROLLOUT_SECONDS, async () => {
-    const ready = (await list('pods', instance(name))).filter(isReady);
+    const ready = (await list('pods', `${instance(name)},app.kubernetes.io/component in (stateful,worker)`)).filter(isReady);
     return ready.length === count && ready.map(({ metadata }) => metadata.name);
   });
 }
 
-async function deployNotes(node: number, backup?: string): Promise<void> {
+async function deployQueue(node: number, backup?: string): Promise<void> {
   const nodeSelector = { [HOSTNAME]: (await list('nodes')).at(node)!.metadata.labels![HOSTNAME] };
-  await deploy('notes', MEMBERS.length, (chart) => new StatefulApp(chart, 'notes', {
+  await deploy('queue', MEMBERS.length, (chart) => new StatefulApp(chart, 'queue', {
     ...PROGRAM,
     members: MEMBERS.length,
     volumes: { '/data': Volume.perPod(size, { storageClass }) },
     scheduling: { nodeSelector },
-    backup: BACKUP,
+    backup: { ...BACKUP, metrics: Metrics.prometheus(), drill: { command: ['grep', 'queue-', '/restore/data/note'], storageClass } },
     restoreFrom: backup === undefined ? undefined : { backup },
   }));
 }
@@ -54,64 +56,74 @@ async function deployNotes(node: number, backup?: string): Promise<void> {
 const deployFolder = (name: string, backup?: string): Promise<string[]> => deploy(name, 1, (chart) => {
   const folder = new PersistentFolder(chart, 'folder', { name, size, storageClass, restoreFrom: backup === undefined ? undefined : { backup } });
   new Worker(chart, name, { ...PROGRAM, singleton: true, volumes: { '/data': Volume.claim(folder) } });
-  new FolderBackup(chart, 'backup', { folder, backup: { ...BACKUP, store: BackupStore.snapshots() } });
+  const drill = { image: LOAD_IMAGE, command: ['test', '!', '-e', '/restore/damaged'], storageClass };
+  new FolderBackup(chart, 'backup', { folder, backup: { ...BACKUP, drill, store: BackupStore.snapshots() } });
 });
 
 describe('volume snapshots', () => {
   let backup: string;
 
-  afterAll(() => kubectl(['delete', 'statefulsets,deployments,cronjobs,pvc', '-l', 'app.kubernetes.io/instance in (notes,files,copy)']));
+  afterAll(() => kubectl(['delete', 'statefulsets,deployments,cronjobs,jobs,pvc', '-l', 'app.kubernetes.io/instance in (queue,files,copy)']));
 
   scenarioWithSnapshots('a backup replaces the expired one, and keeps one that is exempt', async () => {
-    await deployNotes(-1);
-    const exempt = await backUp('notes');
-    await kubectl(['label', 'volumesnapshots', '-l', `${BACKUP_LABEL}=${exempt}`, 'cdk8s-patterns/backup-of-']);
-    await backUp('notes');
+    await deployQueue(-1);
+    expect(await runSection('Back up now')).toContain('-data-1');
+    const [exempt] = await backupsOf('queue');
+    await runSection('Retention', exempt);
+    await backUp('queue');
     await inMembers('echo "$HOSTNAME" > /data/note');
     const started = Date.now();
-    backup = await backUp('notes');
-    print(60, `backup of 2 members: ${((Date.now() - started) / 1000).toFixed(0)} s`);
-    expect(await backupsOf('notes')).toEqual([exempt, backup]);
+    backup = await backUp('queue');
+    print(70, `backup of 2 members: ${((Date.now() - started) / 1000).toFixed(0)} s`);
+    expect(await backupsOf('queue')).toEqual([exempt, backup]);
     expect(await inMembers('cat /data/state')).toEqual(['thawed', 'thawed']);
-    expect(await kubectl(['get', 'volumesnapshots', '-L', BACKUP_LABEL])).toContain(`${backup}-data-1`);
-    await kubectl(['delete', 'volumesnapshots', '-l', `${BACKUP_LABEL}=${exempt}`]);
+    await runSection('Delete a backup', exempt);
+  });
+
+  scenarioWithSnapshots('the drill verifies each member, and leaves no volumes', async () => {
+    const started = Date.now();
+    expect(await runSection('Test a restore: the drill')).toMatch(new RegExp(`-data-0[^]*-data-1[^]*${backup} is restored and verified`));
+    print(70, `drill of 2 members: ${((Date.now() - started) / 1000).toFixed(0)} s`);
+    await waitFor('the deletion of its claims', ROLLOUT_SECONDS, async () => (await list('pvc')).length === MEMBERS.length);
   });
 
   scenarioWithSnapshots('a failed hook is reported, and leaves no frozen member and no partial backup', async () => {
-    await shell('notes-1', 'touch /tmp/fail');
-    expect(await runBackup('notes')).toMatch(/`before` failed in notes-1: .*\b3\b/);
+    await shell('queue-1', 'touch /tmp/fail');
+    expect(await runJob('queue-backup')).toMatch(/`before` failed in queue-1: .*\b3\b/);
     expect(await inMembers('cat /data/state')).toEqual(['thawed', 'thawed']);
-    expect(await backupsOf('notes')).toEqual([backup]);
-    expect(await kubectl(['events', '--for', 'cronjob/notes-backup'])).toMatch(/BackupSucceeded[^]*BackupFailed/);
+    expect(await backupsOf('queue')).toEqual([backup]);
+    expect(await runSection('Status and alerts')).toMatch(/backup\.failure[^]*BackupSucceeded[^]*BackupFailed/);
+    expect(await exec('deployment/queue-backup-metrics', ['python3', '-c', SCRAPE])).toMatch(/backup_failed 1[^]*drill_failed 0/);
   });
 
   scenarioWithSnapshots('a restore into existing claims is rejected', async () => {
     await inMembers('echo later > /data/note');
-    await expect(deployNotes(-1, backup)).rejects.toThrow('immutable');
+    await expect(deployQueue(-1, backup)).rejects.toThrow('immutable');
     expect(await inMembers('cat /data/note')).toEqual(['later', 'later']);
   });
 
   scenarioWithSnapshots('each member is restored on another node, and the source doesn\'t expire', async () => {
-    const before = await get('pod/notes-0');
-    await kubectl(['delete', 'statefulsets,pvc', '-l', instance('notes')]);
+    const before = await get('pod/queue-0');
+    await runSection('Restore');
     const started = Date.now();
-    await deployNotes(-2, backup);
-    print(60, `restore of 2 members on another node: ${((Date.now() - started) / 1000).toFixed(0)} s`);
-    const restored = await get('pod/notes-0');
+    await deployQueue(-2, backup);
+    print(70, `restore of 2 members on another node: ${((Date.now() - started) / 1000).toFixed(0)} s`);
+    const restored = await get('pod/queue-0');
     expect(restored.spec.nodeName).not.toBe(before.spec.nodeName);
     expect(await inMembers('cat /data/note /data/state')).toEqual(MEMBERS.map((pod) => `${pod}\nfrozen & synced`));
-    await deployNotes(-2, backup);
-    await deployNotes(-2);
-    const next = await backUp('notes');
-    expect(await backupsOf('notes')).toEqual([backup, next]);
-    expect((await get('pod/notes-0')).metadata.uid).toBe(restored.metadata.uid);
+    await deployQueue(-2, backup);
+    await deployQueue(-2);
+    const next = await backUp('queue');
+    expect(await backupsOf('queue')).toEqual([backup, next]);
+    expect((await get('pod/queue-0')).metadata.uid).toBe(restored.metadata.uid);
   });
 
-  scenarioWithSnapshots('a PersistentFolder is restored under another name', async () => {
+  scenarioWithSnapshots('a PersistentFolder is restored under another name, and its drill finds damaged data', async () => {
     const [pod] = await deployFolder('files');
-    await shell(pod, 'echo upload > /data/note');
+    await shell(pod, 'echo upload > /data/note; touch /data/damaged');
     const [copy] = await deployFolder('copy', await backUp('files'));
     expect(await shell(copy, 'cat /data/note /data/state')).toBe('upload\nfrozen & synced');
     expect(await shell(pod, 'cat /data/state')).toBe('thawed');
+    expect(await runJob('files-drill')).toContain('drill failed: the verification of files-');
   });
 });

@@ -1,0 +1,53 @@
+import contextlib
+import io
+import json
+import time
+import unittest
+from typing import List, Optional
+from unittest import mock
+
+from programs import backup_status, kube_api, snapshot_drill, snapshot_exporter, volume_snapshots
+
+
+def backup(at: int, *suffixes: str, ready: bool = True) -> List[dict]:
+    details = {volume_snapshots.DETAILS: json.dumps({'size': '2Gi', 'at': at, 'snapshots': len(suffixes)})}
+    return [{'metadata': {'name': 'q-%d%s' % (at, suffix), 'labels': {volume_snapshots.BACKUP: 'q-%d' % at}, 'annotations': details},
+             'status': {'readyToUse': ready}} for suffix in suffixes]
+
+
+class Drill(unittest.TestCase):
+    def drill(self, snapshots: List[dict], end: str = 'Complete') -> None:
+        """Records the snapshots of each Job by mount path, and each deletion."""
+        self.steps: list = []
+
+        def call(method: str, _: str, body: Optional[dict] = None, **__: object) -> dict:
+            if body:
+                pod = body['spec']['template']['spec']
+                sources = {volume['name']: volume['ephemeral']['volumeClaimTemplate']['spec']['dataSource']['name'] for volume in pod['volumes']}
+                self.steps.append({mount['mountPath']: sources[mount['name']] for mount in pod['containers'][0]['volumeMounts']})
+            elif method == 'DELETE':
+                self.steps.append(method)
+            return {'items': snapshots, 'metadata': {'name': 'verify'}, 'status': {'conditions': [{'type': end, 'status': 'True'}]},
+                    'spec': {'jobTemplate': {'metadata': {}, 'spec': {'template': {'spec': {'containers': [{}]}}}}}}
+
+        with mock.patch.multiple(kube_api, call=call, read=lambda _: 'shop'), contextlib.redirect_stdout(io.StringIO()):
+            snapshot_drill.drill({'name': 'q'})
+
+    def test_each_member_of_the_newest_complete_backup_is_verified(self) -> None:
+        self.drill(backup(1, '-a-0') + backup(2, '-a-0', '-a-1', '-b-1-0', '-b-1-1') + backup(3, '-a-0', ready=False))
+        self.assertEqual([{'/restore/a': 'q-2-a-0', '/restore/b-1': 'q-2-b-1-0'}, 'DELETE',
+                          {'/restore/a': 'q-2-a-1', '/restore/b-1': 'q-2-b-1-1'}, 'DELETE'], self.steps)
+
+    def test_a_failed_job_fails_the_drill_and_is_kept_for_its_logs(self) -> None:
+        self.assertRaisesRegex(OSError, 'q-1 failed: see kubectl logs job/verify', self.drill, backup(1, ''), 'Failed')
+        self.assertEqual([{'/restore': 'q-1'}], self.steps)
+
+    def test_a_missing_snapshot_fails_the_drill(self) -> None:
+        self.assertRaisesRegex(OSError, 'no complete backup', self.drill, backup(1, '-a-0', '-a-1')[:1])
+
+
+class Exporter(unittest.TestCase):
+    def test_a_failed_or_killed_job_counts_as_failed(self) -> None:
+        for kind, at, failed in (('success', 1, 0), ('failure', 1, 1), ('running', time.time(), 0), ('running', 1, 1)):
+            with self.subTest(kind=kind, at=at), mock.patch.object(backup_status, 'read', return_value={'backup.' + kind: {'at': at}}):
+                self.assertIn('\ncdk8s_patterns_backup_failed %d\n' % failed, snapshot_exporter.metrics('q', ['backup']))

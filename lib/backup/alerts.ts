@@ -14,6 +14,8 @@ export interface MaximumAges {
 export const BACKUP_METRICS: ContainerPort = { name: 'metrics', port: 9090 };
 const LAST_SUCCESS = 'last_success_timestamp_seconds';
 const FAILED = 'failed';
+/** As in archive_backlog.py. */
+const FILL_RATIO = 0.25;
 
 /** Returns the alerts on the metrics of a Deployment. `deadline`: the time by which the first backup must exist. */
 export function backupAlerts(scope: Construct, deployment: string, { backup, drill, archive }: MaximumAges, deadline: Duration): Alert[] {
@@ -36,9 +38,22 @@ export function backupAlerts(scope: Construct, deployment: string, { backup, dri
       expr: `time() - ${value(LAST_SUCCESS, 'archive')} > ${archive}`,
       severity,
       summary: 'The transaction log isn\'t archived: recent writes can\'t be restored, and the log may fill the volume.',
+    }, {
+      name: 'BackupArchiveFailed', expr: `${value(FAILED, 'archive')} == 1`, summary: 'A member can\'t archive its transaction log.',
+    }, {
+      name: 'BackupArchiveFillsVolume',
+      expr: `${value('backlog_fill_ratio', 'archive')} >= ${FILL_RATIO}`,
+      pendingPeriod: Duration.minutes(1),
+      severity,
+      summary: 'The log that isn\'t archived has taken over a quarter of the free space of a volume. A full volume stops the server.',
     }],
     ...drill === undefined ? [] : [
       { name: 'RestoreDrillFailed', expr: `${value(FAILED, 'drill')} == 1`, severity, summary: 'The newest backup couldn\'t be restored and verified.' },
+      {
+        name: 'RestoreDrillMissing',
+        expr: `time() - (${value('first_success_timestamp_seconds', 'backup')} > 0) > ${drill} and ${value(LAST_SUCCESS, 'drill')} == 0`,
+        summary: 'No restore test has succeeded, although one was due.',
+      },
       { name: 'RestoreDrillTooOld', expr: olderThan('drill', drill), summary: 'The last successful restore test is older than its schedule allows.' },
     ],
   ];

@@ -33,6 +33,8 @@ export class BackupMonitor {
       { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
       // an earlier lastScheduleTime starts a run. With permission to create Jobs instead, the controller could mount any Secret
       { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get', 'patch'], names: [cronJob] },
+      // a run is repeated only if its Job is gone, whose name isn't known at synthesis
+      { apiGroup: 'batch', resource: 'jobs', verbs: ['delete'] },
     ];
     this.config = {
       cronJob,

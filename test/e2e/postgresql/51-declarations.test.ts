@@ -2,10 +2,11 @@ import { DatabasePrivileges, PostgresqlEngineProps } from '../../../lib';
 import { apply, exec, kubectl, sleep, waitFor } from '../cluster';
 import { engine, memberPods, restore, rolled, rollout, settled } from '../engine';
 import { runOperation } from '../operation';
-import { print, scenario } from '../scenario';
+import { print, scenario, scenarioIf } from '../scenario';
 import { underLoad } from '../under-load';
 import { waitForNoReason, waitForReason } from '../wait-reason';
 import { primaryOf, psql, startTools, synthDatabase } from './database-under-test';
+import { DJANGO_PYTHON, djangoAdmin } from './django';
 import { patroni } from './patroni';
 import { asSuperuser, valueOf } from './superuser';
 
@@ -40,6 +41,13 @@ describe('declared users, extensions and settings under constant writes', () => 
     expect(await psql('select name from items', 'orders-user-reader')).toBe('tea');
     await expect(psql('delete from items', 'orders-user-reader')).rejects.toThrow('permission denied');
     await expect(psql('drop table app.items', 'orders-user-writer')).rejects.toThrow('must be owner');
+  });
+
+  scenarioIf(DJANGO_PYTHON !== undefined, 'E2E_DJANGO_PYTHON is not set', 'the owner runs and reverts the migrations of Django', async () => {
+    const applied = (await djangoAdmin('migrate')).match(/Applying .* OK/g);
+    expect(Number(await psql('select count(*) from auth_permission', 'orders-user-reader'))).toBeGreaterThan(0);
+    expect(await djangoAdmin('migrate', 'contenttypes', 'zero')).toContain('Unapplying auth.0001_initial... OK');
+    print(51, `${applied!.length} migrations of Django ran as the owner`);
   });
 
   scenario('manual changes survive a restart of the controller', async () => {

@@ -1,17 +1,20 @@
-import { BackupStore, Peer } from '../../../lib';
+import { encoded, patch } from '../accounts';
 import { apply, exec, kubectl, sleep, waitFor } from '../cluster';
 import { documentedCommands, runDocumented } from '../documented-commands';
-import { engine, replaced, settled } from '../engine';
+import { SELECTOR, engine, memberPods, replaced, settled } from '../engine';
 import { deleteByForce, deleteGracefully } from '../faults';
-import { HAS_STORE, STORE, STORE_POD_PORT, STORE_SECRET, deleteObject, listObjects, scenarioWithStore } from '../object-store';
+import { HAS_STORE, deleteObject, installStoreSecret, listObjects, scenarioWithStore } from '../object-store';
 import { runOperation } from '../operation';
-import { print } from '../scenario';
+import { HAS_PROMETHEUS, alertState, metric, unhealthyRules } from '../prometheus';
+import { print, scenarioIf } from '../scenario';
 import { underLoad } from '../under-load';
-import { Location, archiveNow, enableBackups, firstBackup, reportOf, runJob, withBackup } from './backups';
+import { waitForNoReason } from '../wait-reason';
+import { Location, archiveNow, backupStatus, blockedStore, enableBackups, firstBackup, reportOf, runJob, withBackup } from './backups';
 import { TOOLS, primaryOf, psql, uriOf } from './database-under-test';
 import { valueOf } from './superuser';
 
 const WAITING = "select count(*) from pg_ls_archive_statusdir() where name ~ 'ready'";
+const SEGMENT = /\/[0-9A-F]{24}-/;
 const OUTAGE_SECONDS = Number(process.env.E2E_STORE_OUTAGE_SECONDS ?? 600);
 
 describe('backups under constant writes', () => {
@@ -29,12 +32,32 @@ describe('backups under constant writes', () => {
     await runDocumented(documentedCommands('postgresql-backup.md', 'Restore points and transaction IDs'));
   });
 
+  scenarioIf(HAS_STORE && HAS_PROMETHEUS, 'the cluster has no object store or no Prometheus', 'Prometheus has the metrics and the rules', async () => {
+    for (const task of ['backup', 'archive', 'drill']) {
+      await waitFor(`a recent ${task}`, 120, async () => Date.now() / 1000 - await metric(`${task}_last_success_timestamp_seconds`) < 600);
+      expect(await metric(`${task}_failed`)).toBe(0);
+    }
+    expect(await unhealthyRules()).toEqual([]);
+  });
+
+  scenarioWithStore('changed keys are used without a restart', async () => {
+    const uids = async (): Promise<string[]> => (await memberPods()).map(({ metadata }) => metadata.uid);
+    // makes the kubelets update the mounted Secret now
+    const remount = (): Promise<string> => kubectl(['annotate', 'pods', '-l', SELECTOR, '--overwrite', `e2e/rotated=${Date.now()}`]);
+    const before = await uids();
+    await patch('secret/object-store', { 'secret-access-key': encoded('revoked') });
+    await remount();
+    print(60, await reportOf('orders', '403').finally(installStoreSecret));
+    await remount();
+    await archiveNow();
+    await waitForNoReason();
+    expect(await uids()).toEqual(before);
+  });
+
   scenarioWithStore('an outage of the store blocks nothing, and leaves no gap', async () => {
     const began = Date.now();
-    // only the NetworkPolicies change
-    const store = BackupStore.s3({ ...STORE, credentials: STORE_SECRET, ca: STORE_SECRET, pods: Peer.pods({ app: 'absent' }), podPort: STORE_POD_PORT });
-    await apply(withBackup({ ...location, store }));
-    print(60, await reportOf('orders', 'log archiving failed'));
+    await apply(withBackup({ ...location, store: blockedStore() }));
+    print(60, `"${await reportOf('orders', 'log archiving failed')}" after ${((Date.now() - began) / 1000).toFixed(0)} s`);
     for (const [name, fault] of [['switchover', deleteGracefully], ['forced failover', deleteByForce]] as const) {
       await runOperation(ledger(), `${name} without the store`, engine.pauses.lockExpiry, async () => {
         const { primary } = await settled();
@@ -47,6 +70,10 @@ describe('backups under constant writes', () => {
     }
     await sleep(Math.max(0, OUTAGE_SECONDS - (Date.now() - began) / 1000));
     const waiting = await valueOf(await primaryOf(), WAITING);
+    expect(Number(waiting)).toBeGreaterThan(0);
+    await reportOf('orders', 'log archiving failed');
+    expect(await kubectl(['get', 'events'])).toContain('ArchiveFailed');
+    print(60, await alertState('BackupArchiveFailed', 'firing'));
     const seconds = (Date.now() - began) / 1000;
     await apply(withBackup(location));
     await archiveNow();
@@ -64,18 +91,25 @@ describe('backups under constant writes', () => {
     await deleteObject((await listObjects(`${location.path}/archive`)).find(({ key }) => key.includes(`${segment}-`))!.key);
     expect(await runJob('orders-drill', 'failed')).toContain(`has a gap: the recovery ended at ${segment}`);
     print(60, await reportOf('orders', 'has a gap'));
+    print(60, await alertState('RestoreDrillFailed', 'pending'));
     print(60, await runJob('orders-backup'));
   });
 
   scenarioWithStore('ten times the data is backed up, and old backups expire', async () => {
     const uri = await uriOf('orders-db-orders');
-    const rate = async (): Promise<string> => /tps = (\d+)/.exec(await exec(TOOLS, ['pgbench', '-nN', '-c2', '-T15', uri]))![1];
-    await exec(TOOLS, ['pgbench', '-i', '-IdtGp', '-s18', uri], { seconds: 300 });
+    const rate = async (): Promise<string> => /tps = (\d+)/.exec(await exec(TOOLS, ['pgbench', '-nN', '-c2', '-T10', uri]))![1];
+    const stored = async (pattern: RegExp): Promise<string[]> => (await listObjects(location.path)).map(({ key }) => key).filter((key) => pattern.test(key));
+    const [oldestSegment] = await stored(SEGMENT);
+    await exec(TOOLS, ['pgbench', '-i', '-IdtGp', '-s20', uri], { seconds: 300 });
     await archiveNow();
     const without = await rate();
-    const [summary, during] = await Promise.all([runJob('orders-backup'), sleep(5).then(rate)]);
+    const started = waitFor('the start of the backup', 120, async () => 'backup.running' in await backupStatus());
+    const [summary, during] = await Promise.all([runJob('orders-backup'), started.then(rate)]);
     print(60, `${summary}; ${without} transactions/s before, ${during} during it; ${await runJob('orders-drill')}`);
     expect((await listObjects(`${location.path}/backup`)).filter(({ key }) => key.endsWith('F/backup.manifest'))).toHaveLength(2);
+    expect(await stored(/[DI]\/backup.manifest$/)).toEqual([]);
+    expect(oldestSegment).toBeDefined();
+    expect(await stored(SEGMENT)).not.toContain(oldestSegment);
     await psql('drop table pgbench_accounts');
   });
 });

@@ -1,14 +1,16 @@
 import { Credentials, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
-import { apply, exec, get, sleep, waitFor } from '../cluster';
+import { apply, exec, get, kubectl, sleep, waitFor } from '../cluster';
 import { settled } from '../engine';
 import { Ledger } from '../ledger';
 import { HAS_STORE, scenarioWithStore } from '../object-store';
 import { print } from '../scenario';
 import { restartApp } from '../start-app';
-import { Location, SECONDS, archiveNow, deleteDatabase, enableBackups, firstBackup, reportOf, runJob, withBackup } from './backups';
+import { Location, SECONDS, backupStatus, deleteDatabase, enableBackups, firstBackup, reportOf, runForCopy, runJob, withBackup } from './backups';
 import { primaryOf, psql, synthDatabase } from './database-under-test';
 import { valueOf } from './superuser';
 
+/** `archive_timeout`, and the time for the upload. */
+const ARCHIVED_SECONDS = 60 + 10;
 const STEPS = "select string_agg(step::text, ',' order by step) from steps";
 
 describe('restores', () => {
@@ -21,7 +23,6 @@ describe('restores', () => {
   beforeAll(async () => {
     if (!HAS_STORE) return;
     location = await enableBackups();
-    await runJob('orders-backup');
     await psql('drop table if exists steps; create table steps (step int); insert into steps values (1)');
     targets.time = RecoveryTarget.time(await psql("select to_json(now()) #>> '{}'"));
     targets.transaction = RecoveryTarget.transaction(await psql('insert into steps values (2) returning pg_current_xact_id()'));
@@ -32,7 +33,7 @@ describe('restores', () => {
     // the newest backup is after all targets
     await runJob('orders-backup-incr');
   });
-  afterEach(() => deleteDatabase('copy'));
+  afterEach(() => runForCopy('clone.md', 'Refresh or delete a clone'));
   afterAll(async () => HAS_STORE && (process.env.E2E_KEEP ?? restartApp()));
 
   for (const [kind, steps] of [['time', '1'], ['transaction', '1,2'], ['name', '1,2,3']]) {
@@ -54,17 +55,34 @@ describe('restores', () => {
     print(61, await reportOf('copy', 'is in use by another cluster'));
   });
 
+  scenarioWithStore('a new bootstrap has no backup, and gets one at a new path', async () => {
+    const backUpTo = async (path: string): Promise<string> => {
+      await startCopy({ backup: { ...location, path } });
+      return firstBackup('copy', path);
+    };
+    await backUpTo(`${location.path}-first`);
+    await kubectl(['delete', 'pvc/data-copy-0', 'pod/copy-0']);
+    print(61, await reportOf('copy', 'the last backup failed: the path'));
+    expect(await backupStatus('copy')).not.toHaveProperty(['backup.success']);
+    const began = Date.now();
+    print(61, `${await backUpTo(`${location.path}-second`)}, ${((Date.now() - began) / 1000).toFixed(0)} s after the change of the path`);
+  });
+
   scenarioWithStore('a standby cluster follows the archive, and is promoted', async () => {
     const declare = (standby: boolean): Promise<string> => startCopy({
-      restoreFrom: { ...location, standby }, backup: { ...location, path: `${location.path}-${began}` }, systemCredentials: Credentials.fromSecret('orders-system'),
+      members: 3, restoreFrom: { ...location, standby }, backup: { ...location, path: `${location.path}-${began}` },
+      systemCredentials: Credentials.fromSecret('source-orders-system'),
     });
     const has = (step: number): Promise<true> => waitFor(`step ${step} on the standby`, SECONDS, async () =>
       (await exec('copy-0', ['psql', '-At', 'orders', '-c', STEPS])).includes(String(step)));
     const began = Date.now();
+    await runForCopy('clone.md', 'Move from another cluster');
     await declare(true);
+    await runForCopy('restore.md', 'Check the restored cluster');
     await has(4);
     await psql('insert into steps values (5)');
-    await archiveNow();
+    await runForCopy('clone.md', 'Standby cluster and disaster recovery');
+    expect(await exec('service/copy-primary', ['psql', '-At', 'orders', '-c', STEPS])).toContain('5');
     await has(5);
     const [{ uid }, promoted] = [(await get('pod/copy-0')).metadata, Date.now()];
     await declare(false);
@@ -76,9 +94,10 @@ describe('restores', () => {
   scenarioWithStore('after the loss of all members and claims, under the same name', async () => {
     const ids = async (): Promise<string[]> => (await psql('select id from ledger')).split('\n');
     const ledger = await Ledger.open({ perSecond: 30 });
+    await ledger.steady();
     const archived = await ids();
-    await archiveNow();
-    await sleep(30);
+    expect(archived.length).toBeGreaterThan(1);
+    await sleep(ARCHIVED_SECONDS);
     // a clean shutdown would archive the rest
     for (const member of (await settled()).members) {
       await exec(member, ['psql', '-c', "alter system set archive_command = 'false'", '-c', 'select pg_reload_conf()']);
@@ -93,7 +112,7 @@ describe('restores', () => {
     const restored = new Set(await waitFor('the rows', SECONDS, ids));
     expect(archived.filter((id) => !restored.has(id))).toEqual([]);
     await firstBackup();
-    print(61, `three members restored in ${seconds.toFixed(0)} s: 0 of ${archived.length} archived rows lost, `
-      + `${written.length - restored.size} rows weren't archived yet; ${await runJob('orders-drill')}`);
+    print(61, `three members restored in ${seconds.toFixed(0)} s: 0 of ${archived.length} rows lost that were older than ${ARCHIVED_SECONDS} s, `
+      + `${written.length - restored.size} of ${written.length} rows weren't archived yet; ${await runJob('orders-drill')}`);
   });
 });

@@ -1,8 +1,9 @@
-import { AppSecret, ReplicatedDatabaseProps } from '../../../lib';
-import { NAMESPACE, apply, find, get, kubectl, waitFor } from '../cluster';
+import { AppSecret, BackupStore, Peer, ReplicatedDatabaseProps } from '../../../lib';
+import { apply, find, get, kubectl, waitFor } from '../cluster';
 import { documentedCommands, runDocumented } from '../documented-commands';
 import { rolled } from '../engine';
-import { STORE_SECRET, backupStore, installStoreSecret } from '../object-store';
+import { STORE, STORE_POD_PORT, STORE_SECRET, backupStore, installStoreSecret, newPrefix } from '../object-store';
+import { METRICS } from '../prometheus';
 import { primaryOf, startTools, synthDatabase } from './database-under-test';
 import { valueOf } from './superuser';
 
@@ -14,23 +15,36 @@ export interface Location {
   readonly passphrase: AppSecret;
 }
 
+/** The same store, without egress to it: only the NetworkPolicies differ. */
+export const blockedStore = (): BackupStore =>
+  BackupStore.s3({ ...STORE, credentials: STORE_SECRET, ca: STORE_SECRET, pods: Peer.pods({ app: 'absent' }), podPort: STORE_POD_PORT });
+
 export const withBackup = (location: Location, props: Partial<ReplicatedDatabaseProps> = {}, name = 'orders'): string =>
-  synthDatabase({}, { backup: { ...location, differentialSchedule: '0 12 * * *', incrementalSchedule: '0 18 * * *', retention: { count: 2 } }, ...props }, name);
+  synthDatabase({}, { metrics: METRICS, backup: { ...location, differentialSchedule: '0 12 * * *', incrementalSchedule: '0 18 * * *', retention: { count: 2 } }, ...props }, name);
 
 export const backupStatus = async (cluster = 'orders'): Promise<Record<string, string>> => (await get(`configmap/${cluster}-backup-status`)).data ?? {};
 
-export const firstBackup = (cluster = 'orders'): Promise<string> =>
-  waitFor('the first backup', SECONDS, async () => JSON.parse((await backupStatus(cluster))['backup.success']).message);
+export const firstBackup = (cluster = 'orders', path = ''): Promise<string> => waitFor('the first backup', SECONDS, async () => {
+  const { location, message } = JSON.parse((await backupStatus(cluster))['backup.success']);
+  return location.endsWith(path) && message;
+});
 
-/** Adds `backup` to the running database, and waits for its first backup. */
+/** Adds `backup` to the running database or changes its path, and waits for its first backup. */
 export async function enableBackups(): Promise<Location> {
-  const location = { store: backupStore(), path: `${NAMESPACE}/${(await get('statefulset/orders')).metadata.uid}`, passphrase: STORE_SECRET };
+  const location = { store: backupStore(), path: newPrefix(), passphrase: STORE_SECRET };
   await installStoreSecret();
   await apply(withBackup(location));
   await rolled();
   await startTools();
-  await firstBackup();
+  await firstBackup('orders', location.path);
   return location;
+}
+
+/** Runs the commands of a section of the docs, in which the restored cluster is `orders-2`. The test's context stands for both Kubernetes clusters. */
+export function runForCopy(page: string, heading: string): Promise<string> {
+  const blocks = documentedCommands(page, heading).map((block) => block.replace(/orders-2/g, 'copy').replace(/\bbackups\b/g, 'object-store'));
+  expect(blocks).not.toEqual([]);
+  return runDocumented(['OLD=$(kubectl config current-context); NEW=$OLD', ...blocks]);
 }
 
 /** Runs a CronJob now, and returns the last line of its log. */

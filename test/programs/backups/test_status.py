@@ -8,7 +8,7 @@ from programs import backup_job, backup_monitor, backup_status, http_client, kub
 
 CONFIG = {'drill': True, 'archive': True, 'cronJob': 'orders-backup', 'suspended': False, 'fullIntervalSeconds': 940, 'location': 'a',
           'maximumAgeSeconds': {'backup': 5000, 'archive': 600}}
-POD = {'ready': True, 'outdated': False, 'leaving': False}
+POD = {'uid': 'u', 'ready': True, 'outdated': False, 'leaving': False}
 READY = {'settled': True, 'provisioned': 'abc', 'pods': {'orders-0': POD}}
 
 
@@ -22,12 +22,16 @@ class BackupStatus(unittest.TestCase):
         self.clock = stack.enter_context(mock.patch('time.time', return_value=1000))
         self.data, self.event = {}, mock.Mock()
         self.monitor = backup_monitor.BackupMonitor('orders', dict(CONFIG))
-        self.cron_job, self.requests = {}, []
+        self.cron_job, self.requests, self.deleted, self.claims = {}, [], [], {}
 
     def call(self, method, path, body=None, content_type=None):
         if path.endswith('/cronjobs/orders-backup/status'):
             self.requests += [body['status']] if body else []
             return self.cron_job
+        if method == 'DELETE':
+            return self.deleted.append(path.rpartition('/jobs/')[2])
+        if '/persistentvolumeclaims/' in path:
+            return {'metadata': {'creationTimestamp': self.claims.get(path[-1], 'a')}}
         self.data.update(body['data'] if body else {})
         return {'data': {key: value for key, value in self.data.items() if value}}
 
@@ -79,6 +83,58 @@ class BackupStatus(unittest.TestCase):
         self.assertIn('BackupOverdue: no backup has succeeded since', self.problems()[0])
         self.monitor.config['location'] = 'b'
         self.assertEqual(([], 1), (self.problems(), len(self.requests)))
+
+    def test_only_the_finished_job_of_the_last_run_is_replaced(self):
+        self.cron_job = {'status': {'lastScheduleTime': '2026-11-24T02:00:00Z', 'active': [{}]}}
+        self.assertEqual(([], []), (self.problems(), self.deleted))
+        del self.cron_job['status']['active']
+        self.assertEqual(([], ['orders-backup-29924760'], 1), (self.problems(), self.deleted, len(self.requests)))
+
+    def test_the_first_backup_is_repeated_with_growing_pauses_until_a_job_succeeds(self):
+        minutes = []
+        for minute in range(400):
+            self.cron_job, self.requests = {'status': {'lastSuccessfulTime': 'old' if minute < 200 else 'new'}}, []
+            self.clock.return_value += 60
+            self.problems()
+            minutes += [minute] * len(self.requests)
+        self.assertEqual([0, 5, 15, 35, 75, 135, 195], minutes)
+
+    def test_a_job_that_started_at_another_location_does_not_count(self):
+        self.monitor.config['location'] = 'https://s3/b/new'
+        for path, requests in (('new', 0), ('old', 1)):
+            config = '{"backup": {"location": {"endpoint": "https://s3", "bucket": "b", "path": "%s"}}}' % path
+            with mock.patch('builtins.open', mock.mock_open(read_data=config)):
+                self.run_job('backup', 'ok')
+            self.assertEqual(([], requests), (self.problems(), len(self.requests)))
+
+    def test_a_backup_counts_until_all_claims_are_replaced_together(self):
+        self.run_job('backup', 'ok')
+        # a letter for the claim of each member, whether the cluster is ready, and the number of requests
+        for claims, ready, requests in (('aa', True, 0), ('ba', True, 0), ('bb', True, 0), ('b', True, 0), ('bc', True, 0), ('dc', False, 0),
+                                        ('dd', True, 1)):
+            self.claims = dict(zip('01', claims))
+            self.problems(pods={'orders-' + i: {**POD, 'uid': i + claim, 'ready': ready} for i, claim in self.claims.items()})
+            self.assertEqual(requests, len(self.requests), claims)
+        self.assertIn('backup_last_success_timestamp_seconds 0', self.monitor.metrics())
+
+    def test_a_drill_that_never_ran_is_overdue_from_the_first_backup_on(self):
+        self.monitor.config['maximumAgeSeconds'] = {'drill': 100}
+        for self.clock.return_value, reasons in ((1000, []), (1100, []), (1101, ['DrillOverdue'])):
+            self.run_job('backup', 'ok')
+            self.assertEqual(reasons, [problem.partition(':')[0] for problem in self.problems()])
+        self.assertIn('backup_first_success_timestamp_seconds 1000', self.monitor.metrics())
+
+    def test_the_backlog_of_any_member_is_reported_by_its_age_and_by_the_free_space(self):
+        empty = {'bytes': 0, 'seconds': 0, 'error': 'outdated', 'available': 0}
+        for backlog, expected, metric in (
+                ({'bytes': 1, 'seconds': 30, 'available': 4}, '^$', 'fill_ratio 0.2\n'),
+                ({'bytes': 1 << 40, 'available': None}, '^$', 'backlog_bytes 1099511627776\n'),
+                ({'bytes': 1, 'available': 3}, '^ArchiveFillsVolume: .* of orders-1,', 'fill_ratio 0.25\n'),
+                ({'seconds': 121, 'error': 'denied'}, '^ArchiveFailed: .* on orders-1: denied$', 'archive_failed 1'),
+                ({}, '^$', 'archive_failed 0')):
+            problems = self.problems(archive={'at': 1000}, archive_backlogs={'orders-0': empty, 'orders-1': {**empty, **backlog}})
+            self.assertRegex(''.join(problems), expected)
+            self.assertIn(metric, self.monitor.metrics())
 
     def test_an_archive_that_fails_or_lags_is_reported(self):
         self.assertEqual(['ArchiveFailed: log archiving failed: timeout'], self.problems(archive={'at': None, 'error': 'timeout'}))

@@ -1,3 +1,4 @@
+import json
 import ssl
 import subprocess
 import tempfile
@@ -6,7 +7,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import archive_get, backup, backup_certificate, dynamic_config, pgbackrest_push, recovery, repository, restore
+from postgresql import archive_get, archivers, backup, backup_certificate, dynamic_config, pgbackrest_push, recovery, repository, restore
 from postgresql.situations import CONFIG, cluster, decide, want
 
 S3 = {'type': 's3', 'bucket': 'b', 'path': 'shop/orders', 'host': 's3.example', 'port': 443, 'tls': True, 'pathStyle': True, 'region': 'r'}
@@ -46,6 +47,22 @@ class Store(unittest.TestCase):
                 self.assertEqual(reported, bool(file.read()))
             with self.assertRaises(SystemExit):
                 pgbackrest_push.watch(time.monotonic())
+
+    def test_each_path_gets_the_history_of_the_timeline_once(self):
+        with tempfile.TemporaryDirectory() as folder, mock.patch.multiple(
+                pgbackrest_push, HISTORY_ARCHIVED=Path(folder, 'mark'), upload=mock.DEFAULT) as mocks:
+            Path(folder, '00000002.history').touch()
+            for path, timeline, uploads in (('a', 1, 0), ('a', 2, 1), ('a', 2, 1), ('b', 2, 2)):
+                pgbackrest_push.upload_history(mock.Mock(location=path, stanza='pg'), '%s/%08X%016X' % (folder, timeline, 7))
+                self.assertEqual(uploads, mocks['upload'].call_count)
+
+    def test_backup_waits_until_the_primary_has_its_path(self):
+        old, new = (json.dumps({'backup': {'location': location}}) for location in ({**S3, 'path': 'old'}, S3))
+        with mock.patch('time.sleep') as sleep, mock.patch.object(backup.psql, 'run', side_effect=['{}', old, new] + [old] * 99):
+            backup.await_location('psql', 'orders-0', S3)
+            self.assertEqual(2, sleep.call_count)
+            with self.assertRaisesRegex(OSError, 'archive to shop/orders yet'):
+                backup.await_location('psql', 'orders-0', S3)
 
     def test_retains_by_count_and_by_days(self):
         backups = [{'label': str(days), 'type': 'incr' if days == 1 else 'full', 'timestamp': {'stop': time.time() - days * 86400}}
@@ -88,6 +105,12 @@ class Controller(unittest.TestCase):
         for archive, timeout in ((None, '60s'), ({'error': None}, '60s'), ({'error': 'down'}, '1h')):
             config = dynamic_config.shared_config({**want(), 'archives': True}, cluster(archive=archive))
             self.assertEqual(timeout, config['postgresql']['parameters']['archive_timeout'])
+
+    def test_remembers_the_backlog_of_a_member_until_it_is_removed(self):
+        observer, up = archivers.Archivers(mock.Mock(side_effect=[1, 2, 3, OSError()])), {'state': 'streaming'}
+        with mock.patch.object(archivers, 'INTERVAL_SECONDS', 0):
+            for members, expected in (({'a': up, 'b': up}, {'a': 1, 'b': 2}), ({'a': up, 'b': None}, {'a': 3, 'b': 2}), ({'a': up}, {'a': 3})):
+                self.assertEqual(expected, observer.backlogs(members))
 
     def test_promotes_only_its_own_standby_cluster_and_provisions_none(self):
         for method, declared, step in (('restore_standby', True, ('done', None)), ('basebackup', False, ('done', None)),

@@ -57,6 +57,27 @@ class SlotMaintenance(unittest.TestCase):
         self.assertEqual('wait', decide(WANT, state(replica={}, config=config, outdated=[0]))[0])
 
 
+class NewAnchor(unittest.TestCase):
+    HALF = {'orders-0': PRIMARY, 'orders-1': REPLICA, 'orders-2': {}}
+    # the observed state, the replica that is restarted, whether Patroni gets the slot
+    CASES = {
+        'no replica has it': (state(replica={}, copied=[]), 'orders-1', False),
+        'the first replica is starting': (state(logical={'orders-0': PRIMARY, 'orders-2': {}}, copied=['orders-1']), None, False),
+        'it confirms no writes yet': (state(logical=HALF, copied=['orders-1'], sync={'standbys': ['orders-2']}), None, False),
+        'it is back': (state(logical=HALF, copied=['orders-1']), 'orders-2', False),
+        'all replicas have it': (state(copied=[]), None, True),
+        'the copies have failed': (state(replica={}, copied=['orders-1', 'orders-2']), None, True),
+        'the time is over': (state(replica={}), None, True),
+        'it is permanent already': (state(replica={}, copied=[], config={**LOGICAL, 'slots': {'cdc_anchor': {}}}), None, True),
+    }
+
+    def test_restarts_one_replica_at_a_time(self):
+        for title, (seen, member, permanent) in self.CASES.items():
+            with self.subTest(title):
+                self.assertEqual(member and ('copy_slots', {'member': member, 'anchors': ['cdc_anchor']}), logical_slots.next_step(WANT, seen))
+                self.assertEqual(permanent, bool(logical_slots.permanent_slots(WANT, seen)))
+
+
 class PatroniConfiguration(unittest.TestCase):
     def parameters(self, declared, seen):
         return dynamic_config.shared_config(declared, seen)['postgresql']['parameters']

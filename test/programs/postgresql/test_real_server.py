@@ -5,7 +5,7 @@ import subprocess
 import tempfile
 import unittest
 
-from postgresql import engine, logical_slots, memory_limit, parameter_trial, provisioning, psql, start
+from postgresql import archivers, engine, logical_slots, memory_limit, parameter_trial, provisioning, psql, slot_copies, start
 from postgresql.situations import OPTIONS
 
 PROGRAMS = os.environ.get('POSTGRES_PROGRAMS', '')
@@ -34,7 +34,7 @@ class RealServer(unittest.TestCase):
 
     @classmethod
     def sql(cls, text, variables=None, database='postgres', member=None):
-        return psql.run(PROGRAMS + '/psql', 'host=%s user=postgres dbname=%s' % (cls.data, database), text, variables).strip()
+        return psql.run(PROGRAMS + '/psql', 'host=%s user=postgres dbname=%s' % (member or cls.data, database), text, variables).strip()
 
     def provision(self, *databases, **options):
         provisioning.provision(self.sql, databases, {**OPTIONS, 'databases': databases, **options})
@@ -120,6 +120,22 @@ class RealServer(unittest.TestCase):
             maintain()
         self.assertEqual('1', self.sql("select count(*) from pg_logical_slot_peek_binary_changes('s', null, null, 'proto_version', '1', "
                                        "'publication_names', 'p') where chr(get_byte(data, 0)) = 'I'", database='i'))
+
+    def test_slot_is_copied_only_to_a_replica_that_lacks_it(self):
+        replica = self.data + '-replica'
+        run('pg_basebackup', '-NR', '-c', 'fast', '-h', self.data, '-U', 'postgres', '-D', replica)
+        os.unlink(replica + '/.s.PGSQL.5432.lock')
+        run('pg_ctl', 'start', '-D', replica, '-l', replica + '/log', '-o', "-F -h '' -c wal_level=logical -k " + replica)
+        self.addCleanup(run, 'pg_ctl', 'stop', '-D', replica)
+        self.sql("select pg_create_logical_replication_slot('copied', 'pgoutput')")
+        slot_copies.install(self.sql, replica, ['copied'])
+        for member in (self.data, replica):
+            self.assertRaises(OSError, slot_copies.install, self.sql, member, ['copied'])
+        run('pg_ctl', 'restart', '-D', replica, '-l', replica + '/log')
+        self.assertEqual(*(json.loads(self.sql(logical_slots.SLOTS, member=member))['copied'] for member in (self.data, replica)))
+
+    def test_has_no_backlog_without_archiving(self):
+        self.assertEqual({'bytes': 0, 'seconds': 0, 'error': None, 'available': None}, json.loads(self.sql(archivers.BACKLOG)))
 
     def test_reads_the_system_identifier(self):
         self.assertEqual(self.sql('select system_identifier from pg_control_system()'), start.system_identifier(self.data))

@@ -2,11 +2,12 @@
 import time
 from typing import Callable, Dict, List, Optional
 
-import backup_status
-from backup_metrics import gauges, is_alive, serve
+import archive_backlog
+from backup_metrics import exposition, gauges, is_alive, serve
 from first_backup import FirstBackup, is_ready
 from hooks import Problem
 from status_report import timestamp
+from status_scope import StatusScope
 
 SUBJECTS = {'backup': 'the last backup', 'drill': 'the last restore drill', 'archive': 'log archiving'}
 OVERDUE = {
@@ -20,40 +21,42 @@ Status = Dict[str, Optional[dict]]
 
 class BackupMonitor:
     def __init__(self, cluster: str, config: dict) -> None:
-        self.cluster, self.config = cluster, config
+        self.scope, self.config = StatusScope(cluster), config
         self.first = FirstBackup(config['cronJob'], config['fullIntervalSeconds'])
         self.tasks = [task for task in SUBJECTS if task == 'backup' or config.get(task)]
         self.recorded: Optional[Status] = None
         # what the engine reported last: it knows nothing during a failover
         self.observed: Status = {}
+        self.backlogs: archive_backlog.Backlogs = {}
         if config.get('metricsPort'):
             serve(config['metricsPort'], self.metrics)
 
     def check(self, seen: dict, event: Callable[[str, str], None]) -> List[Problem]:
         """Returns the problems, and calls `event(reason, message)` for each new success. A failure here must not stop the reconcile loop."""
+        self.backlogs = seen.get('archive_backlogs', {})
         self.observe(seen.get('archive'))
         try:
-            previous, self.recorded = self.recorded, self.read()
+            previous, self.recorded = self.recorded, self.scope.read(self.config['location'], seen)
             for task in ('backup', 'drill'):
                 success = self.recorded.get(task + '.success')
                 if success and previous is not None and success != previous.get(task + '.success'):
                     event(task.capitalize() + 'Succeeded', '%s: %s' % (timestamp(success['at']), success['message']))
-            if not (self.config['suspended'] or self.entry('backup', 'success') or self.is_running('backup')) and is_ready(seen):
-                self.first.request()
-            return list(filter(None, map(self.problem, self.tasks)))
+            self.ensure_backup(seen, previous or {})
+            return [*archive_backlog.problems(self.backlogs), *filter(None, map(self.problem, self.tasks))]
         except (OSError, ValueError, KeyError, TypeError) as error:
             return [Problem('BackupStatusUnknown', 'can\'t report the status of backups: %s' % error)]
 
-    def read(self) -> Status:
-        recorded = backup_status.read(self.cluster)
-        if recorded.get('location') == self.config.get('location'):
-            return recorded
-        backup_status.set_location(self.cluster, self.config['location'], recorded)
-        return backup_status.read(self.cluster)
+    def ensure_backup(self, seen: dict, previous: Status) -> None:
+        success = self.entry('backup', 'success')
+        if success or previous.get('claims') != self.recorded.get('claims'):
+            self.first.reset()
+        if not (success or self.config['suspended'] or self.is_running('backup')) and is_ready(seen):
+            self.first.request()
 
     def observe(self, archive: Optional[dict]) -> None:
         if archive:
-            self.observed['archive.failure'] = archive.get('error') and {'message': archive['error']}
+            error = archive.get('error') or archive_backlog.failure(self.backlogs)
+            self.observed['archive.failure'] = {'message': error} if error else None
             if archive.get('at'):
                 self.observed['archive.success'] = {'at': archive['at']}
 
@@ -76,6 +79,8 @@ class BackupMonitor:
 
     def overdue(self, task: str) -> Optional[str]:
         success, limit = self.entry(task, 'success'), self.config['maximumAgeSeconds'].get(task)
+        if task == 'drill' and not success:
+            success = self.entry('backup', 'first')  # a drill that never starts records no failure
         if success and limit and time.time() - success['at'] > limit:
             return OVERDUE[task] % timestamp(success['at'])
         if task == 'backup' and not success and not self.is_running(task) and self.first.is_late():
@@ -84,5 +89,8 @@ class BackupMonitor:
 
     def metrics(self) -> str:
         """Empty until the status has been read, so that a restart of the controller raises no alert."""
-        tasks = self.tasks if self.recorded is not None else ()
-        return ''.join(gauges(task, self.entry(task, 'success'), bool(self.failure(task))) for task in tasks)
+        if self.recorded is None:
+            return ''
+        first = {'backup_first_success_timestamp_seconds': (self.entry('backup', 'first') or {}).get('at', 0)}
+        tasks = ''.join(gauges(task, self.entry(task, 'success'), bool(self.failure(task))) for task in self.tasks)
+        return tasks + exposition({**first, **archive_backlog.metrics(self.backlogs)})

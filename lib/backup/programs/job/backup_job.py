@@ -1,5 +1,6 @@
 """Runs the work of a backup Job or a drill Job, and records its result (backup_status.py)."""
 import contextlib
+import json
 import os
 import signal
 import sys
@@ -10,22 +11,33 @@ import backup_status
 from retries import retry
 
 API_ATTEMPTS = 20
+CONFIG = '/etc/backup/config.json'
 
 
 def run(cluster: str, task: str, work: Callable[[], Optional[str]]) -> NoReturn:
     """`work` returns a summary, or raises. Exits with 0 after a success, otherwise with 1."""
     # process 1 has no default handler. The exception aborts an upload, and is recorded.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit('the pod was terminated'))
+    location = configured_location()
     try:
         with heartbeats(cluster, task):
             summary = work() or ''
     except (Exception, SystemExit) as error:
         print('%s failed: %s' % (task, describe(error)), flush=True)
-        record(cluster, task, error=describe(error))
+        record(cluster, task, error=describe(error), location=location)
         sys.exit(1)
     print('%s succeeded: %s' % (task, summary), flush=True)
-    record(cluster, task, summary=summary)
+    record(cluster, task, summary=summary, location=location)
     sys.exit(0)
+
+
+def configured_location() -> Optional[str]:
+    """Returns the location in the form that the controller has (backup-monitor.ts)."""
+    try:
+        with open(CONFIG, 'rb') as file:
+            return '%(endpoint)s/%(bucket)s/%(path)s' % json.load(file)['backup']['location']
+    except (OSError, KeyError):
+        return None
 
 
 def record(cluster: str, task: str, **result: Any) -> None:

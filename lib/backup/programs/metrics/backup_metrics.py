@@ -3,7 +3,7 @@ import http.server
 import socket
 import threading
 import time
-from typing import Callable, Optional
+from typing import Callable, Dict, Optional
 
 import backup_status
 
@@ -15,8 +15,11 @@ def is_alive(heartbeat: Optional[dict]) -> bool:
 
 
 def gauges(task: str, success: Optional[dict], failed: bool) -> str:
-    values = {task + '_last_success_timestamp_seconds': (success or {}).get('at', 0), task + '_failed': failed}
-    return ''.join('# TYPE cdk8s_patterns_%s gauge\ncdk8s_patterns_%s %d\n' % (name, name, value) for name, value in values.items())
+    return exposition({task + '_last_success_timestamp_seconds': int((success or {}).get('at', 0)), task + '_failed': int(failed)})
+
+
+def exposition(values: Dict[str, float]) -> str:
+    return ''.join('# TYPE cdk8s_patterns_%s gauge\ncdk8s_patterns_%s %s\n' % (name, name, value) for name, value in values.items())
 
 
 class Server(http.server.ThreadingHTTPServer):

@@ -18,7 +18,9 @@ import patroni_state
 import provisioning
 import psql
 import settings
+import slot_copies
 import wal
+from archivers import Archivers
 from decision import Decisions
 from dynamic_config import CONTROLLER_KEY
 from log_once import LogOnce
@@ -54,7 +56,7 @@ class Engine(Decisions):
     STEPS = {
         'configure': 'can\'t change the settings', 'restart': 'can\'t restart %s', 'failover': 'can\'t promote %s',
         'switchover': 'can\'t switch over from %s', 'reinitialize': 'can\'t reinitialise %s', 'bootstrap': 'can\'t bootstrap the database again',
-        'maintain_slot': 'can\'t maintain a logical slot on %s',
+        'maintain_slot': 'can\'t maintain a logical slot on %s', 'copy_slots': 'can\'t copy new logical slots to %s',
     }
     DELETES = {'reinitialize': 'the data of %s, which is copied from the primary again,',
                'bootstrap': 'the bootstrap marker of a database of which no member has data'}
@@ -70,6 +72,8 @@ class Engine(Decisions):
         self.damaged = None
         self.slot_errors = {}
         self.next_advance = {}
+        self.copied, self.copy_until = [], 0.0
+        self.archivers = Archivers(self.json)
         self.log = LogOnce()
 
     def observe(self, want, pods):
@@ -89,6 +93,8 @@ class Engine(Decisions):
             'initdb': primary.get('initdb') or {}, 'missing_locale': not settings.has_locale(want['initdb'].get('locale', 'C')),
             'wal_level': primary.get('wal_level'), 'logical': self.logical() if settings.wal_level(config) == 'logical' else {},
             'archive': primary.get('archive'), 'replay_age': primary.get('replay_age', 0),
+            'archive_backlogs': self.archivers.backlogs(self.members) if want.get('archives') else {},
+            'copied': self.copied if time.monotonic() < self.copy_until else None,
             'slot_errors': {name: error for name, (error, until) in self.slot_errors.items() if time.monotonic() < until},
         }
 
@@ -221,6 +227,8 @@ class Engine(Decisions):
         self.next_advance[argument['slot']] = time.monotonic() + ADVANCE_SECONDS * len(self.want['logicalSlots'])
         try:
             logical_slots.execute(self.sql, self.want, **argument)
+            if argument['action'] in logical_slots.NEW_ANCHOR:
+                self.copied, self.copy_until = [], time.monotonic() + slot_copies.PATIENCE_SECONDS
         except OSError as error:
             self.slot_errors[argument['slot']] = str(error), time.monotonic() + SLOT_RETRY_SECONDS
 
@@ -230,6 +238,10 @@ class Engine(Decisions):
             patroni_api.call(hosts[self.leader], 'PATCH', '/config', argument)
         elif step == 'maintain_slot':
             self.maintain_slot(argument)
+        elif step == 'copy_slots':
+            self.copied.append(argument['member'])
+            slot_copies.install(self.sql, **argument)
+            patroni_api.call(hosts[argument['member']], 'POST', '/restart', {'role': 'replica'}, 60)
         elif step == 'restart':
             patroni_api.call(hosts[argument], 'POST', '/restart', {'restart_pending': True}, 60)
         elif step == 'failover':

@@ -12,6 +12,7 @@ synchronised the slot, the slot is copied from the anchor: the consumer may get 
 """
 from typing import Iterator, Optional
 
+import slot_copies
 from hooks import Problem
 from psql import Sql
 
@@ -38,6 +39,7 @@ ACTIONS = {
     'advance': "select pg_replication_slot_advance(:'anchor', restart_lsn) from pg_replication_slots where slot_name = :'name'",
     'resynchronize': "select pg_drop_replication_slot(:'name') where pg_is_in_recovery()",
 }
+NEW_ANCHOR = ('create', 'adopt')
 
 
 def next_step(want: dict, seen: dict, can_commit: bool = True) -> Optional[tuple]:
@@ -46,7 +48,7 @@ def next_step(want: dict, seen: dict, can_commit: bool = True) -> Optional[tuple
         postponed = name in seen['slot_errors'] or (action == 'create' and not can_commit) or (action == 'advance' and name in seen['advanced'])
         if action and not postponed:
             return 'maintain_slot', {'member': member, 'slot': name, 'action': action}
-    return None
+    return slot_copies.next_step(want, seen)
 
 
 def actions(want: dict, seen: dict) -> Iterator[tuple]:
@@ -106,8 +108,10 @@ def create_publication(sql: Sql, declared: dict) -> None:
 
 def permanent_slots(want: dict, seen: dict) -> dict:
     """Returns Patroni's `slots`: only anchors that exist, because Patroni would create a missing one before its publication."""
-    if any(action in ('create', 'adopt') and name not in seen['slot_errors'] for _, name, action in actions(want, seen)):
+    if any(action in NEW_ANCHOR and name not in seen['slot_errors'] for _, name, action in actions(want, seen)):
         return {}  # new anchors are added together, because each addition restarts the replicas
+    if slot_copies.pending(want, seen):
+        return {}
     primary = seen['logical'].get(seen['leader'], {})
     return {slot['anchor']: {'type': 'logical', 'database': slot['database'], 'plugin': slot['plugin']}
             for slot in want['logicalSlots'] if slot['anchor'] in primary and not defect(slot, primary[slot['anchor']])}
@@ -126,7 +130,7 @@ def problems(want: dict, seen: dict) -> Iterator[Problem]:
         if reason:
             yield Problem('SlotFailed', 'the slot %s %s: declare a slot with another name, and drop this one' % (name, reason))
         elif lacking and anchor in primary:
-            yield Problem('SlotNotReplicated', 'a failover would lose the slot %s until Patroni has copied it to %s' % (name, ', '.join(lacking)),
+            yield Problem('SlotNotReplicated', 'a failover would lose the slot %s until it is copied to %s' % (name, ', '.join(lacking)),
                           holds_rollout=True)
     permanent = {*seen['config'].get('slots', {}), *(slot[key] for slot in want['logicalSlots'] for key in ('name', 'anchor'))}
     stale = ['%s on %s' % (name, member) for member, slots in sorted(seen['logical'].items()) for name, slot in sorted(slots.items())

@@ -4,17 +4,20 @@ import json
 import os
 import subprocess
 import sys
+import time
 from typing import Iterator
 
 import backup_certificate
 import backup_job
 import psql
 import retention
-from repository import DATA, RESTORE_ID, Repository, config, stanza_name
+from repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_name
 
 TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
 # An arbitrary key of an advisory lock.
 LOCK = 8432
+# A kubelet updates a mounted ConfigMap within two minutes.
+CONFIG_CHECKS, CONFIG_CHECK_SECONDS = 60, 3
 CLUSTER = """
     select json_build_object('system', system_identifier::text, 'restore', coalesce(pg_read_file('%s', 0, 100, true), ''),
         'replicas', array(select application_name from pg_stat_replication where state = 'streaming' order by replay_lsn desc nulls last))
@@ -33,6 +36,16 @@ def find_primary(program: str, hosts: list[str]) -> tuple[str, dict]:
         except OSError as error:
             errors.append(str(error))
     raise OSError('no primary accepts a connection: ' + '; '.join(errors))
+
+
+def await_location(program: str, primary: str, location: dict) -> None:
+    """A backup needs its WAL at the same path, and the primary gets a new path later than a new pod does."""
+    for _ in range(CONFIG_CHECKS):
+        mounted = psql.run(program, connection(primary), "select coalesce(pg_read_file('%s', true), '{}')" % CONFIG)
+        if json.loads(mounted).get('backup', {}).get('location') == location:
+            return
+        time.sleep(CONFIG_CHECK_SECONDS)
+    raise OSError('the primary doesn\'t archive to %s yet: check its rolling update' % location['path'])
 
 
 @contextlib.contextmanager
@@ -67,6 +80,7 @@ def back_up(programs: str) -> str:
     sources = [primary, *replicas[:1]]
     repository = Repository('backup', stanza_name(cluster['system'], cluster['restore']))
     repository.check_owner()
+    await_location(programs + '/psql', primary, repository.location)
     backup_certificate.write(os.environ['PATRONI_SUPERUSER_PASSWORD'], primary)
     with exclusive(programs + '/psql', primary):
         if not repository.stanzas():

@@ -1,7 +1,9 @@
-"""Runs the pgBackRest server from which backup Jobs read this member's files, and writes the heartbeat that the drill checks."""
+"""Runs the pgBackRest server from which backup Jobs read this member's files, writes the drill's heartbeat, and reports the free space."""
 import os
+import shutil
 import subprocess
 import time
+from pathlib import Path
 from typing import Optional
 
 import backup_certificate
@@ -10,6 +12,9 @@ from psql import Sql
 from recovery import server_status
 from repository import DATA, config
 
+# The controller reads the free space of the volume from this file.
+AVAILABLE = Path('/tmp/available-bytes')
+SPACE_SECONDS = 10
 HEARTBEAT_SECONDS = 60
 # It is also the commit that a recovery to a time needs after its target, in an idle database.
 HEARTBEAT = """
@@ -23,11 +28,11 @@ class BackupAgent:
         self.sql, self.log = sql, LogOnce()
         self.server: Optional[subprocess.Popen] = None
         self.password: Optional[str] = None
-        self.next_heartbeat = 0.0
+        self.next_heartbeat = self.next_space = 0.0
 
     def poll(self) -> None:
         """A failure must not stop the member."""
-        for task in (self.serve, self.write_heartbeat):
+        for task in (self.serve, self.write_space, self.write_heartbeat):
             try:
                 task()
             except OSError as error:
@@ -45,6 +50,13 @@ class BackupAgent:
                 'pgbackrest', 'server', '--config=/dev/null', '--log-level-file=off', '--tls-server-address=' + os.environ['POD_IP'],
                 '--tls-server-port=%d' % backup_certificate.PORT, '--tls-server-auth=%s=*' % backup_certificate.NAME,
                 *('--tls-server-%s-file=%s' % (kind, backup_certificate.FILE) for kind in ('ca', 'cert', 'key'))])
+
+    def write_space(self) -> None:
+        if time.monotonic() >= self.next_space:
+            self.next_space = time.monotonic() + SPACE_SECONDS
+            new = AVAILABLE.with_suffix('.new')
+            new.write_text(str(shutil.disk_usage(os.path.dirname(DATA)).free))
+            new.replace(AVAILABLE)
 
     def write_heartbeat(self) -> None:
         if time.monotonic() >= self.next_heartbeat and server_status(DATA) == 'ready' and not os.path.exists(DATA + '/standby.signal'):

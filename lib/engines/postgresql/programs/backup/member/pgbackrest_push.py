@@ -15,6 +15,8 @@ from repository import DATA, RESTORE_ID, Repository, config, error_message, stan
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')
+# Names the archive that has got the history of the timeline.
+HISTORY_ARCHIVED = Path('/tmp/history-archived')
 # pgBackRest retries an unreachable store for minutes, so the delay is reported before it fails.
 SLOW_SECONDS = 45
 # Lets the primary upload a file first.
@@ -35,7 +37,18 @@ def push(path: str) -> None:
         time.sleep(max(0, REPLICA_DELAY_SECONDS - abs(time.time() - os.path.getmtime(path))))
     restored = Path(DATA, RESTORE_ID)
     repository = Repository('backup', stanza_name(system_identifier(DATA), restored.read_text() if restored.exists() else ''))
+    if not is_replica:
+        upload_history(repository, path)
     upload(repository, path, is_replica)
+
+
+def upload_history(repository: Repository, path: str) -> None:
+    """PostgreSQL archives a history file only at a promotion, so a new path lacks it. A standby cluster can't create replicas without it."""
+    history = Path(path).with_name(Path(path).name[:8] + '.history')
+    archive = ascii([repository.location, repository.stanza, history.name])
+    if history.exists() and not (HISTORY_ARCHIVED.exists() and HISTORY_ARCHIVED.read_text() == archive):
+        upload(repository, str(history), False)
+        HISTORY_ARCHIVED.write_text(archive)
 
 
 def upload(repository: Repository, path: str, is_replica: bool) -> None:

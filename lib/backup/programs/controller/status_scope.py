@@ -1,0 +1,42 @@
+"""Keeps only the results that are about the current store, path and data. Without a successful backup among them, the controller starts one."""
+from typing import Dict, Optional, Set
+
+import backup_status
+import kube_api
+from first_backup import is_ready
+from pods import claimed
+
+
+class StatusScope:
+    def __init__(self, cluster: str) -> None:
+        self.cluster = cluster
+        self.pod_uids: Set[str] = set()
+        self.claims: Dict[str, str] = {}
+
+    def read(self, location: str, seen: dict) -> dict:
+        stored = backup_status.read(self.cluster)
+        claims = self.current_claims(seen) if is_ready(seen) else stored.get('claims')
+        is_outdated = stored.get('location', location) != location or are_all_new(claims, stored.get('claims'))
+        # a Job that started before a change of the location may finish after it
+        status = {} if is_outdated else {key: value for key, value in stored.items() if not is_elsewhere(value, location)}
+        status.update({'location': location, 'claims': claims, 'backup.first': status.get('backup.first') or status.get('backup.success')})
+        changes = {key: status.get(key) for key in {*stored, *status} if status.get(key) != stored.get(key)}
+        if changes:
+            backup_status.write(self.cluster, changes)
+        return status
+
+    def current_claims(self, seen: dict) -> Dict[str, str]:
+        """Returns the creation time of each member's claim, which changes only with its pod."""
+        uids = {pod['uid'] for pod in seen['pods'].values()}
+        if uids != self.pod_uids:
+            self.claims, self.pod_uids = claimed(kube_api.read('namespace'), ['data-' + name for name in seen['pods']]), uids
+        return self.claims
+
+
+def are_all_new(claims: Optional[dict], previous: Optional[dict]) -> bool:
+    """If no claim remains from when the cluster was last ready, it was bootstrapped or restored since. An error only costs one more backup."""
+    return bool(claims and previous and all(name not in previous or previous[name] != claims[name] for name in claims))
+
+
+def is_elsewhere(entry: object, location: str) -> bool:
+    return isinstance(entry, dict) and entry.get('location', location) != location

@@ -1,0 +1,46 @@
+import { Metrics } from '../../lib';
+import { NAMESPACE, waitFor } from './cluster';
+
+/** The URL of a Prometheus in the namespace `monitoring` that selects all PodMonitors and PrometheusRules. */
+const PROMETHEUS = process.env.E2E_PROMETHEUS;
+/** More than the default pending period. */
+const ALERT_SECONDS = 420;
+
+export const HAS_PROMETHEUS = PROMETHEUS !== undefined;
+/** The prop `metrics`, which needs the definitions of the Prometheus Operator. */
+export const METRICS = HAS_PROMETHEUS ? Metrics.prometheus() : undefined;
+
+interface Rule {
+  readonly name: string;
+  readonly query: string;
+  readonly health: string;
+  readonly state: string;
+}
+
+async function request<T>(path: string): Promise<T> {
+  const response = await fetch(`${PROMETHEUS}/api/v1/${path}`, { signal: AbortSignal.timeout(30_000) });
+  return (await response.json() as { data: T }).data;
+}
+
+const rules = (): Promise<Rule[]> => waitFor('Prometheus to evaluate the rules', ALERT_SECONDS, async () => {
+  const { groups } = await request<{ groups: { rules: Rule[] }[] }>('rules');
+  const own = groups.flatMap((group) => group.rules).filter(({ query }) => query.includes(`namespace="${NAMESPACE}"`));
+  return own.length > 0 && own.every(({ health }) => health !== 'unknown') && own;
+});
+
+/** Returns the value of a metric of the library in the app's namespace, or NaN. */
+export async function metric(name: string): Promise<number> {
+  const query = encodeURIComponent(`max(cdk8s_patterns_${name}{namespace="${NAMESPACE}"})`);
+  return Number((await request<{ result: { value: [number, string] }[] }>(`query?query=${query}`)).result[0]?.value[1]);
+}
+
+/** Returns the rules of the app that fire or can't be evaluated. */
+export const unhealthyRules = async (): Promise<Rule[]> => (await rules()).filter(({ health, state }) => health !== 'ok' || state === 'firing');
+
+/** Waits until an alert has at least this state, and describes the result. */
+export async function alertState(name: string, state: 'pending' | 'firing'): Promise<string> {
+  if (!HAS_PROMETHEUS) return `${name} isn't checked without E2E_PROMETHEUS`;
+  const found = await waitFor(`${name} to be ${state}`, ALERT_SECONDS, async () =>
+    (await rules()).find((rule) => rule.name === name && [state, 'firing'].includes(rule.state)));
+  return `${name} is ${found.state}`;
+}

@@ -98,7 +98,8 @@ describe('backups under constant writes', () => {
   scenarioWithStore('ten times the data is backed up, and old backups expire', async () => {
     const uri = await uriOf('orders-db-orders');
     const rate = async (): Promise<string> => /tps = (\d+)/.exec(await exec(TOOLS, ['pgbench', '-nN', '-c2', '-T10', uri]))![1];
-    const stored = async (pattern: RegExp): Promise<string[]> => (await listObjects(location.path)).map(({ key }) => key).filter((key) => pattern.test(key));
+    const stored = async (pattern: RegExp): Promise<string[]> =>
+      (await listObjects(location.path)).map(({ key }) => key).filter((key) => pattern.test(key));
     const [oldestSegment] = await stored(SEGMENT);
     await exec(TOOLS, ['pgbench', '-i', '-IdtGp', '-s20', uri], { seconds: 300 });
     await archiveNow();

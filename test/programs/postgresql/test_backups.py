@@ -64,6 +64,13 @@ class Store(unittest.TestCase):
             with self.assertRaisesRegex(OSError, 'archive to shop/orders yet'):
                 backup.await_location('psql', 'orders-0', S3)
 
+    def test_backup_leaves_the_creation_of_the_stanza_to_the_primary(self):
+        store = mock.Mock(location=S3, **{'stanzas.side_effect': [[], ['pg']] + [[]] * 99})
+        with mock.patch('time.sleep'), mock.patch.object(backup.psql, 'run') as sql:
+            backup.await_stanza('psql', 'orders-0', store)
+            self.assertEqual((1, 2, 0), (sql.call_count, store.stanzas.call_count, store.run.call_count))
+            self.assertRaisesRegex(OSError, 'no WAL to shop/orders', backup.await_stanza, 'psql', 'orders-0', store)
+
     def test_retains_by_count_and_by_days(self):
         backups = [{'label': str(days), 'type': 'incr' if days == 1 else 'full', 'timestamp': {'stop': time.time() - days * 86400}}
                    for days in (9, 7, 5, 3, 1)]

@@ -17,7 +17,7 @@ TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
 # An arbitrary key of an advisory lock.
 LOCK = 8432
 # A kubelet updates a mounted ConfigMap within two minutes.
-CONFIG_CHECKS, CONFIG_CHECK_SECONDS = 60, 3
+CHECKS, CHECK_SECONDS = 60, 3
 CLUSTER = """
     select json_build_object('system', system_identifier::text, 'restore', coalesce(pg_read_file('%s', 0, 100, true), ''),
         'replicas', array(select application_name from pg_stat_replication where state = 'streaming' order by replay_lsn desc nulls last))
@@ -40,12 +40,22 @@ def find_primary(program: str, hosts: list[str]) -> tuple[str, dict]:
 
 def await_location(program: str, primary: str, location: dict) -> None:
     """A backup needs its WAL at the same path, and the primary gets a new path later than a new pod does."""
-    for _ in range(CONFIG_CHECKS):
+    for _ in range(CHECKS):
         mounted = psql.run(program, connection(primary), "select coalesce(pg_read_file('%s', true), '{}')" % CONFIG)
         if json.loads(mounted).get('backup', {}).get('location') == location:
             return
-        time.sleep(CONFIG_CHECK_SECONDS)
+        time.sleep(CHECK_SECONDS)
     raise OSError('the primary doesn\'t archive to %s yet: check its rolling update' % location['path'])
+
+
+def await_stanza(program: str, primary: str, repository: Repository) -> None:
+    """Only the primary's archiver creates the stanza: two creators at once would overwrite each other's encryption keys."""
+    psql.run(program, connection(primary), 'select pg_log_standby_snapshot(), pg_switch_wal()')
+    for _ in range(CHECKS):
+        time.sleep(CHECK_SECONDS)
+        if repository.stanzas():
+            return
+    raise OSError('the primary has archived no WAL to %s: check its log' % repository.location['path'])
 
 
 @contextlib.contextmanager
@@ -84,7 +94,7 @@ def back_up(programs: str) -> str:
     backup_certificate.write(os.environ['PATRONI_SUPERUSER_PASSWORD'], primary)
     with exclusive(programs + '/psql', primary):
         if not repository.stanzas():
-            repository.run('stanza-create', *host_options([primary]))
+            await_stanza(programs + '/psql', primary, repository)
         repository.run('backup', '--type=' + TYPES[os.environ['BACKUP_TYPE']], '--start-fast', '--process-max=2', '--no-expire-auto',
                        *(['--backup-standby=y'] if replicas else []), *host_options(sources))
         backups = repository.info()['backup']

@@ -1,41 +1,47 @@
-// (c) Comparison of `cdk8s synth` for the example app with the CLI alone, which runs an empty app.
-import { spawnSync } from 'child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'fs';
-import { tmpdir } from 'os';
+// (c) `cdk8s synth` of the README's example with the built package, against the bare CLI: the same command for an app without constructs.
+import { execSync } from 'child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
 import { join } from 'path';
+import { ModuleKind, transpile } from 'typescript';
 import { Row, median } from './measure';
 
-const LIMIT_SECONDS = 1;
-const RUNS = 5;
+const ROOT = join(__dirname, '..');
+const LIMIT = 1.1;
+const RUNS = 7;
+const EMPTY_APP = 'import { App, Chart } from \'cdk8s\';\nconst app = new App();\nnew Chart(app, \'empty\');\napp.synth();\n';
+/** The command of the README, and that of a project that is compiled beforehand. */
+const RUNNERS = [['npx --yes tsx', 'ts'], ['node', 'js']];
 
 export function rows(): Row[] {
-  const folder = mkdtempSync(join(tmpdir(), 'cdk8s-patterns-bench-'));
+  if (!existsSync(join(ROOT, 'build/index.js'))) {
+    execSync('npm run build', { cwd: ROOT });
+  }
+  // inside of the checkout, 'cdk8s-patterns' resolves to the built package
+  mkdirSync(join(ROOT, 'dist'), { recursive: true });
+  const folder = mkdtempSync(join(ROOT, 'dist', 'bench-'));
   try {
-    const nothing = join(folder, 'nothing.js');
-    writeFileSync(nothing, 'require("fs").mkdirSync(process.env.CDK8S_OUTDIR);\nrequire("fs").writeFileSync(`${process.env.CDK8S_OUTDIR}/nothing.k8s.yaml`, "");\n');
-    const both = [[], ['--app', `node ${nothing}`]];
-    const run = (args: string[]) => seconds('npx', ['cdk8s', 'synth', '--output', join(folder, 'dist'), ...args]);
-    both.forEach(run); // warm-up of the disk cache
-    const runs = Array.from({ length: RUNS }, () => both.map(run));
-    const [app, cli] = [0, 1].map((i) => median(runs.map((pair) => pair[i])));
-    const own = median(runs.map(([a, b]) => a - b));
-    return [
-      { what: 'c  npx cdk8s synth of the shop', details: `${own.toFixed(2)} s more than the CLI alone`, result: app, unit: ' s', limit: LIMIT_SECONDS },
-      { what: 'c  the CLI alone, with an app that does nothing', details: '', result: cli, unit: ' s' },
-      { what: 'c  the shop against the CLI alone', details: '', result: median(runs.map(([a, b]) => a / b)), unit: 'x' },
-    ];
+    const example = readFileSync(join(ROOT, 'README.md'), 'utf8').match(/^```ts\n([\s\S]*?)^```$/m)![1];
+    for (const [name, source] of Object.entries({ example, empty: EMPTY_APP })) {
+      writeFileSync(join(folder, `${name}.ts`), source);
+      writeFileSync(join(folder, `${name}.js`), transpile(source, { module: ModuleKind.CommonJS }));
+    }
+    return RUNNERS.map(([runner, extension]) => compare(folder, runner, extension));
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-function seconds(program: string, args: string[]): number {
+function compare(folder: string, runner: string, extension: string): Row {
+  const pair = () => ['example', 'empty'].map((name) => seconds(folder, `${runner} ${name}.${extension}`));
+  pair(); // warm-up of the disk cache
+  const runs = Array.from({ length: RUNS }, pair);
+  const [example, empty] = [0, 1].map((i) => median(runs.map((run) => run[i])).toFixed(2));
+  const result = median(runs.map(([a, b]) => a / b));
+  return { what: `c  cdk8s synth of the README's example, by ${runner}`, details: `${example} s against ${empty} s`, result, unit: 'x', limit: LIMIT };
+}
+
+function seconds(folder: string, app: string): number {
   const start = performance.now();
-  // the CLI would check the registry for a newer version
-  const env = { ...process.env, CDK8S_CHECK_UPGRADE: 'false' };
-  const { status, stderr } = spawnSync(program, args, { cwd: join(__dirname, '..'), env, encoding: 'utf8' });
-  if (status !== 0) {
-    throw new Error(`${program} ${args.join(' ')} failed with ${status}: ${stderr}`);
-  }
+  execSync(`npx cdk8s synth --check-upgrade=false --app "${app}"`, { cwd: folder });
   return (performance.now() - start) / 1000;
 }

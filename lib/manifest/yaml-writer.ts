@@ -1,5 +1,8 @@
 import { toYaml } from './yaml';
 
+/** Names and paths that need no quotes: they start with two letters or a slash, so no parser takes them for a number or a date. */
+const PLAIN = /^(?!(?:true|false|null|yes|no|on|off)$)(?:[a-z]{2}|\/)[\w./-]{0,250}$/i;
+
 /**
  * Writes many objects as `toYaml` writes each of them, in a fraction of the time. `toYaml` decides how a string is quoted, once for each string,
  * because objects share most of their strings. This class only nests them. No value may be undefined: cdk8s removes these.
@@ -28,11 +31,12 @@ export class YamlWriter {
   }
 
   private key(key: string, indent: string): string {
-    return indented(cached(this.keys, key, () => toYaml({ [key]: 0 }).slice(0, -' 0\n'.length)), indent);
+    return indented(cached(this.keys, key, () => PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length)), indent);
   }
 
   private scalar(value: unknown, indent: string): string {
-    return indented(cached(this.scalars, value, () => toYaml([value, 0]).slice('- '.length, -'\n- 0\n'.length)), indent);
+    const make = () => typeof value === 'string' && PLAIN.test(value) ? value : toYaml([value, 0]).slice('- '.length, -'\n- 0\n'.length);
+    return indented(cached(this.scalars, value, make), indent);
   }
 }
 

@@ -36,6 +36,11 @@ test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2
   }), { numRuns: 2000, examples: [['e_8'], ['e8']] });
 });
 
+test('names and paths are quoted as js-yaml quotes them', () => {
+  const name = fc.oneof(fc.stringMatching(/^[a-zA-Z/][\w./-]{0,5}$/), fc.constantFrom('true', 'False', 'null', 'YES', 'no', 'oN', 'off', 'NaN', 'inf', 'a'.repeat(252)));
+  fc.assert(fc.property(name, (value) => new YamlWriter().write({ [value]: value }) === toYaml({ [value]: value })), { numRuns: 1000 });
+});
+
 test('multi-line and long keys are read back', () => {
   const object = { spec: { 'a\nb\n': { c: ['d\ne'], ['f'.repeat(2000)]: { g: 1 } } } };
   expect(load(new YamlWriter().write(object))).toEqual(object);

@@ -37,7 +37,7 @@ export default tseslint.config(
     rules: { 'local/documented': 'error' },
   },
   { files: ['**/*.{js,mjs}'], languageOptions: { globals: globals.node } },
-  { files: ['apps/*/frontend/**/*.js'], languageOptions: { globals: globals.browser } },
+  { files: ['apps/*/frontend/**/*.js', 'docs/site/site.test.mjs', 'docs/site/.vitepress/theme/*.mjs'], languageOptions: { globals: globals.browser } },
   {
     files: ['**/*.js'],
     rules: { '@typescript-eslint/no-require-imports': 'off' },

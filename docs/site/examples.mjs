@@ -1,0 +1,41 @@
+// The TypeScript examples of the manual, translated to Python by jsii-rosetta. Needs `npm run build`.
+import { createRequire } from 'node:module';
+import { PAGES, ROOT, read } from './manual.mjs';
+
+const require = createRequire(`${ROOT}/`);
+const { PythonVisitor, SnippetParameters, SnippetTranslator } = require('jsii-rosetta');
+
+export const EXAMPLE = /^```ts\n([\s\S]*?)^```$/gm;
+/** Whole programs, and syntax that rosetta doesn't translate: functions, classes, spreads, loops, methods of arrays and JavaScript's globals. */
+const UNTRANSLATABLE = /^import |=>|\.\.\.|^\s*(export )?(class|function|for|if) |\.(join|repeat)\(|\b(JSON|Date|process|__dirname)\b/m;
+
+const namesIn = (assembly) => Object.values(JSON.parse(read(assembly)).types).map(({ name }) => name).sort();
+const OURS = namesIn('.jsii');
+const THEIRS = namesIn('node_modules/cdk8s/.jsii').filter((name) => !OURS.includes(name));
+const PRELUDE = `import { ${THEIRS} } from 'cdk8s';\nimport { ${OURS} } from './build';
+declare const chart: Chart;\ndeclare const orders: ReplicatedDatabase;\ndeclare const api: StatelessWebApp;\n`;
+
+function importsOf(python) {
+  return Object.entries({ cdk8s: THEIRS, cdk8s_patterns: OURS })
+    .map(([module, names]) => [module, names.filter((name) => new RegExp(`(?<![\\w.])${name}[.(]`).test(python))])
+    .flatMap(([module, names]) => names.length > 0 ? [`from ${module} import ${names.join(', ')}\n`] : []).join('');
+}
+
+/** Translates all examples as functions of one program, because the compiler takes seconds to start. */
+function toPython(sources) {
+  const translator = new SnippetTranslator({
+    visibleSource: PRELUDE + sources.map((source, i) => `function example${i}() {\n${source}}\n`).join(''),
+    location: { api: { api: 'file', fileName: 'examples.ts' } },
+    parameters: { [SnippetParameters.$COMPILATION_DIRECTORY]: ROOT },
+  });
+  return translator.renderUsing(new PythonVisitor()).split(/^def example\d+\(\):\n/m).slice(1)
+    .map((body) => `${importsOf(body)}\n${body.replace(/^ {4}/gm, '').trimEnd()}\n`.trimStart());
+}
+
+/** The examples that exist in both languages. They can use `chart`, the database `orders` and the web app `api`. */
+export function translatedExamples() {
+  const examples = PAGES.flatMap((page) => [...page.text.matchAll(EXAMPLE)].map(([, typescript]) => ({ page, typescript })))
+    .filter(({ typescript }) => !UNTRANSLATABLE.test(typescript));
+  const python = toPython(examples.map(({ typescript }) => typescript));
+  return examples.map((example, i) => ({ ...example, python: python[i] }));
+}

@@ -1,0 +1,15 @@
+name: Outdated versions
+on:
+  schedule:
+    - cron: 17 6 * * 1
+permissions:
+  contents: read
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version: 24 }
+      - run: npm ci && npm run test:outdated

@@ -6,12 +6,13 @@ const LIB = join(__dirname, '..', 'lib');
 /** The folders with an index, and their imports. A folder comes after all folders that it imports. */
 const LAYERS: { [folder: string]: string[] } = {
   'objects': [],
+  'reachability': ['objects'],
   'core': [],
   'manifest': ['core'],
   'config': ['core', 'manifest'],
   'storage': ['core', 'manifest'],
-  'network': ['config', 'core', 'manifest'],
-  'pod': ['config', 'core', 'manifest', 'storage'],
+  'network': ['config', 'core', 'manifest', 'reachability'],
+  'pod': ['config', 'core', 'manifest', 'network', 'objects', 'storage'],
   'workload': ['config', 'core', 'manifest', 'network', 'pod', 'storage'],
   'backup': ['config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'engines': ['backup', 'config', 'core', 'network', 'pod', 'workload'],

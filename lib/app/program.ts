@@ -138,6 +138,7 @@ export class Program {
       terminationGrace: Duration.seconds(graceSeconds),
       account: this.account.get(),
       helpers: this.helpers.get().map(({ options }) => options),
+      changeablePorts: [...ports, ...this.helpers.get().flatMap(({ options }) => options.ports ?? [])],
       ownTmp: volumes?.[TMP] !== undefined,
       exemptions,
       container: {
@@ -165,7 +166,8 @@ export class Program {
     workload.exempt();
   }
 
-  private get containerName(): string {
+  /** The name of the main container. */
+  public get containerName(): string {
     return this.role.adopted?.containerName ?? this.name;
   }
 

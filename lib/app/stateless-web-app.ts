@@ -165,7 +165,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     this.service = emitService(this, this.name, this.labels, service);
     this.headlessService = service.headless ? emitHeadlessService(this, this.name, this.labels, service) : undefined;
     this.networkPolicy._allowInternal(this.resolvedService.ports.filter(({ internal }) => internal));
-    this.autoscaler = scale.autoscaling && emitAutoscaler(this, this.name, this.labels, scale.autoscaling);
+    this.autoscaler = scale.autoscaling && emitAutoscaler(this, this.name, this.labels, scale.autoscaling, program.containerName);
     const exposed = props.expose?._emit(this, {
       name: this.name, labels: this.labels, portName: PORT_NAME, port: service.target.port, service, networkPolicy: this.networkPolicy,
     }) ?? [];

@@ -145,7 +145,7 @@ export class Worker extends Construct implements IWorkload {
     this.disruptionBudget = this.workload.disruptionBudget;
     this.networkPolicy = this.workload.networkPolicy;
     this.autoscaler = scale.queueScaling === undefined
-      ? scale.autoscaling && emitAutoscaler(this, this.name, program.labels, scale.autoscaling)
+      ? scale.autoscaling && emitAutoscaler(this, this.name, program.labels, scale.autoscaling, program.containerName)
       : emitQueueScaling(this, program, scale.queueScaling);
     const listening = [...ports, ...program.helperPorts];
     props.metrics?._emit(this, { name: this.name, labels: program.labels, ports: listening, networkPolicy: this.networkPolicy });

@@ -32,9 +32,9 @@ export class Defaults {
     return ((construct as any)[INSTANCE] ??= new Defaults(construct));
   }
 
-  /** Returns one field from the nearest scope that sets it. Unlike `of`, this doesn't prevent later defaults. */
-  public static nearest<T>(construct: IConstruct | undefined, group: string, field: string): T | undefined {
-    return construct && ((construct as any)[SCOPE_DEFAULTS]?.groups[group]?.[field] ?? Defaults.nearest(construct.node.scope, group, field));
+  /** Returns the fields of a group that are set on the scope itself. Unlike `of`, this doesn't prevent later defaults. */
+  public static setOn(scope: IConstruct, group: string): { readonly [field: string]: unknown } | undefined {
+    return (scope as any)[SCOPE_DEFAULTS]?.groups[group];
   }
 
   /** Returns the first construct in a scope that has read its defaults. */
@@ -45,7 +45,9 @@ export class Defaults {
   /** Returns the sources of a construct's values, in the order in which they were resolved. */
   public static originsOf(construct: IConstruct): Origin[] {
     const reader: Defaults | undefined = (construct as any)[INSTANCE];
-    return reader?.origins.flatMap((origins) => origins()) ?? [];
+    const all = reader?.origins.flatMap((origins) => origins()) ?? [];
+    // a value that follows from a fact replaces the earlier values of its prop
+    return all.filter(({ prop }, i) => !all.some((later, k) => k > i && later.prop === prop && later.fact !== undefined));
   }
 
   /** Sets a default for a scope. If the scope already has a value for the field, keeps it and returns false. */

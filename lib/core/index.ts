@@ -7,6 +7,7 @@ export * from './exemption';
 export * from './image-reference';
 export * from './ip-address';
 export * from './json';
+export * from './kubernetes-version';
 export * from './labels';
 export * from './profile-fact';
 export * from './quantity';

@@ -18,15 +18,20 @@ export class ProfileFact<T> {
 
   /** Returns the fact for the cluster of a construct. */
   public of(construct: IConstruct): T {
-    return this.stated(construct) ?? this.standard;
+    return this.find(construct)?.value ?? this.standard;
   }
 
-  /** Returns the scope whose profile states the fact. */
+  /** Returns the scope that states the fact. */
   public scopeOf(construct: IConstruct): IConstruct | undefined {
-    return this.stated(construct) === undefined ? undefined : Defaults.of(construct).scopeOf(PROFILE, PROFILE);
+    return this.find(construct)?.scope;
   }
 
-  /** Records for `PatternDefaults.explain()` that a value follows from this fact, if a profile states it. */
+  /** States only this fact for a scope, instead of the value in its profile. Keeps the value of an earlier call. */
+  public set(scope: IConstruct, value: T): void {
+    Defaults.set(scope, PROFILE, this.name, value);
+  }
+
+  /** Records for `PatternDefaults.explain()` that a value follows from this fact, if it is stated. */
   public note(construct: IConstruct, prop: string, value: unknown): void {
     const scope = this.scopeOf(construct);
     if (scope !== undefined) {
@@ -34,7 +39,16 @@ export class ProfileFact<T> {
     }
   }
 
-  private stated(construct: IConstruct): T | undefined {
-    return Defaults.nearest<{ [name: string]: T }>(construct, PROFILE, PROFILE)?.[this.name];
+  private find(construct: IConstruct): { readonly scope: IConstruct; readonly value: T } | undefined {
+    let nearest: any;
+    for (let scope: IConstruct | undefined = construct; scope !== undefined; scope = scope.node.scope) {
+      const fields = Defaults.setOn(scope, PROFILE);
+      nearest ??= fields?.[PROFILE];
+      const value = fields?.[this.name] ?? nearest?.[this.name];
+      if (value !== undefined) {
+        return { scope, value };
+      }
+    }
+    return undefined;
   }
 }

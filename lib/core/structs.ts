@@ -34,6 +34,9 @@ export const STRUCTS = {
     props: ['name', 'expr', 'summary', 'pendingPeriod', 'lasting', 'severity'],
     moved: { lasting: 'pendingPeriod' },
   },
+  AmbientMeshOptions: {
+    props: ['waypoints'],
+  },
   ApiServer: {
     props: ['cidrs', 'ports'],
   },
@@ -108,10 +111,20 @@ export const STRUCTS = {
     struct: { retention: 'BackupRetention', resources: 'Resources', scratchStorage: 'ScratchStorage', drill: 'RestoreDrill' },
   },
   ClusterProfileProps: {
-    props: ['ipFamilies', 'userIds'],
+    props: [
+      'ipFamilies', 'userIds', 'kubernetesVersion', 'networkPlugin', 'networkPoliciesEnforced', 'dnsResolvers', 'apiServer', 'clusterCidrs',
+      'metadataServers', 'serviceMesh', 'storage', 'podLimits',
+    ],
+    struct: {
+      dnsResolvers: 'DnsResolver', apiServer: 'ApiServer', metadataServers: 'MetadataServer', storage: 'ClusterStorage',
+      podLimits: 'PodLimits',
+    },
+  },
+  ClusterStorage: {
+    props: ['hasDefaultClass', 'defaultReadWriteMany', 'drivers'],
   },
   ConnectOptions: {
-    props: ['name', 'env'],
+    props: ['name', 'env', 'networkOnly'],
   },
   ControllerSpec: {
     props: ['programs', 'config', 'want', 'env', 'passwords', 'rights'],
@@ -135,6 +148,9 @@ export const STRUCTS = {
       drain: 'lifecycle.shutdownTimeout', terminationGrace: 'lifecycle.terminationGrace', startup: 'health.startup',
       readiness: 'health.readiness', liveness: 'health.liveness', progressDeadline: 'rollout.progressDeadline',
     },
+  },
+  DnsResolver: {
+    props: ['peer', 'ports', 'onNode'],
   },
   EndpointSpec: {
     props: ['suffix', 'ports', 'roleLabels'],
@@ -252,6 +268,9 @@ export const STRUCTS = {
   Metadata: {
     props: ['partOf', 'labels', 'podAnnotations'],
   },
+  MetadataServer: {
+    props: ['cidrs', 'ports'],
+  },
   MigrationProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
@@ -272,6 +291,12 @@ export const STRUCTS = {
   },
   MysqlImageOptions: {
     props: ['image', 'user'],
+  },
+  NetworkPluginOptions: {
+    props: ['egressByName'],
+  },
+  NetworkPluginProps: {
+    props: ['ipBlocksMatchPods', 'namedPorts'],
   },
   NetworkPolicyProps: {
     props: ['name', 'labels'],
@@ -306,6 +331,9 @@ export const STRUCTS = {
   },
   PodDns: {
     props: ['hostAliases', 'ndots', 'searches'],
+  },
+  PodLimits: {
+    props: ['maxEphemeralStorage', 'minCpuForAntiAffinity', 'maxTerminationGrace'],
   },
   PodsConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'pods', 'ports', 'servicePort', 'kind'],
@@ -527,6 +555,9 @@ export const STRUCTS = {
   ServiceOptions: {
     props: ['port', 'appProtocol', 'targetPort', 'sessionAffinityTimeout', 'stickyFor', 'headless', 'annotations'],
     moved: { stickyFor: 'sessionAffinityTimeout' },
+  },
+  SidecarMeshOptions: {
+    props: ['controlPlane'],
   },
   SmtpConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'security'],

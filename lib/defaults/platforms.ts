@@ -1,3 +1,5 @@
+import { Size } from 'cdk8s';
+import { NetworkPlugin, Peer } from '../network';
 import { UserIds } from '../pod';
 import type { ClusterProfileProps } from './cluster-profile-props';
 
@@ -5,26 +7,46 @@ import type { ClusterProfileProps } from './cluster-profile-props';
 
 export const OPENSHIFT: ClusterProfileProps = {
   userIds: UserIds.ASSIGNED,
+  networkPlugin: NetworkPlugin.ovnKubernetes(),
 };
 
 export const EKS: ClusterProfileProps = {
+  networkPlugin: NetworkPlugin.awsVpcCni(),
+  networkPoliciesEnforced: false,
+  storage: { hasDefaultClass: false, drivers: ['ebs.csi.aws.com'] },
 };
 
 export const EKS_AUTO_MODE: ClusterProfileProps = {
+  networkPlugin: NetworkPlugin.eksAutoMode(),
+  networkPoliciesEnforced: false,
+  storage: { hasDefaultClass: false, drivers: ['ebs.csi.eks.amazonaws.com'] },
 };
 
 export const GKE: ClusterProfileProps = {
+  // its rules also work with Calico
+  networkPlugin: NetworkPlugin.gkeDataplaneV2(),
+  networkPoliciesEnforced: false,
+  metadataServers: [{ cidrs: ['169.254.169.254/32'], ports: [80, 8080] }, { cidrs: ['169.254.169.252/32'], ports: [987, 988] }],
+  storage: { defaultReadWriteMany: false, drivers: ['pd.csi.storage.gke.io'] },
 };
 
 export const GKE_AUTOPILOT: ClusterProfileProps = {
   ...GKE,
+  networkPoliciesEnforced: true,
+  podLimits: { maxEphemeralStorage: Size.gibibytes(10), minCpuForAntiAffinity: '500m' },
 };
 
 export const AKS: ClusterProfileProps = {
+  networkPoliciesEnforced: false,
+  // LocalDNS
+  dnsResolvers: [{ peer: Peer.cidrs(['169.254.10.10/31']), onNode: true }],
+  storage: { defaultReadWriteMany: false, drivers: ['disk.csi.azure.com'] },
 };
 
 export const K3S: ClusterProfileProps = {
+  storage: { defaultReadWriteMany: false, drivers: ['rancher.io/local-path'] },
 };
 
 export const KIND: ClusterProfileProps = {
+  storage: { defaultReadWriteMany: false, drivers: ['rancher.io/local-path'] },
 };

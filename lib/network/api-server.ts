@@ -1,5 +1,5 @@
 import type { IConstruct } from 'constructs';
-import { Check, Defaults } from '../core';
+import { Check, Defaults, ProfileFact } from '../core';
 import { Peer } from './peer';
 
 /** The addresses of the Kubernetes API server, for the egress rules of NetworkPolicies. */
@@ -20,9 +20,17 @@ export interface ApiServer {
 
 const PORTS = [443, 6443];
 
+export const API_SERVER = new ProfileFact<ApiServer | undefined>('apiServer', undefined, checkApiServer);
+
 /** The API server as a peer of a construct's pods. Defaults to all addresses, because it has no pods that a policy could select. */
 export function apiServerOf(construct: IConstruct): { readonly peer: Peer; readonly ports: number[] } {
-  const { cidrs, ports = PORTS } = Defaults.of(construct).each<Partial<ApiServer>>('apiServer');
+  const defaults = Defaults.of(construct);
+  const [ofProfile, ofDefaults] = [API_SERVER.scopeOf(construct), defaults.scopeOf('apiServer', 'cidrs')].map((scope) => scope?.node.scopes.length ?? 0);
+  // the nearer scope takes precedence
+  const { cidrs, ports = PORTS } = ofProfile > ofDefaults ? API_SERVER.of(construct)! : defaults.each<Partial<ApiServer>>('apiServer');
+  if (ofProfile > ofDefaults) {
+    API_SERVER.note(construct, 'egress to the API server', cidrs);
+  }
   return { peer: cidrs === undefined ? Peer.anywhere() : Peer.cidrs(cidrs), ports };
 }
 

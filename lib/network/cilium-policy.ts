@@ -1,18 +1,22 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { EmittedKind, emit } from '../manifest';
-import { ClusterDns } from './cluster-dns';
-import { EmitPluginPolicy, EntityRule, NameRule, isWildcard } from './plugin-policy';
-import { NAMESPACE_LABEL, OpenPort } from './peer';
+import { EmitPluginPolicy, EntityRule, NameRule, NodeEntity, isWildcard } from './plugin-policy';
+import { NAMESPACE_LABEL } from './peer';
+import type { RulePort } from './policy-rule';
 
 /** The fields of the custom resource that the library sets. @see https://docs.cilium.io/en/stable/network/kubernetes/policy/#ciliumnetworkpolicy */
 interface CiliumNetworkPolicyFields {
   readonly metadata?: unknown;
-  readonly spec: { readonly endpointSelector: Selector; readonly egress: Egress[] };
+  readonly spec: { readonly endpointSelector: Selector; readonly ingress?: Ingress[]; readonly egress?: Egress[] };
 }
 
 interface Selector {
   readonly matchLabels?: { [key: string]: string };
   readonly matchExpressions?: { readonly key: string; readonly operator: string; readonly values?: string[] }[];
+}
+
+interface Ingress extends Pick<Egress, 'toPorts'> {
+  readonly fromEntities: string[];
 }
 
 interface Egress {
@@ -31,17 +35,23 @@ const KIND: EmittedKind<CiliumNetworkPolicyFields> = { GVK: { apiVersion: 'ciliu
 const POD_LABEL = 'k8s:';
 const POD_NAMESPACE = 'k8s:io.kubernetes.pod.namespace';
 const NAMESPACE_LABELS = 'k8s:io.cilium.k8s.namespace.labels.';
+const DNS_PROXY = { dns: [{ matchPattern: '*' }] };
 
 /**
- * A CiliumNetworkPolicy, whose egress rules add to those of the NetworkPolicy. Cilium learns the addresses of a host name from the responses that
+ * A CiliumNetworkPolicy, whose rules add to those of the NetworkPolicy. Cilium learns the addresses of a host name from the responses that
  * pass its DNS proxy, so the policy needs a DNS rule for each resolver.
  */
 export const emitCiliumPolicy: EmitPluginPolicy = (scope, { name, labels }, rules) => emit(scope, 'ByName', KIND, {
   metadata: { name, labels: labels.all },
   props: () => {
-    const { names, entities } = rules();
-    const resolvers = names.length > 0 ? ClusterDns._rules(scope).map(throughProxy) : [];
-    return { spec: { endpointSelector: { matchLabels: labels.selector }, egress: [...resolvers, ...names.map(toNames), ...entities.map(toEntity)] } };
+    const { names, fromEntities, toEntities, resolvers, nodeDnsPorts } = rules();
+    const hasNames = names.length > 0;
+    const nodeDns = { toEntities: [NodeEntity.HOST], toPorts: [{ ports: nodeDnsPorts.map(toPort), rules: hasNames ? DNS_PROXY : undefined }] };
+    const ingress = fromEntities.map(({ entity, ports }) => ({ fromEntities: [entity], toPorts: [{ ports: ports.map(toPort) }] }));
+    const egress = [
+      ...hasNames ? resolvers.map(throughProxy) : [], ...nodeDnsPorts.length > 0 ? [nodeDns] : [], ...names.map(toNames), ...toEntities.map(toEntity),
+    ];
+    return { spec: { endpointSelector: { matchLabels: labels.selector }, ...ingress.length > 0 && { ingress }, ...egress.length > 0 && { egress } } };
   },
 });
 
@@ -50,7 +60,7 @@ function toEntity({ entity, ports }: EntityRule): Egress {
   return { toEntities: [entity], toPorts: [{ ports: ports.map(toPort) }] };
 }
 
-function toPort({ port, protocol = 'TCP' }: OpenPort): { readonly port: string; readonly protocol: string } {
+function toPort({ port, protocol = 'TCP' }: RulePort): { readonly port: string; readonly protocol: string } {
   return { port: String(port), protocol };
 }
 
@@ -69,7 +79,7 @@ function throughProxy({ to = [], ports = [] }: k8s.NetworkPolicyEgressRule): Egr
     ...(blocks.length > 0 ? { toCIDRSet: blocks.map(({ cidr }) => ({ cidr })) } : { toEndpoints: to.map(endpoints) }),
     toPorts: [{
       ports: ports.map(({ port, protocol }) => ({ port: String(port!.value), protocol: protocol! })),
-      rules: { dns: [{ matchPattern: '*' }] },
+      rules: DNS_PROXY,
     }],
   };
 }

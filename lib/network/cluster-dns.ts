@@ -1,22 +1,43 @@
 import { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, copyOf, quote } from '../core';
-import { NAMESPACE_LABEL, NODE_RANGES, Peer } from './peer';
+import { Check, ProfileFact, copyOf, quote } from '../core';
+import { ofClusterFamilies } from './cluster-addresses';
+import { NAMESPACE_LABEL, NODE_RANGES, OpenPort, Peer } from './peer';
 
 const RESOLVERS = Symbol.for('cdk8s-patterns.cluster-dns');
 const DNS_PORT = 53;
 /** The ports of the DNS pods in Gardener and OpenShift. */
 const GARDENER_PORT = 8053;
 const OPENSHIFT_PORT = 5353;
+/** Unique local addresses: the IPv6 counterpart of `NODE_RANGES`. */
+const NODE_RANGE_IPV6 = 'fc00::/7';
 
-interface Resolver {
+/** A DNS server that pods query. @see https://kubernetes.io/docs/tasks/administer-cluster/nodelocaldns/ */
+export interface DnsResolver {
+  /** Its pods or addresses. */
   readonly peer: Peer;
-  readonly ports: number[];
+
+  /**
+   * The ports that it listens on, with UDP and TCP: those of its pods, not of its Service.
+   *
+   * @default [53]
+   */
+  readonly ports?: number[];
+
+  /**
+   * Whether it runs in the host network of each node. Cilium needs a rule for the entity `host` then.
+   *
+   * @default false
+   */
+  readonly onNode?: boolean;
 }
+
+export const DNS_RESOLVERS = new ProfileFact<DnsResolver[]>('dnsResolvers', [], (check, prop, resolvers) =>
+  check.list(prop, resolvers, (item, resolver) => checkResolver(check, item, check.props(item, resolver))));
 
 /**
  * The DNS servers that every NetworkPolicy allows: pods labelled `kube-dns`, `coredns` or `node-local-dns`, OpenShift's DNS, and NodeLocal
- * DNSCache. To allow another one in an app or a part of it:
+ * DNSCache, and the `dnsResolvers` of the `ClusterProfile`. To allow another one in an app or a part of it:
  *
  *     ClusterDns.of(app).addResolver(Peer.pods({ app: 'unbound' }, 'dns'), [5300]);
  */
@@ -45,13 +66,13 @@ export class ClusterDns {
         ports: udpAndTcp([DNS_PORT, GARDENER_PORT]),
       },
       { to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'openshift-dns' } } }], ports: udpAndTcp([OPENSHIFT_PORT]) },
-      { to: NODE_RANGES.map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
-      ...uniqueSorted(added.map(({ peer, ports }) => ({ to: peer._render(), ports: udpAndTcp(ports) }))),
+      { to: ofClusterFamilies(scope, [...NODE_RANGES, NODE_RANGE_IPV6]).map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
+      ...uniqueSorted([...DNS_RESOLVERS.of(scope), ...added].map(({ peer, ports = [DNS_PORT] }) => ({ to: peer._render(), ports: udpAndTcp(ports) }))),
     ];
   }
 
   private readonly check: Check;
-  private readonly resolvers: Resolver[] = [];
+  private readonly resolvers: DnsResolver[] = [];
 
   private constructor(scope: Construct) {
     this.check = new Check(scope);
@@ -61,13 +82,23 @@ export class ClusterDns {
    * Allows another DNS server, with UDP and TCP. `ports`: the ports of its pods, 53 by default.
    */
   public addResolver(peer: Peer, ports: number[] = [DNS_PORT]): void {
-    const given = copyOf(ports);
-    this.check.instance('a resolver', peer, Peer, 'Peer.pods()');
-    peer._check(this.check, 'a resolver');
-    this.check.list('a resolver\'s ports', given, (port, value) => this.check.port(port, value));
-    this.check.that(given.length > 0, 'a resolver\'s ports is empty: name a port, or leave it out for 53');
-    this.resolvers.push({ peer, ports: given });
+    const resolver = { peer, ports: copyOf(ports) };
+    checkResolver(this.check, 'a resolver', resolver);
+    this.resolvers.push(resolver);
   }
+}
+
+/** The ports of the DNS servers on the nodes. */
+export function nodeDnsPorts(scope: Construct): OpenPort[] {
+  return DNS_RESOLVERS.of(scope).flatMap(({ onNode, ports = [DNS_PORT] }) => onNode ? ports : [])
+    .flatMap((port): OpenPort[] => [{ port, protocol: 'UDP' }, { port }]);
+}
+
+function checkResolver(check: Check, what: string, { peer, ports = [DNS_PORT], onNode = false }: DnsResolver): void {
+  Peer._checkStandard(check, what, peer);
+  check.list(`${what}'s ports`, ports, (port, value) => check.port(port, value));
+  check.that(ports.length > 0, `${what}'s ports is empty: name a port, or leave it out for 53`);
+  check.boolean(`${what}'s onNode`, onNode);
 }
 
 function udpAndTcp(ports: number[]): k8s.NetworkPolicyPort[] {

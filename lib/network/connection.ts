@@ -157,6 +157,14 @@ export interface ConnectOptions {
    * @default - none
    */
   readonly env?: { [variable: string]: string };
+
+  /**
+   * Whether to add only the NetworkPolicy rules, and no binding. This is the first step of removing or replacing a connection: the old pods keep
+   * it until the rollout ends.
+   *
+   * @default false
+   */
+  readonly networkOnly?: boolean;
 }
 
 const CONNECTED = new WeakMap<Construct, Set<string>>();

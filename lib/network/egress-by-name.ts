@@ -1,9 +1,8 @@
 import { Construct } from 'constructs';
 import { Check, quote } from '../core';
-import { emitCiliumPolicy } from './cilium-policy';
-import { emitGkePolicy } from './gke-policy';
+import { NETWORK_PLUGIN, NetworkPlugin, pluginOf } from './network-plugin';
 import { NetworkPolicy } from './network-policy';
-import { EmitPluginPolicy, FOR_NODES } from './plugin-policy';
+import type { EmitPluginPolicy } from './plugin-policy';
 
 const BY_NAME = Symbol.for('cdk8s-patterns.egress-by-name');
 
@@ -13,7 +12,8 @@ const BY_NAME = Symbol.for('cdk8s-patterns.egress-by-name');
  *
  *     EgressByName.of(app).useCilium();
  *
- * A connection to a host name then allows only the addresses that the name resolves to.
+ * A connection to a host name then allows only the addresses that the name resolves to. This sets the fact `networkPlugin` of the
+ * scope's `ClusterProfile`.
  */
 export class EgressByName {
   /** Returns the setting of a scope. It applies to all constructs in it, and the nearest scope takes precedence. */
@@ -30,9 +30,9 @@ export class EgressByName {
    * @internal
    */
   public static _for(client: Construct): EmitPluginPolicy | undefined {
-    const all = [...client.node.scopes].reverse().map((scope) => EgressByName.of(scope as Construct));
-    all.forEach((one) => one.firstClient ??= client);
-    return all.find(({ emit }) => emit !== undefined)?.emit;
+    client.node.scopes.forEach((scope) => EgressByName.of(scope as Construct).firstClient ??= client);
+    const { egressByName, emitPolicy } = pluginOf(client);
+    return egressByName ? emitPolicy : undefined;
   }
 
   private emit?: EmitPluginPolicy;
@@ -48,7 +48,7 @@ export class EgressByName {
    * @see https://docs.cilium.io/en/stable/security/policy/layer3/#dns-based
    */
   public useCilium(): void {
-    this.use(emitCiliumPolicy, emitCiliumPolicy);
+    this.use(NetworkPlugin.cilium());
   }
 
   /**
@@ -57,16 +57,16 @@ export class EgressByName {
    * @see https://cloud.google.com/kubernetes-engine/docs/how-to/fqdn-network-policies
    */
   public useGke(): void {
-    this.use(emitGkePolicy, null);
+    this.use(NetworkPlugin.gkeDataplaneV2({ egressByName: true }));
   }
 
-  /** `emitForNodes`: for a plugin whose CIDR blocks don't match nodes. */
-  private use(emit: EmitPluginPolicy, emitForNodes: EmitPluginPolicy | null): void {
+  private use(plugin: NetworkPlugin): void {
+    const emit = plugin._resolved.emitPolicy;
     const check = new Check(this.scope);
     check.that(this.emit === undefined || this.emit === emit, 'EgressByName: two network plugins are selected: select only the plugin of the cluster');
     check.that(this.firstClient === undefined || this.emit === emit, () => `EgressByName: ${this.firstClient!.node.path} is connected already: select the plugin before the first connectTo()`);
     this.emit = emit;
-    (this.scope as any)[FOR_NODES] = emitForNodes;
+    NETWORK_PLUGIN.set(this.scope, plugin);
     this.scope.node.findAll().filter((node): node is NetworkPolicy => node instanceof NetworkPolicy).forEach((policy) => policy._allowNodes());
   }
 }

@@ -1,5 +1,6 @@
 export * from './api-server';
 export * from './binding';
+export * from './cluster-addresses';
 export * from './cluster-dns';
 export * from './connection';
 export * from './egress-by-name';
@@ -14,6 +15,8 @@ export * from './external/s3-connection';
 export * from './external/service-connection';
 export * from './external/smtp-connection';
 export * from './ip-family';
+export * from './network-plugin';
 export * from './network-policy';
 export * from './peer';
+export * from './service-mesh';
 export * from './target';

@@ -1,12 +1,19 @@
 import { ApiObject, Chart } from 'cdk8s';
 import { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, Labels, copyOf, checkScope } from '../core';
+import { Check, Labels, checkScope, copyOf } from '../core';
 import { Fields, emit } from '../manifest';
+import { DIRECTIONS, Direction } from '../reachability';
 import { apiServerOf } from './api-server';
-import { ClusterDns } from './cluster-dns';
+import { emitCiliumPolicy } from './cilium-policy';
+import { METADATA_SERVERS, lacksFamily } from './cluster-addresses';
+import { ClusterDns, nodeDnsPorts } from './cluster-dns';
+import { checkRuleFits, reportNetworkFacts } from './network-facts';
+import { NETWORK_PLUGIN, pluginOf } from './network-plugin';
 import { OpenPort, Peer } from './peer';
-import { EmitPluginPolicy, EntityRule, FOR_NODES, NameRule, NodeEntity, PluginRules } from './plugin-policy';
+import { EmitPluginPolicy, EntityRule, NameRule, NodeEntity, PluginRules } from './plugin-policy';
+import { PolicyRule, meshRules, portsOf, renderRule, uniquePorts } from './policy-rule';
+import { PortAliases } from './port-aliases';
 
 /** Props of a `NetworkPolicy`. */
 export interface NetworkPolicyProps {
@@ -15,11 +22,6 @@ export interface NetworkPolicyProps {
 
   /** The labels of the workload whose pods the policy selects. */
   readonly labels: Labels;
-}
-
-interface Rule {
-  readonly peer: Peer;
-  readonly ports: k8s.NetworkPolicyPort[];
 }
 
 /**
@@ -31,14 +33,19 @@ export class NetworkPolicy extends Construct {
   /** The NetworkPolicy itself. */
   public readonly resource: ApiObject;
 
-  /** The CiliumNetworkPolicy or FQDNNetworkPolicy, if `EgressByName` adds one. */
+  /** The CiliumNetworkPolicy, FQDNNetworkPolicy or ApplicationNetworkPolicy, if the network plugin needs one. */
   public byName?: ApiObject;
+
+  /**
+   * @internal
+   */
+  public readonly _aliases = new PortAliases();
 
   private readonly check: Check;
   private readonly props: NetworkPolicyProps;
   /** Keyed by content, which removes duplicates. */
-  private readonly ingress = new Map<string, Rule>();
-  private readonly egress = new Map<string, Rule>();
+  private readonly ingress = new Map<string, PolicyRule>();
+  private readonly egress = new Map<string, PolicyRule>();
   private readonly names = new Map<string, NameRule>();
   private readonly nodes: EntityRule[] = [];
   private hasEntities = false;
@@ -51,25 +58,40 @@ export class NetworkPolicy extends Construct {
     this.check.instance('labels', this.props.labels, Labels, 'new Labels()');
     const { name, labels } = this.props;
     this.resource = emit(this, 'Resource', k8s.KubeNetworkPolicy, { metadata: { name, labels: labels.all }, props: () => this.render() });
+    reportNetworkFacts(this);
+    this._allowNodes();
   }
 
   /** Adds an ingress rule: allows traffic from a peer to these TCP ports of the workload's pods. */
   public allowFrom(peer: Peer, ports: number[]): void {
-    this.addNumbers(this.ingress, peer, ports);
+    this.addNumbers('from', peer, ports);
   }
 
   /** Adds an egress rule: allows traffic from the workload's pods to these TCP ports of the peer's pods. */
   public allowTo(peer: Peer, ports: number[]): void {
-    this.addNumbers(this.egress, peer, ports);
+    this.addNumbers('to', peer, ports);
   }
 
   /**
-   * Adds a rule for ports of any protocol. They must have been checked.
+   * Keeps the previous number of a container port open wherever its current number is, also in the policies of connected clients. Use it to change
+   * a port without failed requests if the network plugin doesn't resolve named ports, and remove it after the rollout.
+   */
+  public allowPreviousPort(previous: number, current: number): void {
+    this.check.each(Object.entries({ previous, current }), ([prop, port]) => this.check.port(`allowPreviousPort: ${prop}`, port));
+    this._aliases.addPrevious(this.check, previous, current);
+  }
+
+  /**
+   * Adds a rule for ports of any protocol. They must have been checked. `aliases`: those of the destination of an egress rule.
    *
    * @internal
    */
-  public _allow(direction: 'from' | 'to', peer: Peer, ports: OpenPort[]): void {
-    this.add(direction === 'from' ? this.ingress : this.egress, peer, ports);
+  public _allow(direction: 'from' | 'to', peer: Peer, ports: OpenPort[], aliases = peer._policy?._aliases): void {
+    checkRuleFits(this, { peer, ports });
+    if (peer._entity !== undefined) {
+      this.emitForPlugin(emitCiliumPolicy);
+    }
+    this.add(direction === 'from' ? this.ingress : this.egress, { peer, ports, aliases: direction === 'from' ? this._aliases : aliases });
   }
 
   /**
@@ -80,8 +102,8 @@ export class NetworkPolicy extends Construct {
   public _allowInternal(ports: OpenPort[]): void {
     if (ports.length > 0) {
       const peer = Peer.pods(this.props.labels.selector);
-      this.add(this.ingress, peer, ports);
-      this.add(this.egress, peer, ports);
+      this._allow('from', peer, ports);
+      this._allow('to', peer, ports, this._aliases);
     }
   }
 
@@ -91,9 +113,9 @@ export class NetworkPolicy extends Construct {
    * @internal
    */
   public _allowName(emitPolicy: EmitPluginPolicy, name: string, open: OpenPort[]): void {
-    const ports = uniqueSorted(open);
+    const ports = uniquePorts(open);
     this.names.set(JSON.stringify([name, ports]), { name, ports });
-    this.byName ??= emitPolicy(this, this.props, () => this.rules());
+    this.emitForPlugin(emitPolicy);
   }
 
   /**
@@ -103,20 +125,19 @@ export class NetworkPolicy extends Construct {
    */
   public _allowApiServer(): void {
     const { peer, ports } = apiServerOf(this);
-    this.allowTo(peer, ports);
-    this.nodes.push({ entity: NodeEntity.API_SERVER, ports: ports.map((port) => ({ port })) });
-    this._allowNodes();
+    this.allowNode(NodeEntity.API_SERVER, peer, ports);
   }
 
   /**
-   * Allows egress to an agent on the pod's node.
+   * Allows egress to the agents of a cloud identity on the pod's node, and to the cluster's metadata servers.
    *
    * @internal
    */
-  public _allowAgent(cidr: string, port: number): void {
-    this.allowTo(Peer.cidrs([cidr]), [port]);
-    this.nodes.push({ entity: NodeEntity.HOST, ports: [{ port }] });
-    this._allowNodes();
+  public _allowAgents(agents: { readonly cidr: string; readonly port: number }[]): void {
+    const ofCluster = METADATA_SERVERS.of(this).flatMap(({ cidrs, ports }) => cidrs.flatMap((cidr) => ports.map((port) => ({ cidr, port }))));
+    METADATA_SERVERS.note(this, 'egress for credentials', ofCluster.map(({ cidr, port }) => `${cidr} port ${port}`));
+    [...agents, ...ofCluster].filter(({ cidr }) => !lacksFamily(this, cidr))
+      .forEach(({ cidr, port }) => this.allowNode(NodeEntity.HOST, Peer.cidrs([cidr]), [port]));
   }
 
   /**
@@ -125,11 +146,10 @@ export class NetworkPolicy extends Construct {
    * @internal
    */
   public _allowNodes(): void {
-    const emitPolicy = [...this.node.scopes].reverse().map((scope: any) => scope[FOR_NODES] as EmitPluginPolicy | null | undefined)
-      .find((given) => given !== undefined);
-    if (emitPolicy && this.nodes.length > 0) {
+    const { hasEntities, emitPolicy } = pluginOf(this);
+    if (hasEntities && this.nodes.length + nodeDnsPorts(this).length > 0) {
       this.hasEntities = true;
-      this.byName ??= emitPolicy(this, this.props, () => this.rules());
+      this.emitForPlugin(emitPolicy!);
     }
   }
 
@@ -141,10 +161,10 @@ export class NetworkPolicy extends Construct {
   public _emitIngressFrom(client: NetworkPolicy, id: string, open: OpenPort[]): ApiObject {
     const [here, there] = [this, client].map((policy) => Chart.of(policy).namespace);
     const from = Peer.pods(client.props.labels.selector, here === there ? undefined : there);
-    const ports = uniqueSorted(open).map(({ protocol, port, endPort }) => ({ protocol, port: k8s.IntOrString.fromNumber(port), endPort }));
+    const rule = () => renderRule(this, 'ingress', { peer: from, ports: open, aliases: this._aliases });
     return emit(client, id, k8s.KubeNetworkPolicy, {
       metadata: { name: `${client.props.name}-${id.toLowerCase()}`, namespace: here === there ? undefined : here, labels: client.props.labels.all },
-      props: { spec: { podSelector: { matchLabels: this.props.labels.selector }, policyTypes: ['Ingress'], ingress: [{ from: from._render(), ports }] } },
+      props: () => ({ spec: { podSelector: { matchLabels: this.props.labels.selector }, policyTypes: ['Ingress'], ingress: [rule()] } }),
     });
   }
 
@@ -157,44 +177,63 @@ export class NetworkPolicy extends Construct {
     return this.egress.size + this.names.size;
   }
 
-  private rules(): PluginRules {
-    const entities = new Map(this.nodes.map((rule) => [JSON.stringify(rule), rule]));
-    return { names: sorted(this.names), entities: this.hasEntities ? sorted(entities) : [] };
+  private allowNode(entity: NodeEntity, peer: Peer, numbers: number[]): void {
+    const ports = numbers.map((port) => ({ port }));
+    this.add(this.egress, { peer, ports });
+    this.nodes.push({ entity, ports });
+    this._allowNodes();
+  }
+
+  private emitForPlugin(emitPolicy: EmitPluginPolicy): void {
+    this.byName ??= emitPolicy(this, this.props, () => this.pluginRules());
+    NETWORK_PLUGIN.note(this, 'additional policy', this.byName.kind);
+  }
+
+  private pluginRules(): PluginRules {
+    const [fromEntities, toEntities] = DIRECTIONS.map((direction) => sorted(this[direction]).flatMap((rule) =>
+      rule.peer._entity === undefined ? [] : [{ entity: rule.peer._entity, ports: portsOf(this, direction, rule) }]));
+    const nodes = sorted(new Map(this.nodes.map((rule) => [JSON.stringify(rule), rule])));
+    return {
+      names: sorted(this.names),
+      fromEntities,
+      toEntities: [...this.hasEntities ? nodes : [], ...toEntities],
+      resolvers: ClusterDns._rules(this),
+      nodeDnsPorts: uniquePorts(nodeDnsPorts(this)),
+    };
   }
 
   private render(): Fields<k8s.KubeNetworkPolicyProps> {
-    const [ingress, egress] = [this.ingress, this.egress].map(sorted);
+    const ingress = this.renderRules('ingress');
     return {
       spec: {
         podSelector: { matchLabels: this.props.labels.selector },
         policyTypes: ['Ingress', 'Egress'],
         // the API server drops an empty list, so every further apply would count as a change
-        ingress: ingress.length > 0 ? ingress.map(({ peer, ports }) => ({ from: peer._render(), ports })) : undefined,
-        egress: [...ClusterDns._rules(this), ...egress.map(({ peer, ports }) => ({ to: peer._render(), ports }))],
+        ingress: ingress.length > 0 ? ingress : undefined,
+        egress: [...ClusterDns._rules(this), ...this.renderRules('egress')],
       },
     };
   }
 
-  private addNumbers(rules: Map<string, Rule>, peer: Peer, ports: number[]): void {
+  private renderRules(direction: Direction): ReturnType<typeof renderRule>[] {
+    return [...sorted(this[direction]).filter(({ peer }) => peer._entity === undefined), ...meshRules(this, direction)]
+      .map((rule) => renderRule(this, direction, rule));
+  }
+
+  private addNumbers(direction: 'from' | 'to', peer: Peer, ports: number[]): void {
     const given = copyOf(ports);
     this.check.instance('a peer', peer, Peer, 'Peer.pods()');
     peer._check(this.check, 'a peer');
     this.check.list('a rule\'s ports', given, (_, port) => this.check.port('a rule\'s port', port));
     this.check.that(given.length > 0, 'a rule needs at least one port, got none: name the ports');
-    this.add(rules, peer, given.map((port) => ({ port })));
+    this._allow(direction, peer, given.map((port) => ({ port })));
   }
 
-  private add(rules: Map<string, Rule>, peer: Peer, open: OpenPort[]): void {
-    const each = uniqueSorted(open);
-    const ports = each.map(({ protocol, port, endPort }) => ({ protocol, port: k8s.IntOrString.fromNumber(port), endPort }));
-    rules.set(JSON.stringify([peer._render(), each.map(({ port, protocol }) => protocol === 'TCP' ? port : `${port}/${protocol}`)]), { peer, ports });
+  private add(rules: Map<string, PolicyRule>, { peer, ports: open, aliases }: PolicyRule): void {
+    const ports = uniquePorts(open);
+    const key = JSON.stringify([peer._entity ?? peer._render(), ports.map(({ port, protocol }) => protocol === 'TCP' ? port : `${port}/${protocol}`)]);
+    rules.set(key, { peer, ports, aliases: aliases ?? rules.get(key)?.aliases });
   }
-}
-
-/** Removes duplicates, and sorts by number and protocol. */
-function uniqueSorted(open: OpenPort[]): (OpenPort & { readonly protocol: 'TCP' | 'UDP' })[] {
-  const given = new Map(open.map(({ port, endPort, protocol = 'TCP' }) => [`${port}/${protocol}`, { protocol, port, endPort }]));
-  return [...given.values()].sort((a, b) => a.port - b.port || (a.protocol < b.protocol ? -1 : 1));
 }
 
 /** Sorts by key, so that the order of the calls doesn't change the manifest. */

@@ -1,10 +1,9 @@
 import type { ApiObject } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import type { Labels } from '../core';
 import type { OpenPort } from './peer';
-
-/** The key under which a scope keeps the `EmitPluginPolicy` for rules that allow nodes: null if its network plugin needs none. */
-export const FOR_NODES = Symbol.for('cdk8s-patterns.policy-for-nodes');
+import type { RulePort } from './policy-rule';
 
 /** An egress rule for a host name. */
 export interface NameRule {
@@ -20,16 +19,21 @@ export enum NodeEntity {
   API_SERVER = 'kube-apiserver',
 }
 
-/** An egress rule for nodes. */
+/** A rule for an entity of Cilium. */
 export interface EntityRule {
-  readonly entity: NodeEntity;
-  readonly ports: OpenPort[];
+  readonly entity: string;
+  readonly ports: RulePort[];
 }
 
-/** The egress rules that a NetworkPolicy can't express, or not with every network plugin. */
+/** The rules that a NetworkPolicy can't express, or not with every network plugin. */
 export interface PluginRules {
   readonly names: NameRule[];
-  readonly entities: EntityRule[];
+  readonly fromEntities: EntityRule[];
+  readonly toEntities: EntityRule[];
+  /** The DNS rules of the NetworkPolicy. */
+  readonly resolvers: k8s.NetworkPolicyEgressRule[];
+  /** The ports of DNS servers on the pod's node. */
+  readonly nodeDnsPorts: OpenPort[];
 }
 
 /** Creates a policy of the network plugin, with the name and the pods of a NetworkPolicy. `rules` is called at synthesis. */

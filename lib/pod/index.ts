@@ -5,6 +5,7 @@ export * from './image-pull';
 export * from './lifecycle';
 export * from './mounted-files';
 export * from './pod-dns';
+export * from './pod-limits';
 export * from './pod-metadata';
 export * from './pod-template';
 export * from './pod-volumes';

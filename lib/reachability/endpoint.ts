@@ -1,3 +1,4 @@
+import { podTemplateOf } from '../objects';
 import { LabelSet, itemsOf } from './selector';
 
 /** A destination port. */
@@ -24,17 +25,6 @@ export interface Endpoint {
   readonly entities?: string[];
   /** The workload, if it is in the manifests. */
   readonly manifest?: any;
-}
-
-const WITH_TEMPLATE = ['DaemonSet', 'Deployment', 'Job', 'ReplicaSet', 'ReplicationController', 'Rollout', 'StatefulSet'];
-
-/** Returns the pod template of a workload, or undefined for other objects. */
-export function podTemplateOf(manifest: any): any {
-  if (manifest?.kind === 'Pod') {
-    return manifest;
-  }
-  const owner = manifest?.kind === 'CronJob' ? manifest.spec?.jobTemplate : WITH_TEMPLATE.includes(manifest?.kind) ? manifest : undefined;
-  return owner?.spec?.template ?? undefined;
 }
 
 /** Returns one pod for each workload. */

@@ -10,15 +10,18 @@ export interface PluginBehaviour {
   readonly ipBlocksMatchPods: boolean;
   /** The directions in which a named port is resolved for each pod. */
   readonly namedPorts: Direction[];
+  /** Whether a named port is treated as all ports of its protocol. */
+  readonly namesMatchAllPorts?: boolean;
   /** Further ports of a rule are ignored. */
   readonly maxPortsPerRule?: number;
 }
 
 /** Network plugins by name. docs/cluster-profiles.md has the sources. */
-export const PLUGINS: { readonly [name in 'standard' | 'cilium' | 'eks']: PluginBehaviour } = {
+export const PLUGINS: { readonly [name in 'standard' | 'cilium' | 'eks' | 'ovn']: PluginBehaviour } = {
   standard: { ipBlocksMatchPods: true, namedPorts: ['ingress', 'egress'] },
   cilium: { ipBlocksMatchPods: false, namedPorts: ['ingress'] },
   eks: { ipBlocksMatchPods: true, namedPorts: [], maxPortsPerRule: 24 },
+  ovn: { ipBlocksMatchPods: true, namedPorts: [], namesMatchAllPorts: true },
 };
 
 export interface NetworkOptions {
@@ -52,7 +55,7 @@ const READERS = new Map<string, (spec: any, namespace: string) => PolicySpec>([
 
 /** Reads plain manifests from any source. Cluster-wide policies aren't evaluated. */
 export function networkOf(manifests: readonly any[], { plugin = PLUGINS.standard, namespace = 'default', pods = [] }: NetworkOptions = {}): Network {
-  const objects = itemsOf(manifests);
+  const objects = itemsOf(manifests).filter(({ apiVersion }) => typeof apiVersion === 'string');
   const policies = objects.flatMap((object) => readPolicies(object, object.metadata?.namespace ?? namespace));
   const selecting = new WeakMap<Endpoint, Policy[]>();
   return {
@@ -78,10 +81,11 @@ export function decide(network: Network, direction: Direction, from: Endpoint, t
   const [pod, other] = direction === 'egress' ? [from, to] : [to, from];
   // a pod can't be isolated from its own node, where the kubelet's probes come from
   const policies = direction === 'ingress' && from.entities?.includes('host') ? [] : network.policiesOf(pod);
-  const { namedPorts, maxPortsPerRule } = network.plugin;
+  const { namedPorts, namesMatchAllPorts, maxPortsPerRule } = network.plugin;
   const named = namedPorts.includes(direction) ? to.ports ?? [] : [];
+  const allows = (one: RulePort): boolean => portMatches(namesMatchAllPorts && typeof one.port === 'string' ? { protocol: one.protocol } : one, port, named);
   const matching = policies.flatMap((policy) => policy[direction].filter(({ peers, ports }) =>
-    (ports.length === 0 || ports.slice(0, maxPortsPerRule).some((one) => portMatches(one, port, named)))
+    (ports.length === 0 || ports.slice(0, maxPortsPerRule).some(allows))
     && peers.some((peer) => peerMatches(network, peer, other))));
   if (matching.length > 0) {
     return matching.some(({ denies }) => denies) ? 'denied' : 'allowed';

@@ -1,3 +1,5 @@
+import { selects } from '../objects';
+
 /** The labels of a pod or a namespace. */
 export interface LabelSet {
   readonly [label: string]: string;
@@ -23,21 +25,9 @@ export function requirementsOf(selector: any): Requirement[] {
   ];
 }
 
-/** Whether the labels meet all requirements. No labels meet a requirement with an unknown operator. */
+/** Whether the labels meet all requirements. */
 export function meets(labels: LabelSet, requirements: Requirement[]): boolean {
-  return requirements.every(({ key, operator, values }) => {
-    const exists = Object.prototype.hasOwnProperty.call(labels, key);
-    switch (operator) {
-      case 'In':
-        return exists && values.includes(String(labels[key]));
-      case 'NotIn':
-        return !exists || !values.includes(String(labels[key]));
-      case 'Exists':
-        return exists;
-      default:
-        return operator === 'DoesNotExist' && !exists;
-    }
-  });
+  return selects({ matchExpressions: requirements }, labels);
 }
 
 /** Returns the fewest labels that meet the requirements. */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'util';
-import { Endpoint, EndpointPort, podTemplateOf } from './endpoint';
+import { podTemplateOf } from '../objects';
+import { Endpoint, EndpointPort } from './endpoint';
 import { Flow, flowsOf } from './flows';
 import { Network, reaches } from './network';
 
@@ -44,7 +45,8 @@ function causeOf(network: Network, old: Flow, updated: Flow): InterruptedFlow['c
   if (works(old, old) && works(old, updated)) {
     return undefined;
   }
-  return isDeepStrictEqual(podTemplateOf(old.from.manifest), podTemplateOf(updated.from.manifest)) ? 'closed' : 'old-client';
+  const [before, after] = [old, updated].map(({ from: { manifest } }) => manifest && podTemplateOf(manifest));
+  return isDeepStrictEqual(before, after) ? 'closed' : 'old-client';
 }
 
 /** The port of the new pods that replaces a port: that with its name, or the only one. */

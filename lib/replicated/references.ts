@@ -152,7 +152,9 @@ class References {
   private policyErrors(namespace: string, spec: any): string[] {
     const isolated = this.selected(spec.podSelector.matchLabels, namespace);
     const paths = (rules: any[] = [], side: string) => rules.flatMap((rule) =>
-      (rule[side] ?? [{}]).flatMap((peer: any) => rule.ports.map(({ port }: any) => ({ peer, port }))));
+      (rule[side] ?? [{}]).flatMap((peer: any) => rule.ports.map(({ port }: any) => ({ peer, port }))))
+      // a named port only repeats a number of its rule
+      .filter(({ port }) => typeof port === 'number');
     const known = [...CLUSTER_PORTS, ...(this.given.ports ?? []), ...this.pods.flatMap((pods) =>
       containersOf(pods).flatMap(({ ports = [] }: any) => ports.map(({ containerPort }: any) => containerPort)))];
     return [

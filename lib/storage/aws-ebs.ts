@@ -28,7 +28,7 @@ export interface AwsEbsOptions extends StorageClassOptions {
   /**
    * Whether the cluster runs EKS Auto Mode, which has its own CSI driver: `ebs.csi.eks.amazonaws.com`.
    *
-   * @default false
+   * @default - false, unless the `ClusterProfile` has only that driver
    * @see https://docs.aws.amazon.com/eks/latest/userguide/create-storage-class.html
    */
   readonly autoMode?: boolean;
@@ -50,7 +50,7 @@ export enum EbsVolumeType {
 }
 
 export const EBS_DRIVER = 'ebs.csi.aws.com';
-const AUTO_MODE_DRIVER = 'ebs.csi.eks.amazonaws.com';
+export const AUTO_MODE_DRIVER = 'ebs.csi.eks.amazonaws.com';
 
 /** @see https://github.com/kubernetes-sigs/aws-ebs-csi-driver/blob/master/docs/parameters.md */
 const SUPPORTED = [
@@ -65,6 +65,7 @@ const GP3_IOPS_PER_MEBIBYTE = 4;
 export function awsEbs(options: AwsEbsOptions): Preset<AwsEbsOptions> {
   return {
     driver: options?.autoMode === true ? AUTO_MODE_DRIVER : EBS_DRIVER,
+    alternative: options?.autoMode === undefined ? AUTO_MODE_DRIVER : undefined,
     struct: 'AwsEbsOptions',
     supported: SUPPORTED,
     setByOptions: SET_BY_OPTIONS,

@@ -1,5 +1,6 @@
 export * from './aws-ebs';
 export * from './azure-disk';
+export * from './cluster-storage';
 export * from './gce-pd';
 export * from './persistent-folder';
 export * from './preset';

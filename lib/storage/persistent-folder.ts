@@ -129,7 +129,7 @@ export class PersistentFolder extends Construct {
           volumeName,
           dataSource: backup === undefined ? undefined : fromSnapshot(backup),
           volumeMode: 'Filesystem',
-          storageClassName: StorageClass._of(this, '', storageClass)._emit(this),
+          storageClassName: StorageClass._of(this, '', storageClass)._emit(this, { isShared: shared, isBound: adopt !== undefined }),
           resources: { requests: { storage: sizeQuantity(size) } },
         },
       },

@@ -32,6 +32,8 @@ export interface StorageClassOptions {
 /** A StorageClass in the terms of one driver. */
 export interface Preset<T extends StorageClassOptions> {
   readonly driver: string;
+  /** An equivalent driver, for clusters that lack `driver`. */
+  readonly alternative?: string;
   readonly struct: StructName;
   /** The parameters that the driver supports. A `*` at the end matches any suffix. */
   readonly supported: string[];

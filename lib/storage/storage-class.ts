@@ -4,6 +4,7 @@ import { Check, Defaults, copyOf } from '../core';
 import { Fields, emitShared } from '../manifest';
 import { AwsEbsOptions, awsEbs } from './aws-ebs';
 import { AzureDiskOptions, azureDisk } from './azure-disk';
+import { ClaimNeeds, checkDefaultClass, installedDriver } from './cluster-storage';
 import { GcePdOptions, gcePd } from './gce-pd';
 import { Preset, ResolvedClass, sortParameters, resolvePreset } from './preset';
 
@@ -89,8 +90,8 @@ export class StorageClass {
    *
    * @internal
    */
-  public get _driver(): string | undefined {
-    return this.preset?.driver;
+  public _driverIn(scope: Construct): string | undefined {
+    return this.preset && installedDriver(scope, 'storage class', [this.preset.driver, this.preset.alternative ?? []].flat());
   }
 
   /**
@@ -98,9 +99,10 @@ export class StorageClass {
    *
    * @internal
    */
-  public _emit(scope: Construct): string | undefined {
+  public _emit(scope: Construct, needs: ClaimNeeds = {}): string | undefined {
     const check = new Check(scope);
     if (this.isDefault) {
+      checkDefaultClass(scope, needs);
       return undefined;
     }
     const resolved = this.preset && resolvePreset(check, this.preset);
@@ -113,7 +115,7 @@ export class StorageClass {
         what: 'storage class',
         kind: k8s.KubeStorageClass,
         name: resolved.name,
-        props: render(resolved),
+        props: render({ ...resolved, driver: this._driverIn(scope)! }),
         fields: ['provisioner', 'parameters', 'reclaimPolicy', 'allowVolumeExpansion', 'volumeBindingMode', 'allowedTopologies'],
         annotations: RECREATE,
         onCreated: (object) => object.metadata.addLabel(REPLACEABLE, 'true'),

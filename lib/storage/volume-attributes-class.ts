@@ -1,7 +1,8 @@
 import type { Construct } from 'constructs';
-import { Check, copyOf } from '../core';
+import { Check, KUBERNETES_VERSION, copyOf, isAtLeast } from '../core';
 import { EmittedKind, emitShared } from '../manifest';
-import { EBS_DRIVER, EbsSpeed, EbsVolumeType, checkSpeed } from './aws-ebs';
+import { AUTO_MODE_DRIVER, EBS_DRIVER, EbsSpeed, EbsVolumeType, checkSpeed } from './aws-ebs';
+import { installedDriver } from './cluster-storage';
 import { sortParameters } from './preset';
 
 /** The attributes of an Amazon EBS volume that can be modified while it is in use. */
@@ -45,6 +46,7 @@ interface VolumeAttributesClassFields {
 
 const KIND: EmittedKind<VolumeAttributesClassFields> = { GVK: { apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttributesClass' } };
 const WHAT = 'volume attributes class';
+const STABLE_SINCE = '1.34';
 
 /**
  * A VolumeAttributesClass: changes the IOPS and throughput of volumes while they are in use. The CSI driver must support it.
@@ -75,6 +77,7 @@ export class VolumeAttributesClass {
    */
   public _emit(scope: Construct, driver?: string): string {
     const check = new Check(scope);
+    check.that(isAtLeast(scope, STABLE_SINCE), `${WHAT}: it needs Kubernetes ${STABLE_SINCE}, and the kubernetesVersion is ${KUBERNETES_VERSION.of(scope)}: leave volumeAttributes out`);
     if (this.exists) {
       check.objectName(`${WHAT}: name`, this.existingName!);
       return this.existingName!;
@@ -87,10 +90,11 @@ export class VolumeAttributesClass {
     checkSpeed(check, WHAT, attributes);
     const parameters = parametersOf(attributes);
     check.that(Object.keys(parameters).length > 1, `${WHAT}: neither iops nor throughput is given: name one, or leave volumeAttributes out`);
-    check.that(driver === undefined || driver === EBS_DRIVER, `${WHAT}: it is for volumes of ${EBS_DRIVER}, and the storage class is of ${driver}: use one of that driver`);
+    const driverName = installedDriver(scope, WHAT, [EBS_DRIVER, AUTO_MODE_DRIVER]);
+    check.that(driver === undefined || driver === driverName, `${WHAT}: it is for volumes of ${driverName}, and the storage class is of ${driver}: use one of that driver`);
     const name = attributes.name === undefined ? nameOf(parameters) : attributes.name;
     check.objectName(`${WHAT}: name`, name);
-    emitShared(scope, { what: WHAT, kind: KIND, name, props: { driverName: EBS_DRIVER, parameters: sortParameters(parameters) }, fields: ['driverName', 'parameters'] });
+    emitShared(scope, { what: WHAT, kind: KIND, name, props: { driverName, parameters: sortParameters(parameters) }, fields: ['driverName', 'parameters'] });
     return name;
   }
 }

@@ -89,7 +89,7 @@ export function resolveStorage(scope: Construct, storage: MemberStorage): Resolv
   return {
     claim: { name: DATA, size, storageClassName: storageClass._emit(scope) },
     retention: { whenDeleted, whenScaled },
-    volumeAttributesClassName: volumeAttributes?._emit(scope, storageClass._driver),
+    volumeAttributesClassName: volumeAttributes?._emit(scope, storageClass._driverIn(scope)),
   };
 }
 

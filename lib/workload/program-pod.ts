@@ -3,7 +3,7 @@ import type { ApiObject } from 'cdk8s';
 import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import type { Exemption, Labels } from '../core';
-import { ContainerOptions, HelperOptions, HostSpread, PodOptions, PodTemplate } from '../pod';
+import { ContainerOptions, ContainerPort, HelperOptions, HostSpread, PodOptions, PodTemplate } from '../pod';
 import type { ResolvedAccount } from './account';
 import { callsApiServer } from './exemptions';
 import { Permission, emitRights, emitServiceAccount } from './service-account';
@@ -33,6 +33,8 @@ export interface ProgramPodProps {
   readonly podAnnotations?: { [key: string]: string };
   /** Whether the selector is that of an existing workload. */
   readonly isAdopted?: boolean;
+  /** The ports whose numbers are props. NetworkPolicies also refer to them by name. */
+  readonly changeablePorts?: ContainerPort[];
 }
 
 /** Creates the pod template. `scope` is the public construct. With `spreadPerRevision`, topology spread ignores the pods of other revisions. */

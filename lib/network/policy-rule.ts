@@ -1,0 +1,58 @@
+import { k8s } from 'cdk8s-plus-28';
+import type { Construct } from 'constructs';
+import type { Direction } from '../reachability';
+import { ofClusterFamilies, renderPeer } from './cluster-addresses';
+import { pluginOf } from './network-plugin';
+import { OpenPort, Peer } from './peer';
+import type { PortAliases } from './port-aliases';
+import { SERVICE_MESH } from './service-mesh';
+
+/** A rule of a NetworkPolicy. */
+export interface PolicyRule {
+  readonly peer: Peer;
+  readonly ports: OpenPort[];
+  /** Those of the destination, if it is a workload of this library. */
+  readonly aliases?: PortAliases;
+}
+
+const ALL_PORTS: OpenPort = { port: 1, endPort: 65535 };
+
+/** Renders a rule for the cluster of a construct. */
+export function renderRule(scope: Construct, direction: Direction, rule: PolicyRule): k8s.NetworkPolicyIngressRule & k8s.NetworkPolicyEgressRule {
+  const ports = portsOf(scope, direction, rule).map(({ protocol, port, endPort }) =>
+    ({ protocol, port: typeof port === 'number' ? k8s.IntOrString.fromNumber(port) : k8s.IntOrString.fromString(port), endPort }));
+  // all ports without a range, which some plugins don't support
+  return { [direction === 'ingress' ? 'from' : 'to']: renderPeer(scope, rule.peer), ports: rule.ports[0] === ALL_PORTS ? [{ protocol: 'TCP' }] : ports };
+}
+
+/** A port of a rule by its number or its name. */
+export interface RulePort extends Omit<OpenPort, 'port'> {
+  readonly port: number | string;
+}
+
+/** The ports of a rule with their aliases, and the port of the service mesh's tunnel. */
+export function portsOf(scope: Construct, direction: Direction, { peer, ports, aliases }: PolicyRule): RulePort[] {
+  const tunnelPort = SERVICE_MESH.of(scope)?._resolved.tunnelPort;
+  // only for selected pods, because the tunnel leads to all ports
+  const isTunnelled = tunnelPort !== undefined && peer._selectsPods && ports.some(({ protocol }) => protocol !== 'UDP');
+  const named = aliases !== undefined && pluginOf(scope).namedPorts.includes(direction) ? aliases.namesOf(ports) : [];
+  return [
+    ...uniquePorts([...isTunnelled ? [{ port: tunnelPort }] : [], ...aliases?.previousOf(ports) ?? [], ...ports]),
+    ...named.map(({ name, protocol = 'TCP' }) => ({ protocol, port: name })),
+  ];
+}
+
+/** The rules that all pods of a service mesh need. */
+export function meshRules(scope: Construct, direction: Direction): PolicyRule[] {
+  const { tunnelPort, probeCidrs, controlPlane, sidecar, waypoints = [] } = SERVICE_MESH.of(scope)?._resolved ?? {};
+  const own = direction === 'ingress'
+    ? probeCidrs && { peer: Peer.cidrs(ofClusterFamilies(scope, probeCidrs)), ports: [ALL_PORTS] }
+    : sidecar && { peer: controlPlane!, ports: sidecar.controlPlanePorts.map((port) => ({ port })) };
+  return [...own ? [own] : [], ...waypoints.map((peer) => ({ peer, ports: [{ port: tunnelPort! }] }))];
+}
+
+/** Removes duplicates, and sorts by number and protocol. */
+export function uniquePorts(open: OpenPort[]): (OpenPort & { readonly protocol: 'TCP' | 'UDP' })[] {
+  const given = new Map(open.map(({ port, endPort, protocol = 'TCP' }) => [`${port}/${protocol}`, { protocol, port, endPort }]));
+  return [...given.values()].sort((a, b) => a.port - b.port || (a.protocol < b.protocol ? -1 : 1));
+}

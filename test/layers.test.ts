@@ -23,6 +23,8 @@ const LAYERS: { [folder: string]: string[] } = {
   'engines/rabbitmq': ['backup', 'config', 'core', 'engines', 'network', 'pod', 'workload'],
   'migration': ['app', 'config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'replicated': ['backup', 'config', 'core', 'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'manifest', 'network', 'pod', 'workload'],
+  'operators': ['core', 'manifest', 'network', 'pod', 'workload'],
+  'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
   'defaults': ['core', 'migration', 'network', 'pod', 'storage'],
   'cli': ['objects'],
 };

@@ -103,6 +103,26 @@ export const STRUCTS = {
     props: ['rights'],
     struct: { rights: 'Right' },
   },
+  CloudNativePgDatabaseProps: {
+    props: [
+      'engine', 'storage', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'systemCredentials', 'metrics',
+      'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'hostSpread', 'zones',
+      'architecture', 'imagePullPolicy', 'partOf', 'databases', 'imageName', 'operatorPods', 'pooler', 'importFrom',
+    ],
+    struct: {
+      storage: 'MemberStorage', backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources',
+      controllerResources: 'Resources', credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull',
+      metadata: 'Metadata', security: 'Security', databases: 'Database', pooler: 'CloudNativePgPooler',
+    },
+    moved: {
+      hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
+      imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
+    },
+  },
+  CloudNativePgPooler: {
+    props: ['replicas', 'poolMode', 'parameters', 'image', 'resources'],
+    struct: { resources: 'Resources' },
+  },
   ClusterBackup: {
     props: [
       'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'path', 'passphrase', 'differentialSchedule',

@@ -20,7 +20,7 @@ export const STARTS_WITHIN_A_DAY = { period: Duration.seconds(5), failureThresho
 
 /** The base of the library's engines. Their props are checked in `bind()`, where errors can name the path of the cluster. */
 export abstract class BuiltInEngine<Props extends { readonly version: Release }> extends Engine {
-  protected readonly props: Props;
+  public readonly props: Props;
 
   public constructor(props: Props) {
     super();

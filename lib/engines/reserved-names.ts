@@ -1,6 +1,7 @@
 import type { Check } from '../core';
 import type { ClientAccount } from './client-account';
-import type { ClusterFacts } from './cluster-facts';
+
+type Account = Omit<ClientAccount, 'secret'>;
 
 /** The names that a server or its cluster needs for itself. */
 export interface ReservedNames {
@@ -15,7 +16,7 @@ export interface ReservedNames {
 }
 
 /** Refuses databases, owners, users and accounts whose names the engine can't accept. */
-export function checkReservedNames(check: Check, { accounts, users }: ClusterFacts, reserved: ReservedNames): void {
+export function checkReservedNames(check: Check, { accounts, users }: { accounts: Account[]; users: Account[] }, reserved: ReservedNames): void {
   const { product, databases = [], userPrefix, longestUser = Infinity } = reserved;
   for (const account of [...accounts, ...users]) {
     const { username, database } = account;
@@ -26,6 +27,6 @@ export function checkReservedNames(check: Check, { accounts, users }: ClusterFac
   }
 }
 
-function describe({ database, privileges }: ClientAccount): string {
+function describe({ database, privileges }: Account): string {
   return database === undefined ? 'an account' : `${privileges === undefined ? 'the owner' : 'a user'} of database '${database}'`;
 }

@@ -43,7 +43,8 @@ function checkFeatures(check: Check, { backup, restoreFrom, engine: { product } 
   check.each(features, ([prop, isGiven, isSupported, reason]) => check.that(!isGiven || Boolean(isSupported), `${prop} is given, and ${product} ${reason}: leave it out`));
 }
 
-function checkTogether(check: Check, own: StoreAccess, source: StoreAccess): void {
+/** Checks the store of a cluster's backups against the store that it is restored from. */
+export function checkTogether(check: Check, own: StoreAccess, source: StoreAccess): void {
   check.that(!overlap(own.location, source.location),
     `backup.path '${own.location.path}' overlaps restoreFrom.path '${source.location.path}', so the cluster would write into the backups of its source: set another backup.path`);
   check.that(own.identity === undefined || source.identity === undefined || JSON.stringify(own.identity) === JSON.stringify(source.identity),

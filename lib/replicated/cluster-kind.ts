@@ -24,7 +24,7 @@ export interface ClusterKind {
   checkEngine?(check: Check, product: string, spec: EngineSpec, props: LoginProps): void;
 }
 
-const DATABASE: ClusterKind = {
+export const DATABASE: ClusterKind = {
   component: 'database',
   struct: 'ReplicatedDatabaseProps',
   exampleEngine: 'DatabaseEngine.postgresql()',

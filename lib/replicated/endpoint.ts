@@ -1,12 +1,25 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { exemptionAnnotations } from '../core';
-import type { EndpointSpec, MemberPort } from '../engines';
+import { Labels, exemptionAnnotations } from '../core';
+import type { EndpointSpec, EngineSpec, MemberPort } from '../engines';
 import { Connection, NetworkPolicy, serviceEntries } from '../network';
 import { emitPodService, serviceHost } from '../workload';
 import { fillPlaceholders } from './client-uri';
 import type { Cluster } from './cluster';
 import { Login, inObjectName } from './login';
+
+/** The Service that clients connect to, and its pods. */
+interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clientJdbc' | 'clientCa'> {
+  /** The name of the cluster. */
+  readonly name: string;
+  readonly product: string;
+  readonly labels: Labels;
+  readonly networkPolicy: NetworkPolicy;
+  readonly service: string;
+  readonly ports: number[];
+  /** Whether the `uri` in the Secrets has the host of another Service. */
+  readonly withoutUri?: boolean;
+}
 
 const LABELLED_AT_RUN_TIME = { kubeScore: 'service-targets-pod', reason: 'the engine labels the pods with their roles when they run' };
 
@@ -27,26 +40,33 @@ export function emitEndpoint(scope: Construct, cluster: Cluster, endpoint: Endpo
 
 /** Returns the connection of clients. `login`: none if the engine has no authentication. `legacyFolder`: the binding folder of the first release. */
 export function clientConnection(scope: Construct, cluster: Cluster, networkPolicy: NetworkPolicy, login?: Login, legacyFolder?: string): Connection {
-  const { name, engine, labels, spec: { clientEntries, clientJdbc, clientCa } } = cluster;
+  const { name, engine: { product }, labels, spec: { clientEntries, clientJdbc, clientCa } } = cluster;
   const { service, ports } = addressOf(cluster);
-  const [host, port, database] = [serviceHost(scope, service), ports[0].port, login?.database];
+  const server = { name, product, labels, networkPolicy, service, ports: ports.map(({ port }) => port), clientEntries, clientJdbc, clientCa };
+  return loginConnection(scope, server, login, legacyFolder);
+}
+
+/** Like `clientConnection`, for any pods. */
+export function loginConnection(scope: Construct, server: ClientService, login?: Login, legacyFolder?: string): Connection {
+  const { name, product, labels, networkPolicy, service, ports, clientEntries, clientJdbc, clientCa, withoutUri } = server;
+  const [host, port, database] = [serviceHost(scope, service), ports[0], login?.database];
   const suffix = login && inObjectName(login.name);
   return Connection._toPods({
     scope,
     // independent of all other logins, so that adding a login moves no binding folder
     name: suffix === undefined || suffix === name ? name : `${name}-${suffix}`,
     selector: labels.selector,
-    ports: ports.map((one) => ({ port: one.port })),
+    ports: ports.map((one) => ({ port: one })),
     networkPolicy,
     facts: {
       legacyFolder,
       entries: {
-        ...serviceEntries(engine.product, host, port),
+        ...serviceEntries(product, host, port),
         ...(database === undefined ? {} : { database }),
         ...(clientJdbc === undefined ? {} : { jdbc: fillPlaceholders(clientJdbc, { host, port: String(port), database }) }),
         ...clientEntries,
       },
-      secret: login && { name: login.secretName, generated: login.generated },
+      secret: login && { name: login.secretName, generated: login.generated, withoutUri },
       caSecret: clientCa?.name,
     },
   });

@@ -41,7 +41,7 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
   /**
    * @internal
    */
-  protected readonly _cluster: Cluster;
+  public readonly _cluster: Cluster;
 
   private readonly workload: StatefulWorkload;
   private readonly services: Map<string, ApiObject>;

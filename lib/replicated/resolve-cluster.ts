@@ -17,6 +17,7 @@ import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
 import { checkSpec } from './spec-check';
 
+export type SettingsWithLogins = ClusterSettings & Pick<Cluster, 'logins'>;
 type Props = ReplicatedWorkloadProps & LoginProps;
 
 const MEMBERS = 3;
@@ -56,14 +57,18 @@ export function resolveCluster(scope: Construct, id: string, given: Props, kind:
     () => refuseUnsupported(check, cluster, props),
     () => checkBackupSupport(check, cluster),
   );
-  if (props.members === 1) {
-    check.warn('it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is');
-  }
+  warnAboutSingleMember(check, props);
   return cluster;
 }
 
-/** Resolves the props that the engine depends on. */
-function resolveSettings(scope: Construct, id: string, props: Props, kind: ClusterKind): ClusterSettings & Pick<Cluster, 'logins'> {
+export function warnAboutSingleMember(check: Check, props: Props): void {
+  if (props.members === 1) {
+    check.warn('it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is');
+  }
+}
+
+/** Resolves the props that an engine or an operator depends on. `scratch`: additional ephemeral storage of a member. */
+export function resolveSettings(scope: Construct, id: string, props: Props, kind: ClusterKind, scratch?: Size): SettingsWithLogins {
   const check = new Check(scope);
   const { name = id, engine, confirmDataDeletion = false, systemCredentials = Credentials.generated() } = props;
   const [[logins, backup], , storage, members, resources, restoreFrom] = check.all(
@@ -77,7 +82,7 @@ function resolveSettings(scope: Construct, id: string, props: Props, kind: Clust
     () => checkEngine(check, engine, kind),
     () => storageOf(scope, props.storage),
     () => membersOf(scope, props, kind),
-    () => resolveResources(scope, props.resources, MEMBER),
+    () => resolveResources(scope, props.resources, MEMBER, { scratch }),
     () => props.restoreFrom === undefined || usesSnapshots(props.restoreFrom) ? undefined : resolveRestore(scope, props.restoreFrom),
     () => check.oneOf('durability', props.durability, Object.values(Durability)),
     () => check.boolean('confirmDataDeletion', confirmDataDeletion),
@@ -94,7 +99,7 @@ function resolveSettings(scope: Construct, id: string, props: Props, kind: Clust
 }
 
 /** Calls the engine, and checks the spec that it returns. */
-function bindEngine(scope: Construct, props: Props, kind: ClusterKind, settings: ClusterSettings & Pick<Cluster, 'logins'>) {
+function bindEngine(scope: Construct, props: Props, kind: ClusterKind, settings: SettingsWithLogins) {
   const check = new Check(scope);
   const { engine } = props;
   const facts = ClusterFacts._of(scope, settings, settings.logins.map((login) => accountOf(scope, login)));

@@ -6,12 +6,22 @@ import { Cluster, toolPodOptions } from './cluster';
 import { addressOf } from './endpoint';
 import type { Login } from './login';
 
+interface ClientAddress {
+  readonly product: string;
+  readonly service: string;
+  readonly port: number;
+  /** A template like `EngineSpec.clientUri`. */
+  readonly uri: string;
+}
+
 /** Creates the Job that generates the Secrets of system users and clients, if there are any, and returns these Secrets. */
 export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSecret[] {
   const { name, tools, programs, logins, systemSecret, systemPasswords: passwords, metadata: { partOf, labels } } = cluster;
+  const { service, ports: [{ port }] } = addressOf(cluster);
+  const address = { product: cluster.engine.product, service, port, uri: cluster.spec.clientUri! };
   const secrets = [
     ...(cluster.isSystemSecretGenerated && passwords.length > 0 ? [{ name: systemSecret, type: 'Opaque', passwords, strings: {} }] : []),
-    ...logins.filter(({ generated }) => generated).map((login) => loginSecret(cluster, login)),
+    ...logins.filter(({ generated }) => generated).map((login) => loginSecret(address, login)),
   ];
   return secrets.length === 0 ? [] : new GeneratedSecrets(scope, 'Credentials', {
     name, tools, secrets, partOf, labels, programs, pod: toolPodOptions(cluster), resources: cluster.credentialsResources,
@@ -19,9 +29,7 @@ export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSe
 }
 
 /** The Secret follows the Service Binding specification, so that other tools can project it too. */
-function loginSecret(cluster: Cluster, { username, database, secretName }: Login): GeneratedSecret {
-  const { engine: { product }, spec } = cluster;
-  const { service, ports: [{ port }] } = addressOf(cluster);
+export function loginSecret({ product, service, port, uri }: ClientAddress, { username, database, secretName }: Login): GeneratedSecret {
   // the Job inserts its own namespace, because a chart may have none
   const host = `${service}.{namespace}.svc`;
   return {
@@ -32,7 +40,7 @@ function loginSecret(cluster: Cluster, { username, database, secretName }: Login
       ...serviceEntries(product, host, port),
       username,
       ...(database === undefined ? {} : { database }),
-      uri: fillPlaceholders(spec.clientUri!, { username, host, port: String(port), database }),
+      uri: fillPlaceholders(uri, { username, host, port: String(port), database }),
     },
   };
 }

@@ -44,6 +44,8 @@ export interface GeneratedSecret {
   readonly length?: number;
   /** The other keys; `{key}` stands for a password, `{namespace}` for the namespace. */
   readonly strings: { [key: string]: string };
+  /** The labels by which an operator watches the Secret. */
+  readonly labels?: { [label: string]: string };
 }
 
 /** The input of the generating program: a Secret with the annotations that protect it from pruning. */
@@ -89,6 +91,10 @@ export function commonPrograms(): { [file: string]: string } {
   return Object.fromEntries(['http_client.py', 'kube_api.py', 'log_once.py', 'retries.py'].map((file) => [file, script(PROGRAMS, file)]));
 }
 
+function mainProgram({ secrets }: GeneratedSecretsProps): string {
+  return secrets.some(({ labels }) => labels !== undefined) ? 'labelled_secrets.py' : 'generated_secrets.py';
+}
+
 /** Generates Secrets once in the cluster, with a Job that has permissions only for these Secrets. */
 export class GeneratedSecrets extends Construct {
   public readonly job: ApiObject;
@@ -113,7 +119,9 @@ export class GeneratedSecrets extends Construct {
     ]);
     const configMap = emitVersionedFiles(this, 'ConfigMap', { name, labels: labels.all }, () => ({ data }));
     const { programs = new SharedPrograms(this, 'secrets') } = props;
-    const sources = [{ configMap: referenceTo(configMap) }, ...programs.sourcesFor('credentials', secretPrograms())];
+    const main = mainProgram(props);
+    const files = { ...secretPrograms(), [main]: script(PROGRAMS, main) };
+    const sources = [{ configMap: referenceTo(configMap) }, ...programs.sourcesFor('credentials', files)];
     this.networkPolicy = new NetworkPolicy(this, 'NetworkPolicy', { name, labels });
     this.networkPolicy._allowApiServer();
     Names.of(this).select(this, labels.selector);
@@ -136,7 +144,7 @@ export class GeneratedSecrets extends Construct {
     pod.addContainer({
       name: 'credentials',
       image: props.tools.image,
-      command: [...props.tools.interpreter, '/etc/credentials/generated_secrets.py', '/etc/credentials/secrets.json'],
+      command: [...props.tools.interpreter, `/etc/credentials/${mainProgram(props)}`, '/etc/credentials/secrets.json'],
       resources: props.resources,
     });
     pod.addVolume({ name: 'credentials', projected: { sources } }, { volume: 'credentials', path: '/etc/credentials', readOnly: true });

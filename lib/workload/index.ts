@@ -3,6 +3,7 @@ export * from './adoption';
 export * from './alert';
 export * from './autoscaling';
 export * from './cloud-identity';
+export * from './connector';
 export * from './cron-schedule';
 export * from './dashboard';
 export * from './disruption-budget';

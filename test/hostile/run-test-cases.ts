@@ -4,6 +4,7 @@ import * as library from '../../lib';
 import { aCluster, aStore } from '../backup/given';
 import { MemoEngine } from '../engines/memo';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf } from '../given';
+import { anOperatorDatabase } from '../operators/given';
 import { Value, assembly } from './assembly';
 import { TestCase, TestCases } from './test-cases';
 import { APPS, problemWith } from './problems';
@@ -134,6 +135,7 @@ const TARGETS: [string, (chart: any) => any, ((chart: any) => void)?][] = [
   ['PatternDefaults', (chart) => library.PatternDefaults.of(chart), createWorkloads],
   ['StatelessWebApp', (chart) => aWebApp(chart)],
   ['ReplicatedDatabase', (chart) => aDatabase(chart)],
+  ['CloudNativePgDatabase', (chart) => anOperatorDatabase(chart, { pooler: {} })],
   ['ReplicatedWorkload', (chart) => aDatabase(chart)],
   ['MessageBroker', (chart) => aBroker(chart, () => ({ clientUri: 'memo://{username}:{password}@{host}' }))],
   ['ClusterFacts', clusterFactsOf],

@@ -38,7 +38,7 @@ const VALID_BY_STRUCT: { [prop: string]: unknown } = {
   'ReplicatedDatabaseProps.engine': postgresql(), 'MemberStorage.size': Size.gibibytes(50), 'DatabaseUser.name': 'reader',
   'SnapshotBackup.store': library.BackupStore.snapshots(),
   'MemberMetrics.port': 'memo', 'RabbitmqAccess.account': 'api', 'RabbitmqPolicy.definition': { 'message-ttl': 60_000 },
-  'PostgresLogicalSlot.database': 'orders',
+  'PostgresLogicalSlot.database': 'orders', 'CloudNativePgDatabaseProps.engine': postgresql(),
   'S3StoreProps.region': 'eu-central-1', 'AzureStoreProps.storageAccount': 'acme', 'AzureStoreProps.container': 'backups',
   'ClusterBackup.store': aStore(), 'RestoreSource.store': aStore(), 'RestoreSource.path': 'shop/old', 'BackupSpec.storeTypes': [library.BackupStoreType.S3],
 };

@@ -1,0 +1,103 @@
+import { Size } from 'cdk8s';
+import type { Construct } from 'constructs';
+import { Check, millicores, quote } from '../../core';
+import { Parameters, ServerTls, checkMinimum, checkServerTls } from '../../engines';
+import {
+  PostgresImage, PostgresInitdb, PostgresVersion, PostgresqlEngine, PostgresqlEngineProps, RELEASES, ResolvedExtension, checkInitdb, checkParameters,
+  resolveExtensions, tune, withExtensionParameters,
+} from '../../engines/postgresql';
+import { SettingsWithLogins, isAdditionalUser } from '../../replicated';
+import { CNPG } from './cloudnative-pg';
+import type { CloudNativePgDatabaseProps } from './props';
+
+/** The checked props of the engine. */
+export interface Server {
+  readonly version: PostgresVersion;
+  readonly image: string;
+  readonly parameters: Parameters;
+  readonly libraries: string[];
+  /** The extensions that `Database` objects install. */
+  readonly extensions: ResolvedExtension[];
+  readonly initdb: PostgresInitdb;
+  readonly tls?: ServerTls;
+}
+
+/** The user `postgres` in the operator's images. */
+export const POSTGRES_USER = 26;
+const MIN_MEMORY = Size.mebibytes(256);
+
+/** Parameters that the operator's webhook rejects. @see https://cloudnative-pg.io/docs/devel/postgresql_conf#fixed-parameters */
+const FIXED = `allow_system_table_mods archive_cleanup_command archive_command archive_mode bonjour bonjour_name cluster_name config_file
+  data_directory data_sync_retry event_source external_pid_file hba_file hot_standby ident_file jit_provider listen_addresses log_destination
+  log_directory log_file_mode log_filename log_rotation_age log_rotation_size log_truncate_on_rotation logging_collector
+  pg_failover_slots.primary_dsn pg_failover_slots.standby_slot_names port primary_conninfo primary_slot_name promote_trigger_file
+  recovery_end_command recovery_min_apply_delay recovery_target recovery_target_action recovery_target_inclusive recovery_target_lsn
+  recovery_target_name recovery_target_time recovery_target_timeline recovery_target_xid restart_after_crash restore_command ssl_crl_file
+  ssl_dh_params_file ssl_passphrase_command ssl_passphrase_command_supports_reload ssl_prefer_server_ciphers synchronized_standby_slots
+  synchronous_standby_names syslog_facility syslog_ident syslog_sequence_numbers syslog_split_messages temp_tablespaces unix_socket_directories
+  unix_socket_group unix_socket_permissions wal_log_hints`.split(/\s+/);
+
+/** The operator installs these extensions while one of their parameters is set, and drops them otherwise. The values are their defaults. */
+const MANAGED_EXTENSIONS = new Map<string, Parameters>([['pg_stat_statements', { 'pg_stat_statements.track': 'top' }], ['pgaudit', { 'pgaudit.log': 'none' }]]);
+
+export function resolveServer(scope: Construct, { engine, imageName, restoreFrom }: CloudNativePgDatabaseProps, settings: SettingsWithLogins): Server {
+  const check = new Check(scope);
+  const props = check.props('DatabaseEngine.postgresql()', (engine as PostgresqlEngine).props, 'PostgresqlEngineProps');
+  const { version, parameters: given = {}, initdb = {}, tls } = props;
+  const { memory, cpuLimit } = settings.resources;
+  RELEASES.checkVersion(check, 'DatabaseEngine.postgresql()', version);
+  const [image, extensions] = check.all(
+    () => imageOf(check, version, imageName),
+    () => extensionsOf(check, props, settings, imageName === undefined ? standardImage(version)._extensions(version) : undefined),
+    () => checkServerParameters(check, given, version, settings),
+    () => checkServerTls(check, tls),
+    () => checkInitdb(check, initdb),
+    () => CNPG.checkSupport(check, 'engine.', props, {
+      version: true, parameters: true, tls: true, extensions: true,
+      initdb: restoreFrom === undefined || 'runs no initdb for restoreFrom: leave it out',
+      image: 'can\'t run an image for Patroni: use imageName',
+      logicalSlots: 'creates no logical replication slots: leave it out, and let the consumer create its slot',
+      maximumReplicaLag: 'would make all replicas unready without a primary, which blocks a quorum-based failover: leave it out',
+    }),
+  );
+  tls?.secret?._emit(scope, 'tls');
+  const { shared_preload_libraries: libraries, ...declared } = withExtensionParameters(check, extensions, given);
+  const enabling = Object.assign({}, ...extensions.map(({ name }) => MANAGED_EXTENSIONS.get(name)));
+  return {
+    version, image, initdb, tls,
+    // a container has no huge pages unless it requests them
+    parameters: { huge_pages: 'off', ...tune({ memory, cpuLimit: millicores(cpuLimit) / 1000 }, given), ...enabling, ...declared },
+    libraries: libraries?.split(',').map((library) => library.trim()) ?? [],
+    extensions: extensions.filter(({ name }) => !MANAGED_EXTENSIONS.has(name)),
+  };
+}
+
+function standardImage({ version, major }: PostgresVersion): PostgresImage {
+  const image = `ghcr.io/cloudnative-pg/postgresql:${version}-standard-trixie`;
+  return PostgresImage.of({ image, user: POSTGRES_USER, programs: `/usr/lib/postgresql/${major}/bin`, extensions: ['pgaudit', 'vector'] });
+}
+
+function imageOf(check: Check, version: PostgresVersion, image = standardImage(version).options.image): string {
+  check.that(check.image('imageName', image)?.match(/^\d+/)?.[0] === version.major,
+    `imageName must have a tag that begins with the major version ${version.major}, got ${quote(image)}: CloudNativePG reads the version from it, so use one such as '${version.version}-1'`);
+  return image;
+}
+
+function checkServerParameters(check: Check, parameters: Parameters, { major }: PostgresVersion, { members, resources: { memory } }: SettingsWithLogins): void {
+  checkMinimum(check, 'resources.memory', memory, MIN_MEMORY, 'PostgreSQL and the instance manager need room');
+  check.map('parameters', parameters);
+  check.each(Object.entries(parameters), ([name, value]) =>
+    check.that(!FIXED.includes(name), () => `parameters: ${name} belongs to CloudNativePG, got ${quote(value)}: leave it out`));
+  checkParameters(check, parameters, { members, memory, major });
+}
+
+function extensionsOf(check: Check, { extensions = [] }: PostgresqlEngineProps, { logins }: SettingsWithLogins, available?: string[]): ResolvedExtension[] {
+  const resolved = resolveExtensions(check, extensions, logins.filter((login) => !isAdditionalUser(login)).map(({ name }) => name));
+  check.each([...extensions.entries()], ([i, extension]) => {
+    const { name } = extension;
+    check.that(available?.includes(name) ?? true, `extensions[${i}]: the image has no extension ${quote(name)}: set imageName to an image that has it`);
+    const placement = !MANAGED_EXTENSIONS.has(name) || `installs ${name} itself, in all databases: leave it out`;
+    CNPG.checkSupport(check, `extensions[${i}].`, extension, { name: true, preloadLibrary: true, databases: placement, schema: placement, version: placement });
+  });
+  return resolved;
+}

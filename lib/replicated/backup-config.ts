@@ -1,6 +1,6 @@
 import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { BACKUP_PATH, StoreAccess } from '../backup';
+import { BACKUP_PATH, StoreAccess, longestInterval } from '../backup';
 import { emitFiles } from '../config';
 import { emit } from '../manifest';
 import type { IConnectable } from '../network';
@@ -28,6 +28,8 @@ function backupConfig(scope: Construct, cluster: Cluster): object {
     name,
     hosts: memberHosts(scope, name, members),
     backup: backup?.facts,
+    // of the newest full backup, for drills of engines without a log
+    maximumAgeSeconds: backup && longestInterval(backup.schedule) + backup.deadlineSeconds,
     restoreFrom: restoreFrom?.facts,
   };
 }

@@ -2,6 +2,7 @@ import base64
 import contextlib
 import io
 import os
+import shutil
 import tempfile
 import unittest
 from unittest import mock
@@ -71,3 +72,19 @@ class PasswordRotation(unittest.TestCase):
         for requests in (1, 2, 2, 2, 2, 2, 3):
             self.poll(seconds=1)
             self.assertEqual(requests, self.call.call_count)
+
+    def test_a_restarted_container_takes_only_the_valid_passwords(self):
+        for value in ('', 'x\n', '\udcff', '12345'):
+            os.environ.update(ADMIN='new', REPLICATION=value)
+            password_rotation.reset(VARIABLES, max_bytes={'replication': 4})
+            self.assertEqual(('new', 'r'), (self.in_another_process(), os.environ['REPLICATION']))
+
+    def test_a_new_pod_refuses_only_a_password_that_has_become_empty(self):
+        def start(password):
+            shutil.rmtree(password_rotation.FOLDER)
+            os.environ['ADMIN'] = password
+            password_rotation.reset(VARIABLES, os.path.dirname(password_rotation.FOLDER))
+            return self.in_another_process()
+        for password in ('', '', 'a', 'a\n'):
+            self.assertEqual(password, start(password))
+        self.assertRaisesRegex(SystemExit, 'admin in the system Secret is empty', start, '')

@@ -8,11 +8,14 @@ The passwords in effect are kept in memory-backed files, for the other processes
 Secret.
 """
 import base64
+import contextlib
 import os
 import subprocess
+import sys
 import tempfile
 import threading
 import time
+from pathlib import Path
 from typing import Callable, Dict, Optional
 
 import kube_api
@@ -20,6 +23,8 @@ from log_once import LogOnce
 from password_rules import violation
 
 FOLDER = '/dev/shm/system-passwords'
+# A file on the volume: the member has started with passwords that weren't empty.
+HAD_PASSWORDS = 'had-passwords'
 PERIOD_SECONDS = 5
 # Short, because `poll` can be part of a loop that has more urgent work.
 TIMEOUT_SECONDS = 1
@@ -27,8 +32,20 @@ TIMEOUT_SECONDS = 1
 Passwords = Dict[str, str]
 
 
-def reset(variables: Dict[str, str]) -> None:
-    """Records that the server starts with the passwords of the environment."""
+def reset(variables: Dict[str, str], volume: Optional[str] = None, max_bytes: Optional[Dict[str, int]] = None) -> None:
+    """Records that the server starts with the passwords of the environment. A restarted container replaces an invalid one by the previous one.
+
+    A new pod has no previous password, so it uses an invalid one instead of staying down. It exits only if a password has become empty, which it
+    knows from a file in the directory `volume`.
+    """
+    load({variable: key for variable, key in variables.items()
+          if violation(os.fsencode(os.environ[variable]), max_bytes=(max_bytes or {}).get(key))})
+    empty = [key for variable, key in variables.items() if not os.environ[variable]]
+    if volume and empty and Path(volume, HAD_PASSWORDS).exists():
+        sys.exit('%s in the system Secret is empty: set a password' % empty[0])
+    if volume and not empty:
+        with contextlib.suppress(OSError):  # the volume may be full
+            Path(volume, HAD_PASSWORDS).touch()
     save(variables, {variable: os.environ[variable] for variable in variables})
 
 

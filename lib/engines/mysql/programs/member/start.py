@@ -11,6 +11,7 @@ import sys
 from pathlib import Path
 
 import accounts
+import group
 import password_rotation
 import restore_request
 import settings
@@ -75,7 +76,7 @@ def main():
     signals.catch()
     name = os.environ['HOSTNAME']
     volume_lock.hold(LOCK)
-    password_rotation.reset(accounts.VARIABLES)
+    password_rotation.reset(accounts.VARIABLES, VOLUME, group.MAX_PASSWORD_BYTES)
     shutdown.remove_record(name, DATA)
     code, gtid_sets, disk, config = RESTART, [], DiskWatch(name, VOLUME), settings.Settings()
     shutil.rmtree(TEMPORARY, ignore_errors=True)

@@ -112,8 +112,8 @@ def configure(programs: str, folder: str, config: str) -> None:
     for name, rejection in rejected.items():
         print('the server rejects the parameter %s: %s' % (name, rejection['error']), flush=True)
     runtime_config.write_settings(declared, replacements, rejected)
+    password_rotation.reset(system_passwords.VARIABLES, os.path.dirname(folder))
     runtime_config.write_passwords(dict(os.environ))
-    password_rotation.reset(system_passwords.VARIABLES)
 
 
 def run_patroni(programs: str, folder: str) -> int:

@@ -25,7 +25,7 @@ export function backupSpec(cluster: ClusterFacts, member: MemberProps): BackupSp
     storeTypes: [BackupStoreType.S3],
     recoveryTargets: [RecoveryTargetType.TIME],
     controllerUsesStore: true,
-    backupJob: { ...job('backup', member.secret), ports: ['management'] },
+    backupJob: job('backup', member.secret),
     drillJob: { ...job('drill', member.secret), user: member.image.user, sidecars: [scratchServer(cluster, member)] },
   };
 }
@@ -39,6 +39,7 @@ function job(task: string, secret: AppSecret): BackupJobSpec {
   return {
     command: ['python3', '/etc/backup-job/jobs.py', task],
     programs: programs('definitions.py', 'jobs.py', 'management.py', 'ownership.py'),
+    ports: ['management'],
     variables: { ADMINISTRATOR_PASSWORD: Variable.secret(secret, ADMINISTRATOR) },
   };
 }

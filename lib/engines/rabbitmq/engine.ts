@@ -51,7 +51,8 @@ export interface RabbitmqEngineProps {
 
   /**
    * Settings of `rabbitmq.conf`: `{ heartbeat: '30' }`. They override the settings that are derived from the resources. A change causes a rolling
-   * restart. `deprecated_features.permit.<feature>` permits a deprecated feature, such as Celery's transient queues.
+   * restart. `deprecated_features.permit.<feature>` permits a deprecated feature, such as Celery's transient queues. Settings of plugins, such as
+   * `mqtt.prefetch`, need their plugin.
    *
    * @default - memory, disk and connection limits are derived from the resources and the volume size
    * @see https://www.rabbitmq.com/docs/configure#config-items
@@ -275,6 +276,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
     if (image !== undefined) {
       check.instance('the image of RabbitMQ', image, RabbitmqImage, 'RabbitmqImage.of() or RabbitmqImage.official()');
     }
+    let plugins: string[] | undefined;
     check.all(
       () => this.image._check(check, version),
       () => checkServerTls(check, tls, 'RabbitMQ'),
@@ -282,9 +284,12 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
       () => check.that(tlsBetweenMembers !== true || tls !== undefined, 'tlsBetweenMembers is true, but there is no certificate: set tls too'),
       () => checkMinimum(check, 'resources.memory', cluster.memory, MIN_MEMORY, 'an idle member needs a third of that, and publishers are blocked at 60 %'),
       () => checkMinimum(check, 'storage.size', cluster.storage, MIN_STORAGE, 'a fifth of it is kept free, and the write-ahead log needs space too'),
-      () => checkParameters(check, parameters, version, cluster),
       () => checkReservedNames(check, cluster, { product: 'RabbitMQ', databases: [], users: RESERVED_ACCOUNTS }),
-      () => this.checkDefinitions(check, cluster),
+      () => {
+        this.checkDefinitions(check, cluster);
+        plugins = [...this.protocols.plugins, ...this.props.plugins ?? []];
+      },
+      () => checkParameters(check, parameters, { version, plugins }, cluster),
     );
   }
 

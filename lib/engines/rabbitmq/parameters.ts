@@ -1,8 +1,8 @@
 import type { Settings } from './tuning';
 import { RabbitmqVersion, isAtLeast } from './version';
 
-/** Valid values: an integer in a range, a size, or a keyword. */
-export type Kind = Range | 'size';
+/** Valid values: an integer in a range, a keyword, a size, the name of a definition, or the path of a URL. */
+export type Kind = Range | 'size' | 'name' | 'path';
 
 interface Range {
   readonly min?: number;
@@ -17,11 +17,11 @@ const COUNT: Kind = { min: 0, words: ['infinity'] };
 /** The server doesn't start with 0. */
 const LIMIT: Kind = { min: 1, words: ['infinity'] };
 /** The size of AMQP's numeric fields, and the longest timeout of Erlang in milliseconds. */
-const UINT32 = 2 ** 32 - 1;
+export const UINT32 = 2 ** 32 - 1;
 /** The server starts this many processes at boot, and the Erlang VM allows about a million in total. */
 const PROCESSES: Kind = { min: 1, max: 65_535 };
 /** The server's maximum in bytes, 512 MiB. @see https://www.rabbitmq.com/docs/configure#config-items */
-const MAX_MESSAGE_SIZE = 536_870_912;
+export const MAX_MESSAGE_SIZE = 536_870_912;
 
 /**
  * Parameters that users can set.
@@ -79,7 +79,7 @@ const RAFT_LOG = ['wal_max_size_bytes', 'wal_max_entries', 'segment_max_entries'
 /** Parameters that a series doesn't have. */
 export const MISSING: { readonly [series: string]: string[] } = { 4.2: ['consumer_disconnected_timeout', ...RAFT_LOG.map((name) => `quorum_queue.${name}`)] };
 
-/** Parameters that users can't set, by reason. A name that ends with '*' is a prefix. */
+/** Parameters that users can't set, by reason, except those of plugin-parameters.ts. A name that ends with '*' is a prefix. */
 export const REFUSED: [string, string][] = [
   ['controls cluster formation', 'cluster_formation.* cluster_partition_handling* prevent_startup_if_node_was_reset cluster_keepalive_interval'],
   ['affects the durability of confirmed messages',

@@ -1,7 +1,7 @@
 import { Check, quote, checkUnique } from '../../core';
 
 /** Plugins that every member needs. */
-const REQUIRED = ['rabbitmq_management', 'rabbitmq_peer_discovery_k8s', 'rabbitmq_prometheus'];
+export const REQUIRED = ['rabbitmq_management', 'rabbitmq_peer_discovery_k8s', 'rabbitmq_prometheus'];
 /** Plugins of the official image that work without further settings. @see https://www.rabbitmq.com/docs/plugins#tier1-plugins */
 const BUNDLED = prefixed('amqp1_0 consistent_hash_exchange event_exchange exchange_federation federation federation_common federation_management '
   + 'federation_prometheus jms_topic_exchange management_agent mqtt peer_discovery_common queue_federation random_exchange recent_history_exchange '

@@ -73,7 +73,7 @@ const OTHERS: { readonly [protocol in RabbitmqProtocol]: Listener } = {
   },
 };
 /** Values that need no quoting in `rabbitmq.conf`. */
-const WRITABLE = /^[\w/.:-]+( [\w/.:-]+)*$/;
+export const WRITABLE = /^[\w/.:-]+( [\w/.:-]+)*$/;
 
 /** The client protocols of a broker, AMQP first. */
 export class Protocols {

@@ -75,3 +75,21 @@ class BackupJob(unittest.TestCase):
             return mock.Mock(get=lambda *path: nodes if path[0] == 'nodes' else {'value': 'id'}, export=lambda: host)
         with mock.patch.object(jobs, 'Management', member):
             self.assertEqual(('id', 'connected'), jobs.export(['partitioned', 'connected']))
+
+
+class Drill(unittest.TestCase):
+    def drill(self, store, age):
+        scratch = mock.Mock(export=lambda: {**EMPTY, 'queues': [QUEUE]})
+        with mock.patch.multiple(jobs, Store=lambda _: store, export=lambda _: ('id', EMPTY), Management=lambda _: scratch), \
+                mock.patch('time.time', return_value=definitions.list_backups(store)[KEYS[-1]] + age):
+            return jobs.drill({'hosts': [], 'backup': {'location': {}}, 'maximumAgeSeconds': 7200})
+
+    def test_fails_if_the_newest_backup_is_overdue(self):
+        self.assertIn('restored 1 definitions', self.drill(a_store(), 7200))
+        self.assertRaisesRegex(OSError, 'is 2 hours old', self.drill, a_store(), 7201)
+
+    def test_fails_if_the_path_belongs_to_another_broker(self):
+        store = a_store()
+        store.claim.side_effect = OSError('in use')
+        self.assertRaisesRegex(OSError, 'in use', self.drill, store, 0)
+        store.claim.assert_called_once_with('id')

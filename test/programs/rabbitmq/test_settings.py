@@ -30,3 +30,13 @@ class RejectedSettings(unittest.TestCase):
     def test_a_plugin_is_not_reported_for_a_member_that_is_starting_stopped_or_outdated(self):
         for state in ({'seconds': 29}, {'ready': False}, {'running': False}, {'enabled_plugins': []}):
             self.assertEqual([], problems(applications=[], **state), state)
+
+    def test_a_member_with_its_previous_settings_holds_the_rollout_until_others_are_declared(self):
+        hooks, tagged = engine.Engine('shop'), {'rejected_settings': 'a,b'}
+        hooks.hosts = {'events-0': 'host'}
+        for tags, outdated, expected in ((tagged, False, [True]), (tagged, True, []), ({}, False, [])):
+            pods = {'events-0': {'outdated': outdated, 'last_exit': 'BOOT FAILED'}}
+            with mock.patch.object(engine.Management, 'get', return_value={'node_tags': tags}):
+                rejected = hooks.rejected_settings(pods, {'events-0': {'serves': True}})
+            found = hooks.problems({}, {'pods': pods, 'rejected': rejected, 'denied_in_use': [], 'missing_plugins': {}})
+            self.assertEqual(expected, [one.holds_rollout and 'change of a, b (BOOT FAILED)' in one.message for one in found])

@@ -1,5 +1,6 @@
 import fcntl
 import os
+import pathlib
 import signal
 import subprocess
 import tempfile
@@ -19,7 +20,7 @@ class StartProgram(unittest.TestCase):
         self.member, self.data = (os.path.join(folder.name, name) for name in ('member', 'data'))
         os.mkdir(self.member)
         os.mkdir(self.data)
-        for name in ('start.sh', 'broker.sh'):
+        for name in ('start.sh', 'broker.sh', 'settings.sh'):
             with open(os.path.join(FOLDER, name)) as program:
                 text = program.read().replace('/etc/member-system', self.member)
                 text = text.replace('/etc/member', self.member).replace('=/data', '=' + self.data)
@@ -35,9 +36,9 @@ class StartProgram(unittest.TestCase):
         with open(os.path.join(self.member, name), 'w') as file:
             file.write(text)
 
-    def exit_code_after(self, line):
+    def exit_code_after(self, line, password=''):
         environment = dict(os.environ, PATH=self.member + ':' + os.environ['PATH'], HOSTNAME='shop-1', DOMAIN='shop-headless', COOKIE='',
-                           ADMINISTRATOR_PASSWORD='')
+                           ADMINISTRATOR_PASSWORD=password)
         started = subprocess.Popen(['bash', os.path.join(self.member, 'start.sh')], stdout=subprocess.PIPE, universal_newlines=True, env=environment)
         self.addCleanup(started.stdout.close)
         self.addCleanup(started.kill)
@@ -52,3 +53,8 @@ class StartProgram(unittest.TestCase):
         with open(os.path.join(self.data, 'lock'), 'w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.assertEqual(0, self.exit_code_after('the previous pod is still running: waiting for it to stop'))
+
+    def test_keeps_the_previous_password_instead_of_an_invalid_one_after_a_restart(self):
+        for password, used in (('first\n', 'first\n'), ('second', 'second'), ('', 'second'), ('third\n', 'second')):
+            self.exit_code_after('the volume is empty: looking for a member to join', password)
+            self.assertEqual(used, pathlib.Path(self.data, '../system-passwords/administrator').read_text())

@@ -86,6 +86,7 @@ def pod_state(pod, revision):
         'ready': conditions.get('Ready', {}).get('status') == 'True',
         'leaving': 'deletionTimestamp' in metadata, 'finalizers': metadata.get('finalizers', []),
         'stuck': next(filter(None, map(start_failure, pod.get('status', {}).get('containerStatuses', []))), None),
+        'last_exit': next(filter(None, map(termination_message, pod.get('status', {}).get('containerStatuses', []))), None),
         'node': pod.get('spec', {}).get('nodeName'),
         # for reports only: the wording depends on the version of the scheduler
         'unschedulable': scheduled.get('message', '') if scheduled.get('status') == 'False' else None,
@@ -93,12 +94,16 @@ def pod_state(pod, revision):
     }
 
 
+def termination_message(container: dict) -> str:
+    return ' '.join(container.get('lastState', {}).get('terminated', {}).get('message', '').split())[:MAX_TERMINATION_MESSAGE]
+
+
 def start_failure(container):
     """Returns why a container doesn't start, with its last termination message, or None. For reports only."""
     waiting = container.get('state', {}).get('waiting', {})
     if waiting.get('reason') in (None, *STARTING):
         return None
-    last = ' '.join(container.get('lastState', {}).get('terminated', {}).get('message', '').split())[:MAX_TERMINATION_MESSAGE]
+    last = termination_message(container)
     return '%s: %s' % (waiting['reason'], last if last and waiting['reason'] == 'CrashLoopBackOff' else waiting.get('message', ''))
 
 

@@ -45,9 +45,14 @@ def export(hosts: List[str]) -> Tuple[str, dict]:
 
 
 def drill(config: dict) -> str:
-    """Imports the newest backup into the empty server in this pod."""
+    """Imports the newest backup into the empty server in this pod. It has to be recent, and of this broker."""
     store, scratch = Store(config['backup']['location']), Management('127.0.0.1')
     key = definitions.newest(store)
+    age = time.time() - definitions.list_backups(store)[key]
+    if age > config['maximumAgeSeconds']:
+        raise OSError('the newest backup %s is %d hours old, more than its schedule allows: check the CronJob of the backups' % (key, age // 3600))
+    broker_id, _ = retry(lambda: export(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
+    store.claim(broker_id)
     retry(lambda: scratch.get('health', 'checks', 'is-in-service'), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     return definitions.import_backup(scratch, store, key)
 

@@ -32,7 +32,7 @@ class Decisions(hooks.Engine):
         return ('order', commands) if commands != seen['orders'] else None
 
     def problems(self, want, seen):
-        return settings.feature_problems(seen) + settings.plugin_problems(seen)
+        return settings.fallback_problems(seen) + settings.feature_problems(seen) + settings.plugin_problems(seen)
 
     def reconcile(self, want, seen):
         """Returns the controller's next step of a scale-down, or None."""

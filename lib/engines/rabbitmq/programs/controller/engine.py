@@ -61,7 +61,12 @@ class Engine(decision.Decisions):
             except FAILURES:
                 self.management = None  # retried in the next reconcile loop
         self.blocker = decision.definitions_blocker(seen, want['members'])
-        return {'members': members, 'leader': None, **seen}
+        return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **seen}
+
+    def rejected_settings(self, pods: dict, members: dict) -> dict:
+        """Only a member whose boot has failed falls back. An outdated pod has rejected settings that are no longer declared."""
+        return {name: settings.rejected_by(Management(self.hosts[name])) for name, pod in pods.items()
+                if pod.get('last_exit') and not pod['outdated'] and members.get(name)}
 
     def observe_cluster(self, pods):
         nodes = {member(node['name']): {'node': node['name'], 'running': node['running'], 'drained': node.get('being_drained', False)}

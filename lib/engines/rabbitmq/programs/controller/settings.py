@@ -1,10 +1,11 @@
 """Finds declared settings that the server rejects or ignores."""
-from typing import Dict, List
+from typing import Dict, List, Optional
 
 from hooks import Problem
 from management import Management
 
 APPLICATIONS = {'columns': 'name,running,enabled_plugins,applications'}
+TAGS = {'columns': 'node_tags', 'disable_stats': 'true'}
 # A member is ready before its statistics list all plugins.
 STATISTICS_DELAY_SECONDS = 30
 
@@ -17,6 +18,21 @@ def missing_plugins(management: Management, plugins: List[str]) -> Dict[str, Lis
     """Returns by node the plugins that are enabled and don't run. The server starts without a plugin that its image lacks."""
     return {node['name']: sorted(set(plugins) & set(node['enabled_plugins']) - {application['name'] for application in node['applications']})
             for node in management.get('nodes', APPLICATIONS) if node['running'] and 'applications' in node}
+
+
+def rejected_by(member: Management) -> Optional[str]:
+    """Returns the names of the changed settings if a member has fallen back to its last accepted ones (settings.sh)."""
+    try:
+        return (member.get('overview', TAGS).get('node_tags') or {}).get('rejected_settings')
+    except (OSError, ValueError):
+        return None  # a member that doesn't respond pauses the rolling update too
+
+
+def fallback_problems(seen: dict) -> List[Problem]:
+    message = ('%s runs with its previous settings, because the server didn\'t boot after the change of %s (%s): correct them and apply again, or '
+               'delete the pod to retry')
+    return [Problem('SettingRejected', message % (name, changed.replace(',', ', '), seen['pods'][name]['last_exit']), holds_rollout=True)
+            for name, changed in sorted(seen.get('rejected', {}).items()) if changed]
 
 
 def feature_problems(seen: dict) -> List[Problem]:

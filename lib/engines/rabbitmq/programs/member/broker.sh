@@ -52,3 +52,6 @@ write_cookie() {
   [[ $value =~ $printable ]] || value=$(sha256sum < "$1" | cut -d ' ' -f 1)
   printf %s "$value" > "$2"
 }
+
+# The same rule as the controller's: not empty, UTF-8, and no control characters. Any cookie that isn't empty is valid.
+is_valid() { [ -s "$2" ] && { [ "$1" = cookie ] || ! tr '\n' '\t' < "$2" | LC_ALL=C.UTF-8 grep -aqvx '[^[:cntrl:]]*'; }; }

@@ -6,6 +6,10 @@
 set -u
 # shellcheck source=lib/engines/rabbitmq/programs/member/broker.sh
 . /etc/member/broker.sh
+# shellcheck source=lib/engines/rabbitmq/programs/member/settings.sh
+. /etc/member/settings.sh
+# shellcheck source=lib/engines/rabbitmq/programs/member/oversized.sh
+. /etc/member/oversized.sh
 
 PAUSE_SECONDS=5
 flags=$1
@@ -40,7 +44,10 @@ run_command() {
   esac
 }
 
+booted=false
 while sleep $PAUSE_SECONDS; do
   back_up_flags
+  if ! $booted && accept_settings; then booted=true; fi
   run_command
+  close_oversized
 done

@@ -28,9 +28,6 @@ set_cookie() {
   evaluate $HOME/cookie.new "ok = file:rename(\"$HOME/cookie.new\", \"$HOME/.erlang.cookie\"), erlang:set_cookie(binary_to_atom(Value))"
 }
 
-# The same rule as the controller's: not empty, UTF-8, and no control characters. Any cookie that isn't empty is valid.
-is_valid() { [ -s "$2" ] && { [ "$1" = cookie ] || ! tr '\n' '\t' < "$2" | LC_ALL=C.UTF-8 grep -aqvx '[^[:cntrl:]]*'; }; }
-
 follow() {
   local key=$1 new=$HOME/$1.next
   if cmp -s "$SECRET/$key" "$HOME/$key.seen" || ! cat "$SECRET/$key" > "$new" 2> /dev/null; then return; fi

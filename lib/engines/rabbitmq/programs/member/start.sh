@@ -7,6 +7,8 @@
 set -eu
 # shellcheck source=lib/engines/rabbitmq/programs/member/broker.sh
 . /etc/member/broker.sh
+# shellcheck source=lib/engines/rabbitmq/programs/member/settings.sh
+. /etc/member/settings.sh
 
 EMPTY=4370
 SERVER=25672
@@ -52,9 +54,18 @@ report_boot_failure() {
   local line remaining=0
   while IFS= read -r line; do
     printf '%s\n' "$line" >&2
-    [[ $line != *'BOOT FAILED'* ]] || remaining=$REASON_LINES
+    if [[ $line = *'BOOT FAILED'* ]]; then
+      remaining=$REASON_LINES
+      echo >> "$BOOT_FAILURES"
+    fi
     if [[ $line = *[[:alpha:]]* ]] && ((remaining-- > 0)); then printf '%s ' "$line" >> /dev/termination-log || true; fi
   done
+}
+
+# use_password KEY VALUE. A restarted container keeps the previous password if the value is invalid.
+use_password() {
+  printf %s "$2" > "$HOME/$1.next"
+  if is_valid "$1" "$HOME/$1.next" || [ ! -e "$PASSWORDS/$1" ]; then cp "$HOME/$1.next" "$PASSWORDS/$1"; fi
 }
 
 # PID 1 ignores signals without a handler, and a trap runs only after the current command, so no command here may block for long.
@@ -65,8 +76,8 @@ mkdir -p $HOME/conf.d
 (
   umask 077
   mkdir -p $PASSWORDS
-  printf %s "$ADMINISTRATOR_PASSWORD" > $PASSWORDS/administrator
-  printf %s "$COOKIE" > $PASSWORDS/cookie
+  use_password administrator "$ADMINISTRATOR_PASSWORD"
+  use_password cookie "$COOKIE"
   write_cookie $PASSWORDS/cookie $HOME/.erlang.cookie
   # passwords.sh applies later changes of these files
   for key in administrator cookie; do cat $SECRET/$key > $HOME/$key.seen || true; done
@@ -104,6 +115,7 @@ fi
 limit=$(ulimit -Hn)
 if [ "$limit" = unlimited ] || [ "$limit" -gt $MAX_OPEN_FILES ]; then ulimit -n $MAX_OPEN_FILES; fi
 
+choose_settings
 bash /etc/member/passwords.sh &
 bash /etc/member/maintenance.sh "$flags" &
 exec rabbitmq-server 2> >(report_boot_failure)

@@ -1,12 +1,13 @@
-import { ControllerSpec, programsOf } from '..';
+import { ControllerSpec, Parameters, programsOf } from '..';
 import type { BootstrapSettings } from './bootstrap-settings';
 import { passwordKeys } from './system-users';
 
 /** Returns the controller, which provisions databases and users and reports why members wait. `marker`: the ConfigMap of the bootstrap marker. */
-export function controllerSpec(marker: string, bootstrapSettings: BootstrapSettings): ControllerSpec {
+export function controllerSpec(marker: string, bootstrapSettings: BootstrapSettings, parameters: Parameters): ControllerSpec {
   return {
     programs: programsOf('controller', __dirname),
-    config: { bootstrapSettings },
+    // with either value of this parameter, the user has decided about tables without a key (keyless_tables.py)
+    config: { bootstrapSettings, addsKeys: parameters.sql_generate_invisible_primary_key === undefined },
     passwords: passwordKeys(['actor', 'provisioner']),
     rights: [
       { resource: 'configmaps', verbs: ['get'], names: [marker] },

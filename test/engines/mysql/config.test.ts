@@ -156,3 +156,10 @@ describe.each([['orders-controller', 'controller'], ['orders', 'member']])('the 
     expect(Buffer.byteLength(programs.map(([, text]) => text).join(''))).toBeLessThan(LIMIT);
   });
 });
+
+describe('tables without a primary key', () => {
+  test.each([[undefined, true], ['ON', false], ['OFF', false]])('with sql_generate_invisible_primary_key %s, get a key from the controller: %s', (value, adds) => {
+    const database = aMysql({}, { parameters: value === undefined ? {} : { sql_generate_invisible_primary_key: value } });
+    expect(JSON.parse(objectOf(database, 'ConfigMap', 'orders-controller').data['want.json']).addsKeys).toBe(adds);
+  });
+});

@@ -1,3 +1,4 @@
+import contextlib
 import io
 import tarfile
 import tempfile
@@ -64,6 +65,40 @@ class Archiving(BackupTest):
         self.back_up(4)
         self.archive().check_gap()
         self.assertEqual(5, self.replayed()[-1])
+
+
+class TerminatingMember(BackupTest):
+    PRIMARY = {'state': 'ONLINE', 'majority': True, 'role': 'PRIMARY', 'read_only': False, 'primary': 'shop-0', 'purged': '', 'view': '1'}
+
+    def archived(self, status, second_claim=None, meanwhile=lambda: None):
+        """Runs one round as the primary and one with `status`. Then the server logs more and stops."""
+        self.setUp()
+        self.back_up(1)
+        file, rounds = self.folder({'log': log(0, 1, 2)}) / 'log', [False, False]
+
+        def is_stopping():
+            if rounds:
+                return rounds.pop()
+            file.write_bytes(log(0, 1, 2, 3, 4))
+            meanwhile()
+            return True
+        with mock.patch.multiple(archiver, read_config=lambda: {'name': 'shop', 'backup': {'location': {}}}, log_files=lambda: [file],
+                                 configured=lambda *_, **__: self.store, write_heartbeat=mock.DEFAULT, backup_status=mock.DEFAULT), \
+                mock.patch.object(archiver.group, 'query_status', side_effect=[self.PRIMARY, status and {**self.PRIMARY, **status}]), \
+                mock.patch.object(repository.Repository, 'claim', side_effect=[None, second_claim]), contextlib.redirect_stdout(io.StringIO()):
+            archiver.Archiver(mock.Mock(is_set=is_stopping)).run()
+        return self.replayed()
+
+    def test_uploads_the_rest_if_it_was_the_last_primary(self):
+        for status in (self.PRIMARY, {'read_only': True}, {'state': 'OFFLINE', 'primary': None}, None):
+            self.assertEqual([1, 2, 3, 4], self.archived(status), status)
+
+    def test_does_not_repeat_the_uploads_of_a_successor(self):
+        self.assertEqual([1, 2, 3, 4], self.archived(None, meanwhile=lambda: self.archive(log(0, 1, 2, 3))))
+
+    def test_uploads_nothing_as_a_replica_after_a_clone_or_to_a_refused_path(self):
+        for status in ({'role': 'SECONDARY', 'primary': 'shop-1'}, {'state': 'OFFLINE', 'purged': GROUP + ':1'}, {'view': '2'}):
+            self.assertEqual([1, 2], self.archived(status, OSError('in use')), status)
 
 
 class Recovery(BackupTest):

@@ -195,7 +195,7 @@ class ObserveCluster(unittest.TestCase):
             patcher.start()
             self.addCleanup(patcher.stop)
 
-    def start(self, command):
+    def start(self, command, user):
         host = next(word for word in command() if word.startswith('--host=')).partition('=')[2]
         self.sessions.append(host)
         return mock.Mock(host=host, line=lambda text, timeout: self.databases)

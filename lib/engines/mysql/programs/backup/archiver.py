@@ -1,6 +1,7 @@
 """The sidecar that archives the binary log while its member is the primary. It only reads files, so the server never waits for the store.
 
-Every member logs all transactions. A new primary continues with those that aren't in the archive yet.
+Every member logs all transactions. A new primary continues with those that aren't in the archive yet. As there may be none, the last
+primary uploads once more at SIGTERM, which the kubelet sends to a sidecar after the server has stopped.
 """
 import contextlib
 import os
@@ -25,6 +26,8 @@ from repository import HEARTBEAT, SEGMENTS, Repository, read_config
 INDEX = Path('/data/mysql/binlog.index')
 ALIVE = Path('/tmp/archiver-beat')  # checked by the liveness probe
 INTERVAL_SECONDS = 30
+# The longest delay of a terminating pod, if the store is slow or unavailable.
+LAST_UPLOAD_SECONDS = 10
 SEGMENT_BYTES = 16 * MEBIBYTE
 CREATE = 'create table if not exists %s (id int primary key, at bigint not null);' % HEARTBEAT
 WRITE = 'replace into %s values (1, unix_timestamp())' % HEARTBEAT
@@ -94,13 +97,16 @@ def content(file: BinaryIO, header: bytes, transactions: list[binlog.Transaction
 
 
 class Archiver:
-    def __init__(self) -> None:
+    def __init__(self, stopping: threading.Event) -> None:
+        self.stopping = stopping
+        # the member's status at its last upload, until it has another primary or other data
+        self.as_primary: Optional[dict] = None
         self.archive: Optional[Archive] = None
         self.valid_for: Optional[tuple] = None
         self.log = LogOnce()
 
     def run(self) -> None:
-        while True:
+        while not self.stopping.is_set():
             config, began = read_config(), time.time()
             password_rotation.load(accounts.VARIABLES)
             status = group.query_status()
@@ -111,7 +117,25 @@ class Archiver:
                     backup_status.record(config['name'], 'archive', error, began)
             else:
                 self.valid_for = None
-            time.sleep(max(began + INTERVAL_SECONDS - time.time(), 0))
+                if status and not self.is_last_primary(status):
+                    self.as_primary = None
+            self.stopping.wait(max(began + INTERVAL_SECONDS - time.time(), 0))
+        self.upload_rest()
+
+    def is_last_primary(self, status: dict) -> bool:
+        return bool(self.as_primary) and status['primary'] in (None, self.as_primary['primary']) and status['purged'] == self.as_primary['purged']
+
+    def upload_rest(self) -> None:
+        """Doesn't need the API server, because the ServiceAccount may have been deleted with the StatefulSet."""
+        if not self.as_primary:
+            return
+        try:
+            # a successor may have continued the archive
+            archive = Archive(self.archive.repository)
+            archive.append(log_files(), self.as_primary['purged'])
+            self.log('archived up to ' + archive.archived)
+        except (OSError, ValueError) as error:
+            self.log('cannot archive the end of the binary log: %s' % error)
 
     def upload(self, config: dict, status: dict) -> Optional[str]:
         """Returns the error, if there is one."""
@@ -120,14 +144,20 @@ class Archiver:
         try:
             # in another view, the server may have other files, or another history
             if self.valid_for != (location, status['view']):
+                self.as_primary = None
                 repository = Repository(configured('backup', attempts=2))
                 repository.claim(config['name'])
                 self.archive, self.valid_for = Archive(repository), (location, status['view'])
-            self.archive.append([INDEX.parent / name for name in INDEX.read_text().split()], status['purged'])
+            self.as_primary = status
+            self.archive.append(log_files(), status['purged'])
             self.archive.check_gap()
             return None
         except (OSError, ValueError) as error:
             return str(error)
+
+
+def log_files() -> list[Path]:
+    return [INDEX.parent / name for name in INDEX.read_text().split()]
 
 
 def write_heartbeat() -> None:
@@ -139,16 +169,19 @@ def write_heartbeat() -> None:
 
 
 def main() -> None:
-    # process 1 has no default handler for SIGTERM
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    stopping = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: stopping.set())
     # a sidecar that crashes would make the pod unready, so a failed thread is replaced
     while True:
-        thread = threading.Thread(target=Archiver().run, daemon=True)
+        thread = threading.Thread(target=Archiver(stopping).run, daemon=True)
         thread.start()
         earliest = time.monotonic() + INTERVAL_SECONDS
         while thread.is_alive() or time.monotonic() < earliest:
             ALIVE.touch()
             time.sleep(1)
+            if stopping.is_set():
+                thread.join(LAST_UPLOAD_SECONDS)
+                os._exit(0)
 
 
 if __name__ == '__main__':

@@ -52,6 +52,8 @@ class Decisions(hooks.Engine):
         return ('wait', '; '.join(alarms)) if alarms else None
 
     def finish(self, want: dict, seen: dict) -> Optional[tuple]:
+        if seen.get('empty_keyless'):
+            return 'add_keys', seen['empty_keyless']
         why = outdated_passwords(seen)
         return ('wait', why) if why else None
 
@@ -60,7 +62,7 @@ class Decisions(hooks.Engine):
         reported = [hooks.Problem(reason, message, holds_rollout=reason == reports.SETTING_REJECTED)
                     for name, pod in sorted(seen['pods'].items()) if not pod['outdated']
                     for reason, message in seen['reports'].get(name, {}).items()]
-        return [*changed_bootstrap_settings(want, seen), *reported]
+        return [*changed_bootstrap_settings(want, seen), *reported, *unwritable_tables(seen.get('other_keyless', []))]
 
     def why_primary_is_unknown(self, seen: dict) -> Optional[str]:
         """Returns the reason if the group may have a primary that the controller doesn't see."""
@@ -134,3 +136,8 @@ def changed_bootstrap_settings(want: dict, seen: dict) -> list[hooks.Problem]:
                    for prop, value in member['bootstrap_settings'].items() if value != want['bootstrapSettings'][prop]}
     return [hooks.Problem('BootstrapSettingChanged', '%s was %s at the bootstrap, and can\'t be changed to %s: declare the previous value again, '
                           'or load a dump into a new cluster' % difference, holds_rollout=True) for difference in sorted(differences)]
+
+
+def unwritable_tables(tables: list[str]) -> list[hooks.Problem]:
+    message = 'Group Replication rejects writes to tables without a primary key: add one to ' + ', '.join(tables[:10])
+    return [hooks.Problem('TableWithoutPrimaryKey', message)] if tables else []

@@ -1,8 +1,9 @@
 """The controller's access to MySQL (hooks.py): observes the members, and provisions databases and users."""
 import concurrent.futures
+import contextlib
 import json
 import os
-from typing import Optional
+from typing import Any, Optional
 
 import decision
 import group
@@ -11,6 +12,7 @@ import reports
 import sql
 from bootstrap_marker import Marker
 from declaration import hosts, provisionable
+from keyless_tables import TABLES_PER_STEP, KeylessTables
 from objects import remove
 from pods import claimed
 
@@ -21,7 +23,7 @@ DATABASES = 'select coalesce(json_arrayagg(schema_name), json_array()) from info
 
 
 class Engine(decision.Decisions):
-    STEPS = {'bootstrap': 'can\'t delete the bootstrap marker'}
+    STEPS = {'bootstrap': 'can\'t delete the bootstrap marker', 'add_keys': 'can\'t add a key to a table that has none'}
     DELETES = {'bootstrap': 'the bootstrap marker of a database of which no member has data'}
     MAX_PASSWORD_BYTES = group.MAX_PASSWORD_BYTES
 
@@ -30,7 +32,8 @@ class Engine(decision.Decisions):
         self.want: dict = {}
         self.leader: Optional[str] = None
         self.orphaned_marker: Optional[dict] = None
-        self.sessions: dict[str, sql.Session] = {}
+        self.sessions: dict[tuple[str, str], sql.Session] = {}
+        self.keyless = KeylessTables()
         self.password: Optional[str] = None
         # the UIDs of pods that haven't applied a changed password yet, and the names of those that rejected the last login
         self.unchanged: set[str] = set()
@@ -51,16 +54,29 @@ class Engine(decision.Decisions):
             'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': marker and marker.get('data'),
             'orphaned_marker': orphaned, 'claims': claimed(self.namespace, want['claims']) if orphaned else {},
             'rejecting': self.rejecting(pods, addresses), 'reports': reports.read(self.namespace, want['name']),
+            **self.keyless_tables(),
         }
 
     def provision(self, want: dict) -> None:
         host = hosts(want, [self.leader])[self.leader]
         provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), provisionable(want))
 
-    def act(self, step: str, argument: str) -> None:
+    def act(self, step: str, argument: Any) -> None:
         if step == 'bootstrap':
             # without the marker, the member with the lowest ordinal bootstraps a group
             remove(Marker(self.namespace, self.want['name']).path, argument)
+        elif step == 'add_keys':
+            self.keyless.add_keys(self.as_provisioner, argument)
+
+    def keyless_tables(self) -> dict:
+        if self.leader is None or not self.want.get('addsKeys'):
+            return {}
+        with contextlib.suppress(OSError, ValueError):  # a later reconcile loop searches again
+            self.keyless.search(self.as_provisioner, [database['name'] for database in provisionable(self.want)])
+        return {'empty_keyless': self.keyless.empty[:TABLES_PER_STEP], 'other_keyless': self.keyless.others}
+
+    def as_provisioner(self, statements: str) -> str:
+        return self.session(hosts(self.want, [self.leader])[self.leader], 'provisioner').line(statements, STATUS_SECONDS)
 
     def confirmed_orphan(self, want: dict, members: dict, marker: Optional[dict]) -> Optional[dict]:
         """Returns the bootstrap marker if no member had its data in two consecutive checks."""
@@ -82,8 +98,8 @@ class Engine(decision.Decisions):
         self.unchanged = {pod['uid'] for name, pod in pods.items() if (changed or pod['uid'] in self.unchanged) and denies(addresses[name])}
         return sorted(name for name, pod in pods.items() if pod['uid'] in self.unchanged or name in self.denying)
 
-    def session(self, host: str) -> sql.Session:
-        return self.sessions.setdefault(host, sql.Session(lambda: sql.command(host, connect_timeout=STATUS_SECONDS)))
+    def session(self, host: str, user: str = sql.USER) -> sql.Session:
+        return self.sessions.setdefault((host, user), sql.Session(lambda: sql.command(host, user, STATUS_SECONDS), user))
 
     def check_databases(self, host: str) -> None:
         """Triggers provisioning if a declared database was dropped."""

@@ -1,42 +1,18 @@
 import { RecoveryTarget } from '../../../lib';
-import { apply, createNamespaces, get, kubectl, sleep, waitFor } from '../cluster';
+import { apply, createNamespaces, kubectl } from '../cluster';
 import { settled } from '../engine';
 import {
-  HAS_STORE, STORE_POD_PORT, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, putObject,
+  HAS_STORE, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, putObject,
   scenarioWithStore,
 } from '../object-store';
 import { print } from '../scenario';
 import { restartApp } from '../start-app';
+import { JOB_SECONDS, archived, now, result, runJob, since, withoutStoreAccess } from './backups';
 import { BlogOptions, synth } from './blog-under-test';
 import { asOwner, killServer } from './members';
 
 const PREFIX = newPrefix();
 const SOURCE = { store: backupStore(PREFIX), passphrase: STORE_SECRET, path: 'first' };
-const JOB_SECONDS = 900;
-
-const now = (): number => Date.now() / 1000;
-const since = (began: number): string => `${(now() - began).toFixed(0)} s`;
-
-/** Waits until a task has one of these results after a time; returns its message. */
-const result = (after: number, ...keys: string[]): Promise<string> => waitFor(keys.join(' or '), JOB_SECONDS, async () => {
-  await sleep(2);
-  const { data = {} } = await get('configmap/posts-backup-status');
-  const key = keys.find((one) => one in data && JSON.parse(data[one]).at > after);
-  return key && `${key}: ${JSON.parse(data[key]).message}`;
-});
-const archived = () => result(now(), 'archive.success');
-
-async function runJob(task: string): Promise<string> {
-  const began = now();
-  await kubectl(['create', 'job', `--from=cronjob/posts-${task}`, `${task}-${Date.now()}`]);
-  const text = `${await result(began, `${task}.success`, `${task}.failure`)} (${since(began)})`;
-  print(60, text);
-  return text;
-}
-
-function withoutStoreAccess({ kind, spec }: any): void {
-  if (kind === 'NetworkPolicy') spec.egress = spec.egress?.filter(({ ports }: any) => !ports?.some(({ port }: any) => port === STORE_POD_PORT));
-}
 
 /** Applies the database, without the pods of the web app. */
 const deploy = ({ change, ...options }: BlogOptions): Promise<string> => apply(synth({

@@ -21,7 +21,7 @@ export interface BlogOptions extends AppOptions, Pick<ReplicatedDatabaseProps, '
 /** The image of the blog, which has a MySQL client. */
 export const BLOG_IMAGE = 'ghcr.io/cdk8s-patterns/blog:1.0.0';
 /** The image on the nodes of a test cluster. */
-const IMAGE = MysqlImage.of({ image: process.env.E2E_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7' });
+export const IMAGE = MysqlImage.of({ image: process.env.E2E_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7' });
 
 /** The manifests of the blog, and of its database. */
 export function synth(options: BlogOptions): string {

@@ -40,4 +40,19 @@ describe('a broker with the default settings', () => {
     expect(await restarts()).toEqual(before);
     expectNoLoss(rows);
   });
+
+  for (const [kind, reason] of [['message', /message size \d+ is larger than/], ['transaction', /transaction is larger than/]] as const) {
+    scenario(`a ${kind} above the memory watermark is rejected, and publishers continue`, async () => {
+      const before = await restarts();
+      await ledger().steady();
+      await ledger().mark(`oversized ${kind}`);
+      const error = await withChannel(`return require('/load/rabbitmq-oversized').${kind}(channel.connection);`);
+      await ledger().waitForWrites();
+      const [gap, rows] = [await ledger().gap(), await ledger().verify()];
+      print(50, `${kind} of 500 MiB: ${error}; other publishers paused ${gap.service.toFixed(1)} s; ${rowSummary(rows)}`);
+      expect(error).toMatch(reason);
+      expect(await restarts()).toEqual(before);
+      expectNoLoss(rows);
+    });
+  }
 });

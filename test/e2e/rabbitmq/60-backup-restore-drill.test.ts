@@ -100,5 +100,6 @@ describe('backups of definitions', () => {
     await apply(synthBroker({}, BACKUP));
     print(60, await waitForReason('is in use by another cluster'));
     expect(await backups()).toHaveLength(2);
+    expect(await runJob('drill')).toMatch(/drill failed.*is in use by another cluster/);
   });
 });

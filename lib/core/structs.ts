@@ -177,10 +177,10 @@ export const STRUCTS = {
   },
   EngineSpec: {
     props: [
-      'image', 'user', 'command', 'args', 'env', 'variables', 'noSecrets', 'folder', 'files', 'restartFor', 'volumes', 'dataPath', 'ports',
-      'endpoints', 'startup', 'readiness', 'liveness', 'preStop', 'terminationGrace', 'init', 'sidecars', 'connections', 'rights',
-      'clientUri', 'clientEntries', 'clientCa', 'clientJdbc', 'userSupport', 'metrics', 'backup', 'reservedConfigMaps', 'exemptions',
-      'controller', 'tools',
+      'image', 'user', 'userName', 'command', 'args', 'env', 'variables', 'noSecrets', 'folder', 'files', 'restartFor', 'volumes',
+      'dataPath', 'ports', 'endpoints', 'startup', 'readiness', 'liveness', 'preStop', 'terminationGrace', 'init', 'sidecars',
+      'connections', 'rights', 'clientUri', 'clientEntries', 'clientCa', 'clientJdbc', 'userSupport', 'metrics', 'backup',
+      'reservedConfigMaps', 'exemptions', 'controller', 'tools',
     ],
     struct: {
       folder: 'MemberFolder', volumes: 'MemberVolume', ports: 'MemberPort', endpoints: 'EndpointSpec', init: 'HelperContainer',

@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import type { BackupFacts, ResolvedBackup, ResolvedRestore, RestoreFacts } from '../backup';
 import { AppSecret } from '../config';
 import { Check, Labels, millicores, warn } from '../core';
+import { IpFamily, familiesOf } from '../network';
 import type { ResolvedResources } from '../pod';
 import { ResolvedStorage, headlessName, memberHosts, memberNames, serviceHost } from '../workload';
 import type { ClientAccount } from './client-account';
@@ -117,6 +118,11 @@ export class ClusterFacts {
     this.users = accounts.filter(({ privileges }) => privileges !== undefined);
     this.backup = settings.backup?.facts;
     this.restoreFrom = settings.restoreFrom?.facts;
+  }
+
+  /** Whether the pods have only IPv6 addresses, according to the `ClusterProfile`. */
+  public get ipv6Only(): boolean {
+    return !familiesOf(this.scope).includes(IpFamily.IPV4);
   }
 
   /** All labels of the cluster, for objects that the engine creates itself. */

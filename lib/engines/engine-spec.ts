@@ -84,6 +84,14 @@ export interface EngineSpec {
   /** The numeric user and group ID of the members, which owns their data (`runAsUser`, `fsGroup`). */
   readonly user: number;
 
+  /**
+   * The name that the user must have in `/etc/passwd`. If the platform assigns user IDs, an init container writes this file for members, the
+   * controller and backup Jobs. It runs `sh` and `id` of their image.
+   *
+   * @default - the programs work with an ID that has no name
+   */
+  readonly userName?: string;
+
   /** The program and its arguments. The entry point of the image isn't used. */
   readonly command: string[];
 

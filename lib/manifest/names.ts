@@ -132,7 +132,7 @@ export class Names {
       if (other === undefined) {
         taken.set(own, claim);
       } else if (other.owner !== owner) {
-        this.report(owner, `the ${title(kind)} '${name}' is one that ${creator} for it, and that ${other.creator} for ${other.owner.node.path}: give one of them another name`);
+        this.report(owner, `the ${title(kind)} '${name}' is one that ${creator} for it, and that ${other.creator} for ${other.owner.node.path}: ${wayOutOfDuplicate(owner, other.owner)}`);
       }
     }
     return taken;
@@ -149,7 +149,7 @@ export class Names {
         this.report(object, `the ${object.kind} '${name}' is one that ${claim.creator} for ${claim.owner.node.path}: give it another name`);
       } else if (other !== undefined) {
         const where = wide ? '' : ' in the same namespace';
-        this.report(object, `a second ${object.kind} is called '${name}'${where}, the first is at ${other.node.path}: give one of them another name`);
+        this.report(object, `a second ${object.kind} is called '${name}'${where}, the first is at ${other.node.path}: ${wayOutOfDuplicate(object, other)}`);
       } else {
         first.set(own, object);
       }
@@ -227,4 +227,10 @@ function title(kind: string): string {
 
 function key(kind: string, namespace: string | undefined, name: string): string {
   return `${kind} ${namespace ?? ''}/${name}`;
+}
+
+/** Charts with the same names are often meant for different clusters. They can't share a folder, which is applied as a whole. */
+function wayOutOfDuplicate(one: IConstruct, other: IConstruct): string {
+  const forClusters = Chart.of(one) === Chart.of(other) ? '' : ', or, if the charts are for different clusters, create an app with its own outdir for each cluster';
+  return `give one of them another name${forClusters}`;
 }

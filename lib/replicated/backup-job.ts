@@ -92,7 +92,7 @@ class BackupJob extends Construct {
     const workload = new JobWorkload(this, 'Workload', {
       name, labels, user,
       account: accountWith(cluster, permissions, [access]),
-      pod: { ...toolPodOptions(cluster), supplementalGroups: defaultGroups(this) },
+      pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName, supplementalGroups: defaultGroups(this) },
       terminationGrace: Duration.seconds(30),
       container: {
         name: isDrill ? 'drill' : 'backup',

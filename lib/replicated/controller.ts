@@ -65,7 +65,7 @@ export class Controller extends Construct {
       user,
       replicas: 1,
       singleton: true,
-      pod: { ...toolPodOptions(cluster), ...groups },
+      pod: { ...toolPodOptions(cluster), ...groups, userName: cluster.spec.userName },
       terminationGrace: Duration.seconds(5),
       // recovery may depend on it, and a second controller would repeat its steps
       lostNodeTimeout: Duration.seconds(30),

@@ -33,16 +33,16 @@ describe('StatelessWebApp with several ports', () => {
     const { chart } = built({ ports });
     const headless = objectOf(chart, 'Service', 'api-pods').spec;
     expect(headless).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
-    const rule = [{ protocol: 'TCP', port: 9094 }];
+    const rule = [{ protocol: 'TCP', port: 9094 }, { protocol: 'TCP', port: 'gossip' }];
     const policy = objectOf(chart, 'NetworkPolicy', 'api').spec;
     expect([policy.ingress[0].ports, policy.egress.at(-1).ports]).toEqual([rule, rule]);
     expect(brokenReferences(objectsOf(chart))).toEqual([]);
   });
 
   test.each<[string, object, any[]]>([
-    ['grpc', { type: 'grpc', host: 'api.shop.svc', port: '9090' }, [{ protocol: 'TCP', port: 9090 }]],
-    ['metrics', { type: 'http', port: '9000', uri: 'http://api.shop.svc:9000' }, [{ protocol: 'TCP', port: 9797 }]],
-    ['statsd', { type: 'udp', port: '8125' }, [{ protocol: 'UDP', port: 8125 }]],
+    ['grpc', { type: 'grpc', host: 'api.shop.svc', port: '9090' }, [{ protocol: 'TCP', port: 9090 }, { protocol: 'TCP', port: 'grpc' }]],
+    ['metrics', { type: 'http', port: '9000', uri: 'http://api.shop.svc:9000' }, [{ protocol: 'TCP', port: 9797 }, { protocol: 'TCP', port: 'metrics' }]],
+    ['statsd', { type: 'udp', port: '8125' }, [{ protocol: 'UDP', port: 8125 }, { protocol: 'UDP', port: 'statsd' }]],
   ])('allows clients to connect only to port %s', (name, entries, open) => {
     const { chart, app } = built({ ports });
     aWebApp(chart, {}, 'client').connectTo(app.port(name));
@@ -84,7 +84,7 @@ describe('StatelessWebApp behind a proxy sidecar', () => {
   test('routes all requests to the proxy, and blocks direct access', () => {
     expect(objectOf(chart, 'Service', 'api').spec.ports).toEqual([{ name: 'http', port: 80, targetPort: 'proxy', protocol: 'TCP', appProtocol: 'http' }]);
     const open = objectOf(chart, 'NetworkPolicy', 'api').spec.ingress.flatMap((rule: any) => rule.ports.map(({ port }: any) => port));
-    expect(open).toEqual([4180, 4180]);
+    expect(open).toEqual([4180, 'proxy', 4180, 'proxy']);
   });
 
   test('probes the app\'s own port', () => {

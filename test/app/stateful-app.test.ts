@@ -111,7 +111,7 @@ describe('StatefulApp volumes', () => {
 describe('connections to a StatefulApp', () => {
   test('are allowed between members on all ports, and for no other pod', () => {
     const { ingress, egress } = policyOf();
-    const ports = [{ protocol: 'TCP', port: 7000 }, { protocol: 'TCP', port: 8080 }];
+    const ports = [7000, 8080, 'peers', 'http'].map((port) => ({ protocol: 'TCP', port }));
     expect(ingress).toEqual([{ from: [MEMBERS], ports }]);
     expect(egress).toContainEqual({ to: [MEMBERS], ports });
   });
@@ -125,7 +125,7 @@ describe('connections to a StatefulApp', () => {
     });
     expect(objectOf(chart, 'NetworkPolicy', 'queue').spec.ingress).toContainEqual({
       from: [{ podSelector: { matchLabels: { 'app.kubernetes.io/instance': 'api', 'app.kubernetes.io/component': 'web' } } }],
-      ports: [{ protocol: 'TCP', port: 8080 }],
+      ports: [{ protocol: 'TCP', port: 8080 }, { protocol: 'TCP', port: 'http' }],
     });
     expect(objectOf(chart, 'Service', 'queue').spec.ports).toEqual([{ name: 'http', port: 8080, targetPort: 'http', protocol: 'TCP', appProtocol: AppProtocol.HTTP }]);
     expect(brokenReferences(objectsOf(chart))).toEqual([]);

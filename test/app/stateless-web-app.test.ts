@@ -181,7 +181,7 @@ describe('StatelessWebApp with an Ingress', () => {
 
   test('allows connections from the ingress controller', () => {
     const policy = objectOf(exposed(Tls.none(), IngressController.of('alb', Peer.cidrs(['10.0.0.0/16']))), 'NetworkPolicy', 'api');
-    expect(policy.spec.ingress).toEqual([{ from: [{ ipBlock: { cidr: '10.0.0.0/16' } }], ports: [{ protocol: 'TCP', port: 8080 }] }]);
+    expect(policy.spec.ingress).toEqual([{ from: [{ ipBlock: { cidr: '10.0.0.0/16' } }], ports: [{ protocol: 'TCP', port: 8080 }, { protocol: 'TCP', port: 'http' }] }]);
   });
 });
 

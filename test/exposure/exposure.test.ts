@@ -33,7 +33,7 @@ describe('Expose.gateway', () => {
       from: [{
         podSelector: { matchLabels: { 'app.kubernetes.io/name': 'traefik' } }, namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'traefik' } },
       }],
-      ports: [{ protocol: 'TCP', port: 8080 }],
+      ports: [{ protocol: 'TCP', port: 8080 }, { protocol: 'TCP', port: 'http' }],
     }]);
   });
 
@@ -62,12 +62,12 @@ describe('Expose.loadBalancer', () => {
   });
 
   test('allows only these addresses, only on this port', () => {
-    expect(ingressRules(app)).toEqual([{ from: [{ ipBlock: { cidr: '203.0.113.0/24' } }], ports: [{ protocol: 'UDP', port: 8443 }] }]);
+    expect(ingressRules(app)).toEqual([{ from: [{ ipBlock: { cidr: '203.0.113.0/24' } }], ports: [{ protocol: 'UDP', port: 8443 }, { protocol: 'UDP', port: 'calls' }] }]);
   });
 
   test('allows the addresses of a load balancer that replaces those of the clients', () => {
     const hidden = Expose.loadBalancer({ sourceRanges: ['0.0.0.0/0'], peer: Peer.cidrs(['10.0.0.0/16']) });
-    expect(ingressRules(aWebApp(aChart(), { expose: hidden }))).toEqual([{ from: [{ ipBlock: { cidr: '10.0.0.0/16' } }], ports: [{ protocol: 'TCP', port: 8080 }] }]);
+    expect(ingressRules(aWebApp(aChart(), { expose: hidden }))).toEqual([{ from: [{ ipBlock: { cidr: '10.0.0.0/16' } }], ports: [{ protocol: 'TCP', port: 8080 }, { protocol: 'TCP', port: 'http' }] }]);
   });
 });
 

@@ -2,7 +2,7 @@ import { Chart } from 'cdk8s';
 import { Connection, ExternalConnectionProps, IConnectable } from '../../lib';
 import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 
-const tcp = (...ports: number[]) => ports.map((port) => ({ protocol: 'TCP', port }));
+const tcp = (...ports: (number | string)[]) => ports.map((port) => ({ protocol: 'TCP', port }));
 const web = (instance: string) => ({ podSelector: { matchLabels: { 'app.kubernetes.io/instance': instance, 'app.kubernetes.io/component': 'web' } } });
 const inNamespace = (name: string) => ({ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } });
 const MEMBERS = { podSelector: { matchLabels: { 'app.kubernetes.io/instance': 'orders', 'app.kubernetes.io/component': 'database' } } };
@@ -18,8 +18,8 @@ describe('a connection between two apps', () => {
   frontend.connectTo(api);
 
   test('both network policies allow the pods\' port only', () => {
-    expect(egressOf(objectOf(chart, 'NetworkPolicy', 'frontend'))).toEqual([{ to: [web('api')], ports: tcp(9000) }]);
-    expect(objectOf(chart, 'NetworkPolicy', 'api').spec.ingress).toEqual([{ from: [web('frontend')], ports: tcp(9000) }]);
+    expect(egressOf(objectOf(chart, 'NetworkPolicy', 'frontend'))).toEqual([{ to: [web('api')], ports: tcp(9000, 'http') }]);
+    expect(objectOf(chart, 'NetworkPolicy', 'api').spec.ingress).toEqual([{ from: [web('frontend')], ports: tcp(9000, 'http') }]);
   });
 
   test('only one direction is allowed', () => {
@@ -57,8 +57,8 @@ describe('a connection between two namespaces', () => {
   aWebApp(site, {}, 'pages').connectTo(stock);
 
   test('each network policy selects the other namespace', () => {
-    expect(egressOf(objectOf(site, 'NetworkPolicy', 'pages'))).toEqual([{ to: [{ ...web('stock'), ...inNamespace('shop') }], ports: tcp(8080) }]);
-    expect(objectOf(shop, 'NetworkPolicy', 'stock').spec.ingress).toEqual([{ from: [{ ...web('pages'), ...inNamespace('site') }], ports: tcp(8080) }]);
+    expect(egressOf(objectOf(site, 'NetworkPolicy', 'pages'))).toEqual([{ to: [{ ...web('stock'), ...inNamespace('shop') }], ports: tcp(8080, 'http') }]);
+    expect(objectOf(shop, 'NetworkPolicy', 'stock').spec.ingress).toEqual([{ from: [{ ...web('pages'), ...inNamespace('site') }], ports: tcp(8080, 'http') }]);
   });
 
   test('the host name contains the namespace', () => {

@@ -15,18 +15,24 @@ const DIGITS = { type: 'string', pattern: '^(6553[0-5]|655[0-2][0-9]|65[0-4][0-9
 const DNS_LABEL = { type: 'string', maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$' };
 const DNS_NAME = { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$' };
 const DURATION = { type: 'string', pattern: '^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$' };
+const ENTITIES = list({ enum: ['all', 'world', 'cluster', 'host', 'ingress', 'remote-node', 'kube-apiserver'] });
 const TLS_CONFIG = strict({ ca: strict({ secret: strict({ name: TEXT, key: TEXT }, ['key']) }), serverName: TEXT });
+const withAnyOf = (fields: string[], schema: object) => ({ ...schema, anyOf: fields.map((field) => ({ required: [field] })) });
 
 export const CUSTOM_RESOURCES: { [kind: string]: any } = {
   // https://github.com/cilium/cilium/blob/main/pkg/k8s/apis/cilium.io/client/crds/v2/ciliumnetworkpolicies.yaml
-  'cilium.io/v2/CiliumNetworkPolicy': custom(strict({
+  'cilium.io/v2/CiliumNetworkPolicy': custom(withAnyOf(['ingress', 'egress'], strict({
     endpointSelector: SELECTOR,
+    ingress: list(strict({
+      fromEntities: ENTITIES,
+      toPorts: list(strict({ ports: list(strict({ port: { anyOf: [DIGITS, DNS_LABEL] }, protocol: { enum: ['TCP', 'UDP', 'SCTP', 'ANY'] } }, ['port'])) })),
+    })),
     egress: list({
       ...strict({
         toEndpoints: list(SELECTOR),
         toCIDRSet: list(strict({ cidr: TEXT }, ['cidr'])),
         toFQDNs: list(strict({ matchName: NAME, matchPattern: PATTERN })),
-        toEntities: list({ enum: ['all', 'world', 'cluster', 'host', 'ingress', 'remote-node', 'kube-apiserver'] }),
+        toEntities: ENTITIES,
         toPorts: list(strict({
           ports: list(strict({ port: DIGITS, protocol: { enum: ['TCP', 'UDP', 'SCTP', 'ANY'] } }, ['port'])),
           rules: strict({ dns: list(strict({ matchName: NAME, matchPattern: PATTERN })) }),
@@ -35,7 +41,16 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
       // they exclude each other
       oneOf: ['toEndpoints', 'toCIDRSet', 'toFQDNs', 'toEntities'].map((to) => ({ required: [to] })),
     }),
-  }, ['endpointSelector', 'egress'])),
+  }, ['endpointSelector']))),
+  // https://docs.aws.amazon.com/eks/latest/userguide/auto-net-pol.html
+  'networking.k8s.aws/v1alpha1/ApplicationNetworkPolicy': custom(strict({
+    podSelector: SELECTOR,
+    policyTypes: list({ enum: ['Ingress', 'Egress'] }),
+    egress: list(strict({
+      to: list(strict({ domainNames: list(PATTERN) })),
+      ports: list(strict({ port: { type: 'integer', minimum: 1, maximum: 65535 }, protocol: { enum: ['TCP', 'UDP', 'SCTP'] } })),
+    })),
+  }, ['podSelector'])),
   // https://github.com/kubernetes-sigs/gateway-api/blob/main/config/crd/standard/gateway.networking.k8s.io_httproutes.yaml
   'gateway.networking.k8s.io/v1/HTTPRoute': custom(strict({
     parentRefs: list(strict({ group: TEXT, kind: TEXT, name: DNS_NAME, namespace: DNS_LABEL, sectionName: DNS_NAME }, ['name'])),

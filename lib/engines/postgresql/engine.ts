@@ -127,6 +127,8 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
     return withBackups(cluster, { programs: folder, passwords }, {
       image,
       user,
+      // for initdb and peer authentication
+      userName: SUPERUSER,
       tools: { image, user },
       command: ['python3', `${CONFIG_PATH}/start.py`, folder, PGDATA, `${CONFIG_PATH}/patroni.yml`],
       env: { ...environment(cluster, passwords.name, processMemory), ...systemUsers(['SUPERUSER', 'REPLICATION', 'REWIND', 'RESTAPI']) },

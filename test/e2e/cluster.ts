@@ -1,4 +1,10 @@
-import { spawn } from 'node:child_process';
+import { isReady } from '../../lib/cli/prove/members';
+import { CommandResult, RunOptions, run } from '../../lib/cli/prove/process';
+import { Condition, Waiting } from '../../lib/cli/prove/waiting';
+import { IMAGES } from './engines/images';
+
+export { isReady, run };
+export type { CommandResult, RunOptions };
 
 /** The namespace of the app. */
 export const NAMESPACE = process.env.E2E_NAMESPACE ?? 'shop';
@@ -6,20 +12,7 @@ export const NAMESPACE = process.env.E2E_NAMESPACE ?? 'shop';
 export const OUTSIDE = `${NAMESPACE}-outside`;
 
 const OWNED = 'cdk8s-patterns/e2e';
-const POLL_MS = Number(process.env.E2E_POLL_MS ?? 250);
-
-/** The result of a command. */
-export interface CommandResult {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/** Options of a command. */
-export interface RunOptions {
-  readonly input?: string;
-  readonly seconds?: number;
-}
+const waiting = new Waiting(Number(process.env.E2E_POLL_MS ?? 250));
 
 /** The fields of a Kubernetes object that the suite reads. */
 export interface KubeObject {
@@ -36,22 +29,7 @@ export interface KubeObject {
   data?: Record<string, string>;
 }
 
-export const sleep = (seconds: number): Promise<void> => new Promise((done) => setTimeout(done, seconds * 1000));
-
-/** Runs a command to its end, whatever its exit code. */
-export function run(command: string, args: string[], options: RunOptions = {}): Promise<CommandResult> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { timeout: (options.seconds ?? 120) * 1000, killSignal: 'SIGKILL' });
-    let stdout = '';
-    let stderr = '';
-    child.stdout.on('data', (chunk) => { stdout += chunk; });
-    child.stderr.on('data', (chunk) => { stderr += chunk; });
-    child.on('error', reject);
-    child.on('close', (code) => resolve({ code: code ?? -1, stdout, stderr }));
-    child.stdin.on('error', () => {}); // a command may exit before it has read its input
-    child.stdin.end(options.input ?? '');
-  });
-}
+export const sleep = (seconds: number): Promise<void> => waiting.sleep(seconds);
 
 /** Runs kubectl in the app's namespace, unless the arguments name another. A non-zero exit code isn't an error. */
 export async function tryKubectl(args: string[], options: RunOptions = {}): Promise<CommandResult> {
@@ -75,7 +53,7 @@ export async function kubectl(args: string[], options: RunOptions = {}): Promise
 }
 
 /** The image of PostgreSQL 17 on the nodes. It replaces each minor release that a manifest names, also those of earlier versions of the library. */
-const POSTGRES = process.env.E2E_POSTGRES_IMAGE ?? 'docker.io/percona/percona-distribution-postgresql:17.12';
+const POSTGRES = IMAGES.postgresql;
 
 export const apply = (yaml: string, ...args: string[]): Promise<string> =>
   kubectl(['apply', '-f', '-', ...args], { input: yaml.replace(/docker\.io\/percona\/percona-distribution-postgresql:17\.\d+/g, POSTGRES) });
@@ -98,28 +76,8 @@ export async function find(name: string, ...args: string[]): Promise<KubeObject 
 export const list = async (kind: string, selector = '', ...args: string[]): Promise<KubeObject[]> =>
   JSON.parse(await kubectl(['get', kind, '-l', selector, '-o', 'json', ...args])).items;
 
-export function isReady(pod: KubeObject): boolean {
-  const ready = pod.status.conditions?.find((c: { type: string }) => c.type === 'Ready');
-  return ready?.status === 'True' && !pod.metadata.deletionTimestamp;
-}
-
 /** Polls until the condition returns a value, and returns it. An error counts as "not yet"; the timeout reports the last one. */
-export async function waitFor<T>(what: string, seconds: number, condition: () => Promise<T | undefined | false>): Promise<T> {
-  const end = Date.now() + seconds * 1000;
-  let last = 'the condition was false';
-  for (;;) {
-    const started = Date.now();
-    try {
-      const result = await condition();
-      if (result !== undefined && result !== false) return result;
-    } catch (error) {
-      last = (error as Error).message;
-    }
-    if (Date.now() > end) throw new Error(`waited ${seconds} s for ${what}: ${last}`);
-    // a slow condition is polled less often, to spare a busy machine
-    await sleep(Math.max(POLL_MS, Date.now() - started) / 1000);
-  }
-}
+export const waitFor = <T>(what: string, seconds: number, condition: Condition<T>): Promise<T> => waiting.until(what, seconds, condition);
 
 async function createNamespace(name: string, level: string): Promise<void> {
   await apply(JSON.stringify({

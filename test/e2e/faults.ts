@@ -1,14 +1,13 @@
+import { Faults } from '../../lib/cli/prove/faults';
 import { KubeObject, OUTSIDE, exec, kubectl, run } from './cluster';
 import { IDLE, startPod, stopPod } from './load';
 
 const SIGNALLER = 'e2e-signaller';
 
-/** Force-deletes pods, without waiting for their processes to stop. */
-export const deleteByForce = (...pods: string[]): Promise<string> =>
-  kubectl(['delete', 'pod', ...pods, '--grace-period=0', '--force', '--wait=false']);
-
-/** Deletes a pod with its grace period. */
-export const deleteGracefully = (pod: string): Promise<string> => kubectl(['delete', 'pod', pod, '--wait=false']);
+/** The faults that `cdk8s-patterns prove` causes too. */
+export const faults = new Faults(kubectl);
+export const deleteByForce = faults.deleteByForce.bind(faults);
+export const deleteGracefully = faults.deleteGracefully.bind(faults);
 
 /**
  * Prepares a signal to all processes of a pod, and returns the function that sends it. The signal comes from a pod with the host's PID namespace,

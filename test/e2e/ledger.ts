@@ -1,31 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { HistoryReport, checkHistory, orderingSummary, violationOf } from '../../lib/cli/prove/ledger/check-history';
+import type { WriteReport, WriteWindow } from '../../lib/cli/prove/ledger/load-record';
 import { allowFromOutside, asClient } from './clients';
 import { NAMESPACE, OUTSIDE, sleep, waitFor } from './cluster';
 import { engine, memberHosts } from './engine';
-import { HistoryReport, checkHistory, orderingSummary } from './check-history';
 import { Load, PodOptions } from './load';
-
-/** A time window of a load. */
-export interface WriteWindow {
-  readonly label: string;
-  readonly since: number;
-  readonly acked: number;
-  readonly errors: number;
-  readonly longestGapMs: number;
-  /** When the longest gap ended, in milliseconds. */
-  readonly resumed?: number;
-  readonly steady?: boolean;
-}
-
-/** The report of a load. */
-export interface WriteReport {
-  readonly acked: number;
-  readonly errors: number;
-  readonly silentMs: number;
-  readonly windows: WriteWindow[];
-  readonly messages: Record<string, number>;
-}
 
 /** The longest time without an acknowledged row, in seconds, for clients that connect through the Service and by the names of the members. */
 export interface Gap {
@@ -179,9 +159,9 @@ export const rowSummary = (rows: Rows): string => `acked ${rows.acked}, lost ${r
   + (rows.inconclusive ? `, INCONCLUSIVE: ${rows.inconclusive}` : '');
 
 /** Guarantee of every scenario: no acknowledged row is lost, and there is no unexpected one. An inconclusive run fails, too. */
-export function expectNoLoss({ lost, unexpected, outOfOrder = 0, examples, inconclusive }: Rows): void {
+export function expectNoLoss({ inconclusive, ...rows }: Rows): void {
   // a lost row is reported even if the run is inconclusive
-  if (lost + unexpected > 0) throw new Error(`${lost} acknowledged rows are lost, ${unexpected} rows are unexpected: ${examples.join(', ')}`);
-  if (outOfOrder > 0) throw new Error(`${outOfOrder} messages arrived after a later one of the same publisher`);
+  const violation = violationOf(rows);
+  if (violation) throw new Error(violation);
   if (inconclusive) throw new Error(`inconclusive: ${inconclusive}`);
 }

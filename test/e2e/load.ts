@@ -1,5 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { transformSync } from '@swc/core';
 import { NAMESPACE, OUTSIDE, apply, find, isReady, kubectl, waitFor } from './cluster';
 import { ExecSession } from './exec-session';
 
@@ -9,6 +10,7 @@ export const LOAD_IMAGE = process.env.E2E_LOAD_IMAGE ?? 'ghcr.io/cdk8s-patterns/
 const PROGRAMS = join(__dirname, 'load');
 /** The NATS client of the example's worker. */
 const NATS = join(__dirname, '../../apps/events/worker/nats.js');
+const LEDGER = join(__dirname, '../../lib/cli/prove/ledger');
 const CONFIG_MAP = 'e2e-load';
 /** The client pod of the tests. */
 export const CLIENT = 'e2e-client';
@@ -34,10 +36,20 @@ export interface PodOptions {
   readonly cpu?: string;
 }
 
+/** The files of `/load`: the load programs, and the ledger of `cdk8s-patterns prove` as JavaScript. */
+export function loadPrograms(): Record<string, string> {
+  const files = [...[PROGRAMS, LEDGER].flatMap((folder) => readdirSync(folder).map((file) => join(folder, file))), NATS];
+  const compiled = (source: string): string =>
+    transformSync(source, { swcrc: false, module: { type: 'commonjs' }, jsc: { parser: { syntax: 'typescript' }, target: 'es2022' } }).code;
+  return Object.fromEntries(files.map((file) => {
+    const source = readFileSync(file, 'utf8');
+    return file.endsWith('.ts') ? [`${basename(file, '.ts')}.js`, compiled(source)] : [basename(file), source];
+  }));
+}
+
 /** Creates the ConfigMaps with the load programs. */
 export async function installPrograms(): Promise<void> {
-  const files = [...readdirSync(PROGRAMS).map((file) => join(PROGRAMS, file)), NATS];
-  const data = Object.fromEntries(files.map((file) => [basename(file), readFileSync(file, 'utf8')]));
+  const data = loadPrograms();
   for (const namespace of [NAMESPACE, OUTSIDE]) {
     await apply(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: CONFIG_MAP, namespace }, data }), '-n', namespace);
   }

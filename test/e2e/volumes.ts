@@ -1,6 +1,6 @@
 import { KubeObject, get, kubectl, list, waitFor } from './cluster';
 import { memberPods, replaced, settled } from './engine';
-import { cordon, deleteByForce, uncordon } from './faults';
+import { cordon, deleteByForce, faults, uncordon } from './faults';
 
 /** How long the deletion of an unused claim and the creation of its replacement may take. */
 const ANOTHER_CLAIM_SECONDS = 120;
@@ -16,9 +16,8 @@ const claimOf = (pod: string): string => `persistentvolumeclaim/data-${pod}`;
 
 /** Deletes a member's claim with its data; returns a function that waits for the new claim. */
 export async function deleteClaim(pod: string): Promise<() => Promise<unknown>> {
-  const { uid } = (await get(claimOf(pod))).metadata;
-  await kubectl(['delete', claimOf(pod), '--wait=false']);
-  return () => waitFor(`a new claim of ${pod}`, ANOTHER_CLAIM_SECONDS, async () => (await get(claimOf(pod))).metadata.uid !== uid);
+  const hasNewClaim = await faults.deleteClaim(pod);
+  return () => waitFor(`a new claim of ${pod}`, ANOTHER_CLAIM_SECONDS, hasNewClaim);
 }
 
 /** Deletes the remaining claims of removed members, so that new pods aren't bound to the nodes of the old volumes. */

@@ -1,7 +1,10 @@
-import { checkHistory } from '../e2e/check-history';
+import { execFileSync } from 'child_process';
+import { checkHistory } from '../../lib/cli/prove/ledger/check-history';
+import { LoadRecord } from '../../lib/cli/prove/ledger/load-record';
+import { folderWith } from '../cli/invoke';
+import { loadPrograms } from '../e2e/load';
 
 const { connectToFirst, retrying } = jest.requireActual('../e2e/load/retry');
-const { Record } = jest.requireActual('../e2e/load/record');
 const sql = jest.requireActual('../e2e/load/sql');
 
 const FIRST = 1_000n;
@@ -26,7 +29,12 @@ function aTable({ without = [] as string[] } = {}) {
 const atOnce = (work: (client: object) => unknown): unknown => work({});
 
 describe('statistics of a load', () => {
-  const aRecord = () => new Record({ load: 'load', first: '1000', perSecond: 1 });
+  const aRecord = () => new LoadRecord({ load: 'load', first: '1000', perSecond: 1 });
+
+  test('run in a pod as JavaScript', () => {
+    const script = 'const r = new (require("./load-record").LoadRecord)({}); r.mark("a"); r.acknowledged(r.history.next()); r.text()';
+    expect(checkHistory(execFileSync(process.execPath, ['-p', script], { cwd: folderWith(loadPrograms()), encoding: 'utf8' })).acked).toBe(1);
+  });
 
   test('writes a history that checkHistory can read', () => {
     const record = aRecord();

@@ -20,25 +20,7 @@ function serve(actions) {
   }).listen(PORT, '127.0.0.1');
 }
 
-/**
- * Consecutive, named time windows. `mark` ends the current one and starts the next.
- */
-class Windows {
-  constructor(empty) {
-    this.empty = empty;
-    this.all = [];
-    this.mark('start');
-  }
-
-  mark(label) {
-    const now = Date.now();
-    if (this.current) this.current.until = now;
-    this.current = { label, since: now, ...this.empty() };
-    this.all.push(this.current);
-  }
-}
-
-module.exports = { serve, Windows };
+module.exports = { serve };
 
 /** Calls an action of the program in the same pod. */
 function call(action, parameters) {

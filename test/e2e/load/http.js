@@ -4,7 +4,8 @@
 //   READ_ONLY   set it to read only the URL
 'use strict';
 const http = require('node:http');
-const { serve, Windows } = require('./control');
+const { serve } = require('./control');
+const { Windows } = require('./windows');
 
 const URL_OF_ORDERS = process.env.URL;
 const READ_ONLY = Boolean(process.env.READ_ONLY);

@@ -6,7 +6,7 @@
 'use strict';
 const { serve } = require('./control');
 const { retrying } = require('./retry');
-const { Record } = require('./record');
+const { LoadRecord } = require('./load-record');
 
 const { DRIVER, PRIMARY } = process.env;
 const driver = require(`./${DRIVER}`);
@@ -20,7 +20,7 @@ const BACKOFF_MS = 50;
 // an id consists of the start time in seconds, the slot and an eight-digit counter, and fits into a bigint
 const FIRST_ID = BigInt(Math.floor(Date.now() / 1000)) * 1_000_000_000n + BigInt(process.env.SLOT ?? 0) * 100_000_000n;
 
-const record = new Record({ load: process.env.HOSTNAME, primary: PRIMARY, first: String(FIRST_ID), perSecond: PER_SECOND });
+const record = new LoadRecord({ load: process.env.HOSTNAME, primary: PRIMARY, first: String(FIRST_ID), perSecond: PER_SECOND });
 const { history } = record;
 const persist = retrying(driver, PRIMARY);
 

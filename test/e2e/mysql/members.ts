@@ -1,4 +1,5 @@
 import { KubeObject, exec, get, list } from '../cluster';
+import { faults } from '../faults';
 
 const MEMBERS = 'app.kubernetes.io/instance=posts,app.kubernetes.io/component=database';
 const CLIENT = 'mysql --no-defaults --socket=/run/mysqld/mysqld.sock --ssl-mode=REQUIRED --default-character-set=utf8mb4 --batch --skip-column-names';
@@ -39,7 +40,4 @@ export const group = (pod: string): Promise<string[][]> => runSql(pod, `
   from performance_schema.replication_group_members left join performance_schema.replication_group_member_stats using (member_id)`);
 
 /** Kills the server in a member's container, which ends with it. */
-export async function killServer(pod: string): Promise<void> {
-  const script = 'for p in /proc/[0-9]*; do [ "$(cat $p/comm)" != mysqld ] || kill -9 ${p#/proc/}; done';
-  await exec(pod, ['sh', '-c', script], { container: 'mysql' });
-}
+export const killServer = (pod: string): Promise<void> => faults.signal(pod, 'mysql', 'KILL', ['mysqld']);

@@ -7,11 +7,12 @@ import { transformManifests } from '../transform';
 import { NAMESPACE } from '../cluster';
 import type { AppOptions } from '../engine-under-test';
 import { LOAD_LABELS } from '../load';
+import { IMAGES } from '../engines/images';
 
 /** The image of the pipeline, which has a RabbitMQ client. */
 export const PIPELINE_IMAGE = 'ghcr.io/cdk8s-patterns/pipeline:1.0.0';
 /** The image on the nodes of a test cluster. */
-const IMAGE = RabbitmqImage.of({ image: process.env.E2E_RABBITMQ_IMAGE ?? 'docker.io/library/rabbitmq:4.3-management' });
+const IMAGE = RabbitmqImage.of({ image: IMAGES.rabbitmq });
 
 const CPU = '100m';
 const MEMORY_MI = 640;

@@ -26,7 +26,8 @@ const LAYERS: { [folder: string]: string[] } = {
   'operators': ['core', 'manifest', 'network', 'pod', 'workload'],
   'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
   'defaults': ['core', 'migration', 'network', 'pod', 'storage'],
-  'cli': ['objects'],
+  // the public API
+  'cli': ['.', 'objects'],
 };
 
 const SOURCES = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts') && file !== 'index.ts');
@@ -49,7 +50,7 @@ describe('layers of the library', () => {
 
   test('are complete, and have no upward imports', () => {
     expect([...new Set(SOURCES.map(folderOf))].sort()).toEqual([...names].sort());
-    expect(names.filter((folder, i) => LAYERS[folder].some((other) => !names.slice(0, i).includes(other)))).toEqual([]);
+    expect(names.filter((folder, i) => LAYERS[folder].some((other) => !['.', ...names.slice(0, i)].includes(other)))).toEqual([]);
   });
 
   test.each(names)('%s imports exactly the listed folders, through their index', (folder) => {

@@ -9,4 +9,5 @@ export interface CommandEntry {
 
 /** All subcommands, in the order of the help. */
 export const COMMANDS: CommandEntry[] = [
+  { name: 'prove', summary: 'Test failover and durability of a database or broker on your cluster', load: () => import('./prove/command') },
 ];

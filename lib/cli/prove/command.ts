@@ -1,0 +1,142 @@
+import { randomBytes } from 'crypto';
+import { Command, ExitCode, InputError, Invocation } from '../command';
+import { SOURCES_HELP, readManifests } from '../input/read';
+import { KUBECTL_OPTIONS, Kubectl } from '../kubectl';
+import { findMembers } from './instance';
+import { isolatedCopy } from './isolated-copy';
+import { loadObjects } from './load-pod';
+import { KubectlCall, run } from './process';
+import { PRODUCTS } from './products';
+import { Plan, Proof } from './proof';
+import { FORMATS } from './report';
+import { SCENARIOS } from './scenarios';
+import { suppliedObjects } from './secrets';
+
+type Options = Invocation['options'];
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+const UNITS: { [unit: string]: number } = { s: 1, m: 60, h: 3600 };
+/** With the highest rate, these bound the size of the ledger. */
+const MAX_HOURS = 4;
+const [MIN_RATE, MAX_RATE] = [5, 200];
+const MAX_REPEATS = 100;
+
+export const command: Command = {
+  usage: ['--engine NAME', 'MANIFESTS'],
+  options: {
+    'engine': { choices: PRODUCTS.map(({ name }) => name), description: 'Test three members with the default settings' },
+    'instance': { value: 'NAME', description: 'The database or broker to copy, if the manifests have several' },
+    'namespace': { value: 'NAME', short: 'n', description: 'A new or empty namespace, instead of prove-<random>' },
+    'storage-class': { value: 'NAME', description: 'Another StorageClass for the members' },
+    'image': { value: 'IMAGE', description: 'Another image for the server' },
+    'with': { value: 'FILE', multiple: true, description: 'Secrets and ConfigMaps for the copy, such as certificates and image pull Secrets' },
+    'scenario': { value: 'NAME', choices: Object.keys(SCENARIOS), multiple: true, description: 'Run only these scenarios' },
+    'repeat': { value: 'N', default: '1', description: 'How often the scenarios run' },
+    'rate': { value: 'N', default: '50', description: 'Writes per second' },
+    'max-pause': { value: 'TIME', description: 'Fail if writes pause for longer' },
+    'max-recovery': { value: 'TIME', default: '5m', description: 'Fail if the members need longer to be ready after a fault' },
+    'timeout': { value: 'TIME', default: '30m', description: 'Stop and clean up after this time' },
+    'format': { choices: Object.keys(FORMATS), default: 'text', description: 'The format of the report' },
+    'dry-run': { description: 'Print the objects as JSON, without the values of Secrets, and use no cluster' },
+    ...KUBECTL_OPTIONS,
+  },
+  details: [
+    'Scenarios:',
+    ...Object.entries(SCENARIOS).map(([name, { description }]) => `  ${name}: ${description}`),
+    '',
+    SOURCES_HELP,
+    'Exit code: 0 passed, 1 failed, 2 inconclusive or not cleaned up.',
+  ].join('\n'),
+
+  async run(invocation) {
+    const { options, print, warn } = invocation;
+    const plan = await planOf(invocation);
+    if (options['dry-run']) {
+      const items = plan.objects.map((object) => object.kind === 'Secret' ? { ...object, data: undefined, stringData: undefined } : object);
+      print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
+      return ExitCode.OK;
+    }
+    const kubectl = connect(invocation, plan.namespace);
+    const report = await untilStopped(invocation, (signal) => new Proof(kubectl, plan, signal, warn).run());
+    print(FORMATS[options.format](report));
+    if (report.verdict === 'failed') {
+      return ExitCode.FAILED;
+    }
+    return report.verdict === 'passed' && report.leftovers.length === 0 ? ExitCode.OK : ExitCode.ERROR;
+  },
+};
+
+async function planOf({ args, options, warn }: Invocation): Promise<Plan> {
+  const { engine, image, namespace = `prove-${randomBytes(4).toString('hex')}`, 'storage-class': storageClass } = options;
+  if (args.length !== (engine ? 0 : 1)) {
+    throw new InputError(`prove needs either --engine or one source of manifests, got ${engine ? 'both' : `${args.length} sources`}: see cdk8s-patterns prove --help`);
+  }
+  if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace) || /^(default$|kube-)/.test(namespace)) {
+    throw new InputError(`--namespace must be a DNS label other than default and kube-*, got '${namespace}': use a name such as prove`);
+  }
+  const [perSecond, timeout] = [integerOf(options, 'rate', MIN_RATE, MAX_RATE), secondsOf(options, 'timeout')];
+  const scenarios = Array(integerOf(options, 'repeat', 1, MAX_REPEATS)).fill(options.scenario.length > 0 ? options.scenario : Object.keys(SCENARIOS)).flat();
+  const limits = { maxRecoverySeconds: secondsOf(options, 'max-recovery'), maxPauseSeconds: options['max-pause'] && secondsOf(options, 'max-pause') };
+  const manifests = engine ? (await import('./default-instance')).defaultInstance(engine, namespace) : readManifests(args[0], warn).objects;
+  const members = findMembers(manifests, options.instance);
+  if (!engine && members.metadata.namespace === namespace) {
+    throw new InputError(`--namespace is '${namespace}', where the manifests deploy ${members.metadata.name}: name another one, or leave it out`);
+  }
+  const instance = isolatedCopy(manifests, members, { namespace, storageClass, image });
+  const supplied = suppliedObjects(instance, options.with.flatMap((source: string) => readManifests(source, warn).objects), namespace);
+  const objects = [...supplied, ...instance.objects, ...loadObjects(instance, perSecond, timeout)];
+  return { namespace, instance, objects, scenarios, perSecond, ...limits };
+}
+
+function integerOf(options: Options, name: string, min: number, max: number): number {
+  const value = /^\d+$/.test(options[name]) ? Number(options[name]) : NaN;
+  if (!(value >= min && value <= max)) {
+    throw new InputError(`--${name} must be an integer from ${min} to ${max}, got '${options[name]}'`);
+  }
+  return value;
+}
+
+function secondsOf(options: Options, name: string): number {
+  const [, amount, unit] = /^(\d+)([smh])$/.exec(options[name]) ?? [];
+  const seconds = Number(amount) * UNITS[unit];
+  if (!(seconds > 0 && seconds <= MAX_HOURS * UNITS.h)) {
+    throw new InputError(`--${name} must be a time from 1s to ${MAX_HOURS}h, got '${options[name]}': use one such as 90s or 10m`);
+  }
+  return seconds;
+}
+
+/** Pins the context, so that `kubectl config use-context` in another terminal can't redirect the faults and the clean-up. */
+function connect({ options, warn }: Invocation, namespace: string): KubectlCall {
+  const context = options.context ?? new Kubectl(options).run(['config', 'view', '--output=jsonpath={.current-context}']).trim();
+  const { program, flags } = new Kubectl({ ...options, context });
+  warn(`using the context '${context}'`);
+  return async (args, runOptions) => {
+    const { code, stdout, stderr } = await run(program, [...flags, `--namespace=${namespace}`, ...args], { ...runOptions, detached: process.platform !== 'win32' })
+      .catch((error) => ({ code: -1, stdout: '', stderr: error.message as string }));
+    if (code !== 0) {
+      throw new InputError(`kubectl ${args[0]} failed: ${stderr.trim().split('\n').slice(-2).join(' ') || 'no response'}`);
+    }
+    return stdout;
+  };
+}
+
+/** Aborts the signal at the time limit, or when the process is asked to end. */
+async function untilStopped<T>({ options, warn }: Invocation, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(new Error(`stopped by --timeout after ${options.timeout}`)), secondsOf(options, 'timeout') * 1000);
+  const interrupt = (name: string) => {
+    controller.abort(new Error(`stopped by ${name}`));
+    warn(`${name}: the command ends after its clean-up`);
+  };
+  // a closed terminal or pipe must not end the clean-up
+  const ignore = () => {};
+  process.stderr.on('error', ignore);
+  SIGNALS.forEach((name) => process.on(name, interrupt));
+  try {
+    return await work(controller.signal);
+  } finally {
+    clearTimeout(timer);
+    SIGNALS.forEach((name) => process.off(name, interrupt));
+    process.stderr.off('error', ignore);
+  }
+}

@@ -1,0 +1,107 @@
+import { Chart } from 'cdk8s';
+import { Account, AppSecret, Credentials, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ServerTls } from '../../../lib';
+import { containersOf, podTemplateOf } from '../../../lib/objects';
+import { aStore } from '../../backup/given';
+import { aBroker, aChart, aDatabase, aWebApp, objectsOf, postgresql, rabbitmq } from '../../given';
+import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
+import { folderWith, invoke } from '../invoke';
+
+const fileOf = (items: object[]) => folderWith({ 'all.json': { apiVersion: 'v1', kind: 'List', items } });
+const dryRun = (...args: string[]) => invoke('prove', '--dry-run', ...args);
+const ofKind = (objects: any[], kind: string) => objects.filter((object) => object.kind === kind);
+
+async function copyOf(...args: string[]): Promise<any[]> {
+  const { stdout, stderr } = await dryRun('--namespace=test', ...args);
+  expect(stderr).toBe('');
+  return JSON.parse(stdout).items;
+}
+
+/** The objects as text, without the source code of programs. */
+const textOf = (objects: any[]) => JSON.stringify(objects, (key, value) => /\.(py|sh)$/.test(key) ? undefined : value);
+
+function withPod(change: object): string {
+  const objects = objectsOf(aDatabase(aChart()));
+  Object.assign(ofKind(objects, 'StatefulSet')[0].spec.template.spec, change);
+  return fileOf(objects);
+}
+
+describe.each<[string, (chart: Chart, props: object) => unknown]>([
+  ['postgresql', (chart, props) => aDatabase(chart, props)],
+  ['mysql', (chart, props) => aDatabase(chart, { engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }), ...props })],
+  ['rabbitmq', (chart, props) => aBroker(chart, undefined, { name: 'orders', engine: rabbitmq(), ...props })],
+])('the copy of %s', (engine, create) => {
+  test('is valid with the defaults', async () => {
+    expect((await copyOf(`--engine=${engine}`)).flatMap((object) => schemaErrors(object, KUBERNETES_MINORS[0]))).toEqual([]);
+  });
+
+  test('has no backups, no restore, no other workload, and no address of the original', async () => {
+    const store = aStore({ bucket: 'precious' });
+    const [plain, copy] = await Promise.all([{}, { backup: { store }, restoreFrom: { store, path: 'old/orders' } }].map((props) => {
+      const chart = aChart();
+      create(chart, { ...props, metrics: Metrics.prometheus() });
+      aWebApp(chart);
+      return copyOf(fileOf(objectsOf(chart)));
+    }));
+    const containers = (objects: any[]) => objects.flatMap((object) => containersOf(podTemplateOf(object)?.spec))
+      .map(({ name, env = [], volumeMounts }) => [name, volumeMounts, env.filter((variable: any) => 'value' in variable)]);
+    expect(containers(copy)).toEqual(containers(plain));
+    expect(textOf(copy).match(/precious|s3-keys|\.shop\.svc|"namespace":"shop"|CronJob|PrometheusRule|acme\/api|\/restore\.py|_push\.py %p|backupStatus|usesBackups/g)).toBeNull();
+    expect(new Set(copy.map(({ metadata }) => metadata.namespace))).toEqual(new Set(['test']));
+  });
+});
+
+describe('the copy', () => {
+  const store = aStore({ credentials: undefined, account: Account.gcp('precious@my-project.iam.gserviceaccount.com') });
+
+  test.each<[string, object]>([
+    ['cloud identity', { backup: { store } }],
+    ['archive_command of the user', { engine: postgresql({ archive_mode: 'on', archive_command: 'upload precious %p' }) }],
+    ['source of a standby', { restoreFrom: { store: aStore(), path: 'precious/orders', standby: true } }],
+    ['PriorityClass', { scheduling: { priorityClass: 'precious' } }],
+  ])('has no %s', async (_, props) => {
+    const original = objectsOf(aDatabase(aChart(), props));
+    expect(textOf(original)).toContain('precious');
+    expect(textOf(await copyOf(fileOf(original))).match(/precious|standby_cluster/g)).toBeNull();
+  });
+
+  test('has no shovel, load balancer or existing volume', async () => {
+    const objects = JSON.parse(JSON.stringify(objectsOf(aBroker(aChart(), undefined, { engine: rabbitmq() }))).replace('links\\": [', '$&\\"precious\\"'));
+    expect(textOf(objects)).toContain('precious');
+    Object.assign(ofKind(objects, 'Service')[1].spec, { type: 'LoadBalancer', externalIPs: ['precious'] });
+    ofKind(objects, 'StatefulSet')[0].spec.volumeClaimTemplates[0].spec.volumeName = 'precious';
+    expect(textOf(await copyOf(fileOf(objects))).match(/precious|LoadBalancer/g)).toBeNull();
+  });
+
+  test('gets random passwords instead of existing Secrets, and certificates from --with, which a dry run doesn\'t print', async () => {
+    const tls = ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt']));
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls });
+    const file = fileOf(objectsOf(aDatabase(aChart(), { engine, systemCredentials: Credentials.fromSecret('mine') })));
+    expect((await dryRun(file)).stderr).toContain('orders needs Secret tls, and nothing is read from other namespaces');
+    const copy = await copyOf(file, '--with', fileOf([{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'tls' }, data: { 'tls.key': 'YQ==' } }]));
+    expect(ofKind(copy, 'Secret').map(({ metadata, data, stringData }) => data ?? stringData ?? metadata.name)).toEqual(['tls', 'mine']);
+  });
+});
+
+describe('invalid arguments of prove', () => {
+  const chart = aChart();
+  ['orders', 'stock'].forEach((name) => aDatabase(chart, {}, name));
+  const two = fileOf(objectsOf(chart));
+
+  test.each<[string, string[]]>([
+    ['either --engine or one source of manifests, got 0 sources', []],
+    ['either --engine or one source of manifests, got both', [two, '--engine=mysql']],
+    ['2 instances: set --instance to one of shop/orders, shop/stock', [two]],
+    ['0 instances called \'sales\'', [two, '--instance=sales']],
+    ['no ReplicatedDatabase or MessageBroker', [fileOf(objectsOf(aWebApp(aChart())))]],
+    ['--namespace is \'shop\', where the manifests deploy stock', [two, '--instance=shop/stock', '--namespace=shop']],
+    ['--namespace must be a DNS label', [two, '--namespace=--all']],
+    ['other than default and kube-*', [two, '--namespace=kube-public']],
+    ['--timeout must be a time from 1s to 4h, got \'30\'', [two, '--timeout=30']],
+    ['--rate must be an integer from 5 to 200, got \'1e2\'', [two, '--rate=1e2']],
+    ['--with takes only Secrets and ConfigMaps', ['--engine=mysql', '--with', two]],
+    ['uses hostPID, which a copy could share', [withPod({ hostPID: true })]],
+    ['uses the volume \'wal\'', [withPod({ volumes: [{ name: 'wal', nfs: { server: 'nas.example.com', path: '/wal' } }] })]],
+  ])('%s', async (error, args) => {
+    expect(await dryRun(...args)).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(error) });
+  });
+});

@@ -18,7 +18,7 @@ const STRIDE_COVERED = STRIDE === 1 ? 1 : 8 * STRIDE - 1;
  * Values that aren't part of the output, or in another format: reasons, names of external hosts, CPU in millicores, binding entries of variables,
  * local paths, templates, the extensions that an image has, and facts of an engine that the test has no client or controller for.
  */
-const NOT_RENDERED = /FileSource\.local|compose\(template\)|\.noSecrets|Connection\.(external|pods)\(props\)\.host|\.cpu(Limit)?$|options\.env\[\]|\.restartFor$|\.readAnew|\.reloadable|\.reservedConfigMaps|\.clientEntries|\.connections|\.panels|Image\.of\(options\)\.extensions\[\]|ClusterFacts\./;
+const NOT_RENDERED = /FileSource\.local|compose\(template\)|\.noSecrets|Connection\.(external|pods)\(props\)\.host|\.cpu(Limit)?$|options\.env\[\]|\.restartFor$|\.readAnew|\.reloadable|\.reservedConfigMaps|\.clientEntries|\.connections|\.panels|\.userName$|\.storage\.drivers|\.minCpuFor|Image\.of\(options\)\.extensions\[\]|ClusterFacts\./;
 
 export const api = assembly();
 const testCases = new TestCases(api);

@@ -32,7 +32,8 @@ describe('two objects with the same kind, namespace and name', () => {
     const chart = aChart();
     aWebApp(chart);
     aWebApp(new Chart(chart.node.root, 'other', { namespace: 'shop' }));
-    expect(errorsOf(chart)).toContain(second('other/api/Workload/Resource', 'Deployment', 'api', 'shop/api/Workload/Resource'));
+    expect(errorsOf(chart)).toContain(second('other/api/Workload/Resource', 'Deployment', 'api', 'shop/api/Workload/Resource')
+      + ', or, if the charts are for different clusters, create an app with its own outdir for each cluster');
   });
 
   test.each([

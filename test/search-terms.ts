@@ -112,6 +112,8 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'RabbitmqEngineProps': ['management UI'],
   'RabbitmqQueue.queueType': ['x-queue-type', 'quorum'],
   'RabbitmqQueue.deadLetterExchange': ['dead-letter-exchange', 'DLX'],
+  'CloudNativePgDatabase': ['CNPG', 'operator'],
+  'CloudNativePgDatabaseProps.pooler': ['PgBouncer', 'connection pooling'],
   'RabbitmqQueue.messageTtl': ['message-ttl'],
   'RabbitmqQueue.maxLength': ['max-length'],
   'RabbitmqQueue.deliveryLimit': ['delivery-limit', 'poison'],

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { NAMESPACE, run } from './cluster';
@@ -10,9 +10,10 @@ export function documentedCommands(page: string, heading: string): string[] {
   return [...section.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block]) => block);
 }
 
-/** Runs blocks as one script in an empty folder, with kubectl in the app's namespace. Returns the output, or throws at the first failure. */
-export async function runDocumented(blocks: string[]): Promise<string> {
+/** Runs blocks as one script in a folder with `files`, with kubectl in the app's namespace. Returns the output, or throws at the first failure. */
+export async function runDocumented(blocks: string[], files: Record<string, string> = {}): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'commands-'));
+  Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), text));
   const prelude = `set -euo pipefail; cd "$0"; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
     kubectl() { command "\${KUBECTL:-kubectl}" --namespace ${NAMESPACE} "$@"; }`;
   try {

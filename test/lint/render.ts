@@ -1,8 +1,10 @@
 import { App, Chart, YamlOutputType } from 'cdk8s';
 import { PatternApp } from '../../lib';
+import { withAllObjects } from '../operators/given';
 import { MATRIX } from './matrix';
 
 /** Writes the whole matrix to one file for external linters, with one namespace for each sample. */
 const app: App = new PatternApp({ yamlOutputType: YamlOutputType.FILE_PER_APP });
 MATRIX.forEach(({ make }, n) => make(new Chart(app, `shop-${n}`, { namespace: `shop-${n}` })));
+withAllObjects(new Chart(app, 'operators', { namespace: 'operators' }));
 app.synth();

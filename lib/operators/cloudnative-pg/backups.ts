@@ -40,7 +40,9 @@ export function emitBackups(scope: Construct, settings: Settings): BackupObjects
   );
   scope.node.addValidation({ validate: () => formatConflicts(scope, settings) });
   const emitStore = (id: string, store: string, { configuration, env }: BarmanStore, retentionPolicy?: string) => CNPG.emit(scope, id, 'ObjectStore', {
-    name: store, labels, spec: { configuration: { ...configuration, ...COMPRESSED }, retentionPolicy, instanceSidecarConfiguration: { env, resources } },
+    name: store,
+    labels,
+    spec: { configuration: { ...configuration, ...COMPRESSED }, retentionPolicy, instanceSidecarConfiguration: { env, resources } },
   });
   return {
     objectStore: own && emitStore('ObjectStore', backupStoreName(settings), own, `${backup!.retentionDays}d`),

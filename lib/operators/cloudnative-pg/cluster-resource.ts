@@ -27,7 +27,8 @@ export const identityOf = (settings: Settings): ResolvedAccount | undefined => s
 
 /** Creates the `Cluster`. `instances`: the labels of its pods. */
 export function emitCluster(scope: Construct, settings: Settings, instances: Labels, bootstrap: object): ApiObject {
-  const { name, labels, members, backup, server: { parameters, libraries, tls }, storage: { claim, retention, volumeAttributesClassName } } = settings;
+  const { name, labels, members, backup, server: { parameters, libraries, tls } } = settings;
+  const { claim, retention, volumeAttributesClassName } = settings.storage;
   const { annotations = {} } = identityOf(settings) ?? {};
   reserveNames(scope, settings);
   return CNPG.emit(scope, 'Resource', 'Cluster', {
@@ -39,9 +40,14 @@ export function emitCluster(scope: Construct, settings: Settings, instances: Lab
       instances: members,
       // the budget of a single instance would block every drain
       enablePDB: members > 1,
-      storage: { size: sizeQuantity(claim.size), storageClass: claim.storageClassName, pvcTemplate: volumeAttributesClassName && { volumeAttributesClassName } },
+      storage: {
+        size: sizeQuantity(claim.size), storageClass: claim.storageClassName, pvcTemplate: volumeAttributesClassName && { volumeAttributesClassName },
+      },
       postgresql: {
-        parameters, shared_preload_libraries: unlessEmpty(libraries), pg_hba: hbaRules(settings, tls !== undefined), synchronous: synchronous(settings),
+        parameters,
+        shared_preload_libraries: unlessEmpty(libraries),
+        pg_hba: hbaRules(settings, tls !== undefined),
+        synchronous: synchronous(settings),
       },
       managed: { roles: managedRoles(settings) },
       certificates: tls?.secret && { serverTLSSecret: tls.secret.name, serverCASecret: tls.secret.name },
@@ -71,7 +77,9 @@ function podFields(scope: Construct, settings: Settings, labels: Labels): object
     identityLabels: identityOf(settings)?.podLabels,
     options: { group, supplementalGroups, scheduling: settings.scheduling, pull: settings.imagePull },
   }, { name: 'postgres', image: settings.server.image, resources: settings.resources });
-  const { affinity, nodeSelector, tolerations, securityContext, topologySpreadConstraints, priorityClassName, schedulerName, imagePullSecrets, ...others } = spec;
+  const {
+    affinity, nodeSelector, tolerations, securityContext, topologySpreadConstraints, priorityClassName, schedulerName, imagePullSecrets, ...others
+  } = spec;
   CNPG.checkSupport(new Check(scope), 'the pod setting ', others, {
     runtimeClassName: 'has no field for it: leave scheduling.runtimeClass out, in the props and in PatternDefaults',
   });

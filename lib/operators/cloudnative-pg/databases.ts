@@ -23,7 +23,8 @@ export function emitDatabases(scope: Construct, settings: Settings): { [database
 export function generateRoleSecrets(scope: Construct, settings: Settings): void {
   const { name, logins, application, metadata: { partOf, labels }, props: { credentialsResources } } = settings;
   const address = { product: PRODUCT, service: `${name}-rw`, port: PORT, uri: `postgresql://{username}:{password}@${uriEnd(settings)}` };
-  const secrets = logins.filter((login) => login.generated && login !== application).map((login) => ({ ...loginSecret(address, login), labels: WATCHED }));
+  const secrets = logins.filter((login) => login.generated && login !== application)
+    .map((login) => ({ ...loginSecret(address, login), labels: WATCHED }));
   if (secrets.length === 0) {
     CNPG.checkSupport(new Check(scope), '', { credentialsResources }, { credentialsResources: 'needs no Job for these credentials: leave it out' });
     return;

@@ -1,5 +1,5 @@
 import { posix } from 'path';
-import { BackupLocation, BackupStore, BackupStoreType, ObjectStoreProps, S3StoreProps } from '../../backup';
+import { BackupLocation, BackupStore, BackupStoreType, S3StoreProps } from '../../backup';
 import type { AppSecret } from '../../config';
 import type { Check } from '../../core';
 import { CNPG } from './cloudnative-pg';
@@ -40,7 +40,7 @@ export function barmanStore(check: Check, prop: string, store: BackupStore, loca
   };
 }
 
-function checkAddress(check: Check, prop: string, { endpoint, ca, pathStyle }: ObjectStoreProps & Partial<S3StoreProps>, { type, bucket }: BackupLocation): void {
+function checkAddress(check: Check, prop: string, { endpoint, ca, pathStyle }: Partial<S3StoreProps>, { type, bucket }: BackupLocation): void {
   const ownEndpoint = type === BackupStoreType.S3 || 'supports other endpoints only for S3: leave it out';
   CNPG.checkSupport(check, `${prop}.`, { endpoint, ca, pathStyle }, {
     endpoint: ownEndpoint,

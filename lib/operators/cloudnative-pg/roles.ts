@@ -18,7 +18,8 @@ const PREDEFINED_ROLES = {
 };
 const NO_LIMIT = -1;
 
-export function resolveRoles(check: Check, { databases }: CloudNativePgDatabaseProps, { name, logins: declared, restoreFrom }: SettingsWithLogins): Roles {
+export function resolveRoles(check: Check, { databases }: CloudNativePgDatabaseProps, settings: SettingsWithLogins): Roles {
+  const { name, logins: declared, restoreFrom } = settings;
   check.all(
     () => checkUserSupport(check, RESERVED.product, declared, { privileges: Object.values(DatabasePrivileges), connectionLimit: true }),
     () => check.each(['pg_', 'cnpg_'], (userPrefix) => checkReservedNames(check, { accounts: declared, users: [] }, { ...RESERVED, userPrefix })),

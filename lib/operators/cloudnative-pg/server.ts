@@ -6,7 +6,7 @@ import {
   PostgresImage, PostgresInitdb, PostgresVersion, PostgresqlEngine, PostgresqlEngineProps, RELEASES, ResolvedExtension, checkInitdb, checkParameters,
   resolveExtensions, tune, withExtensionParameters,
 } from '../../engines/postgresql';
-import { SettingsWithLogins, isAdditionalUser } from '../../replicated';
+import { Login, SettingsWithLogins, isAdditionalUser } from '../../replicated';
 import { CNPG } from './cloudnative-pg';
 import type { CloudNativePgDatabaseProps } from './props';
 
@@ -40,7 +40,7 @@ const FIXED = `allow_system_table_mods archive_cleanup_command archive_command a
 /** The operator installs these extensions while one of their parameters is set, and drops them otherwise. The values are their defaults. */
 const MANAGED_EXTENSIONS = new Map<string, Parameters>([['pg_stat_statements', { 'pg_stat_statements.track': 'top' }], ['pgaudit', { 'pgaudit.log': 'none' }]]);
 
-export function resolveServer(scope: Construct, { engine, imageName, restoreFrom }: CloudNativePgDatabaseProps, settings: SettingsWithLogins): Server {
+export function resolveServer(scope: Construct, { engine, imageName }: CloudNativePgDatabaseProps, settings: SettingsWithLogins): Server {
   const check = new Check(scope);
   const props = check.props('DatabaseEngine.postgresql()', (engine as PostgresqlEngine).props, 'PostgresqlEngineProps');
   const { version, parameters: given = {}, initdb = {}, tls } = props;
@@ -48,13 +48,13 @@ export function resolveServer(scope: Construct, { engine, imageName, restoreFrom
   RELEASES.checkVersion(check, 'DatabaseEngine.postgresql()', version);
   const [image, extensions] = check.all(
     () => imageOf(check, version, imageName),
-    () => extensionsOf(check, props, settings, imageName === undefined ? standardImage(version)._extensions(version) : undefined),
+    () => extensionsOf(check, props, settings.logins, imageName === undefined ? standardImage(version)._extensions(version) : undefined),
     () => checkServerParameters(check, given, version, settings),
     () => checkServerTls(check, tls),
     () => checkInitdb(check, initdb),
     () => CNPG.checkSupport(check, 'engine.', props, {
       version: true, parameters: true, tls: true, extensions: true,
-      initdb: restoreFrom === undefined || 'runs no initdb for restoreFrom: leave it out',
+      initdb: settings.restoreFrom === undefined || 'runs no initdb for restoreFrom: leave it out',
       image: 'can\'t run an image for Patroni: use imageName',
       logicalSlots: 'creates no logical replication slots: leave it out, and let the consumer create its slot',
       maximumReplicaLag: 'would make all replicas unready without a primary, which blocks a quorum-based failover: leave it out',
@@ -83,7 +83,8 @@ function imageOf(check: Check, version: PostgresVersion, image = standardImage(v
   return image;
 }
 
-function checkServerParameters(check: Check, parameters: Parameters, { major }: PostgresVersion, { members, resources: { memory } }: SettingsWithLogins): void {
+function checkServerParameters(check: Check, parameters: Parameters, { major }: PostgresVersion, settings: SettingsWithLogins): void {
+  const { members, resources: { memory } } = settings;
   checkMinimum(check, 'resources.memory', memory, MIN_MEMORY, 'PostgreSQL and the instance manager need room');
   check.map('parameters', parameters);
   check.each(Object.entries(parameters), ([name, value]) =>
@@ -91,7 +92,7 @@ function checkServerParameters(check: Check, parameters: Parameters, { major }: 
   checkParameters(check, parameters, { members, memory, major });
 }
 
-function extensionsOf(check: Check, { extensions = [] }: PostgresqlEngineProps, { logins }: SettingsWithLogins, available?: string[]): ResolvedExtension[] {
+function extensionsOf(check: Check, { extensions = [] }: PostgresqlEngineProps, logins: Login[], available?: string[]): ResolvedExtension[] {
   const resolved = resolveExtensions(check, extensions, logins.filter((login) => !isAdditionalUser(login)).map(({ name }) => name));
   check.each([...extensions.entries()], ([i, extension]) => {
     const { name } = extension;

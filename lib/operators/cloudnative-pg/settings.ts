@@ -3,7 +3,7 @@ import type { Support } from '..';
 import { Check, Labels } from '../../core';
 import { PostgresqlEngine } from '../../engines/postgresql';
 import { Peer } from '../../network';
-import { ImagePull, Metadata, Scheduling, Security, checkPull, checkScheduling, checkSecurity, zonesOf } from '../../pod';
+import { ImagePull, Metadata, Scheduling, Security, USER_IDS, UserIds, checkPull, checkScheduling, checkSecurity, zonesOf } from '../../pod';
 import { DATABASE, SettingsWithLogins, resolveSettings, usesSnapshots, warnAboutSingleMember } from '../../replicated';
 import { ClaimRetention, MemberStorage, Metrics, checkQuorumInZones } from '../../workload';
 import { CNPG, PRODUCT, SCRATCH } from './cloudnative-pg';
@@ -52,10 +52,11 @@ export function resolveOperatorSettings(scope: Construct, id: string, given: Clo
       controllerResources: 'runs no controller in this namespace: leave it out',
     }),
   );
+  const ids = USER_IDS.of(scope) === UserIds.FIXED || 'leaves all IDs to a platform that assigns them (userIds): leave it out';
   const zones = zonesOf(scope, scheduling.zones);
   check.all(
     () => zones && checkQuorumInZones(check, cluster.members, zones),
-    () => CNPG.checkSupport(check, 'security.', security, { user: true, group: true, supplementalGroups: true }),
+    () => CNPG.checkSupport(check, 'security.', security, { user: ids, group: ids, supplementalGroups: ids }),
     () => CNPG.checkSupport(check, 'metadata.', metadata, { partOf: true, labels: true, podAnnotations: true }),
     () => check.each(Object.keys(cluster.labels.all), (label) => check.that(label !== 'role' && !label.startsWith('cnpg.io/'),
       `the label ${label} is reserved for CloudNativePG: rename it in metadata.labels or PatternDefaults`)),

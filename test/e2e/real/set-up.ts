@@ -5,6 +5,11 @@ import { LOAD_LABELS, CLIENT, IDLE, installPrograms, startPod } from '../load';
 export default async function setUp(): Promise<void> {
   await kubectl(['version']); // fails fast if there is no cluster
   if (process.env.E2E_KEEP && await find(`pod/${CLIENT}`)) return;
+  await prepareNamespaces();
+}
+
+/** Creates the namespaces again, with only the client pod. */
+export async function prepareNamespaces(): Promise<void> {
   await createNamespaces();
   await installPrograms();
   await startPod(CLIENT, IDLE, { labels: LOAD_LABELS });

@@ -111,7 +111,7 @@ export class SnapshotJob extends Construct {
 
   private emitExporter(scope: Construct): void {
     const { app, backup: { schedule, drill, deadlineSeconds, metrics } } = this.props;
-    const tool = this.toolPod(scope, 'snapshot_exporter.py', [this.statusPermission('get')]);
+    const tool = this.toolPod(scope, 'snapshot_exporter.py', [this.statusPermission('get', 'patch')]);
     const ports = [BACKUP_METRICS];
     const container = { ...tool.container, ports, readiness: Probe.http('/metrics'), liveness: Probe.tcp() };
     const { pod, networkPolicy } = new StatelessWorkload(scope, 'Workload', { ...tool, container, replicas: 1, singleton: true });
@@ -167,8 +167,8 @@ export class SnapshotJob extends Construct {
     return { schedule, timeZone, suspend, startingDeadlineSeconds: longestInterval(schedule), concurrencyPolicy: 'Forbid', ...HISTORY };
   }
 
-  private statusPermission(verb: string): Permission {
-    return { apiGroup: '', resource: 'configmaps', verbs: [verb], names: [this.status] };
+  private statusPermission(...verbs: string[]): Permission {
+    return { apiGroup: '', resource: 'configmaps', verbs, names: [this.status] };
   }
 
   private backupPermissions(): Permission[] {

@@ -48,6 +48,14 @@ class Drill(unittest.TestCase):
 
 class Exporter(unittest.TestCase):
     def test_a_failed_or_killed_job_counts_as_failed(self) -> None:
-        for kind, at, failed in (('success', 1, 0), ('failure', 1, 1), ('running', time.time(), 0), ('running', 1, 1)):
+        for kind, at, failed in (('first', 1, 0), ('failure', 1, 1), ('running', time.time(), 0), ('running', 1, 1)):
             with self.subTest(kind=kind, at=at), mock.patch.object(backup_status, 'read', return_value={'backup.' + kind: {'at': at}}):
                 self.assertIn('\ncdk8s_patterns_backup_failed %d\n' % failed, snapshot_exporter.metrics('q', ['backup']))
+
+    def test_the_first_success_is_kept(self) -> None:
+        status: dict = {}
+        with mock.patch.multiple(backup_status, read=lambda _: dict(status), write=lambda _, values: status.update(values)):
+            for at in (1, 2):
+                status['backup.success'] = {'at': at}
+                text = snapshot_exporter.metrics('q', ['backup'])
+        self.assertRegex(text, r'(?s)last_success_timestamp_seconds 2\n.*failed 0\n.*first_success_timestamp_seconds 1\n')

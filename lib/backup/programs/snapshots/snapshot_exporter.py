@@ -6,18 +6,22 @@ from pathlib import Path
 from typing import List
 
 import backup_status
-from backup_metrics import gauges, is_alive, serve
+from backup_metrics import exposition, gauges, is_alive, serve
 
 
 def metrics(name: str, tasks: List[str]) -> str:
     """Raises OSError while the API server is unavailable, which fails the scrape."""
     status = backup_status.read(name)
+    # for the alert on a drill that never starts
+    if 'backup.success' in status and 'backup.first' not in status:
+        backup_status.write(name, {'backup.first': status['backup.success']})
+    first = exposition({'backup_first_success_timestamp_seconds': status.get('backup.first', {}).get('at', 0)})
 
     def has_failed(task: str) -> bool:
         heartbeat = status.get(task + '.running')
         return task + '.failure' in status or (heartbeat is not None and not is_alive(heartbeat))
 
-    return ''.join(gauges(task, status.get(task + '.success'), has_failed(task)) for task in tasks)
+    return ''.join(gauges(task, status.get(task + '.success'), has_failed(task)) for task in tasks) + first
 
 
 if __name__ == '__main__':

@@ -45,6 +45,8 @@ const HISTORIES = process.env.E2E_HISTORIES ?? join('dist', 'e2e');
 export interface LedgerOptions extends PodOptions {
   /** Number of members in the host list of the second load. */
   readonly members?: number;
+  /** The hosts of the two loads, instead of the Service and the members of the engine under test. */
+  readonly hosts?: [string, string];
   /** Rows per second for each of the two loads. */
   readonly perSecond?: number;
   /** Runs the loads in another namespace, for faults that affect the whole namespace of the app. */
@@ -62,9 +64,8 @@ export class Ledger {
     const rate = process.env.E2E_PER_SECOND ?? String(Math.min(options.perSecond ?? PER_SECOND, mostPerSecond));
     const start = (load: string, slot: string, primary: string): Promise<Load<WriteReport>> => Load.start<WriteReport>(load, 'write.js',
       asClient({ namespace, ...options, env: { PRIMARY: primary, SLOT: slot, PER_SECOND: rate } }));
-    const [service, members] = await Promise.all([
-      start('e2e-write-service', '1', `${name}.${NAMESPACE}.svc`), start('e2e-write-members', '2', memberHosts(options.members).join(',')),
-    ]);
+    const { hosts = [`${name}.${NAMESPACE}.svc`, memberHosts(options.members).join(',')] } = options;
+    const [service, members] = await Promise.all([start('e2e-write-service', '1', hosts[0]), start('e2e-write-members', '2', hosts[1])]);
     const ledger = new Ledger(service, members);
     await ledger.waitForWrites();
     await sleep(STEADY_SECONDS);

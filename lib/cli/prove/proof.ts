@@ -42,7 +42,12 @@ export class Proof {
   private writes?: HistoryReport;
 
   /** `signal` ends the run. It doesn't interrupt the creation of objects or the clean-up, so that none is missed. */
-  public constructor(kubectl: KubectlCall, private readonly plan: Plan, private readonly signal: AbortSignal, private readonly log: (line: string) => void) {
+  public constructor(
+    kubectl: KubectlCall,
+    private readonly plan: Plan,
+    private readonly signal: AbortSignal,
+    private readonly log: (line: string) => void,
+  ) {
     this.sandbox = new Sandbox(kubectl, plan.namespace, plan.instance, plan.objects);
     this.kubectl = async (args, options) => {
       signal.throwIfAborted();

@@ -6,6 +6,7 @@ import {
 import { transformManifests } from '../transform';
 import { NAMESPACE } from '../cluster';
 import type { AppOptions } from '../engine-under-test';
+import { IMAGES } from '../engines/images';
 import { LOAD_LABELS } from '../load';
 
 /** Options of the blog. */
@@ -21,7 +22,7 @@ export interface BlogOptions extends AppOptions, Pick<ReplicatedDatabaseProps, '
 /** The image of the blog, which has a MySQL client. */
 export const BLOG_IMAGE = 'ghcr.io/cdk8s-patterns/blog:1.0.0';
 /** The image on the nodes of a test cluster. */
-export const IMAGE = MysqlImage.of({ image: process.env.E2E_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7' });
+export const IMAGE = MysqlImage.of({ image: IMAGES.mysql });
 
 /** The manifests of the blog, and of its database. */
 export function synth(options: BlogOptions): string {

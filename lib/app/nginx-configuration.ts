@@ -1,187 +1,142 @@
-import { Check, quote } from '../core';
+import type { Check } from '../core';
+import { responseHeaders } from './nginx-headers';
+import { LIVE_PATH, NGINX_PORT, NginxOptions, READY_PATH, checkNginxOptions } from './nginx-options';
+import { revalidation, revalidationMaps } from './nginx-revalidation';
+import { block, literal, quoted } from './nginx-syntax';
+import { COMPRESSED, TYPES, WELL_KNOWN_TYPES } from './nginx-types';
 
-/** The settings of a site that determine the configuration of nginx. */
-export interface NginxOptions {
-  readonly folder: string;
-  readonly singlePage: boolean;
-  readonly notFoundPage?: string;
-  readonly cacheForever: string[];
-  readonly headers: { [name: string]: string };
-  readonly redirects: { [path: string]: string };
+/** Paths that hide no files of the image. */
+export const NGINX_CONFIGURATION = '/etc/static-site/nginx.conf';
+const IPV6_CONFIGURATION = '/etc/static-site/ipv6.conf';
+const LISTEN_IPV6 = `listen [::]:${NGINX_PORT};`;
+/** nginx doesn't start if it can't listen. This pattern matches the file only if the kernel has IPv6, and a pattern may match nothing. */
+const LISTEN_IPV6_IF_PRESENT = `include /proc/sys/net/ipv[6]/../../../..${IPV6_CONFIGURATION};`;
+/** Longer than the 600 seconds for which Google's load balancers reuse a connection. They respond with 502 if the server closes it first. */
+const KEEPALIVE_SECONDS = 620;
+
+/** The facts of the pods that the configuration depends on. */
+interface SitePods {
+  readonly deployment: string;
+  /** Undefined if it is unknown. */
+  readonly hasIpv6?: boolean;
 }
 
-export const NGINX_PORT = 8080;
-/** The paths of the readiness and liveness probes. The site can't use them. */
-export const READY_PATH = '/readyz';
-export const LIVE_PATH = '/healthz';
-
-const HEADERS = {
-  'X-Content-Type-Options': 'nosniff',
-  'Referrer-Policy': 'strict-origin-when-cross-origin',
-  'Content-Security-Policy': 'frame-ancestors \'self\'',
-};
-/** Headers that nginx sets itself, or that would be sent twice. */
-const RESERVED_HEADERS = ['cache-control', 'content-length', 'content-type', 'content-encoding', 'connection', 'date', 'etag', 'expires', 'last-modified',
-  'location', 'server', 'transfer-encoding', 'vary'];
-const HEADER = /^[A-Za-z][A-Za-z0-9-]*$/;
-/** Printable ASCII without `$`, which starts a variable in nginx. */
-const VALUE = /^[\x20-\x23\x25-\x7e]+$/;
-const PATH = /^(\/[\w.~@+-]+)*\/?$/;
-const URL = /^https?:\/\/[^\s$"'\\;{}]+$/;
-const POLICY = /^content-security-policy(-report-only)?$/i;
-/** One directive of a Content-Security-Policy, or the empty string after the last `;`. */
-const DIRECTIVE = /^([a-z]+(-[a-z]+)*(\s.*)?)?$/;
-
-/** MIME types, so that the image needs no `mime.types`. */
-const TYPES: { [type: string]: string } = {
-  'text/html': 'html htm', 'text/css': 'css', 'text/javascript': 'js mjs', 'text/plain': 'txt', 'text/xml': 'xml', 'text/markdown': 'md', 'text/csv': 'csv',
-  'application/json': 'json map', 'application/manifest+json': 'webmanifest', 'application/wasm': 'wasm', 'application/pdf': 'pdf', 'application/zip': 'zip',
-  'application/rss+xml': 'rss', 'application/atom+xml': 'atom',
-  'image/svg+xml': 'svg', 'image/png': 'png', 'image/jpeg': 'jpg jpeg', 'image/gif': 'gif', 'image/webp': 'webp', 'image/avif': 'avif', 'image/x-icon': 'ico',
-  'font/woff2': 'woff2', 'font/woff': 'woff', 'font/ttf': 'ttf', 'font/otf': 'otf',
-  'video/mp4': 'mp4', 'video/webm': 'webm', 'audio/mpeg': 'mp3', 'audio/ogg': 'ogg',
-};
-/** Raster images and fonts are already compressed. */
-const COMPRESSED = ['text/css', 'text/javascript', 'text/plain', 'text/xml', 'text/csv', 'application/json', 'application/manifest+json', 'application/wasm',
-  'application/rss+xml', 'application/atom+xml', 'image/svg+xml'];
-
-/** Checks the options and returns an nginx.conf that works for any user, on a read-only file system with a writable /tmp. */
-export function nginxConfiguration(check: Check, options: NginxOptions): string {
-  const { folder, singlePage, notFoundPage, cacheForever, redirects } = options;
-  const [headers] = check.all(
-    () => headersOf(check, options.headers),
-    () => checkFolder(check, folder),
-    () => check.boolean('singlePage', singlePage),
-    () => checkNotFoundPage(check, options),
-    () => checkCacheForever(check, cacheForever),
-    () => checkRedirects(check, redirects),
-  );
-  return [
+/** Checks the options and returns configuration files that work for any user, on a read-only file system with a writable /tmp. */
+export function nginxFiles(check: Check, options: NginxOptions, pods: SitePods): { [path: string]: string } {
+  checkNginxOptions(check, options);
+  const lines = [
     '# Made by cdk8s-patterns.',
     'worker_processes 1;',
     'pid /tmp/nginx.pid;',
     'error_log stderr warn;',
     ...block('events', ['worker_connections 1024;']),
-    ...block('http', [
-      ...block('types', Object.entries(TYPES).map(([type, endings]) => `${type} ${endings};`)),
-      'default_type application/octet-stream;',
-      'charset utf-8;',
-      'charset_types text/css text/javascript text/plain text/xml text/csv application/json application/manifest+json;',
-      ...['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path /tmp/${name};`),
-      'access_log off;',
-      'server_tokens off;',
-      'absolute_redirect off;',
-      'sendfile on;',
-      'gzip on;',
-      'gzip_vary on;',
-      'gzip_min_length 1024;',
-      `gzip_types ${COMPRESSED.join(' ')};`,
-      'client_max_body_size 1k;',
-      'client_header_timeout 10s;',
-      'client_body_timeout 10s;',
-      'send_timeout 30s;',
-      ...caching(cacheForever),
-      ...block('server', [
-        `listen ${NGINX_PORT};`,
-        `listen [::]:${NGINX_PORT};`,
-        `root ${folder};`,
-        'index index.html;',
-        // only at this level: a location with its own add_header inherits none of these
-        'add_header Cache-Control $cache_control always;',
-        ...Object.entries(headers).map(([name, value]) => `add_header ${name} "${escaped(value)}" always;`),
-        ...(notFoundPage === undefined ? [] : [`error_page 404 ${notFoundPage};`]),
-        ...block(`location = ${LIVE_PATH}`, ['default_type text/plain;', 'return 200 ok;']),
-        // a pod without index.html isn't ready
-        ...block(`location = ${READY_PATH}`, ['default_type text/plain;', 'try_files /index.html =503;']),
-        ...Object.entries(redirects).flatMap(([from, to]) => block(`location = ${from}`, [`return 301 "${to}$is_args$args";`])),
-        // dotfiles aren't public
-        ...block('location ~ "/\\.(?!well-known/)"', ['return 404;']),
-        // no fallback to index.html for assets of another version: browsers would cache it for a year, or run it as a script
-        ...cacheForever.flatMap((path) => block(`location ${path.endsWith('/') ? '^~' : '='} ${path}`, ['try_files $uri =404;'])),
-        ...block('location /', [`try_files $uri $uri/ ${singlePage ? '/index.html' : '=404'};`]),
-      ]),
-    ]),
-    '',
-  ].join('\n');
+    ...block('http', http({ ...options, basePath: options.basePath.replace(/\/$/, '') }, pods)),
+  ];
+  return { [NGINX_CONFIGURATION]: `${lines.join('\n')}\n`, ...pods.hasIpv6 === undefined ? { [IPV6_CONFIGURATION]: `${LISTEN_IPV6}\n` } : {} };
 }
 
-/** Lets browsers cache only successful responses for the given paths, and never a 404. */
-function caching(cacheForever: string[]): string[] {
-  const paths = cacheForever.map((path) => `"~^${path.replace(/[.+]/g, '\\$&')}${path.endsWith('/') ? '' : '$'}" "public, max-age=31536000, immutable";`);
+function http(options: NginxOptions, { deployment, hasIpv6 }: SitePods): string[] {
+  const { folder, basePath, notFoundPage } = options;
+  const headers = responseHeaders(options);
   return [
-    ...block('map $uri $cache_of_path', ['default no-cache;', ...paths]),
-    ...block('map $status $cache_control', ['default no-cache;', ...['200', '206', '304'].map((status) => `${status} $cache_of_path;`)]),
+    ...block('types', types(options)),
+    'default_type application/octet-stream;',
+    'charset utf-8;',
+    'charset_types text/css text/javascript text/plain text/xml text/csv application/json application/manifest+json;',
+    ...['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path /tmp/${name};`),
+    ...accessLog(options),
+    'server_tokens off;',
+    'absolute_redirect off;',
+    'sendfile on;',
+    'gzip on;',
+    'gzip_vary on;',
+    // load balancers and CDNs add the header Via, which would disable compression
+    'gzip_proxied any;',
+    'gzip_min_length 1024;',
+    `gzip_types ${COMPRESSED.join(' ')};`,
+    'client_max_body_size 1k;',
+    'client_header_timeout 10s;',
+    'client_body_timeout 10s;',
+    'send_timeout 30s;',
+    `keepalive_timeout ${KEEPALIVE_SECONDS}s;`,
+    // browsers also send the cookies of other apps of the domain
+    'large_client_header_buffers 4 32k;',
+    ...headers.maps,
+    ...revalidationMaps(deployment),
+    ...block('map $args $more_args', ['default &$args;', '"" "";']),
+    ...block('server', [
+      `listen ${NGINX_PORT};`,
+      ...hasIpv6 === undefined ? [LISTEN_IPV6_IF_PRESENT] : hasIpv6 ? [LISTEN_IPV6] : [],
+      `root ${folder};`,
+      ...headers.values.map(([name, value]) => `add_header ${name} ${value} always;`),
+      ...notFoundPage === undefined ? [] : [`error_page 404 ${basePath}${notFoundPage};`],
+      ...revalidation(),
+      ...stripBasePath(basePath),
+      ...locations(options),
+    ]),
   ];
 }
 
-function block(name: string, lines: string[]): string[] {
-  return [`${name} {`, ...lines.map((line) => `  ${line}`), '}'];
+function types({ contentTypes }: NginxOptions): string[] {
+  const standard = Object.entries(TYPES).map(([type, all]) => [type, ...all.split(' ').filter((extension) => contentTypes[`.${extension}`] === undefined)]);
+  const own = Object.entries(contentTypes).filter(([key]) => key.startsWith('.')).map(([key, type]) => [quoted(type), key.slice(1)]);
+  return [...standard, ...own].filter((words) => words.length > 1).map((words) => `${words.join(' ')};`);
 }
 
-function checkFolder(check: Check, folder: string): void {
-  check.mountPath('folder', folder);
-  checkPlain(check, 'folder', folder);
+/** Leaves out probes, and the requests that nginx forwards to itself. */
+function accessLog({ accessLog: isEnabled }: NginxOptions): string[] {
+  return !isEnabled ? ['access_log off;'] : [
+    ...block('map "$remote_addr $http_x_revalidation $request_uri" $is_logged', ['default 1;', `"~^127\\.0\\.0\\.1 1 | (${LIVE_PATH}|${READY_PATH})$" 0;`]),
+    'log_format site \'$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent" "$http_x_forwarded_for"\';',
+    'access_log /dev/stdout site if=$is_logged;',
+  ];
 }
 
-function checkNotFoundPage(check: Check, { notFoundPage, singlePage }: NginxOptions): void {
-  if (notFoundPage !== undefined) {
-    checkPlain(check, 'notFoundPage', notFoundPage);
-    check.that(!notFoundPage.endsWith('/'), `notFoundPage must be a file such as '/404.html', got ${quote(notFoundPage)}`);
-    check.that(singlePage !== true, 'singlePage and notFoundPage contradict each other: every path that isn\'t a file gives /index.html, so leave one of them out');
-  }
+/** Locations see paths without the base path. These rules also run after each internal redirect, so its target must have the base path. */
+function stripBasePath(basePath: string): string[] {
+  return basePath === '' ? [] : [
+    `rewrite "^${literal(basePath)}$" ${basePath}/ permanent;`,
+    ...block(`if ($uri !~ "^(${literal(basePath)}/|${LIVE_PATH}$|${READY_PATH}$)")`, ['return 404;']),
+    `rewrite "^${literal(basePath)}(/.*)$" $1;`,
+  ];
 }
 
-function checkCacheForever(check: Check, cacheForever: string[]): void {
-  check.list('cacheForever', cacheForever, (prop, path) => checkPlain(check, prop, path));
-  check.that(!cacheForever.includes('/'), 'cacheForever covers all paths, so browsers would never reload the pages: name folders such as \'/assets/\'');
+function locations(options: NginxOptions): string[] {
+  const { basePath, singlePage, cleanUrls, cacheForever } = options;
+  const fallback = singlePage ? `${basePath}/index.html` : '=404';
+  const folders = [...new Set(cacheForever)].filter((path) => path.endsWith('/'));
+  return [
+    // dotfiles aren't public. The location for them doesn't apply in these folders
+    ...folders.flatMap((path) => block(`if ($uri ~ "^${literal(path)}(.*/)?\\.(?!well-known/)")`, ['return 404;'])),
+    ...Object.entries(exactLocations(options)).flatMap(([path, lines]) => block(`location = ${path}`, lines)),
+    ...block('location ~ "/\\.(?!well-known/)"', ['return 404;']),
+    // no fallback to index.html for assets of another version: browsers would cache it for a year, or run it as a script
+    ...folders.flatMap((path) => block(`location ^~ ${path}`, ['try_files $uri =404;'])),
+    // a folder without an index is a missing page, not a forbidden one
+    ...block('location ~ "^(?<folder>.*)/$"', [`try_files $folder/index.html ${fallback};`]),
+    ...block('location /', basePath === '' ? [`try_files $uri ${cleanUrls ? '$uri.html ' : ''}$uri/ ${fallback};`] : [
+      // nginx's own redirect to a folder would lack the base path
+      ...block('if (-f $request_filename/index.html)', [`rewrite "^(.*)$" ${basePath}$1/ permanent;`]),
+      `try_files $uri ${cleanUrls ? '$uri.html ' : ''}${fallback};`,
+    ]),
+  ];
 }
 
-function checkPlain(check: Check, prop: string, path: string): void {
-  check.normalizedPath(prop, path);
-  check.that(PATH.test(path), `${prop} must be a path of letters, digits, '.', '_', '~', '@', '+' and '-', got ${quote(path)}`);
+/** nginx rejects two locations for one path, so later entries replace earlier ones. */
+function exactLocations({ basePath, cacheForever, contentTypes, redirects }: NginxOptions): { [path: string]: string[] } {
+  const typed = Object.entries({ ...WELL_KNOWN_TYPES, ...contentTypes }).filter(([key]) => key.startsWith('/'));
+  return Object.fromEntries([
+    ...cacheForever.filter((path) => !path.endsWith('/')).map((path) => [path, ['try_files $uri =404;']]),
+    ...typed.map(([path, type]) => [path, ['types {}', `default_type ${quoted(type)};`, 'try_files $uri =404;']]),
+    ...Object.entries(redirects).map(([from, to]) => [from, [`return 301 "${withQuery(to.startsWith('/') ? `${basePath}${to}` : to)}";`]]),
+    [LIVE_PATH, ['default_type text/plain;', 'return 200 ok;']],
+    // a pod without index.html isn't ready
+    [READY_PATH, ['default_type text/plain;', 'try_files /index.html =503;']],
+  ]);
 }
 
-function checkRedirects(check: Check, redirects: { [path: string]: string }): void {
-  check.map('redirects', redirects);
-  const targets = new Map(Object.entries(redirects));
-  for (const [from, to] of Object.entries(redirects)) {
-    checkPlain(check, 'redirects: a path', from);
-    check.that(![LIVE_PATH, READY_PATH].includes(from), `redirects: ${from} is reserved for probes: use another path`);
-    check.that(typeof to === 'string' && (to.startsWith('/') ? PATH.test(to) : URL.test(to)),
-      `redirects: ${from} must go to a path such as '/new' or to a URL such as 'https://example.com/new', got ${quote(to)}`);
-    check.string(`redirects: ${from}`, to);
-    check.that(!isLoop(targets, from), `redirects: ${from} is part of a redirect loop, through ${quote(to)}: correct one of them`);
-  }
-}
-
-function isLoop(targets: Map<string, string>, start: string): boolean {
-  const seen = new Set<string>();
-  let at = targets.get(start);
-  while (at !== undefined && at !== start && !seen.has(at)) {
-    seen.add(at);
-    at = targets.get(at);
-  }
-  return at === start;
-}
-
-/** Returns the default headers, overridden by those of the user. */
-function headersOf(check: Check, given: { [name: string]: string }): { [name: string]: string } {
-  check.map('headers', given);
-  for (const [name, value] of Object.entries(given)) {
-    check.that(HEADER.test(name), `headers: a name must have letters, digits and '-' only, got ${quote(name)}`);
-    check.that(!RESERVED_HEADERS.includes(name.toLowerCase()), `headers: ${name} is set by nginx, got ${quote(value)}: leave it out${name.toLowerCase() === 'cache-control' ? ', and use cacheForever' : ''}`);
-    check.string(`headers: ${name}`, value);
-    check.that(VALUE.test(value) && value.trim() !== '',
-      `headers: ${name} must have only printable ASCII characters, without '$', which begins a variable of nginx, got ${quote(value)}`);
-    check.that(!POLICY.test(name) || value.split(';').every((one) => DIRECTIVE.test(one.trim())),
-      `headers: ${name} must be directives such as "default-src 'self'; frame-ancestors 'none'", got ${quote(value)}`);
-  }
-  const names = Object.keys(given).map((name) => name.toLowerCase());
-  const twice = Object.keys(given).find((name, i) => names.indexOf(name.toLowerCase()) !== i);
-  check.that(twice === undefined, `headers: ${twice} is given twice: leave one of them out`);
-  return { ...Object.fromEntries(Object.entries(HEADERS).filter(([name]) => !names.includes(name.toLowerCase()))), ...given };
-}
-
-function escaped(value: string): string {
-  return value.replace(/[\\"]/g, '\\$&');
+/** Adds the query of the request after that of the target, and before its fragment. */
+function withQuery(target: string): string {
+  const [, url, fragment = ''] = /^([^#]*?)[?&]?(#.*)?$/.exec(target)!;
+  return `${url}${url.includes('?') ? '$more_args' : '$is_args$args'}${fragment}`;
 }

@@ -2,6 +2,7 @@ import { ApiObject, Duration } from 'cdk8s';
 import { Construct } from 'constructs';
 import { RESERVED_FOR_SNAPSHOT_JOBS, ResolvedSnapshotBackup, SnapshotJob, memberTargets } from '../backup';
 import { Check, Labels, attempt, checkScope, quote } from '../core';
+import { recordReadiness } from '../exposure';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
 import { HostSpread, PRE_STOP_SLEEP, ResolvedPort, resolvePorts } from '../pod';
 import { AdoptedStatefulSet, StatefulWorkload, connectionTo, disruptionsOf, emitPodService, toServicePort } from '../workload';
@@ -89,6 +90,7 @@ export class StatefulApp extends Construct implements IConnectable {
     this.memberNames = this.workload.memberNames;
     this.serviceName = adopted?.hasAddress ? adopted.headlessService : adopted?.service ?? this.name;
     this.service = this.emitService(adopted);
+    recordReadiness(this.service, health.readiness, ports);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports, networkPolicy: this.networkPolicy });
     this.backupCronJob = backup && this.emitBackup(props, program, backup);
   }

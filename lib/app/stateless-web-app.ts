@@ -1,7 +1,9 @@
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, Labels, attempt, checkScope, quote, warn } from '../core';
-import { Expose, PORT_NAME, ResolvedService, ServiceOptions, emitHeadlessService, emitService, resolveService, serviceName } from '../exposure';
+import {
+  Expose, PORT_NAME, ResolvedService, ServiceOptions, emitHeadlessService, emitService, recordReadiness, resolveService, serviceName,
+} from '../exposure';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
 import { AppProtocol, ContainerKind, Health, PRE_STOP_SLEEP, Port, ResolvedHealth, ResolvedPort, resolvePorts } from '../pod';
 import {
@@ -125,7 +127,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   public readonly autoscaler?: ApiObject;
   /** The first Ingress, if there is one. */
   public readonly ingress?: ApiObject;
-  /** The first HTTPRoute, if there is one. */
+  /** The first HTTPRoute or other route, if there is one. */
   public readonly route?: ApiObject;
   /** The LoadBalancer Service, if there is one. */
   public readonly loadBalancer?: ApiObject;
@@ -166,10 +168,10 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     this.headlessService = service.headless ? emitHeadlessService(this, this.name, this.labels, service) : undefined;
     this.networkPolicy._allowInternal(this.resolvedService.ports.filter(({ internal }) => internal));
     this.autoscaler = scale.autoscaling && emitAutoscaler(this, this.name, this.labels, scale.autoscaling, program.containerName);
-    const exposed = props.expose?._emit(this, {
-      name: this.name, labels: this.labels, portName: PORT_NAME, port: service.target.port, service, networkPolicy: this.networkPolicy,
-    }) ?? [];
-    [this.ingress, this.route, this.loadBalancer] = ['Ingress', 'HTTPRoute', 'Service'].map((kind) => exposed.find((object) => object.kind === kind));
+    recordReadiness(this.service, health.readiness, service.ports);
+    ({ ingress: this.ingress, route: this.route, loadBalancer: this.loadBalancer } = props.expose?._emit(this, {
+      name: this.name, labels: this.labels, service, serviceObject: this.service, networkPolicy: this.networkPolicy,
+    }) ?? {});
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports: service.ports, networkPolicy: this.networkPolicy });
     this.endpoint = this.connection(service.target, service.port, service.appProtocol, this.name);
     if (props.replicas === 0) {

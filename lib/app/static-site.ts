@@ -1,11 +1,13 @@
-import { Size } from 'cdk8s';
+import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { FileSource } from '../config';
 import { Check, attempt, isPlain, checkScope } from '../core';
-import type { Expose } from '../exposure';
+import { Expose, IngressPathType } from '../exposure';
+import { IP_FAMILIES, IpFamily } from '../network';
 import { ContainerKind, Health, ImagePull, Metadata, Resources, Scheduling, Security } from '../pod';
 import type { Autoscaling, Rollout } from '../workload';
-import { LIVE_PATH, NGINX_PORT, READY_PATH, nginxConfiguration } from './nginx-configuration';
+import { NGINX_CONFIGURATION, nginxFiles } from './nginx-configuration';
+import { LIVE_PATH, NGINX_PORT, READY_PATH } from './nginx-options';
 import { StatelessWebApp, StatelessWebAppProps } from './stateless-web-app';
 
 /** Props of a `StaticSite`. */
@@ -65,6 +67,55 @@ export interface StaticSiteProps {
   readonly redirects?: { [path: string]: string };
 
   /**
+   * The path below which the site is served (base URL, subpath): with `/docs`, the file `index.html` is at `/docs/`. All other paths are relative to it.
+   *
+   * @default '/'
+   */
+  readonly basePath?: string;
+
+  /**
+   * Whether `/about` serves the file `about.html`.
+   *
+   * @default false
+   */
+  readonly cleanUrls?: boolean;
+
+  /**
+   * The `Content-Type` (MIME type) by file or by extension: `{ '/feed': 'application/atom+xml', '.apk': 'application/vnd.android.package-archive' }`.
+   *
+   * @default - common extensions, and JSON for files such as `/.well-known/apple-app-site-association`
+   */
+  readonly contentTypes?: { [path: string]: string };
+
+  /**
+   * HTTP headers of single files, and of folders with a trailing `/`, such as those for CORS or `Cache-Control`. The longest path takes precedence.
+   *
+   * @default - none
+   */
+  readonly pathHeaders?: { [path: string]: { [name: string]: string } };
+
+  /**
+   * Whether nginx logs each request, except probes (`access_log`).
+   *
+   * @default false
+   */
+  readonly accessLog?: boolean;
+
+  /**
+   * Files, and keys in files, that look like secrets but are public, each with a reason: `{ apiKey: 'identifies the project' }`.
+   *
+   * @default - none
+   */
+  readonly noSecrets?: { [name: string]: string };
+
+  /**
+   * Sticky sessions, from 1 second to a day. During a rollout they let a browser get a page and its assets from the same version.
+   *
+   * @default - no session affinity
+   */
+  readonly sessionAffinityTimeout?: Duration;
+
+  /**
    * The name of the Deployment and the Service.
    *
    * @default - the construct's id
@@ -122,7 +173,7 @@ export interface StaticSiteProps {
   readonly security?: Security;
 
   /**
-   * Which nodes its pods run on, and who goes first.
+   * Scheduling: node selection, spread and priority.
    *
    * @default - any Linux node, spread evenly over zones and nodes
    */
@@ -152,8 +203,6 @@ export interface StaticSiteProps {
 }
 
 const FOLDER = '/usr/share/nginx/html';
-/** A path that hides no files of the image. */
-const CONFIGURATION = '/etc/static-site/nginx.conf';
 const SITE: ContainerKind = { kind: 'sites', cpu: '20m', cpuLimit: '500m', memory: Size.mebibytes(64), isCpuChosen: true };
 
 /**
@@ -167,6 +216,8 @@ const SITE: ContainerKind = { kind: 'sites', cpu: '20m', cpuLimit: '500m', memor
 export class StaticSite extends StatelessWebApp {
   public constructor(scope: Construct, id: string, props: StaticSiteProps) {
     super(scope, id, webApp(scope, id, props));
+    checkExposedPaths(new Check(this), props);
+    IP_FAMILIES.note(this, 'listen', IP_FAMILIES.of(this));
   }
 
   /**
@@ -182,17 +233,42 @@ function webApp(scope: Construct, id: string, given: StaticSiteProps): Stateless
   const { path } = checkScope(scope, id).node;
   const check = new Check({ node: { path: path === '' ? id : `${path}/${id}` } });
   const props = check.props('props', given, 'StaticSiteProps');
-  const { folder = FOLDER, singlePage = false, notFoundPage, cacheForever = [], headers = {}, redirects = {}, files = {}, ...app } = props;
+  const {
+    folder = FOLDER, basePath = '/', singlePage = false, cleanUrls = false, accessLog = false, notFoundPage, cacheForever = [], headers = {}, pathHeaders = {},
+    contentTypes = {}, redirects = {}, files = {}, sessionAffinityTimeout, ...app
+  } = props;
   const nginx: StatelessWebAppProps = {
     ...app,
-    command: ['nginx', '-e', 'stderr', '-c', CONFIGURATION, '-g', 'daemon off;'],
+    command: ['nginx', '-e', 'stderr', '-c', NGINX_CONFIGURATION, '-g', 'daemon off;'],
     port: NGINX_PORT,
+    service: { sessionAffinityTimeout },
     health: Health.http(READY_PATH, LIVE_PATH),
   };
-  const configuration = attempt(() => nginxConfiguration(check, { folder, singlePage, notFoundPage, cacheForever, headers, redirects }));
+  const configuration = attempt(() => nginxFiles(check, {
+    folder, basePath, singlePage, cleanUrls, accessLog, notFoundPage, cacheForever, headers, pathHeaders, contentTypes, redirects,
+  }, { deployment: typeof app.name === 'string' ? app.name : id, hasIpv6: IP_FAMILIES.of(scope)?.includes(IpFamily.IPV6) }));
   if (!configuration.isValid || !isPlain(files)) {
     // throws, and includes the errors of the props that the web app checks
     check.all(configuration.get, () => new StatelessWebApp(scope, id, { ...nginx, files }));
   }
-  return { ...nginx, files: { ...files, [CONFIGURATION]: FileSource.text(configuration.get()) } };
+  const generated = Object.entries(configuration.get()).map(([file, text]) => [file, FileSource.text(text)]);
+  return { ...nginx, files: { ...files, ...Object.fromEntries(generated) } };
+}
+
+/** Compares the paths that reach nginx with the base path. */
+function checkExposedPaths(check: Check, { expose, basePath }: StaticSiteProps): void {
+  const asFolder = (path: string) => path.replace(/\/?$/, '/');
+  for (const { path = '/', pathType, stripPrefix } of expose?._httpExposures() ?? []) {
+    if (path === '/' || pathType === IngressPathType.IMPLEMENTATION_SPECIFIC) {
+      continue;
+    }
+    if (basePath === undefined) {
+      const effect = stripPrefix ? 'redirects of nginx lack it' : `nginx looks for the files in the subfolder ${path}`;
+      check.warn(`expose has the path '${path}', so ${effect}: set basePath to '${path}'${stripPrefix ? ' instead of stripPrefix' : ''}, or to '/' if that is intended`);
+    } else if (basePath !== '/') {
+      check.that(!stripPrefix, `expose: stripPrefix removes the basePath '${basePath}' that nginx expects: leave stripPrefix out`);
+      check.that(asFolder(path).startsWith(asFolder(basePath)) || asFolder(basePath).startsWith(asFolder(path)),
+        `expose: path '${path}' is outside of the basePath '${basePath}', so all requests would get status 404: use the same path for both`);
+    }
+  }
 }

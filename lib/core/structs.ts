@@ -46,6 +46,9 @@ export const STRUCTS = {
   Autoscaling: {
     props: ['minReplicas', 'maxReplicas', 'cpuUtilization', 'memoryUtilization', 'podMetrics'],
   },
+  AwsAlbOptions: {
+    props: ['ingressClass', 'cidrs', 'internal', 'group'],
+  },
   AwsEbsAttributes: {
     props: ['volumeType', 'iops', 'throughput', 'name'],
   },
@@ -133,7 +136,7 @@ export const STRUCTS = {
   ClusterProfileProps: {
     props: [
       'ipFamilies', 'userIds', 'kubernetesVersion', 'networkPlugin', 'networkPoliciesEnforced', 'dnsResolvers', 'apiServer', 'clusterCidrs',
-      'metadataServers', 'serviceMesh', 'storage', 'podLimits',
+      'metadataServers', 'serviceMesh', 'storage', 'podLimits', 'ingressController', 'gatewayController', 'loadBalancerController',
     ],
     struct: {
       dnsResolvers: 'DnsResolver', apiServer: 'ApiServer', metadataServers: 'MetadataServer', storage: 'ClusterStorage',
@@ -215,7 +218,10 @@ export const STRUCTS = {
     props: ['podLabels', 'containers'],
   },
   GatewayExposure: {
-    props: ['gateway', 'host', 'peer', 'gatewayNamespace', 'listener', 'path', 'pathType', 'name'],
+    props: [
+      'gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'timeout', 'redirectFrom', 'stripPrefix',
+      'backendTls', 'host', 'path', 'pathType', 'redirectListener', 'requestHeaders', 'responseHeaders',
+    ],
   },
   GcePdOptions: {
     props: ['name', 'retain', 'parameters', 'diskType', 'replicaZones'],
@@ -223,8 +229,14 @@ export const STRUCTS = {
   GcsStoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'bucket'],
   },
+  GkeIngressOptions: {
+    props: ['ingressClass', 'proxySubnet'],
+  },
   GrpcProbeOptions: {
     props: ['port', 'period', 'timeout', 'failureThreshold', 'terminationGrace', 'headers', 'service'],
+  },
+  GrpcRouteExposure: {
+    props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'host', 'services', 'backendTls'],
   },
   HelperContainer: {
     props: [
@@ -236,11 +248,20 @@ export const STRUCTS = {
   HttpConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'tls'],
   },
+  HttpRouting: {
+    props: ['timeout', 'redirectFrom', 'stripPrefix', 'backendTls'],
+  },
   ImagePull: {
     props: ['policy', 'secrets'],
   },
+  IngressControllerOptions: {
+    props: ['ingressClass'],
+  },
   IngressExposure: {
-    props: ['host', 'controller', 'tls', 'path', 'pathType', 'annotations', 'name'],
+    props: [
+      'timeout', 'redirectFrom', 'stripPrefix', 'backendTls', 'host', 'controller', 'tls', 'path', 'pathType', 'plainHttp', 'maxBodySize',
+      'annotations', 'name',
+    ],
   },
   LabelsProps: {
     props: ['instance', 'component', 'product', 'partOf', 'version', 'extra', 'selector'],
@@ -250,7 +271,7 @@ export const STRUCTS = {
     moved: { drain: 'shutdownTimeout' },
   },
   LoadBalancerExposure: {
-    props: ['sourceRanges', 'ports', 'peer', 'loadBalancerClass', 'annotations'],
+    props: ['sourceRanges', 'ports', 'peer', 'loadBalancerClass', 'internal', 'externalTrafficPolicy', 'name', 'annotations'],
   },
   MemberFolder: {
     props: ['name', 'path', 'files', 'reloadable', 'readAnew'],
@@ -320,6 +341,9 @@ export const STRUCTS = {
   },
   NetworkPolicyProps: {
     props: ['name', 'labels'],
+  },
+  NodePortExposure: {
+    props: ['peer', 'nodePort', 'externalTrafficPolicy', 'name'],
   },
   ObjectStoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort'],
@@ -524,6 +548,9 @@ export const STRUCTS = {
   RolloutOptions: {
     props: ['minReady', 'progressDeadline', 'revisions'],
   },
+  RouteOptions: {
+    props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name'],
+  },
   RunOnceProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
@@ -632,7 +659,8 @@ export const STRUCTS = {
   },
   StaticSiteProps: {
     props: [
-      'image', 'folder', 'files', 'singlePage', 'notFoundPage', 'cacheForever', 'headers', 'redirects', 'name', 'replicas', 'autoscaling',
+      'image', 'folder', 'files', 'singlePage', 'notFoundPage', 'cacheForever', 'headers', 'redirects', 'basePath', 'cleanUrls',
+      'contentTypes', 'pathHeaders', 'accessLog', 'noSecrets', 'sessionAffinityTimeout', 'name', 'replicas', 'autoscaling',
       'maxUnavailable', 'rollout', 'expose', 'resources', 'security', 'scheduling', 'imagePull', 'pull', 'metadata',
     ],
     struct: {
@@ -644,11 +672,20 @@ export const STRUCTS = {
   StorageClassOptions: {
     props: ['name', 'retain', 'parameters'],
   },
+  TlsCertificateProps: {
+    props: ['dnsNames', 'issuer', 'issuerKind', 'issuerGroup', 'name'],
+  },
+  TlsRouteExposure: {
+    props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'host'],
+  },
   TolerationOptions: {
     props: ['value', 'effect'],
   },
   ToolsImage: {
     props: ['image', 'user', 'interpreter'],
+  },
+  TraefikOptions: {
+    props: ['ingressClass', 'httpsEntryPoint', 'safeNaming'],
   },
   UserSupport: {
     props: ['privileges', 'connectionLimit', 'searchPath'],

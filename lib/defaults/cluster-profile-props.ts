@@ -1,5 +1,8 @@
 import { KUBERNETES_VERSION, ProfileFact } from '../core';
 import {
+  GATEWAY_CONTROLLER, GatewayController, INGRESS_CONTROLLER, IngressController, LOAD_BALANCER_CONTROLLER, LoadBalancerController,
+} from '../exposure';
+import {
   API_SERVER, ApiServer, CLUSTER_CIDRS, DNS_RESOLVERS, DnsResolver, IP_FAMILIES, IpFamily, METADATA_SERVERS, MetadataServer, NETWORK_PLUGIN,
   NetworkPlugin, POLICIES_ENFORCED, SERVICE_MESH, ServiceMesh,
 } from '../network';
@@ -91,12 +94,36 @@ export interface ClusterProfileProps {
    * @default - no limits
    */
   readonly podLimits?: PodLimits;
+
+  /**
+   * The controller of Ingresses that name none: its class, its pods or addresses, and its annotations.
+   *
+   * @default - each Ingress names its `controller`
+   */
+  readonly ingressController?: IngressController;
+
+  /**
+   * The implementation of the Gateway API, for routes that name none.
+   *
+   * @default - each route names its `controller` or its `peer`
+   */
+  readonly gatewayController?: GatewayController;
+
+  /**
+   * The implementation of Services of type `LoadBalancer`, which determines the annotations for `internal`.
+   *
+   * @default - unknown: no annotations are added
+   */
+  readonly loadBalancerController?: LoadBalancerController;
 }
 
 /** The declaration of each fact. */
 export const FACTS: { readonly [name in keyof Required<ClusterProfileProps>]: ProfileFact<any> } = {
   ipFamilies: IP_FAMILIES,
   userIds: USER_IDS,
+  ingressController: INGRESS_CONTROLLER,
+  gatewayController: GATEWAY_CONTROLLER,
+  loadBalancerController: LOAD_BALANCER_CONTROLLER,
   kubernetesVersion: KUBERNETES_VERSION,
   networkPlugin: NETWORK_PLUGIN,
   networkPoliciesEnforced: POLICIES_ENFORCED,

@@ -1,4 +1,5 @@
 import { Size } from 'cdk8s';
+import { GatewayController, IngressController, LoadBalancerController } from '../exposure';
 import { NetworkPlugin, Peer } from '../network';
 import { UserIds } from '../pod';
 import type { ClusterProfileProps } from './cluster-profile-props';
@@ -8,18 +9,24 @@ import type { ClusterProfileProps } from './cluster-profile-props';
 export const OPENSHIFT: ClusterProfileProps = {
   userIds: UserIds.ASSIGNED,
   networkPlugin: NetworkPlugin.ovnKubernetes(),
+  ingressController: IngressController.openShift(),
+  gatewayController: GatewayController.istio(),
 };
 
 export const EKS: ClusterProfileProps = {
   networkPlugin: NetworkPlugin.awsVpcCni(),
   networkPoliciesEnforced: false,
   storage: { hasDefaultClass: false, drivers: ['ebs.csi.aws.com'] },
+  ingressController: IngressController.awsAlb(),
+  loadBalancerController: LoadBalancerController.AWS,
 };
 
 export const EKS_AUTO_MODE: ClusterProfileProps = {
   networkPlugin: NetworkPlugin.eksAutoMode(),
   networkPoliciesEnforced: false,
   storage: { hasDefaultClass: false, drivers: ['ebs.csi.eks.amazonaws.com'] },
+  ingressController: IngressController.awsAlb(),
+  loadBalancerController: LoadBalancerController.AWS_AUTO_MODE,
 };
 
 export const GKE: ClusterProfileProps = {
@@ -28,6 +35,9 @@ export const GKE: ClusterProfileProps = {
   networkPoliciesEnforced: false,
   metadataServers: [{ cidrs: ['169.254.169.254/32'], ports: [80, 8080] }, { cidrs: ['169.254.169.252/32'], ports: [987, 988] }],
   storage: { defaultReadWriteMany: false, drivers: ['pd.csi.storage.gke.io'] },
+  ingressController: IngressController.gke(),
+  gatewayController: GatewayController.gke(),
+  loadBalancerController: LoadBalancerController.GKE,
 };
 
 export const GKE_AUTOPILOT: ClusterProfileProps = {
@@ -41,10 +51,15 @@ export const AKS: ClusterProfileProps = {
   // LocalDNS
   dnsResolvers: [{ peer: Peer.cidrs(['169.254.10.10/31']), onNode: true }],
   storage: { defaultReadWriteMany: false, drivers: ['disk.csi.azure.com'] },
+  gatewayController: GatewayController.istio(),
+  loadBalancerController: LoadBalancerController.AZURE,
 };
 
 export const K3S: ClusterProfileProps = {
   storage: { defaultReadWriteMany: false, drivers: ['rancher.io/local-path'] },
+  ingressController: IngressController.traefik('kube-system'),
+  gatewayController: GatewayController.traefik('kube-system'),
+  loadBalancerController: LoadBalancerController.SERVICE_LB,
 };
 
 export const KIND: ClusterProfileProps = {

@@ -1,18 +1,29 @@
+import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, Labels, quote } from '../core';
 import type { NetworkPolicy } from '../network';
+import { AppProtocol } from '../pod';
 import type { ResolvedService } from './service';
 
 /** The backend of an exposure. */
 export interface Exposed {
   readonly name: string;
   readonly labels: Labels;
-  /** The name of the Service's port. */
-  readonly portName: string;
-  /** The port of the pods. */
-  readonly port: number;
   readonly service: ResolvedService;
+  readonly serviceObject: ApiObject;
   readonly networkPolicy: NetworkPolicy;
+}
+
+/** The first objects of an exposure, by their purpose. */
+export interface ExposedObjects {
+  readonly ingress?: ApiObject;
+  readonly route?: ApiObject;
+  readonly loadBalancer?: ApiObject;
+}
+
+/** Whether an Ingress or an HTTPRoute can forward to a port. */
+export function isHttp(appProtocol: string | undefined): boolean {
+  return Object.values(AppProtocol).some((one) => one === appProtocol) && appProtocol !== 'tcp';
 }
 
 export function checkExposedAnnotations(check: Check, annotations: { [key: string]: string }): void {

@@ -4,17 +4,18 @@ import { Check, checkScope, quote } from '../core';
 import { Connection, IConnectable } from '../network';
 import { AppProtocol } from '../pod';
 import { Expose } from './expose';
-import { PORT_NAME, ResolvedService } from './service';
+import { isHttp } from './exposed';
+import { ResolvedService } from './service';
 
 /** Props of an `Exposure`. */
 export interface ExposureProps {
   /**
-   * The backend: an HTTP port of a Service in the same namespace. For example a `StatefulApp`, an additional port of a web app
+   * The backend: a port of a Service in the same namespace. For example a `StatefulApp`, an additional port of a web app
    * (`shop.port('admin')`), or the management UI of a broker (`events.additionalEndpoint('management')`).
    */
   readonly target: IConnectable;
 
-  /** The Ingress, HTTPRoute or load balancer. */
+  /** The Ingress, route or load balancer. */
   readonly expose: Expose;
 }
 
@@ -29,7 +30,7 @@ export interface ExposureProps {
 export class Exposure extends Construct {
   /** The Ingress, if there is one. */
   public readonly ingress?: ApiObject;
-  /** The HTTPRoute, if there is one. */
+  /** The HTTPRoute or other route, if there is one. */
   public readonly route?: ApiObject;
   /** The Service of a load balancer, if there is one. */
   public readonly loadBalancer?: ApiObject;
@@ -43,18 +44,24 @@ export class Exposure extends Construct {
     check.given('expose', expose, 'use a factory such as Expose.ingress()');
     check.instance('expose', expose, Expose, 'a factory such as Expose.ingress()');
     const { name, _backend: served } = connection!;
-    const appProtocol = Object.values(AppProtocol).find((one) => one === served?.appProtocol);
-    check.that(served !== undefined && appProtocol !== undefined, () => `target ${quote(name)} isn't an HTTP port of a Service that this library creates: use another one of its ports`);
+    expose._check(this);
+    const needsHttp = expose._httpExposures().length > 0;
+    const appProtocol = (served?.appProtocol ?? 'tcp') as AppProtocol;
+    check.that(served !== undefined && (!needsHttp || isHttp(appProtocol)),
+      () => `target ${quote(name)} isn't ${needsHttp ? 'an HTTP' : 'a'} port of a Service that this library creates: use another one of its ports`);
     const { scope: owner, labels, service, servicePort, networkPolicy, port } = served!;
     check.that(Chart.of(owner).namespace === Chart.of(this).namespace,
       `target '${name}' is in the namespace ${quote(Chart.of(owner).namespace)}, and the Exposure in ${quote(Chart.of(this).namespace)}: put both in the same namespace`);
     const resolved = { ...port, servicePort, appProtocol, internal: false };
     const backend: ResolvedService = {
-      port: servicePort, appProtocol: appProtocol!, headless: false, ports: [resolved], target: resolved,
+      port: servicePort, appProtocol, headless: false, ports: [resolved], target: resolved,
       // the Service belongs to the target, and its port is referred to by number
       adopted: { name: service, portName: '' },
     };
-    const exposed = expose._emit(this, { name: service, labels, portName: PORT_NAME, port: port.port, service: backend, networkPolicy });
-    [this.ingress, this.route, this.loadBalancer] = ['Ingress', 'HTTPRoute', 'Service'].map((kind) => exposed.find((object) => object.kind === kind));
+    const serviceObject = owner.node.findAll().find((node): node is ApiObject => ApiObject.isApiObject(node) && node.kind === 'Service' && node.name === service);
+    check.that(serviceObject !== undefined, `target ${quote(name)} has no Service in this app: use another one of its ports`);
+    ({ ingress: this.ingress, route: this.route, loadBalancer: this.loadBalancer } = expose._emit(this, {
+      name: service, labels, service: backend, serviceObject: serviceObject!, networkPolicy,
+    }));
   }
 }

@@ -1,37 +1,17 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Check, warn } from '../core';
-import { ADDRESS, EmittedKind, Names, address, emit } from '../manifest';
-import { Peer } from '../network';
-import { usesTls } from '../pod';
-import { Exposed, exposureId } from './exposed';
-import { HttpPath, IngressPathType, checkExposedPath } from './ingress-path-type';
-import { serviceName } from './service';
+import { Check, checkUnique, quote } from '../core';
+import { ADDRESS, Names, address } from '../manifest';
+import { GATEWAY_GROUP } from './dialects/standard';
+import type { Exposed } from './exposed';
+import { HttpRouting, Routing, resolveRouting } from './http-routing';
+import { IngressPathType, checkExposedPath } from './ingress-path-type';
+import { Route, RouteOptions, checkRouteOptions } from './route';
 
 /** Options of an HTTPRoute (Gateway API). */
-export interface GatewayExposure {
-  /** The name of an existing Gateway. */
-  readonly gateway: string;
-
+export interface GatewayExposure extends RouteOptions, HttpRouting {
   /** The host name: `shop.example.com`, or `*.example.com`. A listener of the Gateway has to serve it. */
   readonly host: string;
-
-  /** The source of the gateway's requests, which the NetworkPolicy allows: its pods, or the addresses of a cloud load balancer. */
-  readonly peer: Peer;
-
-  /**
-   * The namespace of the Gateway. Its listener must allow routes from the app's namespace (`allowedRoutes`).
-   *
-   * @default - the namespace of the app
-   */
-  readonly gatewayNamespace?: string;
-
-  /**
-   * The name of a listener of the Gateway (`sectionName`).
-   *
-   * @default - all listeners that match the host
-   */
-  readonly listener?: string;
 
   /**
    * The path that is routed to this app.
@@ -48,81 +28,105 @@ export interface GatewayExposure {
   readonly pathType?: IngressPathType;
 
   /**
-   * The name of the HTTPRoute, if an app has several.
+   * The name of a listener without TLS whose requests are redirected to HTTPS (`RequestRedirect`). It needs `listener`.
    *
-   * @default - the name of the app
+   * @default - no redirect
    */
-  readonly name?: string;
+  readonly redirectListener?: string;
+
+  /**
+   * Headers that the gateway sets on requests (`RequestHeaderModifier`).
+   *
+   * @default - none
+   */
+  readonly requestHeaders?: { [name: string]: string };
+
+  /**
+   * Headers that the gateway sets on responses (`ResponseHeaderModifier`), such as `Strict-Transport-Security`.
+   *
+   * @default - none
+   */
+  readonly responseHeaders?: { [name: string]: string };
 }
 
-interface Reference {
-  readonly group: string;
-  readonly kind: string;
-  readonly name: string;
-}
-
-/** The fields of the custom resource that the library sets. @see https://gateway-api.sigs.k8s.io/reference/spec/#httproute */
-interface HttpRouteFields {
-  readonly metadata?: unknown;
-  readonly spec: {
-    readonly parentRefs: (Reference & { readonly namespace?: string; readonly sectionName?: string })[];
-    readonly hostnames: string[];
-    readonly rules: {
-      readonly matches: { readonly path: { readonly type: string; readonly value: string } }[];
-      readonly backendRefs: (Reference & { readonly port: number; readonly weight: number })[];
-    }[];
-  };
-}
-
-const GROUP = 'gateway.networking.k8s.io';
-const KIND: EmittedKind<HttpRouteFields> = { GVK: { apiVersion: `${GROUP}/v1`, kind: 'HTTPRoute' } };
 /** The names of the path types in the Gateway API. */
 const PATH_TYPES: { [type in IngressPathType]: string } = { Prefix: 'PathPrefix', Exact: 'Exact', ImplementationSpecific: 'RegularExpression' };
+/** Limits of the HTTPRoute's schema. */
 const MAX_PATH_LENGTH = 1024;
+const MAX_HEADERS = 16;
+const HEADER_NAME = /^[-\w]{1,256}$/;
+const HEADER_VALUE = /^(?=.{1,4096}$)[!-~]+( [!-~]+)*$/;
+const CREDENTIALS = /(authorization|api-?key|token|secret|password)$/i;
 
 /** Checks the options, and applies the defaults that don't depend on the app. */
-export function checkRoute(check: Check, given: GatewayExposure): GatewayExposure & HttpPath {
-  const { gateway, host, peer, gatewayNamespace, listener, path = '/', pathType = IngressPathType.PREFIX, name } = check.props('expose', given, 'GatewayExposure');
+export function checkRoute(scope: Construct, given: GatewayExposure): Routing {
+  const check = new Check(scope);
+  const options = check.props('expose', given, 'GatewayExposure');
+  const { host, listener, redirectListener, path = '/', pathType = IngressPathType.PREFIX } = options;
   check.all(
-    () => name === undefined || check.dnsLabel('expose: name', name),
-    () => check.objectName('expose: gateway', gateway),
+    () => checkRouteOptions(scope, options),
     () => check.host('expose: host', host),
-    () => gatewayNamespace === undefined || check.namespace('expose: gatewayNamespace', gatewayNamespace),
-    () => listener === undefined || check.objectName('expose: listener', listener),
-    () => check.instance('expose: peer', peer, Peer, 'Peer.pods() or Peer.cidrs()'),
     () => checkExposedPath(check, path, pathType),
+    () => redirectListener === undefined || check.objectName('expose: redirectListener', redirectListener),
+    () => checkHeaders(check, 'expose: requestHeaders', options.requestHeaders),
+    () => checkHeaders(check, 'expose: responseHeaders', options.responseHeaders),
   );
-  peer._check(check, 'expose: peer');
   check.that(path.length <= MAX_PATH_LENGTH, `expose: path must have at most ${MAX_PATH_LENGTH} characters, got ${path.length}: use a shorter path`);
-  return { ...given, path, pathType };
+  check.that(redirectListener === undefined || (listener !== undefined && listener !== redirectListener),
+    `expose: redirectListener ${quote(redirectListener)} would also serve the app: set listener to the name of the HTTPS listener`);
+  return resolveRouting(check, { ...options, path, pathType });
 }
 
 /** @see https://gateway-api.sigs.k8s.io/api-types/httproute/ */
 export function emitRoute(scope: Construct, app: Exposed, given: GatewayExposure): ApiObject {
-  const check = new Check(scope);
-  const { gateway, host, peer, gatewayNamespace, listener, path, pathType, name = app.name } = checkRoute(check, given);
-  const id = exposureId(check, scope, 'Route', name, app);
-  Names.of(scope).claim(scope, {
-    kind: ADDRESS, name: address(host, path, pathType, `the Gateway ${gateway}`), creator: 'an HTTPRoute serves', clusterWide: true,
-  });
-  const { appProtocol, port } = app.service;
-  const service = serviceName(app.name, app.service);
-  if (usesTls(appProtocol)) {
-    warn(scope, `expose: a gateway connects to the pods without TLS unless it has a BackendTLSPolicy, but service.appProtocol is ${appProtocol}: add one for the Service '${service}'`);
+  const routing = checkRoute(scope, given);
+  const { host, path, pathType, timeoutSeconds, stripPrefix, redirectFrom } = routing;
+  const route = new Route(scope, app, given, 'HTTPRoute', routing);
+  [host, ...redirectFrom].forEach((one) => Names.of(scope).claim(scope, {
+    kind: ADDRESS, name: address(one, path, pathType, `the Gateway ${given.gateway}`), creator: 'an HTTPRoute serves', clusterWide: true,
+  }));
+  const matches = [{ path: { type: PATH_TYPES[pathType], value: path } }];
+  const filters = [
+    ...stripPrefix ? [{ type: 'URLRewrite', urlRewrite: { path: { type: 'ReplacePrefixMatch', replacePrefixMatch: '/' } } }] : [],
+    ...headerFilter('Request', given.requestHeaders),
+    ...headerFilter('Response', given.responseHeaders),
+  ];
+  const timeouts = timeoutSeconds === undefined || route.dialect.hasTimeoutPolicy ? undefined : { request: `${timeoutSeconds}s` };
+  const object = route.emit(host, { matches, filters: filters.length > 0 ? filters : undefined, timeouts });
+  emitRedirects(route, given, matches);
+  return object;
+}
+
+function emitRedirects(route: Route, { host, redirectFrom = [], redirectListener, annotations }: GatewayExposure, matches: object[]): void {
+  const scheme = redirectListener && 'https';
+  const redirect = (suffix: string, hostnames: string[], listener?: string, hostname?: string) =>
+    route.backend.emit(`${GATEWAY_GROUP}/v1`, 'HTTPRoute', `${route.backend.name}-${suffix}`, {
+      parentRefs: route.parentRefs(listener),
+      hostnames,
+      rules: [{ matches, filters: [{ type: 'RequestRedirect', requestRedirect: { scheme, hostname, statusCode: 301 } }] }],
+    }, annotations);
+  if (redirectListener !== undefined) {
+    redirect('https', [host], redirectListener);
   }
-  app.networkPolicy.allowFrom(peer, [app.port]);
-  return emit(scope, id, KIND, {
-    metadata: { name, labels: app.labels.all },
-    props: {
-      spec: {
-        // includes the defaults of the API server: without them every apply would count as a change
-        parentRefs: [{ group: GROUP, kind: 'Gateway', name: gateway, namespace: gatewayNamespace, sectionName: listener }],
-        hostnames: [host],
-        rules: [{
-          matches: [{ path: { type: PATH_TYPES[pathType], value: path } }],
-          backendRefs: [{ group: '', kind: 'Service', name: service, port, weight: 1 }],
-        }],
-      },
-    },
-  });
+  if (redirectFrom.length > 0) {
+    // on all listeners, because other hosts often have their own
+    redirect('redirect', redirectFrom, undefined, host);
+  }
+}
+
+function headerFilter(side: 'Request' | 'Response', headers: { [name: string]: string } = {}): object[] {
+  const set = Object.keys(headers).sort().map((name) => ({ name, value: headers[name] }));
+  return set.length === 0 ? [] : [{ type: `${side}HeaderModifier`, [`${side.toLowerCase()}HeaderModifier`]: { set } }];
+}
+
+function checkHeaders(check: Check, prop: string, headers: { [name: string]: string } = {}): void {
+  check.map(prop, headers);
+  const names = Object.keys(headers);
+  check.that(names.length <= MAX_HEADERS, `${prop} must have at most ${MAX_HEADERS} headers, got ${names.length}: leave some out`);
+  checkUnique(check, names.map((name) => name.toLowerCase()), (name) => `${prop} has ${quote(name)} twice: leave one of them out`);
+  for (const [name, value] of Object.entries(headers)) {
+    check.that(HEADER_NAME.test(name), `${prop}: a name must have letters, digits, '-' and '_' only, got ${quote(name)}`);
+    check.that(!CREDENTIALS.test(name), `${prop}: ${name} would put a credential into the YAML: use a policy of the gateway that reads a Secret`);
+    check.that(typeof value === 'string' && HEADER_VALUE.test(value), `${prop}: ${name} must have 1 to 4096 printable ASCII characters, with single spaces between words, got ${quote(value)}`);
+  }
 }

@@ -1,10 +1,11 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Check, quote, strictCidr } from '../core';
+import { Check, strictCidr } from '../core';
 import { Peer } from '../network';
 import { emitPodService } from '../workload';
+import { loadBalancerAnnotations } from './dialects/load-balancers';
 import { Exposed, checkExposedAnnotations, exposureId } from './exposed';
-import { servicePorts } from './service';
+import { ExternalTrafficPolicy, inheritedSpec, openPorts } from './external-service';
 
 /** Options of a Service of type `LoadBalancer`. */
 export interface LoadBalancerExposure {
@@ -14,7 +15,7 @@ export interface LoadBalancerExposure {
   /**
    * The names of the ports to expose. They have the same numbers as in the app's Service.
    *
-   * @default ['http']
+   * @default - the main port
    */
   readonly ports?: string[];
 
@@ -33,7 +34,28 @@ export interface LoadBalancerExposure {
   readonly loadBalancerClass?: string;
 
   /**
-   * Annotations for the cloud: `{ 'service.beta.kubernetes.io/aws-load-balancer-scheme': 'internet-facing' }`, without which AWS makes it internal.
+   * Whether the load balancer has a private address. It needs a cluster profile with `loadBalancerController`.
+   *
+   * @default - that of the cloud: internal on AWS, otherwise public
+   */
+  readonly internal?: boolean;
+
+  /**
+   * Which nodes accept connections. `CLUSTER` needs `peer`, because the pods then see the addresses of nodes.
+   *
+   * @default ExternalTrafficPolicy.LOCAL
+   */
+  readonly externalTrafficPolicy?: ExternalTrafficPolicy;
+
+  /**
+   * The name of the Service, if an app has several load balancers.
+   *
+   * @default - `<name>-lb`
+   */
+  readonly name?: string;
+
+  /**
+   * Annotations for the cloud, such as that for a static IP address.
    *
    * @default - none
    */
@@ -44,17 +66,22 @@ export interface LoadBalancerExposure {
 const SUFFIX = '-lb';
 
 /** Checks the options that don't depend on the app. */
-export function checkLoadBalancer(check: Check, given: LoadBalancerExposure): LoadBalancerExposure {
+export function checkLoadBalancer(scope: Construct, given: LoadBalancerExposure): void {
+  const check = new Check(scope);
   const options = check.props('expose', given, 'LoadBalancerExposure');
-  const { sourceRanges, peer, loadBalancerClass, annotations = {} } = options;
+  const { sourceRanges, peer, loadBalancerClass, annotations = {}, internal = false, externalTrafficPolicy, name } = options;
   check.all(
     () => checkSourceRanges(check, sourceRanges),
     () => peer === undefined || check.instance('expose: peer', peer, Peer, 'Peer.cidrs()'),
     () => loadBalancerClass === undefined || check.qualifiedName('expose: loadBalancerClass', loadBalancerClass),
     () => checkExposedAnnotations(check, annotations),
+    () => check.boolean('expose: internal', internal),
+    () => check.oneOf('expose: externalTrafficPolicy', externalTrafficPolicy, Object.values(ExternalTrafficPolicy)),
+    () => name === undefined || check.dnsLabel('expose: name', name),
   );
   peer?._check(check, 'expose: peer');
-  return options;
+  check.that(externalTrafficPolicy !== ExternalTrafficPolicy.CLUSTER || peer !== undefined,
+    'expose: with externalTrafficPolicy Cluster the pods see the addresses of nodes, which the NetworkPolicy must allow: set peer');
 }
 
 function checkSourceRanges(check: Check, sourceRanges: string[]): void {
@@ -72,20 +99,19 @@ function checkSourceRanges(check: Check, sourceRanges: string[]): void {
  */
 export function emitLoadBalancer(scope: Construct, app: Exposed, given: LoadBalancerExposure): ApiObject {
   const check = new Check(scope);
-  const { sourceRanges, ports: names = [app.portName], peer, loadBalancerClass, annotations = {} } = checkLoadBalancer(check, given);
-  // this Service is new, even if the app's Service is adopted
-  const known = servicePorts({ ...app.service, adopted: undefined });
-  check.list('expose: ports', names, (item, name) => check.that(known.some((port) => port.name === name),
-    `${item} must be the name of a port of the Service, got ${quote(name)}: use some of ${known.map((port) => port.name).join(', ')}`));
-  check.that(names.length > 0 && new Set(names).size === names.length, `expose: ports must have at least one port, and each port only once, got ${quote(names)}`);
-  const open = known.filter(({ name }) => names.some((one) => one === name));
-  const inPods = open.map(({ target }) => app.service.ports.find(({ name }) => name === target)!);
-  app.networkPolicy._allow('from', peer ?? Peer.cidrs(sourceRanges), inPods);
-  const id = exposureId(check, scope, 'LoadBalancer', app.name, app);
-  return emitPodService(scope, { id, name: `${app.name}${SUFFIX}`, labels: app.labels, annotations }, open, {
+  const { sourceRanges, ports, peer, loadBalancerClass, externalTrafficPolicy = ExternalTrafficPolicy.LOCAL, name } = given;
+  const open = openPorts(check, app, ports, peer ?? Peer.cidrs(sourceRanges));
+  const id = exposureId(check, scope, 'LoadBalancer', name ?? app.name, app);
+  const annotations = loadBalancerAnnotations(scope, {
+    ...given,
+    needsClientIp: peer === undefined && !sourceRanges.some((range) => range.endsWith('/0')),
+    tcpPorts: open.filter(({ protocol }) => protocol !== 'UDP').map(({ port }) => port),
+  });
+  return emitPodService(scope, { id, name: name ?? `${app.name}${SUFFIX}`, labels: app.labels, annotations }, open, {
+    ...inheritedSpec(app),
     type: 'LoadBalancer',
     loadBalancerClass,
-    externalTrafficPolicy: 'Local',
+    externalTrafficPolicy,
     loadBalancerSourceRanges: [...new Set(sourceRanges.map(strictCidr))].sort(),
   });
 }

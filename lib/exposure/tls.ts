@@ -4,7 +4,12 @@ import { Check } from '../core';
 import { ISSUERS, Names } from '../manifest';
 
 const CLUSTER_ISSUER = 'cert-manager.io/cluster-issuer';
-const CERT_MANAGER = 'cert-manager creates';
+export const CERT_MANAGER = 'cert-manager creates';
+/** Makes cert-manager answer an ACME challenge through the Ingress itself. */
+export const EDIT_IN_PLACE = 'acme.cert-manager.io/http01-edit-in-place';
+
+export type TlsSource = 'secret' | 'issuer' | 'controller' | 'none';
+type HostCheck = (scope: Construct, hosts: string[]) => void;
 
 /** The fields of an Ingress that configure TLS. */
 interface TlsFields {
@@ -19,12 +24,12 @@ export class Tls {
     return new Tls('secret', secretName);
   }
 
-  /** cert-manager requests the certificate from this ClusterIssuer, and renews it. */
+  /** cert-manager requests the certificate from this ClusterIssuer, and renews it. Several apps of one host share a `TlsCertificate`. */
   public static certManager(clusterIssuer: string): Tls {
     return new Tls('issuer', clusterIssuer);
   }
 
-  /** The default certificate of the ingress controller, such as a wildcard certificate. */
+  /** The default certificate of the ingress controller, such as a wildcard certificate. On AWS one from ACM, on GKE a ManagedCertificate. */
   public static fromController(): Tls {
     return new Tls('controller');
   }
@@ -34,26 +39,43 @@ export class Tls {
     return new Tls('none');
   }
 
-  private constructor(private readonly kind: 'secret' | 'issuer' | 'controller' | 'none', private readonly name?: string) {}
+  /**
+   * The Secret of a `TlsCertificate`.
+   *
+   * @internal
+   */
+  public static _ofCertificate(secretName: string, checkHosts: HostCheck): Tls {
+    return new Tls('secret', secretName, checkHosts);
+  }
+
+  private constructor(private readonly kind: TlsSource, private readonly name?: string, private readonly checkHosts?: HostCheck) {}
+
+  /**
+   * @internal
+   */
+  public get _source(): TlsSource {
+    return this.kind;
+  }
 
   /**
    * Checks the source, and returns the TLS fields of the Ingress with this name.
    *
    * @internal
    */
-  public _resolve(scope: Construct, name: string, host: string): TlsFields {
+  public _resolve(scope: Construct, name: string, hosts: string[]): TlsFields {
     const check = new Check(scope);
+    this.checkHosts?.(scope, hosts);
     switch (this.kind) {
       case 'none':
         return { annotations: {} };
       case 'controller':
-        return { tls: [{ hosts: [host] }], annotations: {} };
+        return { tls: [{ hosts }], annotations: {} };
       case 'secret': {
         const prop = 'expose: the TLS Secret';
         check.objectName(prop, this.name!);
         // apps with the same host may share a Secret that cert-manager creates for one of them
         Names.of(scope).refer(scope, { kind: 'core/Secret', name: this.name!, prop, except: CERT_MANAGER });
-        return { tls: [{ hosts: [host], secretName: this.name }], annotations: {} };
+        return { tls: [{ hosts, secretName: this.name }], annotations: {} };
       }
       case 'issuer': {
         const secretName = `${name}-tls`;
@@ -61,7 +83,7 @@ export class Tls {
         for (const kind of ['core/Secret', 'cert-manager.io/Certificate']) {
           Names.of(scope).claim(scope, { kind, name: secretName, creator: CERT_MANAGER });
         }
-        return { tls: [{ hosts: [host], secretName }], annotations: { [CLUSTER_ISSUER]: this.name! } };
+        return { tls: [{ hosts, secretName }], annotations: { [CLUSTER_ISSUER]: this.name! } };
       }
     }
   }

@@ -34,6 +34,7 @@ const VALID_BY_STRUCT: { [prop: string]: unknown } = {
   'ControllerSpec.programs': { 'engine.py': '' }, 'MemberPort.name': 'memo', 'Exemption.reason': 'intended',
   'ExternalSecretProps.keys': { a: { key: 'prod/mail' } }, 'SealedSecretProps.encryptedData': { a: sealed() },
   'AdoptedPods.podLabels': { app: 'a' }, 'AdoptedWebApp.podLabels': { app: 'a' }, 'AdoptedStatefulSet.podLabels': { app: 'a' },
+  'TlsCertificateProps.dnsNames': ['shop.example.com'],
   'AdoptedService.portName': 'web', 'LoadBalancerExposure.sourceRanges': ['203.0.113.0/24'],
   'ReplicatedDatabaseProps.engine': postgresql(), 'MemberStorage.size': Size.gibibytes(50), 'DatabaseUser.name': 'reader',
   'SnapshotBackup.store': library.BackupStore.snapshots(),
@@ -45,6 +46,9 @@ const VALID_BY_STRUCT: { [prop: string]: unknown } = {
 
 /** Optional props without which a struct isn't valid, because it needs one of several. */
 const NEEDED: { [struct: string]: object } = {
+  IngressExposure: { controller: library.IngressController.traefik() },
+  GatewayExposure: { peer: library.Peer.pods({ app: 'gateway' }) },
+  RouteOptions: { peer: library.Peer.pods({ app: 'gateway' }), listener: 'tcp' },
   S3StoreProps: { credentials: S3_KEYS },
   GcsStoreProps: { credentials: library.AppSecret.existing('gcs-key', ['key.json']) },
   AzureStoreProps: { credentials: library.AppSecret.existing('azure-key', ['account-key']) },

@@ -16,7 +16,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'workload': ['config', 'core', 'manifest', 'network', 'pod', 'storage'],
   'backup': ['config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'engines': ['backup', 'config', 'core', 'network', 'pod', 'workload'],
-  'exposure': ['core', 'manifest', 'network', 'pod', 'workload'],
+  'exposure': ['config', 'core', 'manifest', 'network', 'pod', 'workload'],
   'app': ['backup', 'config', 'core', 'exposure', 'manifest', 'network', 'pod', 'storage', 'workload'],
   'engines/mysql': ['backup', 'config', 'core', 'engines', 'pod', 'workload'],
   'engines/postgresql': ['backup', 'config', 'core', 'engines', 'manifest', 'pod', 'workload'],
@@ -25,7 +25,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'replicated': ['backup', 'config', 'core', 'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'manifest', 'network', 'pod', 'workload'],
   'operators': ['core', 'manifest', 'network', 'pod', 'workload'],
   'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
-  'defaults': ['core', 'migration', 'network', 'pod', 'storage'],
+  'defaults': ['core', 'exposure', 'migration', 'network', 'pod', 'storage'],
   // the public API
   'cli': ['.', 'objects'],
 };

@@ -1,7 +1,7 @@
 import type { Check } from '../core';
 import { responseHeaders } from './nginx-headers';
 import { LIVE_PATH, NGINX_PORT, NginxOptions, READY_PATH, checkNginxOptions } from './nginx-options';
-import { revalidation, revalidationMaps } from './nginx-revalidation';
+import { VALIDATORS, revalidation, revalidationMaps } from './nginx-revalidation';
 import { block, literal, quoted } from './nginx-syntax';
 import { COMPRESSED, TYPES, WELL_KNOWN_TYPES } from './nginx-types';
 
@@ -68,7 +68,7 @@ function http(options: NginxOptions, { deployment, hasIpv6 }: SitePods): string[
       `listen ${NGINX_PORT};`,
       ...hasIpv6 === undefined ? [LISTEN_IPV6_IF_PRESENT] : hasIpv6 ? [LISTEN_IPV6] : [],
       `root ${folder};`,
-      ...headers.values.map(([name, value]) => `add_header ${name} ${value} always;`),
+      ...[...VALIDATORS, ...headers.values].map(([name, value]) => `add_header ${name} ${value} always;`),
       ...notFoundPage === undefined ? [] : [`error_page 404 ${basePath}${notFoundPage};`],
       ...revalidation(),
       ...stripBasePath(basePath),

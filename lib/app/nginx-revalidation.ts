@@ -5,6 +5,8 @@ import { block } from './nginx-syntax';
 // of the Deployment appended to it, and no Last-Modified. nginx compares only its own ETag, and can't change a header of a request. So it forwards a
 // conditional request to itself, with the ETag of the file if the revision is its own.
 
+export const VALIDATORS = [['ETag', '$etag'], ['Last-Modified', '""']];
+
 /** An internal status that leads to the named location. */
 const REVALIDATE = 418;
 
@@ -26,8 +28,6 @@ export function revalidationMaps(deployment: string): string[] {
 /** The directives of the server. */
 export function revalidation(): string[] {
   return [
-    'add_header ETag $etag always;',
-    'add_header Last-Modified "" always;',
     'if_modified_since off;',
     `error_page ${REVALIDATE} = @revalidate;`,
     ...block('if ($is_conditional)', [`return ${REVALIDATE};`]),

@@ -160,7 +160,9 @@ describe('StatelessWebApp with an Ingress', () => {
 
   test('routes the host to the Service, with TLS from cert-manager', () => {
     const ingress = objectOf(exposed(Tls.certManager('letsencrypt')), 'Ingress', 'api');
-    expect(ingress.metadata.annotations).toEqual({ 'cert-manager.io/cluster-issuer': 'letsencrypt', 'example.com/limit': '10' });
+    expect(ingress.metadata.annotations).toEqual({
+      'cert-manager.io/cluster-issuer': 'letsencrypt', 'example.com/limit': '10', 'traefik.ingress.kubernetes.io/router.entrypoints': 'websecure',
+    });
     expect(ingress.spec).toEqual({
       ingressClassName: 'traefik',
       tls: [{ hosts: ['shop.example.com'], secretName: 'api-tls' }],

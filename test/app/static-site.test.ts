@@ -1,6 +1,7 @@
-import { Chart } from 'cdk8s';
-import { FileSource, StaticSite, StaticSiteProps } from '../../lib';
+import { Chart, Duration } from 'cdk8s';
+import { ClusterProfile, FileSource, IngressController, IpFamily, StaticSite, StaticSiteProps } from '../../lib';
 import { aChart, aMigration, aWebApp, objectOf, objectsOf } from '../given';
+import { aChartOn, anIngress, warningsOf } from '../exposure/given';
 import { brokenReferences } from '../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
@@ -77,10 +78,12 @@ describe('StaticSite with singlePage', () => {
 });
 
 describe('StaticSite headers', () => {
-  const headers = (props: Partial<StaticSiteProps>) => linesOf(props).filter((line) => line.startsWith('add_header'));
+  // the empty header belongs to forwarded responses, which already have all others
+  const sentBy = (props: Partial<StaticSiteProps>) => linesOf(props).filter((line) => line !== 'add_header X-Revalidation "";');
+  const headers = (props: Partial<StaticSiteProps>) => sentBy(props).filter((line) => line.startsWith('add_header'));
 
   test('are on every response, because no location has its own add_header', () => {
-    const lines = linesOf({ headers: { 'X-Frame-Options': 'DENY' }, singlePage: true, cacheForever: ['/assets/'], redirects: { '/old': '/new' } });
+    const lines = sentBy({ headers: { 'X-Frame-Options': 'DENY' }, singlePage: true, cacheForever: ['/assets/'], redirects: { '/old': '/new' } });
     const server = lines.indexOf('server {');
     const location = lines.findIndex((line) => line.startsWith('location'));
     lines.forEach((line, i) => expect(!line.startsWith('add_header') || (i > server && i < location && line.endsWith(' always;'))).toBe(true));
@@ -88,6 +91,8 @@ describe('StaticSite headers', () => {
 
   test('have secure defaults that can be replaced', () => {
     expect(headers({})).toEqual([
+      'add_header ETag $etag always;',
+      'add_header Last-Modified "" always;',
       'add_header Cache-Control $cache_control always;',
       'add_header X-Content-Type-Options "nosniff" always;',
       'add_header Referrer-Policy "strict-origin-when-cross-origin" always;',
@@ -95,7 +100,7 @@ describe('StaticSite headers', () => {
     ]);
     expect(headers({ headers: { 'content-security-policy': 'default-src \'self\'; img-src \'self\' data:' } }).at(-1))
       .toBe('add_header content-security-policy "default-src \'self\'; img-src \'self\' data:" always;');
-    expect(headers({ headers: { 'content-security-policy': 'default-src \'self\'' } })).toHaveLength(4);
+    expect(headers({ headers: { 'content-security-policy': 'default-src \'self\'' } })).toHaveLength(6);
   });
 
   test('escape quotes and backslashes', () => {
@@ -120,7 +125,29 @@ describe('StaticSite with all options', () => {
   });
 
   test('adds files to the same ConfigMap', () => {
-    expect(Object.keys(objectOf(aSite(aChart(), props), 'ConfigMap', 'site-files').data)).toEqual(['etc_static-site_nginx.conf', 'srv_site_robots.txt']);
+    expect(Object.keys(objectOf(aSite(aChart(), props), 'ConfigMap', 'site-files').data)).toEqual(['etc_static-site_ipv6.conf', 'etc_static-site_nginx.conf', 'srv_site_robots.txt']);
+  });
+});
+
+describe('StaticSite in its cluster', () => {
+  test.each([[[IpFamily.IPV4], ['listen 8080']], [[IpFamily.IPV6], ['listen 8080', 'listen [::]:8080']]])('with %j has %j', (ipFamilies, listen) => {
+    const { data } = objectOf(aSite(aChartOn(ClusterProfile.of({ ipFamilies }))), 'ConfigMap', 'site-files');
+    expect(Object.values(data).join().match(/(listen|include) [^;]+/g)).toEqual(listen);
+  });
+
+  test('warns of an exposed path without basePath', () => {
+    const expose = anIngress(IngressController.traefik(), { path: '/docs' });
+    expect([undefined, '/docs/', '/'].map((basePath) => warningsOf(aSite(aChart(), { expose, basePath })))).toEqual([[expect.stringContaining('set basePath')], [], []]);
+  });
+
+  test('has sticky sessions', () => {
+    expect(objectOf(aSite(aChart(), { sessionAffinityTimeout: Duration.minutes(5) }), 'Service', 'site').spec.sessionAffinity).toBe('ClientIP');
+  });
+
+  test('accepts a public key with a reason', () => {
+    const files = { '/usr/share/nginx/html/config.json': FileSource.text('{ "apiKey": "pk-4f9d2c71b8e3" }') };
+    expect(() => aSite(aChart(), { files })).toThrow('noSecrets');
+    expect(() => objectsOf(aSite(aChart(), { files, noSecrets: { apiKey: 'identifies the project' } }))).not.toThrow();
   });
 });
 
@@ -142,6 +169,13 @@ describe('StaticSite with invalid props', () => {
     ['a redirect to a javascript URL', { redirects: { '/a': 'javascript:alert(1)' } },
       'redirects: /a must go to a path such as \'/new\' or to a URL such as \'https://example.com/new\', got \'javascript:alert(1)\''],
     ['a redirect of a probe\'s path', { redirects: { '/readyz': '/a' } }, 'redirects: /readyz is reserved for probes: use another path'],
+    ['a redirect to itself with a query', { redirects: { '/a': '/a?b' } }, 'redirects: /a is part of a redirect loop, through \'/a?b\': correct one of them'],
+    ['nginx syntax in the base path', { basePath: '/a;' }, `basePath ${PLAIN} '/a;'`],
+    ['another exposed path', { basePath: '/doc', expose: anIngress(IngressController.traefik(), { path: '/docs' }) },
+      'expose: path \'/docs\' is outside of the basePath \'/doc\', so all requests would get status 404: use the same path for both'],
+    ['an extension without a dot', { contentTypes: { apk: 'a/b' } }, 'contentTypes: a key must be a file such as \'/feed\' or an extension such as \'.apk\', got \'apk\''],
+    ['an invalid media type', { contentTypes: { '/a': 'json' } }, 'contentTypes: /a must be a media type such as \'application/json\', got \'json\''],
+    ['the header ETag for a path', { pathHeaders: { '/a': { ETag: 'a' } } }, 'pathHeaders: /a: ETag is set by nginx, got \'a\': leave it out'],
     ['the header Server', { headers: { Server: 'mine' } }, 'headers: Server is set by nginx, got \'mine\': leave it out'],
     ['the header Cache-Control', { headers: { 'Cache-Control': 'no-store' } }, 'headers: Cache-Control is set by nginx, got \'no-store\': leave it out, and use cacheForever'],
     ['a variable of nginx in a header', { headers: { 'X-Id': '$request_id' } },
@@ -153,7 +187,7 @@ describe('StaticSite with invalid props', () => {
     ['an invalid Content-Security-Policy', { headers: { 'Content-Security-Policy': '\'self\'' } },
       'headers: Content-Security-Policy must be directives such as "default-src \'self\'; frame-ancestors \'none\'", got \'\'self\'\''],
     ['a duplicate header', { headers: { 'X-Id': 'a', 'x-id': 'b' } }, 'headers: x-id is given twice: leave one of them out'],
-    ['the prop port', { port: 80 } as any, 'unknown prop \'port\': leave it out, or use one of image, folder, files, singlePage, notFoundPage, cacheForever, headers, redirects, name, replicas, autoscaling, maxUnavailable, rollout, expose, resources, security, scheduling, imagePull, metadata'],
+    ['the prop port', { port: 80 } as any, 'unknown prop \'port\': leave it out, or use one of image, folder, files, singlePage, notFoundPage, cacheForever, headers, redirects, basePath, cleanUrls, contentTypes, pathHeaders, accessLog, noSecrets, sessionAffinityTimeout, name, replicas, autoscaling, maxUnavailable, rollout, expose, resources, security, scheduling, imagePull, metadata'],
   ])('%s is rejected', (_, props, error) => {
     expect(() => aSite(aChart(), props)).toThrow(new Error(`[shop/site] ${error}`));
   });

@@ -73,5 +73,5 @@ export function resolveSnapshotDrill(scope: Construct, given: SnapshotDrill, pla
     () => checkSecurity(check, 'backup.drill.security', security),
     () => StorageClass._check(check, 'backup.drill.storageClass', storageClass),
   );
-  return { command, image, security, schedule, resources, storageClassName: storageClass._emit(scope) };
+  return { command, image, security, schedule, resources, storageClassName: storageClass._emitTemporary(scope, 'backup.drill.storageClass') };
 }

@@ -4,7 +4,7 @@ import { Check, Defaults, copyOf } from '../core';
 import { Fields, emitShared } from '../manifest';
 import { AwsEbsOptions, awsEbs } from './aws-ebs';
 import { AzureDiskOptions, azureDisk } from './azure-disk';
-import { ClaimNeeds, checkDefaultClass, installedDriver } from './cluster-storage';
+import { CLUSTER_STORAGE, ClaimNeeds, checkDefaultClass, installedDriver } from './cluster-storage';
 import { GcePdOptions, gcePd } from './gce-pd';
 import { Preset, ResolvedClass, sortParameters, resolvePreset } from './preset';
 
@@ -122,6 +122,24 @@ export class StorageClass {
       });
     }
     return name;
+  }
+
+  /**
+   * Like `_emit`, for temporary volumes. Without a default class in the cluster, they get a copy of the preset in `PatternDefaults` that deletes
+   * its disks. `prop`: the name of the class in error messages.
+   *
+   * @internal
+   */
+  public _emitTemporary(scope: Construct, prop: string): string | undefined {
+    if (!this.isDefault || CLUSTER_STORAGE.of(scope).hasDefaultClass !== false) {
+      return this._emit(scope);
+    }
+    const { storageClass } = Defaults.of(scope).each<{ storageClass?: StorageClass }>('storageClass');
+    const [check, preset] = [new Check(scope), storageClass?.preset];
+    check.that(preset !== undefined, `${prop} is missing, and the cluster has no default StorageClass: name a class with the reclaim policy Delete`);
+    const name = `${resolvePreset(check, preset!).name}-temporary`;
+    CLUSTER_STORAGE.note(scope, prop, name);
+    return new StorageClass({ ...preset!, options: { ...preset!.options, name, retain: false } })._emit(scope);
   }
 }
 

@@ -72,7 +72,7 @@ describe('the metrics of snapshots', () => {
 
   test('are scraped like the app', () => {
     const chart = anApp({ metrics, backup: { store, drill } });
-    expect(alertsOf(chart, 'queue-backup-metrics')).toEqual([...BACKUP_ALERTS, 'RestoreDrillFailed', 'RestoreDrillTooOld']);
+    expect(alertsOf(chart, 'queue-backup-metrics')).toEqual([...BACKUP_ALERTS, 'RestoreDrillFailed', 'RestoreDrillMissing', 'RestoreDrillTooOld']);
     expect(objectOf(chart, 'PodMonitor', 'queue-backup-metrics').metadata.labels.release).toBe('main');
   });
 

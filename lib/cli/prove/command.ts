@@ -120,7 +120,7 @@ function connect({ options, warn }: Invocation, namespace: string): KubectlCall 
   };
 }
 
-/** Aborts the signal at the time limit, or when the process is asked to end. */
+/** Aborts the signal at the time limit, or at one of SIGNALS. */
 async function untilStopped<T>({ options, warn }: Invocation, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(new Error(`stopped by --timeout after ${options.timeout}`)), secondsOf(options, 'timeout') * 1000);

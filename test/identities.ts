@@ -1,6 +1,7 @@
 import { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { isDeepStrictEqual } from 'util';
+import { immutableFields } from '../lib/updates';
 
 /** Kind, name and construct path of each object, without hashes. */
 export function identities(construct: IConstruct): string[] {
@@ -13,24 +14,10 @@ export function names(objects: any[]): string[] {
   return objects.map(({ kind, metadata }) => `${kind} ${metadata.name.replace(/(-[0-9a-f]{10})+$/, '')}`);
 }
 
-/** The fields of each kind that the API server doesn't change. @see https://github.com/kubernetes/kubernetes/tree/master/pkg/apis */
-const IMMUTABLE: { [kind: string]: string[] } = {
-  ClusterRoleBinding: ['roleRef'],
-  Deployment: ['spec.selector'],
-  Job: ['spec.template', 'spec.selector', 'spec.completionMode', 'spec.podFailurePolicy'],
-  PersistentVolumeClaim: ['spec.accessModes', 'spec.storageClassName', 'spec.volumeMode', 'spec.volumeName'],
-  RoleBinding: ['roleRef'],
-  Secret: ['type'],
-  Service: ['spec.clusterIP', 'spec.loadBalancerClass'],
-  StatefulSet: ['spec.selector', 'spec.serviceName', 'spec.podManagementPolicy', 'spec.volumeClaimTemplates'],
-  StorageClass: ['provisioner', 'parameters', 'reclaimPolicy', 'volumeBindingMode'],
-  VolumeAttributesClass: ['driverName', 'parameters'],
-};
-
 /** The immutable fields of all objects. An object whose name ends with a digest is replaced by another one. */
 export function immutable(objects: any[]): any {
   return Object.fromEntries(objects.filter(({ metadata }) => !/-[0-9a-f]{10}$/.test(metadata.name)).map((object) => [`${object.kind} ${object.metadata.name}`,
-    Object.fromEntries((IMMUTABLE[object.kind] ?? []).map((path) => [path, path.split('.').reduce((value, key) => value?.[key], object)]))]));
+    Object.fromEntries(immutableFields(object).map((path) => [path, path.split('.').reduce((value, key) => value?.[key], object)]))]));
 }
 
 /** What an apply of later objects over earlier ones fails with, as `StatefulSet orders: spec.serviceName`. */

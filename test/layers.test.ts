@@ -7,6 +7,7 @@ const LIB = join(__dirname, '..', 'lib');
 const LAYERS: { [folder: string]: string[] } = {
   'objects': [],
   'reachability': ['objects'],
+  'updates': ['objects', 'reachability'],
   'core': [],
   'manifest': ['core'],
   'config': ['core', 'manifest'],
@@ -27,7 +28,8 @@ const LAYERS: { [folder: string]: string[] } = {
   'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
   'defaults': ['core', 'exposure', 'migration', 'network', 'pod', 'storage'],
   // the public API
-  'cli': ['.', 'objects'],
+  'cli': ['.', 'objects', 'reachability', 'updates'],
+  'jest': ['cli', 'objects', 'updates'],
 };
 
 const SOURCES = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts') && file !== 'index.ts');

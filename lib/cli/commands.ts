@@ -9,5 +9,6 @@ export interface CommandEntry {
 
 /** All subcommands, in the order of the help. */
 export const COMMANDS: CommandEntry[] = [
+  { name: 'diff', summary: 'Shows what an update restarts, loses or cuts off, and what Kubernetes rejects', load: () => import('./diff/command') },
   { name: 'prove', summary: 'Test failover and durability of a database or broker on your cluster', load: () => import('./prove/command') },
 ];

@@ -1,0 +1,65 @@
+import type { KubeObject } from '../../objects';
+import { ObjectSet, idOf, inNamespace, isVersioned, namespaceOf, wasApplied } from '../../updates';
+import { InputError } from '../command';
+import type { ClusterReader } from '../input/cluster';
+
+/** The resources whose removal has a rule, and those that rules read as context. */
+const RELATED = [
+  'ConfigMap', 'Secret', 'Service', 'ServiceAccount', 'PersistentVolumeClaim', 'DaemonSet.apps', 'Deployment.apps', 'StatefulSet.apps', 'CronJob.batch',
+  'HorizontalPodAutoscaler.autoscaling', 'PodDisruptionBudget.policy', 'Ingress.networking.k8s.io', 'NetworkPolicy.networking.k8s.io',
+  'Gateway.gateway.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io', 'GRPCRoute.gateway.networking.k8s.io', 'Cluster.postgresql.cnpg.io',
+  'Database.postgresql.cnpg.io', 'StorageClass.storage.k8s.io',
+];
+/** The labels that name an application. The first label that an object has counts. */
+const APPLICATION_LABELS = ['app.kubernetes.io/part-of', 'app.kubernetes.io/instance', 'release', 'app.kubernetes.io/name', 'app'];
+
+interface Scope {
+  readonly namespace: string;
+  readonly selector?: string;
+  readonly warn: (line: string) => void;
+}
+
+/** Returns the objects of the cluster that the manifests replace, and the other objects in their namespaces. */
+export function liveObjects(cluster: ClusterReader, manifests: KubeObject[], scope: Scope): { previous: KubeObject[]; others: KubeObject[] } {
+  const placed = manifests.map((object) => inNamespace(object, scope.namespace));
+  const namespaces = new Set<string>(placed.length > 0 ? placed.flatMap(({ metadata }) => metadata.namespace ?? []) : [scope.namespace]);
+  const declared = new Set(placed.map(idOf));
+  const list = (selector?: string) => [...namespaces].flatMap((namespace) => listPermitted(cluster, RELATED, { ...scope, namespace, selector }))
+    .filter((object) => !declared.has(idOf(object)) && !isVersioned(object));
+  const [found, rest] = [cluster.find(manifests, scope.namespace), list()];
+  const removed = (scope.selector ? list(scope.selector) : ofSameApplication(rest, [...placed, ...found]))
+    .filter((object) => object.metadata.namespace && wasApplied(object));
+  const ids = new Set(removed.map(idOf));
+  // controllers may add keys to their Secrets in the same update
+  const others = rest.filter((object) => !ids.has(idOf(object)) && !['ConfigMap', 'Secret'].includes(object.kind));
+  return { previous: [...found, ...removed], others };
+}
+
+function listPermitted(cluster: ClusterReader, resources: string[], scope: Scope): KubeObject[] {
+  try {
+    return cluster.list(resources, scope.namespace, scope.selector);
+  } catch (error) {
+    if (!(error instanceof InputError && error.message.includes('(Forbidden)'))) {
+      throw error;
+    }
+    if (resources.length > 1) {
+      return resources.flatMap((resource) => listPermitted(cluster, [resource], scope));
+    }
+    scope.warn(`warning: listing ${resources[0]} in ${scope.namespace} is forbidden, so only those in the manifests are compared`);
+    return [];
+  }
+}
+
+/** A cluster doesn't record which manifests an object is from. The evidence is the Helm release, a label, or a Service of the manifests. */
+function ofSameApplication(candidates: KubeObject[], known: KubeObject[]): KubeObject[] {
+  const applications = new Set(known.flatMap((object) => applicationOf(object) ?? []));
+  const unlabelled = new ObjectSet(candidates.filter((object) => applicationOf(object) === undefined));
+  const served = new Set(new ObjectSet(known).ofType('Service').flatMap((service) => unlabelled.behind(service)));
+  return candidates.filter((object) => served.has(object) || applications.has(applicationOf(object)!));
+}
+
+function applicationOf(object: KubeObject): string | undefined {
+  const labels = { ...object.spec?.template?.metadata?.labels, ...object.metadata.labels };
+  const [release, key] = [object.metadata.annotations?.['meta.helm.sh/release-name'], APPLICATION_LABELS.find((label) => labels[label])];
+  return release || key ? JSON.stringify([namespaceOf(object), release ?? [key, labels[key!]]]) : undefined;
+}

@@ -1,0 +1,61 @@
+import type { KubeObject } from '../objects';
+import { EFFECTS } from './catalog';
+import { Finding, withoutContent } from './finding';
+import { idOf } from './object-set';
+import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
+import { configuration } from './rules/configuration';
+import { duplicates, ignoredChanges } from './rules/ignored';
+import { jobs } from './rules/jobs';
+import { networkPolicies } from './rules/network-policies';
+import { rejections } from './rules/rejections';
+import { removals } from './rules/removals';
+import { admission, rollout } from './rules/rollout';
+import { routes } from './rules/routes';
+import { disruptionBudgets, scaling } from './rules/scaling';
+import { services } from './rules/services';
+import { majorVersions } from './rules/versions';
+import { volumes } from './rules/volumes';
+import { Change, Update, UpdateOptions, updateOf } from './update';
+
+/** The rules for one object that exists before and after the update. */
+const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] =
+  [rejections, volumes, majorVersions, scaling, rollout, admission, services, ignoredChanges, cloudNativePg];
+/** The rules that compare all objects. */
+const SET_RULES: ((update: Update) => Iterable<Finding>)[] =
+  [removals, configuration, routes, networkPolicies, jobs, disruptionBudgets, duplicates, cloudNativePgNames];
+
+/** An object that an update adds, changes or removes. */
+export interface ObjectChange {
+  readonly action: 'added' | 'changed' | 'removed';
+  readonly object: KubeObject;
+  readonly fields: string[];
+}
+
+/** The consequences of an update. */
+export interface UpdateReport {
+  readonly findings: Finding[];
+  readonly objects: ObjectChange[];
+}
+
+/** Returns what an apply of the manifests restarts, recreates, loses or cuts off, and what Kubernetes rejects. The order of the objects is irrelevant. */
+export function analyzeUpdate(previous: KubeObject[], manifests: KubeObject[], options: UpdateOptions = {}): UpdateReport {
+  const update = updateOf(sortedBy(previous, idOf), sortedBy(manifests, idOf), options);
+  const findings = [
+    ...update.changes.flatMap((change) => OBJECT_RULES.flatMap((rule) => [...rule(change, update)])),
+    ...SET_RULES.flatMap((rule) => [...rule(update)]),
+  ];
+  const unique = sortedBy([...new Map(findings.map((found) => [JSON.stringify(found), found])).values()], ({ object }) => idOf(object));
+  const entry = (action: ObjectChange['action'], object: KubeObject, fields: string[] = []) => ({ action, object: withoutContent(object), fields });
+  return {
+    findings: Object.keys(EFFECTS).flatMap((effect) => unique.filter((found) => found.effect === effect)),
+    objects: [
+      ...update.added.map((object) => entry('added', object)),
+      ...update.changes.filter(({ fields }) => fields.length > 0).map(({ after, fields }) => entry('changed', after, fields)),
+      ...update.removed.map((object) => entry('removed', object)),
+    ],
+  };
+}
+
+function sortedBy<T>(items: T[], keyOf: (item: T) => string): T[] {
+  return items.map((item) => ({ item, key: keyOf(item) })).sort((a, b) => Number(a.key > b.key) - Number(a.key < b.key)).map(({ item }) => item);
+}

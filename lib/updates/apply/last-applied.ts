@@ -1,0 +1,64 @@
+import { KubeObject, isMap } from '../../objects';
+
+/** The annotation in which a client-side apply records the manifest. */
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** The field managers of tools that deploy manifests. Controllers use server-side apply too, but their fields remain. */
+const DEPLOYMENT_TOOL = /^(kubectl|helm|helm-controller|kustomize-controller|argocd-.*|kapp|pulumi-kubernetes.*|terraform.*)$/i;
+/** Keys that the cluster and `kubectl rollout restart` add to templates. */
+const ASSIGNED_KEY = /^((batch\.kubernetes\.io\/)?(controller-uid|job-name)|kubectl\.kubernetes\.io\/restartedAt)$/;
+const ASSIGNED_FIELDS = new Map([['Job', ['selector']], ['PersistentVolumeClaim', ['volumeName', 'storageClassName']], ['Service', ['nodePort']]]);
+
+/** Whether an object was read from a cluster. */
+export const isLive = ({ metadata }: KubeObject): boolean => Boolean(metadata.uid);
+
+/** Whether a live object is from a manifest, and not from a controller. */
+export function wasApplied(object: KubeObject): boolean {
+  return !object.metadata.ownerReferences?.length && (recorded(object) !== undefined || appliers(object).length > 0);
+}
+
+/** Returns the fields of an object that its previous manifest had. */
+export function lastApplied(object: KubeObject): KubeObject {
+  if (!isLive(object)) {
+    return object;
+  }
+  const { apiVersion, kind, metadata: { managedFields } } = object;
+  const fields = recorded(object) ?? (managedFields ? owned(object, appliers(object).map(({ fieldsV1 }) => fieldsV1 ?? {})) : unassigned(object));
+  return { apiVersion, kind, metadata: {}, ...fields };
+}
+
+function recorded({ metadata }: KubeObject): object | undefined {
+  try {
+    return { ...JSON.parse(metadata.annotations[LAST_APPLIED]) };
+  } catch {
+    return undefined;
+  }
+}
+
+function appliers({ metadata: { managedFields } }: KubeObject): any[] {
+  const entries = (Array.isArray(managedFields) ? managedFields : []).filter((entry) => entry && !entry.subresource);
+  const tools = entries.filter(({ manager }) => DEPLOYMENT_TOOL.test(manager));
+  return tools.length > 0 ? tools : entries.filter(({ operation }) => operation === 'Apply');
+}
+
+/** Returns the part of a value that is in field sets. @see https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management */
+function owned(value: any, sets: any[]): any {
+  const entries = sets.flatMap((set) => Object.entries(set));
+  const within = (matches: (key: string) => boolean) => entries.filter(([key]) => matches(key)).map(([, set]) => set);
+  if (sets.length === 0 || entries.length === 0) {
+    return sets.length === 0 ? undefined : value;
+  }
+  if (Array.isArray(value)) {
+    return value.flatMap((item) => owned(item, within((key) => key.startsWith('k:')
+      ? Object.entries(JSON.parse(key.slice(2))).every(([field, wanted]) => item[field] === wanted)
+      : key === `v:${JSON.stringify(item)}`)) ?? []);
+  }
+  return !isMap(value) ? value : Object.fromEntries(Object.entries(value)
+    .map(([field, item]) => [field, owned(item, within((key) => key === `f:${field}`))]).filter(([, item]) => item !== undefined));
+}
+
+/** For the output of `kubectl get`, which has no `managedFields`. */
+function unassigned(object: KubeObject): object {
+  return JSON.parse(JSON.stringify(object), (key, value) =>
+    ASSIGNED_KEY.test(key) || ASSIGNED_FIELDS.get(object.kind)?.includes(key) || (isMap(value) && Object.keys(value).length === 0) ? undefined : value);
+}

@@ -1,0 +1,55 @@
+import { KubeObject, podTemplateOf, typeOf } from '../objects';
+
+const CLUSTER_SCOPED = new Set([
+  'APIService', 'ClusterRole', 'ClusterRoleBinding', 'CSIDriver', 'CustomResourceDefinition', 'GatewayClass', 'IngressClass', 'Namespace', 'Node',
+  'MutatingWebhookConfiguration', 'PersistentVolume', 'PriorityClass', 'RuntimeClass', 'StorageClass', 'ValidatingAdmissionPolicy',
+  'ValidatingAdmissionPolicyBinding', 'ValidatingWebhookConfiguration', 'VolumeAttributesClass', 'VolumeSnapshotClass', 'VolumeSnapshotContent',
+]);
+
+/** Returns an object with the namespace that the apply gives it. */
+export function inNamespace(object: KubeObject, fallback: string | undefined): KubeObject {
+  const namespace = CLUSTER_SCOPED.has(typeOf(object)) ? undefined : object.metadata.namespace || fallback;
+  return { ...object, metadata: { ...object.metadata, namespace } };
+}
+
+/** Returns the namespace, or `default`. */
+export const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace || 'default';
+
+/** Returns the identity of the object with a type and a name. The API version is no part of it. */
+export const idFor = (type: string, namespace: string, name: string): string => `${type}/${CLUSTER_SCOPED.has(type) ? '' : namespace}/${name}`;
+
+/** Returns the identity of an object. */
+export const idOf = (object: KubeObject): string => idFor(typeOf(object), namespaceOf(object), object.metadata.name ?? `${object.metadata.generateName}*`);
+
+/** The objects of a cluster at one time. */
+export class ObjectSet {
+  /** The objects with a pod template. */
+  public readonly workloads: KubeObject[];
+  private readonly byId: Map<string, KubeObject>;
+  private readonly byType = new Map<string, KubeObject[]>();
+
+  constructor(public readonly all: KubeObject[]) {
+    this.byId = new Map(all.map((object) => [idOf(object), object]));
+    this.workloads = all.filter(podTemplateOf);
+  }
+
+  public get(id: string): KubeObject | undefined {
+    return this.byId.get(id);
+  }
+
+  public ofType(...types: string[]): KubeObject[] {
+    return types.flatMap((type) => {
+      if (!this.byType.has(type)) {
+        this.byType.set(type, this.all.filter((object) => typeOf(object) === type));
+      }
+      return this.byType.get(type)!;
+    });
+  }
+
+  /** Returns the workloads whose pods a Service selects. */
+  public behind(service: KubeObject): KubeObject[] {
+    const selector = Object.entries(service.spec?.selector ?? {});
+    return selector.length === 0 ? [] : this.workloads.filter((workload) => namespaceOf(workload) === namespaceOf(service)
+      && selector.every(([key, value]) => (workload.spec.template ?? workload).metadata?.labels?.[key] === value));
+  }
+}

@@ -1,0 +1,25 @@
+import { typeOf } from '../../objects';
+import { Finding, finding } from '../finding';
+import { Update, hookOf } from '../update';
+
+/** The hooks that run in an update, as opposed to those for the installation, tests and deletion. */
+const IN_UPDATE = /upgrade|Sync\b/;
+
+/** Jobs that an apply starts. */
+export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): Iterable<Finding> {
+  yield* added.filter((object) => typeOf(object) === 'Job' && !object.spec.suspend).map((job) => finding('job-runs', job, 'the Job is new, and runs'));
+  // Argo CD and Flux don't apply unchanged manifests
+  if (!hooksChange && added.length + removed.length === 0 && changes.every(({ fields }) => fields.length === 0)) {
+    return;
+  }
+  yield* hooks.filter((hook) => typeOf(hook) === 'Job' && IN_UPDATE.test(hookOf(hook)!)).map((job) => finding('job-runs', job, 'the hook is recreated, and runs'));
+  for (const { type, before, after, fields, status } of changes) {
+    if (type === 'Job' && before.spec.suspend && !after.spec.suspend) {
+      yield finding('job-runs', after, 'the Job is resumed');
+    } else if (type === 'Job' && !status && before.spec.ttlSecondsAfterFinished !== undefined) {
+      yield finding('job-runs', after, 'the Job runs again if ttlSecondsAfterFinished has deleted it');
+    } else if (type === 'CronJob' && !after.spec.suspend && fields.some((field) => /^spec\.(suspend|schedule|timeZone)$/.test(field))) {
+      yield finding('job-runs', after, 'a scheduled time since the last run counts as missed, so a Job can start at once', { solution: 'limit this with startingDeadlineSeconds' });
+    }
+  }
+}

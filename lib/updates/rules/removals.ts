@@ -1,0 +1,95 @@
+import { KubeObject, containersOf, displayName, podTemplateOf, typeOf } from '../../objects';
+import { claimNames, claimTemplatesOf, retainVolumes } from '../claims';
+import { differs } from '../differences';
+import { Finding, finding, kubectl, listed } from '../finding';
+import { idOf, namespaceOf } from '../object-set';
+import { imageName } from '../products';
+import type { Update } from '../update';
+import { CNPG_CLUSTER } from './cloudnative-pg';
+
+const KEEP = { 'helm.sh/resource-policy': 'keep', 'argocd.argoproj.io/sync-options': 'Prune=false', 'kustomize.toolkit.fluxcd.io/prune': 'disabled' };
+/** The fields with which the custom resources of operators request volumes. */
+const REQUESTS_STORAGE = /"(volumeClaimTemplates?|persistence|storage|storageClass(Name)?|dataVolumeClaimSpec|volumeSpec|volume)":/;
+
+/** Whether an annotation keeps Helm, Argo CD or Flux from pruning an object. */
+export function isKept({ metadata }: KubeObject): boolean {
+  return Object.entries(KEEP).some(([key, value]) => String(metadata.annotations?.[key]).includes(value));
+}
+
+/** Objects that leave the manifests, or get another name. */
+export function* removals(update: Update): Iterable<Finding> {
+  const candidates = new Set(update.added);
+  for (const object of update.removed) {
+    const loss = lossOf(object, update);
+    const isRunning = podTemplateOf(object) && !['Job', 'CronJob'].includes(object.kind);
+    const successor = loss || isRunning ? successorOf(object, [...candidates]) : undefined;
+    candidates.delete(successor!);
+    if (loss) {
+      yield dataRemoved(object, loss, successor);
+    } else if (successor) {
+      yield finding('recreated', object, `it is replaced by ${displayName(successor)}: pruning stops the old pods before the new pods are ready`,
+        { solution: 'apply without pruning, and delete the old object when the new pods are ready', commands: [kubectl('delete', object)] });
+    } else if (isRunning) {
+      yield finding('pods-stopped', object, 'it leaves the manifests, and pruning stops its pods',
+        { solution: 'check that it has no clients; without pruning, delete it yourself', commands: [kubectl('delete', object)] });
+    } else if (typeOf(object) === 'Service') {
+      const pods = update.before.behind(object);
+      const isRetired = pods.length > 0 && !pods.some((workload) => update.after.get(idOf(workload)) ?? successorOf(workload, update.added));
+      yield finding('service-removed', object, 'it leaves the manifests, and pruning removes its DNS name and addresses',
+        { severity: isRetired ? 'warning' : 'error', solution: 'keep it until no client uses it, then delete it', commands: [kubectl('delete', object)] });
+    }
+  }
+}
+
+/** What the deletion of an object does to data. */
+function lossOf(object: KubeObject, { after }: Update): string | undefined {
+  const { spec, metadata } = object;
+  switch (typeOf(object)) {
+    case 'StatefulSet': {
+      const claims = `the claims ${listed(claimNames(object))}`.trim();
+      return claimTemplatesOf(object).length === 0 ? undefined
+        : spec.persistentVolumeClaimRetentionPolicy.whenDeleted === 'Delete' ? `deletes ${claims}` : `stops its pods, and leaves the data in ${claims} unused`;
+    }
+    case 'PersistentVolumeClaim': {
+      const isAdopted = after.ofType('StatefulSet').some((owner) => namespaceOf(owner) === namespaceOf(object) && claimNames(owner).includes(metadata.name));
+      return isAdopted && isKept(object) ? undefined : 'deletes the claim, and its data unless the reclaim policy is Retain';
+    }
+    case 'PersistentVolume':
+      return spec.persistentVolumeReclaimPolicy === 'Delete' ? 'deletes the volume' : 'makes its data unavailable';
+    case 'VolumeSnapshot':
+      return 'deletes the snapshot, unless its deletion policy is Retain';
+    case 'Namespace':
+      return 'deletes all objects in the namespace, including claims and Secrets';
+    case 'CustomResourceDefinition':
+      return 'deletes all objects of its kind';
+    case CNPG_CLUSTER:
+      return 'deletes its volumes and Secrets';
+    case 'Database.postgresql.cnpg.io':
+      return spec.databaseReclaimPolicy === 'delete' ? 'drops the database' : undefined;
+    default:
+      return typeOf(object) !== object.kind && REQUESTS_STORAGE.test(JSON.stringify(spec)) ? 'can make its operator delete its volumes' : undefined;
+  }
+}
+
+/** The new object that most likely is the same object with another name, namespace or kind. */
+function successorOf(object: KubeObject, added: KubeObject[]): KubeObject | undefined {
+  const images = (workload: KubeObject) => containersOf(podTemplateOf(workload)?.spec).map(({ image }) => imageName(image)).join();
+  const alike = added.filter((other) => podTemplateOf(object)
+    ? !other.kind.endsWith('Job') && images(other) === images(object)
+    : typeOf(other) === typeOf(object) && object.kind !== 'CustomResourceDefinition');
+  const sameKind = alike.filter(({ kind }) => kind === object.kind);
+  return alike.find(({ metadata }) => metadata.name === object.metadata.name) ?? sameKind.find((other) => !differs(object, other, 'spec')) ?? sameKind[0];
+}
+
+function dataRemoved(object: KubeObject, loss: string, successor: KubeObject | undefined): Finding {
+  const { name } = object.metadata;
+  const claims = object.kind === 'PersistentVolumeClaim' ? [name] : typeOf(object) === CNPG_CLUSTER ? ['-l', `cnpg.io/cluster=${name}`] : claimNames(object);
+  const [protect, command] = claims.length > 0
+    ? ['retain its volumes', retainVolumes(object, claims)]
+    : ['exclude it from pruning', kubectl('annotate', object, ...Object.entries(KEEP).map((pair) => pair.join('=')))];
+  const pruning = `pruning${isKept(object) ? ' by a tool that ignores its annotations' : ''} ${loss}`;
+  return successor
+    ? finding('data-renamed', object, `it seems to be replaced by ${displayName(successor)}, which doesn't get its data; ${pruning}`,
+        { solution: `keep its name, namespace and kind, or ${protect} and copy the data`, commands: [command] })
+    : finding('data-removed', object, `it leaves the manifests, and ${pruning}`, { solution: `keep it, or take a backup and ${protect}`, commands: [command] });
+}

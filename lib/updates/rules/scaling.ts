@@ -1,0 +1,103 @@
+import { KubeObject, containersOf, selects } from '../../objects';
+import { claimNames, membersOf } from '../claims';
+import { Finding, finding, kubectl, listed } from '../finding';
+import { hasController } from '../library-objects';
+import { ObjectSet, idOf, namespaceOf } from '../object-set';
+import { productOf } from '../products';
+import type { Change, Update } from '../update';
+
+const SCALABLE = ['Deployment', 'StatefulSet'];
+const field = 'spec.replicas';
+
+/** Changes of the number of pods. */
+export function* scaling(change: Change, update: Update): Iterable<Finding> {
+  const { type, before, after, manifest, fields } = change;
+  if (!SCALABLE.includes(type) || !fields.some((path) => /^spec\.(replicas|ordinals)/.test(path))) {
+    return;
+  }
+  const [from, to] = [before.spec.replicas, after.spec.replicas];
+  const isOmitted = (manifest.spec?.replicas ?? null) === null;
+  // the autoscaler owns the field as soon as it has scaled
+  if (isOmitted && update.serverSide && isAutoscaled(before, update.before)) {
+    return;
+  }
+  if (isOmitted && from > to) {
+    yield finding('replicas-reset', after, `replicas leaves the manifest, so the apply scales from ${from} pods to 1`, update.serverSide
+      ? { field, solution: 'keep replicas until an autoscaler has changed it' }
+      : { field, solution: 'remove replicas from the last applied configuration first', commands: [kubectl('apply edit-last-applied', after)] });
+  } else if (from !== to && isAutoscaled(after, update.after)) {
+    yield finding('replicas-reset', after, `the apply sets replicas from ${from} to ${to}, although an autoscaler manages it`, { field, solution: 'leave replicas out of the manifest' });
+  } else if (from !== to) {
+    yield to === 0
+      ? finding('pods-stopped', after, `it is scaled from ${from} to 0 pods`, { field, solution: 'keep at least one pod while it has clients' })
+      : finding('scaled', after, `it is scaled from ${from} to ${to}`, { field });
+  }
+  yield* type === 'StatefulSet' ? removedMembers(change, update) : [];
+}
+
+function isAutoscaled(workload: KubeObject, objects: ObjectSet): boolean {
+  return objects.ofType('HorizontalPodAutoscaler', 'ScaledObject.keda.sh').some((scaler) => namespaceOf(scaler) === namespaceOf(workload)
+    && scaler.spec.scaleTargetRef?.name === workload.metadata.name && (scaler.spec.scaleTargetRef.kind ?? 'Deployment') === workload.kind);
+}
+
+function* removedMembers({ before, after }: Change, update: Update): Iterable<Finding> {
+  const kept = new Set([...membersOf(after), ...claimNames(after, before.spec.volumeClaimTemplates)]);
+  const claims = claimNames(before).filter((claim) => !kept.has(claim));
+  if (claims.length > 0 && after.spec.persistentVolumeClaimRetentionPolicy.whenScaled === 'Delete') {
+    yield finding('claims-deleted', after, `the claims ${listed(claims)} are deleted with their pods, because whenScaled is Delete`, {
+      solution: 'move their data first, or set whenScaled to Retain in the manifest and in the cluster',
+      commands: [kubectl('patch', after, '-p', '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}')],
+    });
+  }
+  const members = membersOf(before);
+  const [remaining, majority] = [members.filter((member) => kept.has(member)).length, Math.floor(members.length / 2) + 1];
+  if (members.length === 0 || remaining >= majority) {
+    return;
+  }
+  const message = `it keeps ${remaining} of ${members.length} members, fewer than the majority of ${majority}`;
+  if (hasController(after, update.after)) {
+    yield finding('below-quorum', after, `${message}; the controller removes them safely only if no member fails meanwhile`,
+      { field, severity: 'warning', solution: 'take a backup, and apply when all members are ready', commands: [kubectl('get', after)] });
+  } else if (members.length > 1 || after.spec.replicas > 0) {
+    const isLikely = needsQuorum(before, update.before);
+    yield finding('below-quorum', after, `${message}, so a program that needs a quorum stops`, {
+      field,
+      severity: isLikely ? 'error' : 'warning',
+      solution: 'remove one member at a time, first from the membership of the program, then from the StatefulSet',
+      commands: [kubectl('scale', after, `--replicas=${members.length - 1}`)],
+    });
+  }
+}
+
+/** A manifest doesn't declare a quorum. Its signs are a known product, a node for each member, or a PodDisruptionBudget. */
+function needsQuorum(statefulSet: KubeObject, objects: ObjectSet): boolean {
+  const pod = statefulSet.spec.template?.spec;
+  const isProtected = pod?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined
+    || objects.ofType('PodDisruptionBudget').some((budget) => covers(budget, statefulSet));
+  return containersOf(pod).some(({ image }) => productOf(image)?.hasQuorum) || (statefulSet.spec.replicas > 2 && isProtected);
+}
+
+function covers(budget: KubeObject, workload: KubeObject): boolean {
+  return namespaceOf(budget) === namespaceOf(workload) && budget.spec.selector && selects(budget.spec.selector, workload.spec.template?.metadata?.labels);
+}
+
+/** PodDisruptionBudgets that allow no eviction after the update. */
+export function* disruptionBudgets({ before, after }: Update): Iterable<Finding> {
+  for (const budget of after.ofType('PodDisruptionBudget').filter((candidate) => blocksDrains(candidate, after))) {
+    const previous = before.get(idOf(budget));
+    if (!previous || !blocksDrains(previous, before)) {
+      yield finding('drain-blocked', budget, 'it allows no eviction, so node drains hang', { solution: 'use maxUnavailable: 1, or run more pods' });
+    }
+  }
+}
+
+function blocksDrains(budget: KubeObject, objects: ObjectSet): boolean {
+  const { minAvailable, maxUnavailable } = budget.spec;
+  if (minAvailable === undefined) {
+    return Number.parseInt(maxUnavailable) === 0;
+  }
+  const covered = objects.ofType(...SCALABLE).filter((workload) => covers(budget, workload));
+  const pods = covered.reduce((sum, { spec }) => sum + spec.replicas, 0);
+  const required = typeof minAvailable === 'string' ? Math.ceil(Number.parseInt(minAvailable) * pods / 100) : minAvailable;
+  return pods > 0 && required >= pods && !covered.some((workload) => isAutoscaled(workload, objects));
+}

@@ -1,0 +1,59 @@
+import { KubeObject, podTemplateOf } from '../../objects';
+import { claimTemplatesOf, dataMounts } from '../claims';
+import { Finding, finding, kubectl } from '../finding';
+import { componentOf } from '../library-objects';
+import { POSTGRESQL, Product, Version, imageName, productOf, versionOf } from '../products';
+import type { Change } from '../update';
+
+/** Before this version, the major version of PostgreSQL had two numbers. */
+const POSTGRESQL_10 = 10;
+
+/** Another major version, or another product, on existing data. */
+export function* majorVersions({ before, after }: Change): Iterable<Finding> {
+  const [old, next] = [before, after].map(serversOf);
+  for (const { name, image } of old) {
+    const successor = next.find((server) => server.name === name) ?? (name === old[0].name ? next[0] : undefined);
+    const [product, nextProduct] = [image, successor?.image].map(productOf);
+    const [from, to] = [image, successor?.image].map(versionOf);
+    if (product && nextProduct && product.name !== nextProduct.name) {
+      yield finding('major-version', after, `${nextProduct.name} gets the data of ${product.name}`, { solution: 'create a second workload with another name, and migrate the data' });
+    } else if (from && to && ((product && nextProduct) || imageName(image) === imageName(successor!.image))) {
+      yield* versionChange(after, name, product, from, to);
+    }
+  }
+}
+
+/** The containers with persistent data. The labels of this library name the product and version of any image. */
+function serversOf(workload: KubeObject): { name: string; image: string }[] {
+  const [containers, { labels }] = [podTemplateOf(workload)?.spec.containers ?? [], workload.metadata];
+  if (/^(database|broker)$/.test(componentOf(workload) ?? '') && claimTemplatesOf(workload).length > 0 && labels['app.kubernetes.io/version']) {
+    return [{ name: containers[0]?.name, image: `${labels['app.kubernetes.io/name']}:${labels['app.kubernetes.io/version']}` }];
+  }
+  const mounting = [...new Set(dataMounts(workload).map(({ container }) => container))];
+  return mounting.length === 0 && claimTemplatesOf(workload).length > 0 ? containers : mounting;
+}
+
+function* versionChange(workload: KubeObject, container: string, product: Product | undefined, from: Version, to: Version): Iterable<Finding> {
+  const hasSeries = product?.hasSeries || (product === POSTGRESQL && from[0] < POSTGRESQL_10);
+  const [majors, minors] = [to[0] - from[0], hasSeries ? (to[1] ?? NaN) - (from[1] ?? NaN) : 0];
+  // a tag of one number is often the number of a build
+  if ((!majors && !minors) || (!product && from[1] === undefined)) {
+    return;
+  }
+  const [old, next] = [from, to].map(([major, minor]) => hasSeries && minor !== undefined ? `${major}.${minor}` : major);
+  const change = `${product?.name ?? `the container ${container}`} changes from version ${old} to ${next}`;
+  if (product === POSTGRESQL) {
+    yield finding('major-version', workload, `${change}, which doesn't start on the existing data`, {
+      solution: 'create a second database with the new version, and copy the data with a dump or logical replication',
+      commands: [`${kubectl('exec', workload, '-c', container, '--', 'pg_dumpall', '-U', 'postgres')} > dump.sql`],
+    });
+  } else if ((majors || minors) < 0) {
+    yield finding('major-version', workload, `${change}, which may not read the data of a newer version`,
+      { severity: product ? 'error' : 'warning', solution: 'keep the version, or restore a backup of the older version into new volumes' });
+  } else if (product?.isStepwise && !majors && minors > 1) {
+    yield finding('major-version', workload, `${change}, which skips a release series`, { solution: `upgrade to ${from[0]}.${from[1]! + 1} first` });
+  } else {
+    yield finding('major-version', workload, `${change}, which may convert the data so that a rollback is impossible`,
+      { severity: product && majors ? 'error' : 'warning', solution: 'take a backup, and check the upgrade path in the release notes' });
+  }
+}

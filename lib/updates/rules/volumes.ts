@@ -1,0 +1,81 @@
+import { claimNames, claimPairs, claimTemplatesOf, dataMounts, growth, retainVolumes, sizeOf } from '../claims';
+import { differs, valueAt } from '../differences';
+import { Finding, finding, kubectl, kubectlIn } from '../finding';
+import { rejectedFields } from '../immutable-fields';
+import { hasController } from '../library-objects';
+import { idFor } from '../object-set';
+import type { Change, Update } from '../update';
+
+const SIZE = 'spec.resources.requests.storage';
+const RETENTION = [
+  'spec.persistentVolumeClaimRetentionPolicy.whenDeleted', 'spec.persistentVolumeClaimRetentionPolicy.whenScaled', 'spec.persistentVolumeReclaimPolicy',
+];
+
+/** Changes of claims, claim templates and their mounts. */
+export function* volumes(change: Change, update: Update): Iterable<Finding> {
+  const { type, before, after } = change;
+  yield* replacements(change, update);
+  yield* mounts(change);
+  yield* type === 'PersistentVolumeClaim' ? resize(change, update) : [];
+  yield* RETENTION.filter((field) => differs(before, after, field) && valueAt(after, field) === 'Delete').map((field) =>
+    finding('retention-weakened', after, `${field} becomes Delete`, { field, solution: 'keep Retain, unless the data has a backup or can be rebuilt' }));
+}
+
+/** A request may shrink after an expansion that has failed. */
+const isAboveCapacity = ({ after, status }: Change) => growth(status?.capacity?.storage, sizeOf(after)) > 0;
+
+function* replacements(change: Change, update: Update): Iterable<Finding> {
+  const { type, before, after } = change;
+  for (const [old, next] of claimPairs(before, after)) {
+    const [name, claims] = type === 'StatefulSet' ? [`the claim template ${old.metadata.name}`, claimNames(before, [old])] : ['the claim', [old.metadata.name]];
+    const copy = hasController(after, update.after) && before.spec.replicas > 1
+      ? 'replace one member after the other (docs/storage.md)' : 'copy the data to new claims';
+    const details = { solution: `keep the previous value, or retain the volumes and ${copy}`, commands: claims.length > 0 ? [retainVolumes(before, claims)] : [] };
+    if (growth(sizeOf(old), sizeOf(next)) < 0 && !isAboveCapacity(change)) {
+      yield finding('volume-shrunk', after, `${name} shrinks from ${sizeOf(old)} to ${sizeOf(next)}, which only a new, empty volume can do`, details);
+    }
+    if (differs(old, next, 'spec.storageClassName') && rejectedFields(change).length > 0) {
+      const [from, to] = [old, next].map(({ spec }) => spec.storageClassName === undefined ? 'the default class' : `'${spec.storageClassName}'`);
+      yield finding('storage-class-changed', after, `${name} changes from ${from} to ${to}, and a volume of another class starts empty`, details);
+    }
+  }
+}
+
+function* resize(change: Change, update: Update): Iterable<Finding> {
+  const { before, after, status } = change;
+  const [bytes, storageClass] = [growth(sizeOf(before), sizeOf(after)), update.after.get(idFor('StorageClass', '', after.spec.storageClassName))];
+  const invalid = (problem: string, solution: string, ...commands: string[]) =>
+    finding('invalid-update', after, `${SIZE} ${problem}`, { field: SIZE, solution, commands });
+  if (bytes < 0 && !isAboveCapacity(change)) {
+    yield invalid('can\'t be less than the capacity of the volume', `keep ${sizeOf(before)}`);
+  } else if (bytes > 0 && status?.phase === 'Pending') {
+    yield invalid('can\'t change while the claim isn\'t bound', 'wait until it is bound', kubectl('wait', after, '--for=jsonpath={.status.phase}=Bound'));
+  } else if (bytes > 0 && after.spec.storageClassName === '') {
+    yield invalid('can\'t grow without a StorageClass', 'copy the data to a larger claim');
+  } else if (bytes > 0 && storageClass && !storageClass.allowVolumeExpansion) {
+    yield invalid(`can't grow, because the StorageClass ${storageClass.metadata.name} doesn't allow it`, 'allow expansion, if the driver supports it',
+      kubectl('patch', storageClass, '-p', '{"allowVolumeExpansion":true}'));
+  } else if (bytes > 0) {
+    const condition = storageClass ? '' : ', if its StorageClass has allowVolumeExpansion';
+    yield finding('volume-expanded', after, `the volume grows from ${sizeOf(before)} to ${sizeOf(after)}${condition}; it can't shrink again`, { field: SIZE });
+  }
+}
+
+function* mounts({ before, after }: Change): Iterable<Finding> {
+  const [old, next] = [before, after].map(dataMounts);
+  const details = { solution: 'keep the previous claim and mount, or copy the data before the apply', commands: [kubectlIn(after, 'get', 'pvc')] };
+  const isOf = (source: string, whole: string) => source.endsWith(whole);
+  const dropped = claimTemplatesOf(before).filter((template) => !claimPairs(before, after).some(([kept]) => kept === template))
+    .map(({ metadata }) => `claim template ${metadata.name}`);
+  yield* dropped.map((source) => finding('volume-replaced', after, `the ${source} is removed or renamed, so new pods start without its data`, details));
+  for (const { source, path, container } of old.filter((mount) => !dropped.some((template) => isOf(mount.source, template)))) {
+    const successor = next.find((mount) => mount.path === path && mount.container.name === container.name);
+    const remaining = next.filter((mount) => isOf(source, mount.source));
+    if (successor ? successor.source !== source : remaining.length === 0) {
+      yield finding('volume-replaced', after, `${path} is ${successor ? `the ${successor.source} instead of` : 'no longer'} the ${source}, so new pods start without its data`, details);
+    } else if (!successor && !remaining.some((mount) => old.some((known) => known.path === mount.path))) {
+      yield finding('volume-replaced', after, `the ${source} moves from ${path} to ${remaining[0].path}`,
+        { severity: 'warning', solution: 'check that the program uses the new path: files at the previous path are lost with the pod' });
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import { KubeObject, typeOf } from '../objects';
+import type { PluginBehaviour } from '../reachability';
+import { isLive, lastApplied } from './apply/last-applied';
+import { merged } from './apply/merge';
+import { fill } from './apply/pod-defaults';
+import { stored } from './apply/stored';
+import { differences } from './differences';
+import { ObjectSet, idOf, inNamespace } from './object-set';
+
+/** How manifests are applied. */
+export interface UpdateOptions {
+  /** The namespace of objects without one. */
+  readonly namespace?: string;
+  /** Whether the apply is server-side. */
+  readonly serverSide?: boolean;
+  readonly networkPlugin?: PluginBehaviour;
+  /** Other objects in the cluster, which remain as they are. */
+  readonly others?: KubeObject[];
+}
+
+/** An object that exists before and after an update. */
+export interface Change {
+  readonly type: string;
+  /** The object as the API server stores it. */
+  readonly before: KubeObject;
+  /** The object after the apply, if the API server accepts it. */
+  readonly after: KubeObject;
+  /** The previous manifest, without defaults. */
+  readonly applied: KubeObject;
+  /** The new manifest, without defaults. */
+  readonly manifest: KubeObject;
+  /** The paths of the fields that change. */
+  readonly fields: string[];
+  /** Undefined unless the object is from a cluster. */
+  readonly status?: any;
+}
+
+/** The input of all rules. */
+export interface Update {
+  readonly before: ObjectSet;
+  readonly after: ObjectSet;
+  readonly changes: Change[];
+  readonly added: KubeObject[];
+  readonly removed: KubeObject[];
+  /** Objects that Helm or Argo CD create for each update. */
+  readonly hooks: KubeObject[];
+  /** Whether a hook differs from its previous manifest. */
+  readonly hooksChange: boolean;
+  /** Definitions that a later, different definition overwrites. */
+  readonly overwritten: KubeObject[];
+  readonly serverSide: boolean;
+  readonly networkPlugin?: PluginBehaviour;
+}
+
+/** Returns the Helm or Argo CD phases in which an object is created, if it is a hook. */
+export const hookOf = ({ metadata: { annotations } }: KubeObject): string | undefined => annotations?.['argocd.argoproj.io/hook'] ?? annotations?.['helm.sh/hook'];
+
+/** Simulates the apply of manifests over previous manifests, or over objects from a cluster. */
+export function updateOf(previous: KubeObject[], manifests: KubeObject[], options: UpdateOptions = {}): Update {
+  const { namespace, serverSide = false, networkPlugin, others = [] } = options;
+  const [earlier, later] = [previous, manifests].map((objects) => objects.map((object) => inNamespace(object, namespace)));
+  const [old, next] = [earlier.filter(({ metadata }) => metadata.name), later].map((objects) => new Map(objects.map((object) => [idOf(object), object])));
+  const regular = [...next].filter(([, object]) => !hookOf(object));
+  const changes = regular.filter(([id]) => old.has(id)).map(([id, manifest]) => changeOf(old.get(id)!, manifest, serverSide));
+  const added = regular.filter(([id]) => !old.has(id)).map(([, object]) => stored(object));
+  const removed = [...old].filter(([id, object]) => !next.has(id) && !hookOf(object)).map(([, object]) => stored(object));
+  const hooks = [...next.values()].filter(hookOf).map(stored);
+  const unchanged = others.map(stored);
+  return {
+    before: new ObjectSet([...changes.map(({ before }) => before), ...removed, ...hooks, ...unchanged]),
+    after: new ObjectSet([...changes.map(({ after }) => after), ...added, ...hooks, ...unchanged]),
+    overwritten: later.filter((object) => object.metadata.name && differences(object, next.get(idOf(object))).length > 0),
+    hooksChange: hooks.map(idOf).some((id) => old.has(id) && changeOf(old.get(id)!, next.get(id)!, serverSide).fields.length > 0),
+    changes, added, removed, hooks, serverSide, networkPlugin,
+  };
+}
+
+function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolean): Change {
+  const [type, before, applied] = [typeOf(manifest), stored(previous), lastApplied(previous)];
+  const after = stored(merged(before, applied, manifest));
+  if (type === 'Service' && after.spec.type !== 'ExternalName') {
+    fill(after.spec, { clusterIP: before.spec.clusterIP, ipFamilies: before.spec.ipFamilies });
+  }
+  // the patch strategy `retainKeys`
+  if (type === 'Deployment' && !serverSide && after.spec.strategy.type === 'Recreate' && !manifest.spec?.strategy?.rollingUpdate) {
+    delete after.spec.strategy.rollingUpdate;
+  }
+  const fields = differences(before, after, '', type === 'StatefulSet' || type === 'DaemonSet').filter((field) => field !== 'apiVersion');
+  return { type, before, after, applied, manifest, fields, status: isLive(previous) ? previous.status ?? {} : undefined };
+}
+
+/** Returns the changed fields of the pod template, relative to it. */
+export function templateChanges({ type, fields }: Change): string[] {
+  const prefix = type === 'CronJob' ? 'spec.jobTemplate.spec.template.' : 'spec.template.';
+  return fields.filter((field) => field.startsWith(prefix) && field !== `${prefix}spec.serviceAccount`)
+    .map((field) => field.slice(prefix.length).replace(/^spec\./, ''));
+}

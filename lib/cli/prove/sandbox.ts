@@ -13,6 +13,7 @@ const DEFAULT_OBJECTS = /^(serviceaccount\/default|configmap\/(kube-root-ca\.crt
 /** Records about objects, which expire by themselves. */
 const RECORDS = /^events(\.events\.k8s\.io)?$|\.metrics\.k8s\.io$/;
 const DELETION_SECONDS = 300;
+const PROVISIONING_SECONDS = 60;
 const NAMED_OBJECTS = 5;
 
 /** The namespace of a run, and the PersistentVolumes that are provisioned for it. */
@@ -51,7 +52,11 @@ export class Sandbox {
 
   /** Deletes everything that the run has created. Each step is tried regardless of the others. Returns what remains. */
   public async close(): Promise<string[]> {
-    const steps: [string, () => Promise<string[]>][] = this.state === 'untouched' ? [] : [
+    if (this.state === 'untouched') {
+      return [];
+    }
+    await this.awaitProvisioning();
+    const steps: [string, () => Promise<string[]>][] = [
       [`the objects in the namespace ${this.namespace}`, () => this.deleteObjects()],
       [`the PersistentVolumes of the namespace ${this.namespace}`, () => this.deleteVolumes()],
     ];
@@ -93,6 +98,12 @@ export class Sandbox {
         throw new InputError(`the StorageClass '${found.metadata.name}' retains its volumes, and you may not patch PersistentVolumes to delete them: set --storage-class to another class`);
       });
     }
+  }
+
+  /** A volume that is being provisioned would appear after the clean-up. One that takes longer has probably failed. */
+  private async awaitProvisioning(): Promise<void> {
+    const isProvisioning = ({ metadata, status }: KubeObject) => status.phase === 'Pending' && metadata.annotations?.['volume.kubernetes.io/storage-provisioner'];
+    await this.waiting.until('new volumes', PROVISIONING_SECONDS, async () => !(await this.list('pvc')).some(isProvisioning)).catch(() => {});
   }
 
   /** Starts the deletions, and returns the objects that still existed. */

@@ -82,7 +82,6 @@ describe('the Cluster', () => {
 
 describe('databases and roles', () => {
   test.each([
-    [DatabasePrivileges.OWNER, { inRoles: ['app'] }],
     [DatabasePrivileges.READ_WRITE, { inRoles: ['pg_read_all_data', 'pg_write_all_data'] }],
     [DatabasePrivileges.READ_ONLY, { inRoles: ['pg_read_all_data'] }],
     [DatabasePrivileges.REPLICATION, { inRoles: ['pg_read_all_data'], replication: true }],

@@ -1,7 +1,7 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import {
-  BackupStore, ClaimRetention, CloudNativePgDatabaseProps, ClusterBackup, ClusterProfile, Credentials, PatternDefaults, PostgresImage,
-  PostgresVersion, PostgresqlEngineProps, RecoveryTarget, ReplicatedDatabaseProps, RestoreSource,
+  BackupStore, ClaimRetention, CloudNativePgDatabaseProps, ClusterBackup, ClusterProfile, Credentials, DatabasePrivileges, PatternDefaults,
+  PostgresImage, PostgresVersion, PostgresqlEngineProps, RecoveryTarget, ReplicatedDatabaseProps, RestoreSource,
 } from '../../lib';
 import { PASSPHRASE, aStore } from '../backup/given';
 import { aChart, aDatabase, aWebApp, mysql, objectsOf } from '../given';
@@ -77,6 +77,10 @@ const INVALID: Row[] = [
   ['an import with the same name', imported({ name: 'orders' }), 'importFrom has the same name \'orders\', so both would have the same pods and Role: use another name'],
   ['an import from a newer major', imported({ engine: postgresqlWith({ version: PostgresVersion.of('18.1') }) }),
     'importFrom runs PostgreSQL 18.1, which pg_dump of 17.12 can\'t read: use the same major version, or a newer one'],
+  ['a second owner', cluster({ databases: [{ name: 'a', users: [{ name: 'b', privileges: DatabasePrivileges.OWNER }] }] }),
+    'privileges of user \'b\' are \'owner\', which CloudNativePG doesn\'t support: use read-only or read-write or replication'],
+  ['an import without an extension', imported({ engine: postgresqlWith({ extensions: [{ name: 'pg_cron' }] }) }),
+    'importFrom has the extension \'pg_cron\', without which the import fails: add it to extensions of the engine'],
   ['an import with another owner', imported({ databases: [{ name: 'orders', owner: 'app' }] }),
     'importFrom has the database \'orders\' with the owner \'app\', which apps couldn\'t connect to: declare both in databases'],
 ];

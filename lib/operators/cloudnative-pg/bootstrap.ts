@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import type { OperatorPods } from '..';
 import { RecoveryTargetType } from '../../backup';
 import { Check } from '../../core';
+import type { Engine } from '../../engines';
 import { PostgresInitdb, PostgresqlEngine } from '../../engines/postgresql';
 import { Peer } from '../../network';
 import { ReplicatedDatabase, isAdditionalUser, warnAboutDefaultDatabase } from '../../replicated';
@@ -57,7 +58,7 @@ function recoveryFields(check: Check, settings: Settings, application: object): 
   };
 }
 
-function checkImport(scope: Construct, { name, logins, restoreFrom, server: { version } }: Settings, source: ReplicatedDatabase): void {
+function checkImport(scope: Construct, { name, logins, restoreFrom, props, server: { version } }: Settings, source: ReplicatedDatabase): void {
   const check = new Check(scope);
   check.instance('importFrom', source, ReplicatedDatabase, 'new ReplicatedDatabase()');
   const { engine, logins: imported } = source._cluster;
@@ -71,5 +72,11 @@ function checkImport(scope: Construct, { name, logins, restoreFrom, server: { ve
     () => check.each(imported.filter((login) => !isAdditionalUser(login)), ({ database, username }) =>
       check.that(logins.some((login) => !isAdditionalUser(login) && login.database === database && login.username === username),
         `importFrom has the database '${database}' with the owner '${username}', which apps couldn't connect to: declare both in databases`)),
+    () => check.each(extensionsOf(engine), (extension) => check.that(extensionsOf(props.engine).includes(extension),
+      `importFrom has the extension '${extension}', without which the import fails: add it to extensions of the engine`)),
   );
+}
+
+function extensionsOf(engine: Engine): string[] {
+  return (engine as PostgresqlEngine).props.extensions?.map(({ name }) => name) ?? [];
 }

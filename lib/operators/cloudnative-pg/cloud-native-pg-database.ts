@@ -27,7 +27,8 @@ const METRICS = { name: 'metrics', port: 9187 };
  *       storage: { size: Size.gibibytes(50) },
  *     });
  *
- * To replace a running `ReplicatedDatabase`, use another name and `importFrom`.
+ * The Secret `<name>-app` belongs to the database with the cluster's name, or else to the first of `databases`. That must remain the same database,
+ * with the same owner. To replace a running `ReplicatedDatabase`, use another name and `importFrom`.
  */
 export class CloudNativePgDatabase extends Construct implements IDatabase {
   /** The name of the `Cluster`. */

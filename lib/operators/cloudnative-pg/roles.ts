@@ -1,6 +1,5 @@
 import type { Check } from '../../core';
 import { DatabasePrivileges, checkReservedNames } from '../../engines';
-import { unlessEmpty } from '../../pod';
 import { Login, SettingsWithLogins, checkUserSupport, inObjectName, isAdditionalUser } from '../../replicated';
 import type { CloudNativePgDatabaseProps } from './props';
 
@@ -12,16 +11,19 @@ export interface Roles {
 
 const RESERVED = { product: 'CloudNativePG', databases: ['postgres', 'template0', 'template1'], users: ['postgres', 'streaming_replica', 'public', 'none'] };
 const READ = 'pg_read_all_data';
-/** The operator runs no GRANT on tables. Predefined roles apply to all databases, so pg_hba.conf confines each user to its own. */
-const PREDEFINED_ROLES = {
-  [DatabasePrivileges.READ_ONLY]: [READ], [DatabasePrivileges.READ_WRITE]: [READ, 'pg_write_all_data'], [DatabasePrivileges.REPLICATION]: [READ],
-};
+/**
+ * The operator runs no GRANT on tables. Predefined roles apply to all databases, so pg_hba.conf confines each user to its own. OWNER is missing: the
+ * operator can't make sessions act as the owner, which then couldn't read the tables that such a user creates.
+ */
+const PREDEFINED_ROLES = new Map([
+  [DatabasePrivileges.READ_ONLY, [READ]], [DatabasePrivileges.READ_WRITE, [READ, 'pg_write_all_data']], [DatabasePrivileges.REPLICATION, [READ]],
+]);
 const NO_LIMIT = -1;
 
 export function resolveRoles(check: Check, { databases }: CloudNativePgDatabaseProps, settings: SettingsWithLogins): Roles {
   const { name, logins: declared, restoreFrom } = settings;
   check.all(
-    () => checkUserSupport(check, RESERVED.product, declared, { privileges: Object.values(DatabasePrivileges), connectionLimit: true }),
+    () => checkUserSupport(check, RESERVED.product, declared, { privileges: [...PREDEFINED_ROLES.keys()], connectionLimit: true }),
     () => check.each(['pg_', 'cnpg_'], (userPrefix) => checkReservedNames(check, { accounts: declared, users: [] }, { ...RESERVED, userPrefix })),
     () => check.each(declared, ({ generated, username }) => check.that(!generated || !restoreFrom?.facts.standby,
       `the password of '${username}' is generated, and a standby has the passwords of its source: use Credentials.fromSecret() with a copy of the source's Secret`)),
@@ -44,7 +46,7 @@ export function managedRoles({ logins, application }: Roles): object[] {
     inherit: true,
     connectionLimit: login.connectionLimit ?? NO_LIMIT,
     replication: login.privileges === DatabasePrivileges.REPLICATION || undefined,
-    inRoles: unlessEmpty(membershipsOf(login, logins)),
+    inRoles: login.privileges && PREDEFINED_ROLES.get(login.privileges),
     // `bootstrap` names the Secret of the application's owner
     passwordSecret: login === application ? undefined : { name: login.secretName },
   }));
@@ -54,11 +56,4 @@ export function managedRoles({ logins, application }: Roles): object[] {
 export function hbaRules({ logins }: Roles, requiresTls: boolean): string[] {
   const type = requiresTls ? 'hostssl' : 'host';
   return [...logins.map(({ database, username }) => `${type} "${database}" "${username}" all scram-sha-256`), 'host all all all reject'];
-}
-
-function membershipsOf({ privileges, database }: Login, logins: Login[]): string[] {
-  if (privileges === DatabasePrivileges.OWNER) {
-    return logins.filter((other) => other.database === database && !isAdditionalUser(other)).map(({ username }) => username);
-  }
-  return privileges === undefined ? [] : PREDEFINED_ROLES[privileges];
 }

@@ -1,5 +1,7 @@
+export * from './bootstrap-job';
 export * from './deprecated-web-app-props';
 export * from './one-off-job';
+export * from './plain-config-map';
 export * from './program-props';
 export * from './run-once';
 export * from './scheduled-job';

@@ -1,4 +1,4 @@
-import type { AppConfig, FileSource, Variable } from '../config';
+import { AppConfig, EnvFrom, FileSource, Variable } from '../config';
 import type { HelperContainer, ImagePull, Lifecycle, Metadata, PodDns, Resources, Scheduling, Security, Volume } from '../pod';
 import type { Account } from '../workload';
 
@@ -29,7 +29,8 @@ export interface ProgramProps {
   readonly args?: string[];
 
   /**
-   * Environment variables with plain values, not secrets. `$(NAME)` refers to any other variable of the container.
+   * Environment variables with plain values, not secrets. `$(NAME)` refers to any other variable of the container, and `$$(NAME)`
+   * is that text itself. All other dollars are literal. With the default user, `HOME` is `/tmp`, except in a `OneOffJob` and a `Migration`.
    *
    * @default - none
    */
@@ -58,8 +59,9 @@ export interface ProgramProps {
   readonly config?: AppConfig[];
 
   /**
-   * Variables, options and files that look like secrets but aren't, each with a reason: `{ MAX_TOKENS: 'a number' }`. For an unnamed value in a
-   * command or a probe, use the key `command`, `args`, `startup`, `readiness` or `liveness`.
+   * Variables, options and files that look like secrets but aren't, each with a reason: `{ MAX_TOKENS: 'a number' }`. For a whole file or
+   * directory, use its path in the container. For an unnamed value in a command or a probe, use the key `command`, `args`, `startup`,
+   * `readiness` or `liveness`.
    *
    * @default - none
    */
@@ -131,7 +133,7 @@ export interface ProgramProps {
   readonly init?: HelperContainer[];
 
   /**
-   * Native sidecar containers. They start before the init containers, and stop after the main container.
+   * Native sidecar containers. They start before the init containers unless they have `startAfter`, and stop after the main container.
    *
    * @default - none
    */
@@ -145,9 +147,51 @@ export interface ProgramProps {
   readonly lifecycle?: Lifecycle;
 
   /**
-   * Additional labels and pod annotations.
+   * Additional labels, and annotations of the objects and the pods.
    *
    * @default - the recommended labels
    */
   readonly metadata?: Metadata;
+
+  /**
+   * Secrets and ConfigMaps whose keys all become environment variables. `env`, `variables` and later entries take precedence.
+   *
+   * @default - none
+   */
+  readonly envFrom?: EnvFrom[];
+
+  /**
+   * The working directory of the program.
+   *
+   * @default - the image's `WORKDIR`
+   */
+  readonly workingDir?: string;
+
+  /**
+   * Whether the standard input stays open, for programs with a console.
+   *
+   * @default false
+   */
+  readonly stdin?: boolean;
+
+  /**
+   * Whether the program gets a terminal.
+   *
+   * @default false
+   */
+  readonly tty?: boolean;
+
+  /**
+   * Whether the containers of a pod see each other's processes, so that a sidecar can send signals to the program.
+   *
+   * @default false
+   */
+  readonly shareProcessNamespace?: boolean;
+
+  /**
+   * The types of pod conditions that a controller must set before a pod is ready.
+   *
+   * @default - none
+   */
+  readonly readinessGates?: string[];
 }

@@ -1,14 +1,16 @@
-import { Duration, Size } from 'cdk8s';
+import { ApiObject, Duration, Size } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { AppConfig, Configuration, PlainText } from '../config';
+import { AppConfig, Configuration, PlainText, renderEnvFrom } from '../config';
 import { Attempt, CONTENT, Check, Labels, attempt, digest } from '../core';
 import { setPropHints } from '../manifest';
 import {
   ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle, ResolvedPort,
-  ResolvedResources, ResolvedSecurity, Volumes, checkCommand, checkMetadata, checkPull, checkScheduling, mountConfigurations, resolveDns,
-  resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity, zonesOf,
+  ResolvedResources, ResolvedSecurity, Volumes, applyMetadata, checkCommand, checkPull, checkScheduling, homeOf, mountConfigurations,
+  renderContainerSecurity, resolveDns, resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity, zonesOf,
 } from '../pod';
 import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, checkAdoptedPods } from '../workload';
+import { checkProcessProps, checkReferences, warnOfScratchRequest } from './program-checks';
 import type { ProgramProps } from './program-props';
 import { propHints } from './prop-hints';
 
@@ -22,7 +24,7 @@ export interface ProgramRole {
   readonly preStopSleep: Duration;
   /** Whether recreated pods keep their names, as in a StatefulSet. */
   readonly hasStableNames?: boolean;
-  /** Whether it is a Job that is named by its template. Its ConfigMaps have the fixed names of earlier releases: with others it would run again. */
+  /** Whether it is a Job that is named by its template. It keeps the defaults and ConfigMap names of earlier releases, or it would run again. */
   readonly runsOnce?: boolean;
   /** The existing pods to adopt. */
   readonly adopted?: AdoptedPods;
@@ -31,7 +33,7 @@ export interface ProgramRole {
 }
 
 /** The workload that runs a program. */
-interface Workload {
+interface Workload extends Construct {
   readonly pod: PodTemplate;
   exempt(): void;
 }
@@ -60,6 +62,7 @@ export class Program {
   private readonly lifecycle: Attempt<ResolvedLifecycle>;
   private readonly account: Attempt<ResolvedAccount | undefined>;
   private readonly configuration: Attempt<Configuration>;
+  private readonly envFrom: Attempt<k8s.EnvFromSource[]>;
   private readonly sharedConfigurations: Attempt<Configuration[]>;
   private readonly mounts: Attempt<Mount[]>;
   private readonly helpers: Attempt<ResolvedHelper[]>;
@@ -76,11 +79,13 @@ export class Program {
     this.security = this.attempt(() => resolveSecurity(scope, 'security', props.security));
     this.lifecycle = this.attempt(() => this.resolveLifecycle());
     this.configuration = this.attempt(() => new Configuration(scope, { name: `${name}-files`, labels, hasFixedName: role.runsOnce }, props, plain));
+    this.envFrom = this.attempt(() => renderEnvFrom(scope, 'envFrom', props.envFrom));
+    this.attempt(() => checkProcessProps(check, props));
     this.sharedConfigurations = this.attempt(() => this.resolveSharedConfigurations());
     this.volumes = new Volumes(scope, role.hasStableNames === true);
     this.mounts = this.attempt(() => this.volumes.mounts('volumes', props.volumes ?? {}));
     this.helpers = this.attempt(() => this.resolveHelpers());
-    this.resources = this.attempt(() => resolveResources(scope, props.resources, role.container ?? PROGRAM, { scratch: this.volumes.scratch }));
+    this.resources = this.attempt(() => this.resolveResources());
     this.attempt(() => this.volumes.checkLimits(this.resources.get()));
     this.podOptions = this.attempt(() => this.resolvePodOptions());
     setPropHints(scope, () => propHints(this.containerName));
@@ -94,6 +99,11 @@ export class Program {
   /** The ports of the sidecars. */
   public get helperPorts(): ResolvedPort[] {
     return this.helpers.get().flatMap(({ options: { ports = [] } }) => ports);
+  }
+
+  /** Returns the ports that the probes of the main container can use. */
+  public probedPorts(own: ContainerPort[]): ContainerPort[] {
+    return [...own, ...this.helpers.isValid ? this.helperPorts : []];
   }
 
   /** The prop of a volume that only one pod can mount, if there is one. */
@@ -125,9 +135,11 @@ export class Program {
   public workload(ports: ContainerPort[], { startup, readiness, liveness, exemptions }: ResolvedHealth): ProgramPodProps {
     this.validate();
     this.plain.done();
-    const { image, command, args, metadata, volumes } = this.props;
+    const { image, command, args, metadata, volumes, workingDir, stdin, tty, security = {} } = this.props;
     const { user, group, supplementalGroups, writableRoot } = this.security.get();
     const { preStop, postStart, graceSeconds } = this.lifecycle.get();
+    // a role with its own container runs a known program, which needs no home directory
+    const homeFor = (id = user) => this.role.runsOnce || this.role.container ? undefined : homeOf(id);
     return {
       name: this.name,
       labels: this.labels,
@@ -137,7 +149,7 @@ export class Program {
       user,
       terminationGrace: Duration.seconds(graceSeconds),
       account: this.account.get(),
-      helpers: this.helpers.get().map(({ options }) => options),
+      helpers: this.helpers.get().map(({ options }) => ({ ...options, home: homeFor(options.securityContext?.runAsUser) })),
       changeablePorts: [...ports, ...this.helpers.get().flatMap(({ options }) => options.ports ?? [])],
       ownTmp: volumes?.[TMP] !== undefined,
       exemptions,
@@ -146,7 +158,11 @@ export class Program {
         env: this.configuration.get().env,
         resources: this.resources.get(),
         ports: ports.length > 0 ? ports : undefined,
-        image, command, args, preStop, postStart, writableRoot, startup, readiness, liveness,
+        sidecarPorts: this.helperPorts.map((port) => ({ ...port, isOfSidecar: true })),
+        envFrom: this.envFrom.get(),
+        home: homeFor(),
+        securityContext: renderContainerSecurity(security),
+        image, command, args, workingDir, stdin, tty, preStop, postStart, writableRoot, startup, readiness, liveness,
       },
     };
   }
@@ -163,6 +179,7 @@ export class Program {
     if (mounted.some(({ configMap }) => configMap !== undefined)) {
       pod.addAnnotations(() => ({ [CONTENT]: digest(mounted.map((configuration) => configuration.digest())) }));
     }
+    checkReferences(this.scope, pod, ApiObject.of(workload));
     workload.exempt();
   }
 
@@ -182,10 +199,19 @@ export class Program {
     const name = this.attempt(() => check.dnsLabel('name', this.name, role.reserved));
     const version = this.attempt(() => check.image('image', props.image)).ifValid;
     const selector = this.attempt(() => checkAdoptedPods(check, role.adopted)).ifValid?.podLabels;
-    const { partOf, labels: extra = {} } = checkMetadata(check, 'metadata', props.metadata);
+    const { partOf, labels: extra = {} } = applyMetadata(this.scope, props.metadata);
     check.labels('metadata.labels', extra);
     const instance = name.isValid ? this.name : PLACEHOLDER.labels.instance;
     return new Labels(this.scope, { instance, component: role.component, partOf, version, extra, selector });
+  }
+
+  private resolveResources(): ResolvedResources {
+    const { scope, props, volumes, role: { container = PROGRAM, runsOnce } } = this;
+    const resources = resolveResources(scope, props.resources, container, { scratch: volumes.scratch, capsScratchRequest: !runsOnce });
+    if (runsOnce && props.resources?.ephemeralStorage === undefined) {
+      warnOfScratchRequest(this.check, volumes, resources);
+    }
+    return resources;
   }
 
   private resolveAccount(): ResolvedAccount | undefined {
@@ -218,7 +244,9 @@ export class Program {
       scope, name, labels,
       image: attempt(() => this.check.image('image', props.image)).isValid ? props.image : PLACEHOLDER.image,
       env: this.configuration.ifValid?.env ?? [],
-      mounts: (prop, volumes) => this.volumes.mounts(prop, volumes),
+      mounts: this.volumes.mounts.bind(this.volumes),
+      envFrom: this.envFrom.ifValid,
+      ofImage: { workingDir: props.workingDir, capabilities: this.security.isValid ? props.security?.capabilities : undefined },
       hasFixedNames: this.role.runsOnce,
     }, this.plain);
   }
@@ -230,6 +258,8 @@ export class Program {
       () => checkScheduling(check, 'scheduling', props.scheduling),
       () => resolveDns(check, 'dns', props.dns),
     );
-    return { pull, scheduling, dns };
+    check.that(dns.hostname === undefined || !this.role.hasStableNames, 'dns.hostname is set, but a StatefulSet names each member after its pod: leave it out');
+    const { security, shareProcessNamespace, readinessGates } = props;
+    return { pull, scheduling, dns, security, shareProcessNamespace, readinessGates };
   }
 }

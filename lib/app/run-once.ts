@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import { Check } from '../core';
 import type { ResolvedHealth } from '../pod';
 import { JobWorkload, ProgramPodProps, RepeatProps, RunProps } from '../workload';
+import { resolveJobPolicy } from './job-policy';
 import { Program } from './program';
 import type { ProgramProps } from './program-props';
 
@@ -29,6 +30,42 @@ export interface RunOnceProps extends ProgramProps {
    * @default - indefinitely; a `ScheduledJob` keeps the last three successful and the last three failed Jobs
    */
   readonly keepFor?: Duration;
+
+  /**
+   * The number of pods that must succeed.
+   *
+   * @default - one pod. With `parallelism`, a work queue: the Job is complete when one pod has succeeded and all have ended
+   */
+  readonly completions?: number;
+
+  /**
+   * The number of pods that run at the same time.
+   *
+   * @default - one pod
+   */
+  readonly parallelism?: number;
+
+  /**
+   * Whether each of the `completions` has a number from 0, in the variable `JOB_COMPLETION_INDEX` (`completionMode: Indexed`). `retries` then counts
+   * for each index (`backoffLimitPerIndex`).
+   *
+   * @default false
+   */
+  readonly indexed?: boolean;
+
+  /**
+   * Exit codes of the program that fail the Job without retries (`podFailurePolicy`).
+   *
+   * @default - none
+   */
+  readonly failOnExitCodes?: number[];
+
+  /**
+   * Whether pods that are evicted or preempted are replaced without counting as `retries` (`podFailurePolicy`).
+   *
+   * @default false
+   */
+  readonly ignoreDisruptions?: boolean;
 }
 
 /** `RunOnceProps` with all defaults applied. */
@@ -43,6 +80,8 @@ interface JobOptions {
   readonly repeat?: RepeatProps;
   /** Modifies the pods before the Job is created. */
   readonly adapt?: (pods: ProgramPodProps) => ProgramPodProps;
+  /** Completes the patched CronJob. */
+  readonly afterPatches?: (manifest: any) => any;
 }
 
 /** For the suffixes of `<name>-binding-<target>`, of `<name>-<digest>`, and of the Jobs of a CronJob. */
@@ -59,18 +98,19 @@ export function resolveJob(scope: Construct, id: string, props: RunOnceProps, ki
     component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), runsOnce: kind === 'Job',
   });
   const { deadline = DEADLINE, retries = RETRIES, keepFor } = props;
-  const [, deadlineSeconds, keepForSeconds] = check.all(
+  const [, deadlineSeconds, keepForSeconds, policy] = check.all(
     () => program.validate(),
     () => check.secondsFrom('deadline', deadline, 1),
     () => keepFor && check.seconds('keepFor', keepFor),
+    () => resolveJobPolicy(check, { ...props, retries }, program),
     () => check.integer('retries', retries, 0),
   );
-  return { program, run: { deadlineSeconds, retries, keepForSeconds } };
+  return { program, run: { deadlineSeconds, retries, keepForSeconds, policy } };
 }
 
 /** Creates the Job or the CronJob, with all objects that belong to it. */
-export function createJob(scope: Construct, { program, run }: ResolvedJob, { repeat, adapt = (pods) => pods }: JobOptions = {}): JobWorkload {
-  const workload = new JobWorkload(scope, 'Workload', { ...adapt(program.workload([], NO_PROBES)), run, repeat });
+export function createJob(scope: Construct, { program, run }: ResolvedJob, { adapt = (pods) => pods, ...cron }: JobOptions = {}): JobWorkload {
+  const workload = new JobWorkload(scope, 'Workload', { ...adapt(program.workload([], NO_PROBES)), run, ...cron });
   program.addTo(workload);
   return workload;
 }

@@ -3,7 +3,7 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, checkScope } from '../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
-import { IWorkload, JobWorkload, RepeatProps, checkSchedule, checkTimeZone } from '../workload';
+import { IWorkload, JobWorkload, RepeatProps, checkSchedule, checkTimeZone, warnOfClockChanges } from '../workload';
 import { RunOnceProps, createJob, resolveJob } from './run-once';
 
 /** What happens when a run is due while the previous run is still active. */
@@ -36,7 +36,7 @@ export interface ScheduledJobProps extends RunOnceProps {
   readonly schedule: string;
 
   /**
-   * The IANA time zone of the schedule: `Europe/Berlin`.
+   * The IANA time zone of the schedule: `Europe/Berlin`. A run in an hour that daylight saving time skips or repeats causes a warning.
    *
    * @default 'Etc/UTC'
    */
@@ -78,6 +78,20 @@ export interface ScheduledJobProps extends RunOnceProps {
    * @deprecated use `suspend`
    */
   readonly suspended?: boolean;
+
+  /**
+   * The number of successful Jobs that are kept.
+   *
+   * @default 3
+   */
+  readonly successfulJobsHistoryLimit?: number;
+
+  /**
+   * The number of failed Jobs that are kept.
+   *
+   * @default 3
+   */
+  readonly failedJobsHistoryLimit?: number;
 }
 
 const STARTING_DEADLINE = Duration.hours(1);
@@ -89,7 +103,7 @@ const HISTORY_LIMIT = 3;
 /**
  * A CronJob: a program that runs on a schedule.
  *
- *     new ScheduledJob(chart, 'report', { image: 'ghcr.io/acme/report:1.4.2', schedule: '30 2 * * *', timeZone: 'Europe/Berlin' });
+ *     new ScheduledJob(chart, 'report', { image: 'ghcr.io/acme/report:1.4.2', schedule: '30 4 * * *', timeZone: 'Europe/Berlin' });
  *
  * @see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
  */
@@ -129,6 +143,8 @@ export class ScheduledJob extends Construct implements IWorkload {
 
 function resolveCronSettings(check: Check, props: ScheduledJobProps): RepeatProps {
   const { schedule, timeZone = 'Etc/UTC', concurrencyPolicy = ConcurrencyPolicy.FORBID, startingDeadline = STARTING_DEADLINE, suspend } = props;
+  const { successfulJobsHistoryLimit = HISTORY_LIMIT, failedJobsHistoryLimit = HISTORY_LIMIT } = props;
+  const kept = { successfulJobsHistoryLimit, failedJobsHistoryLimit };
   const [, startingDeadlineSeconds] = check.all(
     () => {
       check.given('schedule', schedule, 'set a cron schedule such as \'30 2 * * *\'');
@@ -138,7 +154,8 @@ function resolveCronSettings(check: Check, props: ScheduledJobProps): RepeatProp
     () => checkTimeZone(check, 'timeZone', timeZone),
     () => check.oneOf('concurrencyPolicy', concurrencyPolicy, Object.values(ConcurrencyPolicy)),
     () => check.boolean('suspend', suspend ?? false),
+    () => check.each(Object.entries(kept), ([prop, limit]) => check.integer(prop, limit, 0)),
   );
-  const kept = { successfulJobsHistoryLimit: HISTORY_LIMIT, failedJobsHistoryLimit: HISTORY_LIMIT };
+  warnOfClockChanges(check, 'schedule', schedule, timeZone);
   return { schedule, timeZone, startingDeadlineSeconds, concurrencyPolicy, suspend, ...kept };
 }

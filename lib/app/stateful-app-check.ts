@@ -5,7 +5,7 @@ import { Health, ResolvedHealth, ResolvedPort } from '../pod';
 import { checkSnapshotSource } from '../storage';
 import {
   MemberUpdate, PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
-  checkServicePorts, checkSomeRemain, toServicePort, tolerated,
+  checkServicePorts, checkSomeRemain, checkVerticalScaling, toServicePort, tolerated,
 } from '../workload';
 import type { Program } from './program';
 import type { StatefulAppProps } from './stateful-app-props';
@@ -39,6 +39,7 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
     () => checkRetention(check, '', props),
     () => checkServicePorts(check, clientPorts().map((port) => toServicePort(port, false))),
     () => checkAdoption(check, props, program, clientPorts().length > 0),
+    () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, allPorts),
   );
   check.each(Object.entries({ backup, restoreFrom }), ([prop, value]) => check.that(value === undefined || program.claims.length > 0,
@@ -49,7 +50,7 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
 function resolveHealth(check: Check, { health }: StatefulAppProps, program: Program, ports: Attempt<ResolvedPort[]>): ResolvedHealth {
   check.given('health', health, 'set probes such as Health.http(\'/readyz\', \'/healthz\')');
   check.instance('health', health, Health, 'a factory such as Health.http(\'/readyz\', \'/healthz\')');
-  return health._resolve(check, program.plain, ports.get());
+  return health._resolve(check, program.plain, program.probedPorts(ports.get()));
 }
 
 function resolveUpdate(check: Check, { members, updateStrategy = UpdateStrategy.rolling() }: StatefulAppProps): MemberUpdate {

@@ -1,7 +1,7 @@
 import type { SnapshotBackup } from '../backup';
 import type { Health, Port } from '../pod';
 import type { SnapshotSource } from '../storage';
-import type { AdoptedStatefulSet, ClaimRetention, Metrics, PodManagementPolicy } from '../workload';
+import { AdoptedStatefulSet, ClaimRetention, Metrics, PodManagementPolicy, VerticalScaling } from '../workload';
 import type { ProgramProps } from './program-props';
 import type { UpdateStrategy } from './update-strategy';
 
@@ -94,4 +94,11 @@ export interface StatefulAppProps extends ProgramProps {
    * @default - nothing is adopted
    */
   readonly adopt?: AdoptedStatefulSet;
+
+  /**
+   * Recommends or sets the requests of the pods, with a VerticalPodAutoscaler (VPA).
+   *
+   * @default - fixed requests
+   */
+  readonly verticalScaling?: VerticalScaling;
 }

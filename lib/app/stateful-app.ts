@@ -5,7 +5,7 @@ import { Check, Labels, attempt, checkScope, quote } from '../core';
 import { recordReadiness } from '../exposure';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
 import { HostSpread, PRE_STOP_SLEEP, ResolvedPort, resolvePorts } from '../pod';
-import { AdoptedStatefulSet, StatefulWorkload, connectionTo, disruptionsOf, emitPodService, toServicePort } from '../workload';
+import { AdoptedStatefulSet, StatefulWorkload, connectionTo, disruptionsOf, emitPodService, emitVerticalScaling, toServicePort } from '../workload';
 import { Program } from './program';
 import { checkStatefulApp } from './stateful-app-check';
 import type { StatefulAppProps } from './stateful-app-props';
@@ -91,6 +91,7 @@ export class StatefulApp extends Construct implements IConnectable {
     this.serviceName = adopted?.hasAddress ? adopted.headlessService : adopted?.service ?? this.name;
     this.service = this.emitService(adopted);
     recordReadiness(this.service, health.readiness, ports);
+    emitVerticalScaling(this, this.statefulSet, this.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports, networkPolicy: this.networkPolicy });
     this.backupCronJob = backup && this.emitBackup(props, program, backup);
   }

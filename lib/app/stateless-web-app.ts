@@ -2,13 +2,14 @@ import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, Labels, attempt, checkScope, quote, warn } from '../core';
 import {
-  Expose, PORT_NAME, ResolvedService, ServiceOptions, emitHeadlessService, emitService, recordReadiness, resolveService, serviceName,
+  Expose, ResolvedService, ServiceOptions, emitHeadlessService, emitService, recordReadiness, resolveService, serviceName,
 } from '../exposure';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
 import { AppProtocol, ContainerKind, Health, PRE_STOP_SLEEP, Port, ResolvedHealth, ResolvedPort, resolvePorts } from '../pod';
 import {
-  AdoptedWebApp, Autoscaling, IWorkload, Metrics, ResolvedRollout, ResolvedScale, Rollout, StatelessWorkload, checkAdoptedService, checkAppMetrics,
-  connectionTo, emitAutoscaler, resolveRollout, resolveScale,
+  AdoptedWebApp, Autoscaling, EventScaling, IWorkload, Metrics, ResolvedRollout, ResolvedScale, Rollout, StatelessWorkload, VerticalScaling,
+  checkAdoptedService, checkAppMetrics, checkVerticalScaling, connectionTo, emitAutoscaler, emitEventScaling, emitVerticalScaling, resolveRollout,
+  resolveScale, scaleExemptions,
 } from '../workload';
 import type { DeprecatedWebAppProps } from './deprecated-web-app-props';
 import { Program } from './program';
@@ -16,7 +17,7 @@ import type { ProgramProps } from './program-props';
 
 /** Props of a `StatelessWebApp`. */
 export interface StatelessWebAppProps extends ProgramProps, DeprecatedWebAppProps {
-  /** The port that the program listens on (`containerPort`). It is named `http`, and port 80 of the Service forwards to it. */
+  /** The port that the program listens on (`containerPort`). The Service forwards to it, by default from port 80. */
   readonly port: number;
 
   /**
@@ -36,7 +37,7 @@ export interface StatelessWebAppProps extends ProgramProps, DeprecatedWebAppProp
   /**
    * Health checks: `readinessProbe`, `livenessProbe` and `startupProbe`.
    *
-   * @default - Health.http('/readyz', '/healthz')
+   * @default - Health.http('/readyz', '/healthz'); Health.tcp() with `AppProtocol.TCP`
    */
   readonly health?: Health;
 
@@ -89,6 +90,27 @@ export interface StatelessWebAppProps extends ProgramProps, DeprecatedWebAppProp
    * @default - nothing is adopted
    */
   readonly adopt?: AdoptedWebApp;
+
+  /**
+   * Scales the pods with a ScaledObject of KEDA: by Kafka lag, a Redis list, a Prometheus query, the time of day or any other trigger.
+   *
+   * @default - a fixed number of pods
+   */
+  readonly eventScaling?: EventScaling;
+
+  /**
+   * Whether the Deployment has no `replicas`, so that an apply keeps the number that your own autoscaler or `kubectl scale` has set.
+   *
+   * @default false
+   */
+  readonly externalScaling?: boolean;
+
+  /**
+   * Recommends or sets the requests of the pods, with a VerticalPodAutoscaler (VPA).
+   *
+   * @default - fixed requests
+   */
+  readonly verticalScaling?: VerticalScaling;
 }
 
 /** The props that only a web app has, with all defaults applied. */
@@ -123,7 +145,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   public readonly disruptionBudget: ApiObject;
   /** The NetworkPolicy of the pods, for ingress and egress. */
   public readonly networkPolicy: NetworkPolicy;
-  /** The HorizontalPodAutoscaler, if there is one. */
+  /** The HorizontalPodAutoscaler or KEDA's ScaledObject, if there is one. */
   public readonly autoscaler?: ApiObject;
   /** The first Ingress, if there is one. */
   public readonly ingress?: ApiObject;
@@ -153,6 +175,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     const own = service.ports.filter(({ name }) => !program.helperPorts.some((other) => other.name === name));
     this.workload = new StatelessWorkload(this, 'Workload', {
       ...program.workload(own, health),
+      exemptions: [...health.exemptions, ...scaleExemptions(scale)],
       rollout,
       replicas: scale.replicas,
       disruptions: scale.disruptions,
@@ -172,6 +195,8 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     ({ ingress: this.ingress, route: this.route, loadBalancer: this.loadBalancer } = props.expose?._emit(this, {
       name: this.name, labels: this.labels, service, serviceObject: this.service, networkPolicy: this.networkPolicy,
     }) ?? {});
+    this.autoscaler ??= scale.eventScaling && emitEventScaling(this, program, scale.eventScaling);
+    emitVerticalScaling(this, this.deployment, program.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports: service.ports, networkPolicy: this.networkPolicy });
     this.endpoint = this.connection(service.target, service.port, service.appProtocol, this.name);
     if (props.replicas === 0) {
@@ -187,7 +212,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   public port(name: string): Connection {
     const check = new Check(this);
     const { ports, target } = this.resolvedService;
-    const clientPorts = ports.filter((port) => port.name !== PORT_NAME && port.name !== target.name && !port.internal);
+    const clientPorts = ports.slice(1).filter((port) => port.name !== target.name && !port.internal);
     const found = clientPorts.find((port) => port.name === name);
     check.that(found !== undefined, `port(${quote(name)}): it has ${clientPorts.map((port) => port.name).join(', ') || 'no additional port for clients'}: add it to ports, or use one of these`);
     return this.connection(found!, found!.servicePort, found!.appProtocol, `${this.name}-${name}`);
@@ -222,14 +247,16 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
 /** Checks all props, and reports the errors of independent props together. */
 function checkWebApp(app: Construct, props: StatelessWebAppProps, program: Program): ResolvedWebApp {
   const check = new Check(app);
-  const { health: probes = Health.of({}), expose } = props;
+  const { health: probes = props.service?.appProtocol === AppProtocol.TCP ? Health.tcp() : Health.of({}), expose } = props;
   const ports = attempt(() => resolvePorts(check, 'ports', props.ports ?? []));
   const adopted = attempt(() => checkAdoptedService(check, props.adopt?.service));
   const service = attempt(() => resolveService(check, props.port, props.service, { own: ports.get(), helpers: program.helperPorts }, adopted.get()));
   const health = attempt(() => {
     check.instance('health', probes, Health, 'a factory such as Health.http(\'/readyz\', \'/healthz\')');
     check.that(expose === undefined || !probes._lacksReadiness, 'health has no readiness probe, but the app is exposed: a pod that can\'t serve would get requests, so add one');
-    return probes._resolve(check, program.plain, service.get().ports.slice(0, ports.get().length + 1));
+    const { ports: [main], target } = service.get();
+    // behind a proxy, `service.appProtocol` may be only the protocol of the proxy
+    return probes._resolve(check, program.plain, [target === main ? main : { ...main, appProtocol: undefined }, ...ports.get(), ...program.helperPorts]);
   });
   const rollout = attempt(() => resolveRollout(check, props.rollout ?? Rollout.rolling(), health.ifValid?.startSeconds));
   const scale = attempt(() => resolveScale(app, props, program.resources.ifValid));
@@ -239,6 +266,7 @@ function checkWebApp(app: Construct, props: StatelessWebAppProps, program: Progr
     ports.get, adopted.get, service.get, health.get, rollout.get, scale.get,
     () => program.checkPods(scale.get().maxPods, rollout.get()),
     () => checkExpose(app, expose),
+    () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, () => service.get().ports),
   );
   return { service: service.get(), health: health.get(), rollout: rollout.get(), scale: scale.get() };

@@ -1,12 +1,13 @@
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { Check, Exemption, attempt, checkScope, warn } from '../core';
+import { Check, attempt, checkScope, warn } from '../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
 import { Health, Port, ResolvedHealth, ResolvedPort, resolvePorts } from '../pod';
 import {
-  AdoptedPods, Autoscaling, IWorkload, Metrics, QueueScaling, ResolvedRollout, ResolvedScale, Rollout, StatelessWorkload, checkAppMetrics,
-  emitAutoscaler, emitQueueScaling, resolveRollout, resolveScale,
+  AdoptedPods, Autoscaling, EventScaling, IWorkload, Metrics, QueueScaling, ResolvedRollout, ResolvedScale, Rollout, StatelessWorkload,
+  VerticalScaling, checkAppMetrics, checkVerticalScaling, emitAutoscaler, emitEventScaling, emitQueueScaling, emitVerticalScaling, resolveRollout,
+  resolveScale, scaleExemptions,
 } from '../workload';
 import { Program } from './program';
 import { ProgramProps } from './program-props';
@@ -83,6 +84,27 @@ export interface WorkerProps extends ProgramProps {
    * @default - nothing is adopted
    */
   readonly adopt?: AdoptedPods;
+
+  /**
+   * Scales the pods with a ScaledObject of KEDA: by Kafka lag, a Redis list, a Prometheus query, the time of day or any other trigger.
+   *
+   * @default - a fixed number of pods
+   */
+  readonly eventScaling?: EventScaling;
+
+  /**
+   * Whether the Deployment has no `replicas`, so that an apply keeps the number that your own autoscaler or `kubectl scale` has set.
+   *
+   * @default false
+   */
+  readonly externalScaling?: boolean;
+
+  /**
+   * Recommends or sets the requests of the pods, with a VerticalPodAutoscaler (VPA).
+   *
+   * @default - fixed requests
+   */
+  readonly verticalScaling?: VerticalScaling;
 }
 
 /** The props that only a worker has, with all defaults applied. */
@@ -95,8 +117,6 @@ interface ResolvedWorker {
 
 /** For the suffix of `<name>-binding-<target>`. */
 const RESERVED_FOR_DERIVED_NAMES = 11;
-/** Linters don't recognise a ScaledObject as an autoscaler. */
-const SCALED_BY_KEDA: Exemption = { kubeScore: 'deployment-replicas', reason: 'KEDA sets them' };
 const NO_PROBES = Health.none('it has no port, and its end says that it failed');
 
 /**
@@ -132,7 +152,7 @@ export class Worker extends Construct implements IWorkload {
     const pods = program.workload(ports, health);
     this.workload = new StatelessWorkload(this, 'Workload', {
       ...pods,
-      exemptions: [...pods.exemptions ?? [], ...(scale.queueScaling === undefined ? [] : [SCALED_BY_KEDA])],
+      exemptions: [...pods.exemptions ?? [], ...scaleExemptions(scale)],
       singleton: props.singleton,
       rollout,
       replicas: scale.replicas,
@@ -148,6 +168,8 @@ export class Worker extends Construct implements IWorkload {
       ? scale.autoscaling && emitAutoscaler(this, this.name, program.labels, scale.autoscaling, program.containerName)
       : emitQueueScaling(this, program, scale.queueScaling);
     const listening = [...ports, ...program.helperPorts];
+    this.autoscaler ??= scale.eventScaling && emitEventScaling(this, program, scale.eventScaling);
+    emitVerticalScaling(this, this.deployment, program.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: program.labels, ports: listening, networkPolicy: this.networkPolicy });
     if (props.replicas === 0) {
       warn(this, 'it has no pods (replicas: 0), so it does no work until it is scaled up');
@@ -171,7 +193,7 @@ function checkWorker(worker: Construct, props: WorkerProps, program: Program): R
   const ports = attempt(() => resolvePorts(check, 'ports', props.ports ?? []));
   const health = attempt(() => {
     check.instance('health', probes, Health, 'a factory such as Health.exec([\'check\'])');
-    return probes._resolve(check, program.plain, ports.get());
+    return probes._resolve(check, program.plain, program.probedPorts(ports.get()));
   });
   const rollout = attempt(() => resolveRollout(check, strategy, health.ifValid?.startSeconds));
   const scale = attempt(() => singleton === true ? resolveSingleton(check, props) : resolveScale(worker, props, program.resources.ifValid));
@@ -182,13 +204,14 @@ function checkWorker(worker: Construct, props: WorkerProps, program: Program): R
     () => check.that(singleton !== true || rollout.get().recreates,
       'rollout is rolling, which would run two pods of a singleton at the same time: leave rollout out, or use Rollout.recreate()'),
     () => program.checkPods(scale.get().maxPods, rollout.get()),
+    () => checkVerticalScaling(check, props),
     () => checkAppMetrics(check, props.metrics, () => [...ports.get(), ...program.helperPorts]),
   );
   return { ports: ports.get(), health: health.get(), rollout: rollout.get(), scale: scale.get() };
 }
 
-function resolveSingleton(check: Check, { replicas, autoscaling, queueScaling, maxUnavailable }: WorkerProps): ResolvedScale {
-  check.each(Object.entries({ replicas, autoscaling, queueScaling, maxUnavailable }), ([prop, value]) =>
-    check.that(value === undefined, `singleton and ${prop} contradict each other: there is one pod, so leave ${prop} out`));
+function resolveSingleton(check: Check, props: WorkerProps): ResolvedScale {
+  check.each(['replicas', 'autoscaling', 'queueScaling', 'eventScaling', 'externalScaling', 'maxUnavailable'] as const, (prop) =>
+    check.that((props[prop] ?? false) === false, `singleton and ${prop} contradict each other: there is one pod, so leave ${prop} out`));
   return { replicas: 1, maxPods: 1 };
 }

@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import type { Check } from '../core';
-import { checkSchedule, checkTimeZone } from '../workload';
+import { checkSchedule, checkTimeZone, warnOfClockChanges } from '../workload';
 
 /** The retention policy. A backup is deleted only when neither `days` nor `count` requires it. */
 export interface BackupRetention {
@@ -81,6 +81,7 @@ export function resolveSchedule(check: Check, prop: string, given: BackupSchedul
     () => check.integer(`${prop}.deadline in seconds`, check.seconds(`${prop}.deadline`, deadline), 1),
     () => check.boolean(`${prop}.suspend`, suspend),
   );
+  warnOfClockChanges(check, `${prop}.schedule`, schedule, timeZone);
   return { schedule, timeZone, suspend, retentionDays: days, retentionCount: count ?? 1, deadlineSeconds: deadline.toSeconds() };
 }
 

@@ -4,7 +4,7 @@ import type { AppSecret } from '../config';
 import { Check, quote } from '../core';
 import type { Resources } from '../pod';
 import { StorageClass } from '../storage';
-import { checkSchedule } from '../workload';
+import { checkSchedule, warnOfClockChanges } from '../workload';
 import type { BackupFacts } from './backup-facts';
 import { BackupSchedule, ResolvedSchedule, resolveSchedule } from './backup-schedule';
 import type { BackupStore } from './backup-store';
@@ -132,6 +132,9 @@ export function resolveBackup(scope: Construct, name: string, given: ClusterBack
     () => check.that(namespace !== undefined || stated.path !== undefined,
       'backup.path defaults to <namespace>/<name>, and the chart has no namespace: set the path, or give the chart a namespace'),
   );
+  const { differentialSchedule, incrementalSchedule } = props;
+  Object.entries({ differentialSchedule, incrementalSchedule, 'drill.schedule': drillSchedule })
+    .forEach(([prop, cron]) => cron && warnOfClockChanges(check, `backup.${prop}`, cron, schedule.timeZone));
   const { retentionDays, retentionCount } = schedule;
   return { ...schedule, props, access, drillSchedule, scratchClassName, facts: { location: access.location, retentionDays, retentionCount } };
 }

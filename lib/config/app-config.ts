@@ -1,7 +1,8 @@
 import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { Check, Labels, checkScope, quote } from '../core';
+import { Check, Labels, checkAnnotations, checkScope, quote } from '../core';
+import { annotateObjects } from '../manifest';
 import { Configuration } from './configuration';
 import type { FileSource } from './file-source';
 import { PlainText } from './plain-text';
@@ -43,6 +44,13 @@ export interface AppConfigProps {
    * @default - none
    */
   readonly noSecrets?: { [name: string]: string };
+
+  /**
+   * Annotations of its ConfigMaps.
+   *
+   * @default - none
+   */
+  readonly annotations?: { [annotation: string]: string };
 }
 
 /** The length of the prefix in the volume's name, `config-<name>`. */
@@ -67,11 +75,15 @@ export class AppConfig extends Construct {
     const props = check.props('props', given, 'AppConfigProps');
     const { name = id } = props;
     check.dnsLabel('name', name, RESERVED_FOR_VOLUME);
+    checkAnnotations(check, 'annotations', props.annotations ?? {});
+    annotateObjects(this, props);
     const plain = new PlainText(check, props.noSecrets ?? {});
     const labels = new Labels(this, { instance: name, component: 'config' });
     this._configuration = new Configuration(this, { name, labels, hasFixedName: true }, props, plain);
     plain.done();
     this.configMap = this._configuration.configMap;
+    check.that(this.configMap !== undefined || Object.keys(props.annotations ?? {}).length === 0,
+      'annotations are given, but it has no files for a ConfigMap: use metadata.annotations of the workloads');
     check.that(this._configuration.env.length + this._configuration.files.length > 0, 'it has neither variables nor files: give it some, or leave it out');
   }
 

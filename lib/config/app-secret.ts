@@ -93,6 +93,12 @@ export class AppSecret {
   }
 }
 
+/** Checks a Secret that the pods of a construct use, and creates its ExternalSecret or SealedSecret. */
+export function useSecret(scope: Construct, prop: string, secret: AppSecret): void {
+  new Check(scope).instance(`${prop}: the Secret`, secret, AppSecret, 'AppSecret.existing(\'api\', [\'api-key\'])');
+  secret._emit(scope, prop);
+}
+
 /** An invalid map has no keys here, and is rejected when the Secret is used. */
 function keysOf(map: unknown): string[] {
   return isPlain(map) ? Object.keys(map) : [];

@@ -3,8 +3,9 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Labels, digest } from '../core';
 import type { AppSecret } from './app-secret';
+import { EXECUTABLE } from './file-options';
 import { FileContent, FileSource } from './file-source';
-import { emitFiles, emitVersionedFiles } from './files';
+import { FLUX_SUBSTITUTE, emitFiles, emitVersionedFiles } from './files';
 import type { PlainText } from './plain-text';
 import { Variable } from './variable';
 
@@ -24,6 +25,10 @@ export interface MountedFile {
   readonly items: k8s.KeyToPath[];
   /** Whether it is a single file, and not a directory. */
   readonly isFile: boolean;
+  /** The keys without a mode whose local files are executable. */
+  readonly executableKeys?: string[];
+  /** Whether the Secret or its keys may be missing. */
+  readonly optional?: boolean;
 }
 
 /** The ConfigMap of a configuration. */
@@ -42,8 +47,6 @@ const PLAIN_PATH = /^(\/[A-Za-z0-9][A-Za-z0-9.-]*)+$/;
 const MAX_KEY_LENGTH = 253;
 /** The length of the readable part of a key with a digest. */
 const READABLE_LENGTH = 200;
-/** The mode of executable files. */
-const EXECUTABLE = 0o555;
 
 /** The environment variables and files of a container, with the ConfigMap of the files that aren't from Secrets. */
 export class Configuration {
@@ -55,6 +58,7 @@ export class Configuration {
   private readonly data: { [key: string]: string } = {};
   private readonly binaryData: { [key: string]: string } = {};
   private versioned?: ApiObject;
+  private fluxSubstitution = true;
 
   /** `prefix`: precedes the names of props in error messages. */
   public constructor(
@@ -74,14 +78,15 @@ export class Configuration {
     if (this.files.some(({ configMap }) => configMap !== undefined)) {
       const { data, binaryData } = this;
       this.versioned = hasFixedName ? undefined : emitVersionedFiles(scope, id, { name, labels: labels.all }, () => ({ data, binaryData }));
-      this.configMap = this.versioned ?? emitFiles(scope, id, name, labels, data, binaryData);
+      this.configMap = this.annotated(this.versioned ?? emitFiles(scope, id, name, labels, data, binaryData));
     }
   }
 
   /** Returns the immutable ConfigMap of its files. If `configMap` has a fixed name, the first call creates a copy. */
   public versionedConfigMap(): ApiObject {
     const { name, labels } = this.options;
-    return this.versioned ??= emitVersionedFiles(this.scope, 'VersionedFiles', { name, labels: labels.all }, () => this.configMap!.toJson());
+    return this.versioned ??=
+      this.annotated(emitVersionedFiles(this.scope, 'VersionedFiles', { name, labels: labels.all }, () => this.configMap!.toJson()));
   }
 
   /** The digest of the ConfigMap's content, including patches. */
@@ -91,6 +96,13 @@ export class Configuration {
     }
     const { data, binaryData } = this.configMap.toJson();
     return digest([data, binaryData]);
+  }
+
+  private annotated(configMap: ApiObject): ApiObject {
+    if (!this.fluxSubstitution) {
+      configMap.metadata.addAnnotation(FLUX_SUBSTITUTE, 'disabled');
+    }
+    return configMap;
   }
 
   private renderVariables(check: Check, prop: string, variables: { [name: string]: Variable }, plain: PlainText): k8s.EnvVar[] {
@@ -111,10 +123,12 @@ export class Configuration {
     });
   }
 
-  private addFile(configMap: string, path: string, { secret, key, files = [], executable }: FileContent): void {
+  private addFile(configMap: string, path: string, content: FileContent): void {
+    const { secret, key, files = [], executable, mode = executable ? EXECUTABLE : undefined, optional, fluxSubstitution = true } = content;
+    this.fluxSubstitution &&= fluxSubstitution;
     if (secret !== undefined) {
       const keys = key === undefined ? secret.keys : [key];
-      this.files.push({ path, secret, items: keys.map((name) => ({ key: name, path: name })), isFile: key !== undefined });
+      this.files.push({ path, secret, items: keys.map((name) => ({ key: name, path: name, mode })), optional, isFile: key !== undefined });
       return;
     }
     const items = files.map((file): k8s.KeyToPath => {
@@ -124,9 +138,10 @@ export class Configuration {
       } else {
         this.data[dataKey] = file.text;
       }
-      return { key: dataKey, path: file.path ?? dataKey, ...(executable ? { mode: EXECUTABLE } : {}) };
+      return { key: dataKey, path: file.path ?? dataKey, mode };
     });
-    this.files.push({ path, configMap, items, isFile: files[0].path === undefined });
+    const executableKeys = items.filter((_, i) => files[i].isExecutable && (executable ?? mode) === undefined).map((item) => item.key);
+    this.files.push({ path, configMap, items, executableKeys, isFile: files[0].path === undefined });
   }
 }
 

@@ -1,27 +1,17 @@
 import type { Construct } from 'constructs';
 import { Check, copyOf } from '../core';
-import { AppSecret } from './app-secret';
+import { AppSecret, useSecret } from './app-secret';
+import { FileOptions, SecretFileOptions, SecretFolderOptions, checkFileOptions, checkSecretOptions } from './file-options';
 import { LocalFile, readFile, readFolder } from './local-files';
 import type { PlainText } from './plain-text';
 
-/** Options of a mounted file. */
-export interface FileOptions {
-  /**
-   * Whether the file is executable (mode 0555).
-   *
-   * @default false
-   */
-  readonly executable?: boolean;
-}
-
 /** The content of a mount: files for a ConfigMap, or keys of a Secret. */
-export interface FileContent {
+export interface FileContent extends FileOptions, SecretFolderOptions {
   /** The files of a directory with their relative paths, or a single file without a path. */
   readonly files?: LocalFile[];
   readonly secret?: AppSecret;
   /** The key of the Secret. By default all keys, as a directory. */
   readonly key?: string;
-  readonly executable?: boolean;
 }
 
 /** A file or directory that is mounted read-only from a ConfigMap or a Secret. A single file (`subPath`) hides no other files of the image. */
@@ -33,7 +23,7 @@ export class FileSource {
       const check = new Check(scope);
       check.string(prop, text);
       plain.file(prop, text);
-      return { files: [{ text }], executable: isExecutable(check, prop, given) };
+      return { files: [{ text }], ...checkFileOptions(check, prop, given) };
     });
   }
 
@@ -44,33 +34,36 @@ export class FileSource {
       const check = new Check(scope);
       const file = readFile(check, prop, path);
       plain.file(prop, file.text ?? '');
-      return { files: [file], executable: isExecutable(check, prop, given) };
+      return { files: [file], ...checkFileOptions(check, prop, given) };
     });
   }
 
   /** A local directory with its subdirectories: at most 1 MiB. It hides the files of the image at its mount path. */
-  public static localFolder(path: string): FileSource {
+  public static localFolder(path: string, options: FileOptions = {}): FileSource {
+    const given = copyOf(options);
     return new FileSource((scope, prop, plain) => {
       const files = readFolder(new Check(scope), prop, path);
       files.forEach(({ path: inner, text }) => plain.file(`${prop}/${inner}`, text ?? ''));
-      return { files };
+      return { files, ...checkFileOptions(new Check(scope), prop, given) };
     });
   }
 
   /** The value of one key of a Secret. A running container keeps the value that it started with. */
-  public static secret(secret: AppSecret, key: string): FileSource {
+  public static secret(secret: AppSecret, key: string, options: SecretFileOptions = {}): FileSource {
+    const given = copyOf(options);
     return new FileSource((scope, prop) => {
       useSecret(scope, prop, secret);
       secret._checkKey(new Check(scope), prop, key);
-      return { secret, key };
+      return { secret, key, ...checkSecretOptions(new Check(scope), prop, given, 'SecretFileOptions') };
     });
   }
 
   /** A directory with one file for each declared key of a Secret. Running pods see new values after about a minute. */
-  public static secretFolder(secret: AppSecret): FileSource {
+  public static secretFolder(secret: AppSecret, options: SecretFolderOptions = {}): FileSource {
+    const given = copyOf(options);
     return new FileSource((scope, prop) => {
       useSecret(scope, prop, secret);
-      return { secret };
+      return { secret, ...checkSecretOptions(new Check(scope), prop, given, 'SecretFolderOptions') };
     });
   }
 
@@ -84,15 +77,4 @@ export class FileSource {
   public _read(scope: Construct, prop: string, plain: PlainText): FileContent {
     return this.read(scope, prop, plain);
   }
-}
-
-function isExecutable(check: Check, prop: string, options: FileOptions): boolean {
-  const { executable = false } = check.props(`${prop}: options`, options, 'FileOptions');
-  check.boolean(`${prop}: executable`, executable);
-  return executable;
-}
-
-function useSecret(scope: Construct, prop: string, secret: AppSecret): void {
-  new Check(scope).instance(`${prop}: the Secret`, secret, AppSecret, 'AppSecret.existing(\'api\', [\'api-key\'])');
-  secret._emit(scope, prop);
 }

@@ -27,6 +27,9 @@ const NOT_PRUNED = {
   'kustomize.toolkit.fluxcd.io/prune': 'disabled',
 };
 
+/** The annotation that keeps Flux from replacing `${VAR}` in an object, with the value `disabled`. */
+export const FLUX_SUBSTITUTE = 'kustomize.toolkit.fluxcd.io/substitute';
+
 /** Creates a ConfigMap with a fixed name. Changes reach running pods. */
 export function emitFiles(scope: Construct, id: string, name: string, labels: Labels, data: Files, binaryData: Files = {}): ApiObject {
   const props = withoutEmpty({ data, binaryData });

@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync, statSync } from 'fs';
+import { constants, readFileSync, readdirSync, statSync } from 'fs';
 import type { Stats } from 'fs';
 import { join, posix } from 'path';
 import { Check, quote } from '../core';
@@ -9,6 +9,8 @@ export interface LocalFile {
   readonly path?: string;
   readonly text?: string;
   readonly bytes?: string;
+  /** The only part of the mode that git tracks. The others depend on the umask of the checkout. */
+  readonly isExecutable?: boolean;
 }
 
 /** The size limit of a ConfigMap. @see https://kubernetes.io/docs/concepts/configuration/configmap/ */
@@ -63,7 +65,8 @@ function stat(check: Check, prop: string, path: string): Stats {
 function content(check: Check, prop: string, path: string): LocalFile {
   const bytes = attempt(check, prop, path, () => readFileSync(path));
   const text = bytes.toString('utf8');
-  return Buffer.from(text, 'utf8').equals(bytes) && !CONTROL.test(text) ? { text } : { bytes: bytes.toString('base64') };
+  const isExecutable = (stat(check, prop, path).mode & constants.S_IXUSR) !== 0;
+  return Buffer.from(text, 'utf8').equals(bytes) && !CONTROL.test(text) ? { text, isExecutable } : { bytes: bytes.toString('base64'), isExecutable };
 }
 
 function attempt<T>(check: Check, prop: string, path: string, action: () => T): T {

@@ -1,4 +1,4 @@
-import { Check, quote } from '../core';
+import { Check, attempt, quote } from '../core';
 
 /** Names of secrets: `DB_PASSWORD`, `apiToken`, `--db-password`. Only the last word counts, so `PASSWORD_FILE` doesn't match. */
 const SECRET = /(PASSWORDS?|(^|_)(PASSWD|PASS|PWD|PASSPHRASE|SECRETS?|TOKENS?|CREDENTIALS?|(API|PRIVATE|ACCESS|ACCOUNT|SECRET|ENCRYPTION|SIGNING|MASTER)_?KEYS?))$/;
@@ -11,11 +11,22 @@ const AMOUNT = /^\d[\d_]*([.,]\d+)?\s*([kKmMgG]|[kMG]i)?$/;
 const HARMLESS = /^(\s*|true|false|yes|no|on|off|none|null|(file:(\/\/)?)?(\/[\w.@-]+)+|\$\w+|\$__\w+\{.*\}|\$\([^)]*\)|\$\{[^}]*\}|`[^`]*`|%\(\w+\)s|\{\{.*\}\}|\{[\w.-]+\}|<[\w .-]+>)$/i;
 const PASSWORD_IN_URL = /:\/\/[^/\s:@]*:([^/?#\s@]+)@/;
 const VALUE = '(\'[^\']*\'|"[^"]*"|\\$\\([^)]*\\)|\\$\\{[^}]*\\}|`[^`]*`|[^\\s;&\'",)\\]}]*)';
+/** The start of an inline map, or of a list of maps. It isn't a value: its keys are checked themselves. */
+const MAP = /\s*(?:\[\s*)?\{\s*(?:\}|["']?[\w.-]+["']?\s*[:=])/.source;
+/** The space before a value. A value is on the next line only if that line is indented, and is neither a key nor an item of a list. */
+const GAP = /[ \t]*(?:\r?\n[ \t]+(?![\s[-]|\S+[ \t]*(?::\s|=[^=\r\n])))?/.source;
+/** A line that is a comment. */
+const COMMENT = /^[ \t]*(#|;|\/\/).*$/gm;
+/** A comment after a value, in a line without quotes. */
+const TRAILING_COMMENT = /^([^\n"'#]*[^\s"'#=])[ \t]+# .*$/gm;
+/** Files of translations, by their directory or their name. Keys such as `password` are labels there. */
+const TRANSLATIONS = /\/(i18n|l10n|locales?|_locales|langs?|languages|translations?)\/|\/(messages|strings|translations?)([._-][a-z]{2}([_-][A-Z]{2})?)?\.\w+$|[/.](en|de|fr|pt|nl|pl|ru|ja|ko|zh|[a-z]{2}[_-][A-Z]{2})\.(json|ya?ml|toml)$/;
 /** `name=value` anywhere in a string: in a URL's query, libpq's `host=db password=…`, a shell's assignment; `name: value`, as in JSON and headers. */
-const ASSIGNMENT = new RegExp(`(?:^|[\\s;&?#/'",([{])-{0,2}([A-Za-z_][\\w.-]*)(?:\\s*=\\s*|["']\\s*:\\s*|:\\s+)${VALUE}`, 'g');
+const ASSIGNMENT = new RegExp(`(?:^|[\\s;&?#/'",([{])-{0,2}([A-Za-z_][\\w.-]*)(?:[ \\t]*=|["']\\s*:|:(?=\\s))(?!${MAP})${GAP}${VALUE}`, 'g');
 /** `--name value` in a shell command. */
-const OPTION_IN_TEXT = new RegExp(`(?:^|\\s)--?([A-Za-z][\\w.-]*)\\s+(?!-)${VALUE}`, 'g');
-const CREDENTIALS = /\b(Bearer|Basic)\s+([\w+/=.-]{6,})|-----BEGIN [A-Z ]*PRIVATE KEY-----/;
+const OPTION_IN_TEXT = new RegExp(`(?:^|\\s)--?([A-Za-z][\\w.-]*)[ \\t]+(?!-)${VALUE}`, 'g');
+const CREDENTIALS = /\b(Bearer|Basic)\s+([\w+/=.-]{6,})/;
+const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 /** The token formats of GitHub, GitLab, Slack, AWS, Stripe, Google, npm, SendGrid, DigitalOcean, Vault; JSON web tokens. */
 const TOKEN = new RegExp([
   'gh[oprsu]_[A-Za-z0-9]{36}', 'github_pat_\\w{22,}', 'glpat-[\\w-]{20}', 'xox[abeprs]-[\\w-]{10,}', 'hooks\\.slack\\.com/services/\\w+/\\w+/\\w+', '(AKIA|ASIA)[A-Z0-9]{16}\\b',
@@ -101,16 +112,18 @@ export class PlainText {
     if (isProgram && CLEAN.has(text)) {
       return;
     }
-    this.credentials(what, what, text);
-    if (SETTINGS.test(what)) {
-      this.assignments(what, text);
-    } else if (isProgram && Object.keys(this.noSecrets).length === 0) {
+    const { isValid, get } = attempt(() => this.content(what, text));
+    if (!this.isExemptFile(what) && !isValid) {
+      get();
+    }
+    if (isProgram && Object.keys(this.noSecrets).length === 0) {
       CLEAN.add(text);
     }
   }
 
   /** Checks a string. `name`: its key in `noSecrets`. */
   public text(what: string, name: string, text: string): void {
+    this.markUsed(text);
     this.credentials(what, name, text);
     this.assignments(what, text);
   }
@@ -121,10 +134,34 @@ export class PlainText {
     this.check.that(name === undefined, `noSecrets: nothing called ${quote(name)} looks like a secret: leave it out`);
   }
 
+  private content(what: string, text: string): void {
+    const active = text.replace(COMMENT, '').replace(TRAILING_COMMENT, '$1');
+    this.markUsed(text);
+    if (!TRANSLATIONS.test(what)) {
+      this.credentials(what, what, active);
+    }
+    // comments and translations have examples of passwords, but a key or a token in them is real
+    this.check.that(!PRIVATE_KEY.test(text) && !TOKEN.test(text), `${what} has credentials in it, which ${this.wayOut}`);
+    if (SETTINGS.test(what) && !TRANSLATIONS.test(what)) {
+      this.assignments(what, active);
+    }
+  }
+
+  /** Whether `noSecrets` has the path of the file, or of a directory that contains it. */
+  private isExemptFile(what: string): boolean {
+    const path = `${what.slice(what.indexOf('/'))}/`;
+    return Object.keys(this.noSecrets).filter((name) => (name === what || (name !== '' && path.startsWith(`${name}/`))) && this.isExempt(name)).length > 0;
+  }
+
+  /** An entry for a name in a comment, a heading or a translation isn't needed, but earlier releases required it. */
+  private markUsed(text: string): void {
+    [...this.unused].filter((name) => HINT.test(name) && text.includes(name)).forEach((name) => this.unused.delete(name));
+  }
+
   private credentials(what: string, name: string, text: string): void {
     const [, password] = PASSWORD_IN_URL.exec(text) ?? [];
     this.check.that(password === undefined || HARMLESS.test(password) || this.isExempt(name), `${what} has a password in it, which ${this.wayOut}`);
-    this.check.that(!(CREDENTIALS.test(text) || TOKEN.test(text)) || this.isExempt(name), `${what} has credentials in it, which ${this.wayOut}`);
+    this.check.that(![CREDENTIALS, PRIVATE_KEY, TOKEN].some((pattern) => pattern.test(text)) || this.isExempt(name), `${what} has credentials in it, which ${this.wayOut}`);
     this.logins(what, name, text);
   }
 

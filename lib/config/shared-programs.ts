@@ -6,7 +6,7 @@ import { Construct, Dependable } from 'constructs';
 import type { IConstruct } from 'constructs';
 import { Defaults, digest, isLabelValue } from '../core';
 import { ConditionalScope, isInTree } from '../manifest';
-import { Files, emitVersionedFiles, referenceTo } from './files';
+import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, referenceTo } from './files';
 import { isLibraryProgram } from './program-source';
 
 const ID = 'cdk8s-patterns-programs';
@@ -54,6 +54,7 @@ export class SharedPrograms {
   private emitConfigMap(scope: Construct, process: string, data: Files): ApiObject {
     const { id, path } = Chart.of(scope).node;
     const about = `Programs of cdk8s-patterns ${VERSION} (${this.product}, ${process}). Commented source: build/**/programs in the npm package`;
+    const hasVariables = Object.values(data).some((text) => text.includes('${'));
     return emitVersionedFiles(scope, 'Resource', {
       // revisions.py recognises `-member-programs-`
       name: `${this.product}-${process}-programs-${digest(path)}`,
@@ -64,7 +65,7 @@ export class SharedPrograms {
         'app.kubernetes.io/name': this.product,
         ...(isLabelValue(id) ? { 'app.kubernetes.io/part-of': id } : {}),
       },
-      annotations: { 'about.cdk8s-patterns/programs': about, ...FIRST_WAVE },
+      annotations: { 'about.cdk8s-patterns/programs': about, ...FIRST_WAVE, ...hasVariables && { [FLUX_SUBSTITUTE]: 'disabled' } },
     }, () => ({ data }));
   }
 }

@@ -13,7 +13,8 @@ import { warn } from './warning';
 const DNS_LABEL = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 /** The name of most objects. */
 const DNS_SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
-const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
+/** A name for shells, or a setting with dots as Elasticsearch and Spring read them: `discovery.type`. */
+const VARIABLE = /^[A-Za-z_]\w*(\.[\w-]+)*$/;
 /** The smallest unit is a millicore: Kubernetes rounds finer values. */
 const CPU = /^(\d+(\.\d{1,3})?|\d+m)$/;
 /** In cores: far more than any node has, and still exact in the API server. */
@@ -265,13 +266,17 @@ export class Check {
   }
 
   public path(prop: string, value: string): void {
-    this.that(typeof value === 'string' && /^\/[^\s\0]*$/.test(value), () => `${prop} must be a path that starts with '/', got ${quote(value)}`);
+    this.that(typeof value === 'string' && value.startsWith('/'), () => `${prop} must be a path that starts with '/', got ${quote(value)}`);
+    this.that(!/\s/.test(value), () => `${prop} must be a path without white space, got ${quote(value)}: leave it out, or write a space in a URL as %20`);
     this.string(prop, value);
   }
 
   /** A mount path in a container. */
   public mountPath(prop: string, value: string): void {
-    this.normalizedPath(prop, value);
+    this.that(typeof value === 'string' && value.startsWith('/'), () => `${prop} must be a path that starts with '/', got ${quote(value)}`);
+    this.string(prop, value);
+    this.that(!/[^\S ]| $/.test(value), () => `${prop} must not have line breaks, tabs or a space at its end, got ${quote(value)}: leave them out`);
+    this.unambiguousPath(prop, value);
     this.that(value !== '/' && !value.endsWith('/') && !value.includes(':') && !/\/\.\.?(\/|$)/.test(value),
       `${prop} must be a path in a container such as '/etc/app/app.ini', without ':' and without '/' at its end, got ${quote(value)}`);
     this.that(!SYSTEM_PATH.test(value), `${prop} is a reserved system path, got ${quote(value)}: use another path`);
@@ -286,6 +291,10 @@ export class Check {
   /** A path without empty, relative or encoded segments. */
   public normalizedPath(prop: string, value: string): void {
     this.path(prop, value);
+    this.unambiguousPath(prop, value);
+  }
+
+  private unambiguousPath(prop: string, value: string): void {
     this.that(!AMBIGUOUS_PATH.test(value), () => `${prop} must be a path without '//', '/./', '/../' and '%2F', got ${quote(value)}`);
   }
 

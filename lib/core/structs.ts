@@ -41,10 +41,11 @@ export const STRUCTS = {
     props: ['cidrs', 'ports'],
   },
   AppConfigProps: {
-    props: ['name', 'env', 'variables', 'files', 'noSecrets'],
+    props: ['name', 'env', 'variables', 'files', 'noSecrets', 'annotations'],
   },
   Autoscaling: {
-    props: ['minReplicas', 'maxReplicas', 'cpuUtilization', 'memoryUtilization', 'podMetrics'],
+    props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'cpuUtilization', 'memoryUtilization', 'podMetrics', 'externalMetrics'],
+    struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules', externalMetrics: 'ExternalMetric' },
   },
   AwsAlbOptions: {
     props: ['ingressClass', 'cidrs', 'internal', 'group'],
@@ -56,7 +57,7 @@ export const STRUCTS = {
     props: ['name', 'retain', 'parameters', 'volumeType', 'iops', 'throughput', 'autoMode', 'kmsKeyId'],
   },
   AzureAccountOptions: {
-    props: ['rights', 'tenantId'],
+    props: ['rights', 'mountToken', 'annotations', 'tenantId'],
     struct: { rights: 'Right' },
   },
   AzureDiskOptions: {
@@ -96,6 +97,19 @@ export const STRUCTS = {
   BindingOptions: {
     props: ['name', 'secret', 'keys', 'entries'],
   },
+  BootstrapJobProps: {
+    props: [
+      'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'toolsImage',
+    ],
+    struct: {
+      resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
+      init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
+    },
+    moved: { pull: 'imagePull' },
+  },
   BrokerAccount: {
     props: ['name', 'credentials'],
   },
@@ -103,7 +117,7 @@ export const STRUCTS = {
     props: ['username', 'secret', 'database', 'privileges', 'connectionLimit', 'searchPath'],
   },
   CloudAccountOptions: {
-    props: ['rights'],
+    props: ['rights', 'mountToken', 'annotations'],
     struct: { rights: 'Right' },
   },
   CloudNativePgDatabaseProps: {
@@ -146,6 +160,9 @@ export const STRUCTS = {
   ClusterStorage: {
     props: ['hasDefaultClass', 'defaultReadWriteMany', 'drivers'],
   },
+  ConfigMapVolumeOptions: {
+    props: ['mode', 'optional'],
+  },
   ConnectOptions: {
     props: ['name', 'env', 'networkOnly'],
   },
@@ -153,6 +170,12 @@ export const STRUCTS = {
     props: ['programs', 'config', 'want', 'env', 'passwords', 'rights'],
     struct: { rights: 'Right' },
     moved: { want: 'config' },
+  },
+  CronTriggerProps: {
+    props: ['start', 'end', 'timeZone', 'desiredReplicas'],
+  },
+  CsiVolumeOptions: {
+    props: ['volumeAttributes', 'nodePublishSecret', 'readOnly'],
   },
   Database: {
     props: ['name', 'owner', 'credentials', 'connectionLimit', 'searchPath', 'users'],
@@ -191,6 +214,13 @@ export const STRUCTS = {
       exemptions: 'Exemption', controller: 'ControllerSpec', tools: 'ToolsImage',
     },
   },
+  EnvFromOptions: {
+    props: ['prefix', 'optional'],
+  },
+  EventScaling: {
+    props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda', 'triggers'],
+    struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
+  },
   Exemption: {
     props: ['kubeScore', 'checkov', 'reason'],
   },
@@ -203,12 +233,15 @@ export const STRUCTS = {
   ExternalConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'ports', 'cidrs', 'kind'],
   },
+  ExternalMetric: {
+    props: ['name', 'averageValue', 'labels'],
+  },
   ExternalSecretProps: {
     props: ['store', 'keys', 'clusterStore', 'refresh'],
     struct: { keys: 'RemoteKey{}' },
   },
   FileOptions: {
-    props: ['executable'],
+    props: ['executable', 'mode', 'fluxSubstitution'],
   },
   FolderBackupProps: {
     props: ['folder', 'backup'],
@@ -233,7 +266,7 @@ export const STRUCTS = {
     props: ['ingressClass', 'proxySubnet'],
   },
   GrpcProbeOptions: {
-    props: ['port', 'period', 'timeout', 'failureThreshold', 'terminationGrace', 'headers', 'service'],
+    props: ['port', 'period', 'timeout', 'failureThreshold', 'terminationGrace', 'headers', 'initialDelay', 'successThreshold', 'service'],
   },
   GrpcRouteExposure: {
     props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'host', 'services', 'backendTls'],
@@ -241,7 +274,8 @@ export const STRUCTS = {
   HelperContainer: {
     props: [
       'name', 'image', 'command', 'args', 'env', 'variables', 'files', 'sharesAll', 'volumes', 'ports', 'resources', 'startup', 'readiness',
-      'liveness', 'writableRoot',
+      'liveness', 'writableRoot', 'envFrom', 'workingDir', 'imagePullPolicy', 'user', 'group', 'capabilities', 'startAfter', 'postStart',
+      'preStopCommand',
     ],
     struct: { resources: 'Resources' },
   },
@@ -262,6 +296,16 @@ export const STRUCTS = {
       'timeout', 'redirectFrom', 'stripPrefix', 'backendTls', 'host', 'controller', 'tls', 'path', 'pathType', 'plainHttp', 'maxBodySize',
       'annotations', 'name',
     ],
+  },
+  KafkaTriggerProps: {
+    props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'bootstrapServers', 'consumerGroup', 'topic', 'lagThreshold'],
+  },
+  KedaScaling: {
+    props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda'],
+    struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
+  },
+  KeyOptions: {
+    props: ['optional'],
   },
   LabelsProps: {
     props: ['instance', 'component', 'product', 'partOf', 'version', 'extra', 'selector'],
@@ -307,7 +351,7 @@ export const STRUCTS = {
     },
   },
   Metadata: {
-    props: ['partOf', 'labels', 'podAnnotations'],
+    props: ['partOf', 'labels', 'podAnnotations', 'annotations', 'workloadAnnotations'],
   },
   MetadataServer: {
     props: ['cidrs', 'ports'],
@@ -315,8 +359,9 @@ export const STRUCTS = {
   MigrationProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'deadline', 'retries', 'keepFor',
-      'before', 'after', 'ordering', 'toolsImage',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'before', 'after', 'ordering', 'toolsImage',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
@@ -341,6 +386,9 @@ export const STRUCTS = {
   },
   NetworkPolicyProps: {
     props: ['name', 'labels'],
+  },
+  NodeAffinity: {
+    props: ['key', 'operator', 'values', 'weight'],
   },
   NodePortExposure: {
     props: ['peer', 'nodePort', 'externalTrafficPolicy', 'name'],
@@ -373,8 +421,14 @@ export const STRUCTS = {
     props: ['size', 'name', 'shared', 'storageClass', 'adopt', 'restoreFrom'],
     struct: { adopt: 'AdoptedFolder', restoreFrom: 'SnapshotSource' },
   },
+  PlainConfigMapProps: {
+    props: ['data', 'name', 'labels', 'partOf', 'annotations', 'noSecrets'],
+  },
+  PodAffinity: {
+    props: ['labels', 'namespaces', 'topologyKey', 'weight'],
+  },
   PodDns: {
-    props: ['hostAliases', 'ndots', 'searches'],
+    props: ['hostAliases', 'ndots', 'searches', 'nameservers', 'policy', 'options', 'hostname'],
   },
   PodLimits: {
     props: ['maxEphemeralStorage', 'minCpuForAntiAffinity', 'maxTerminationGrace'],
@@ -406,7 +460,7 @@ export const STRUCTS = {
     struct: { extensions: 'PostgresExtension', logicalSlots: 'PostgresLogicalSlot', initdb: 'PostgresInitdb' },
   },
   ProbeOptions: {
-    props: ['port', 'period', 'timeout', 'failureThreshold', 'terminationGrace', 'headers'],
+    props: ['port', 'period', 'timeout', 'failureThreshold', 'terminationGrace', 'headers', 'initialDelay', 'successThreshold'],
   },
   Probes: {
     props: ['startup', 'readiness', 'liveness'],
@@ -414,7 +468,8 @@ export const STRUCTS = {
   ProgramProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
@@ -426,8 +481,12 @@ export const STRUCTS = {
     props: ['port', 'path', 'tls', 'interval', 'peer', 'labels', 'alerts', 'dashboard'],
     struct: { tls: 'ScrapeTls', alerts: 'Alert' },
   },
+  PrometheusTriggerProps: {
+    props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'serverAddress', 'query', 'threshold'],
+  },
   QueueScaling: {
-    props: ['broker', 'queue', 'messagesPerPod', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda'],
+    props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda', 'broker', 'queue', 'messagesPerPod'],
+    struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
   },
   RabbitmqAccess: {
     props: ['account', 'permissions', 'tags', 'maxConnections', 'maxChannels'],
@@ -483,6 +542,9 @@ export const STRUCTS = {
   RedisConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'database', 'tls', 'ca'],
   },
+  RedisTriggerProps: {
+    props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'address', 'listName', 'listLength'],
+  },
   RemoteKey: {
     props: ['key', 'property', 'version'],
   },
@@ -523,7 +585,7 @@ export const STRUCTS = {
     struct: { programs: 'Resources', sites: 'Resources', helpers: 'Resources', members: 'Resources', tools: 'Resources' },
   },
   Resources: {
-    props: ['cpu', 'cpuLimit', 'memory', 'ephemeralStorage', 'size'],
+    props: ['cpu', 'cpuLimit', 'memory', 'ephemeralStorage', 'size', 'memoryRequest', 'ephemeralStorageRequest', 'extended'],
   },
   RestoreDrill: {
     props: ['enabled', 'schedule', 'resources'],
@@ -537,10 +599,10 @@ export const STRUCTS = {
     props: ['store', 'path', 'passphrase', 'target', 'standby'],
   },
   Right: {
-    props: ['resource', 'verbs', 'apiGroup', 'names', 'clusterWide'],
+    props: ['resource', 'verbs', 'apiGroup', 'names', 'clusterWide', 'reason'],
   },
   RollingOptions: {
-    props: ['minReady', 'progressDeadline', 'revisions', 'maxSurge'],
+    props: ['minReady', 'progressDeadline', 'revisions', 'maxSurge', 'maxUnavailable', 'maxSurgePercent', 'maxUnavailablePercent'],
   },
   RollingUpdateOptions: {
     props: ['minReady', 'partition'],
@@ -554,7 +616,9 @@ export const STRUCTS = {
   RunOnceProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'deadline', 'retries', 'keepFor',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
@@ -568,11 +632,20 @@ export const STRUCTS = {
   S3StoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'bucket', 'region', 'pathStyle'],
   },
+  ScalingBehavior: {
+    props: ['scaleUp', 'scaleDown'],
+    struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
+  },
+  ScalingRules: {
+    props: ['stabilizationWindow', 'percentPerMinute', 'podsPerMinute', 'disabled'],
+  },
   ScheduledJobProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'deadline', 'retries', 'keepFor',
-      'schedule', 'timeZone', 'concurrencyPolicy', 'startingDeadline', 'suspend', 'overlap', 'suspended',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
+      'failOnExitCodes', 'ignoreDisruptions', 'schedule', 'timeZone', 'concurrencyPolicy', 'startingDeadline', 'suspend', 'overlap',
+      'suspended', 'successfulJobsHistoryLimit', 'failedJobsHistoryLimit',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
@@ -581,7 +654,11 @@ export const STRUCTS = {
     moved: { pull: 'imagePull', overlap: 'concurrencyPolicy', suspended: 'suspend' },
   },
   Scheduling: {
-    props: ['priorityClass', 'nodeSelector', 'nodeLabels', 'tolerations', 'zones', 'hostSpread', 'runtimeClass', 'architecture'],
+    props: [
+      'priorityClass', 'nodeSelector', 'nodeLabels', 'tolerations', 'zones', 'hostSpread', 'runtimeClass', 'architecture', 'zoneSpread',
+      'nodeAffinity', 'podAffinity', 'podAntiAffinity', 'schedulerName',
+    ],
+    struct: { nodeAffinity: 'NodeAffinity', podAffinity: 'PodAffinity', podAntiAffinity: 'PodAffinity' },
     moved: { nodeLabels: 'nodeSelector' },
   },
   ScrapeTls: {
@@ -593,8 +670,14 @@ export const STRUCTS = {
   SealedSecretProps: {
     props: ['encryptedData', 'sealedFor'],
   },
+  SecretFileOptions: {
+    props: ['mode'],
+  },
+  SecretFolderOptions: {
+    props: ['mode', 'optional'],
+  },
   Security: {
-    props: ['user', 'group', 'supplementalGroups', 'writableRoot'],
+    props: ['user', 'group', 'supplementalGroups', 'writableRoot', 'capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers'],
   },
   ServiceConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort'],
@@ -628,28 +711,29 @@ export const STRUCTS = {
   StatefulAppProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'members', 'health', 'ports',
-      'podManagementPolicy', 'updateStrategy', 'quorum', 'maxUnavailable', 'whenDeleted', 'whenScaled', 'metrics', 'backup', 'restoreFrom',
-      'adopt',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'members', 'health', 'ports', 'podManagementPolicy', 'updateStrategy', 'quorum',
+      'maxUnavailable', 'whenDeleted', 'whenScaled', 'metrics', 'backup', 'restoreFrom', 'adopt', 'verticalScaling',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', backup: 'SnapshotBackup',
-      restoreFrom: 'SnapshotSource', adopt: 'AdoptedStatefulSet',
+      restoreFrom: 'SnapshotSource', adopt: 'AdoptedStatefulSet', verticalScaling: 'VerticalScaling',
     },
     moved: { pull: 'imagePull' },
   },
   StatelessWebAppProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'user', 'imagePullPolicy', 'partOf',
-      'preStopSleep', 'drain', 'terminationGrace', 'startup', 'readiness', 'liveness', 'progressDeadline', 'port', 'ports', 'service',
-      'health', 'rollout', 'replicas', 'autoscaling', 'maxUnavailable', 'expose', 'metrics', 'adopt',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'user', 'imagePullPolicy', 'partOf', 'preStopSleep', 'drain', 'terminationGrace',
+      'startup', 'readiness', 'liveness', 'progressDeadline', 'port', 'ports', 'service', 'health', 'rollout', 'replicas', 'autoscaling',
+      'maxUnavailable', 'expose', 'metrics', 'adopt', 'eventScaling', 'externalScaling', 'verticalScaling',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', service: 'ServiceOptions',
-      autoscaling: 'Autoscaling', adopt: 'AdoptedWebApp',
+      autoscaling: 'Autoscaling', adopt: 'AdoptedWebApp', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling',
     },
     moved: {
       pull: 'imagePull', user: 'security.user', imagePullPolicy: 'imagePull.policy', partOf: 'metadata.partOf',
@@ -679,7 +763,7 @@ export const STRUCTS = {
     props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'host'],
   },
   TolerationOptions: {
-    props: ['value', 'effect'],
+    props: ['value', 'effect', 'evictAfter'],
   },
   ToolsImage: {
     props: ['image', 'user', 'interpreter'],
@@ -687,19 +771,26 @@ export const STRUCTS = {
   TraefikOptions: {
     props: ['ingressClass', 'httpsEntryPoint', 'safeNaming'],
   },
+  TriggerOptions: {
+    props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target'],
+  },
   UserSupport: {
     props: ['privileges', 'connectionLimit', 'searchPath'],
+  },
+  VerticalScaling: {
+    props: ['updateMode', 'minCpu', 'maxCpu', 'minMemory', 'maxMemory'],
   },
   WorkerProps: {
     props: [
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
-      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'replicas', 'autoscaling',
-      'queueScaling', 'singleton', 'maxUnavailable', 'ports', 'health', 'rollout', 'metrics', 'adopt',
+      'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
+      'tty', 'shareProcessNamespace', 'readinessGates', 'replicas', 'autoscaling', 'queueScaling', 'singleton', 'maxUnavailable', 'ports',
+      'health', 'rollout', 'metrics', 'adopt', 'eventScaling', 'externalScaling', 'verticalScaling',
     ],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', autoscaling: 'Autoscaling',
-      queueScaling: 'QueueScaling', adopt: 'AdoptedPods',
+      queueScaling: 'QueueScaling', adopt: 'AdoptedPods', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling',
     },
     moved: { pull: 'imagePull' },
   },

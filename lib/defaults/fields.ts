@@ -1,7 +1,7 @@
 import { Check, PROFILE, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
 import { Ordering } from '../migration';
 import { checkApiServer } from '../network';
-import { Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
+import { PROGRAM_SECURITY, Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
 import { StorageClass } from '../storage';
 import { ClusterProfile } from './cluster-profile';
 import type { PatternDefaultsProps } from './pattern-defaults';
@@ -12,8 +12,8 @@ type Reader = (check: Check, prop: string, value: any) => Groups;
 
 const PULL = propsOf('ImagePull');
 const SCHEDULING = propsOf('Scheduling');
-/** Without `writableRoot`, whose reason applies to one program only. */
-const SECURITY = propsOf('Security').filter((prop) => prop !== 'writableRoot');
+/** Without the props that apply to one program only. */
+const SECURITY = propsOf('Security').filter((prop) => !['writableRoot', ...PROGRAM_SECURITY].includes(prop));
 /** Without `size`, which refers to the sizes that are defined here. */
 const RESOURCES = propsOf('Resources').filter((prop) => prop !== 'size');
 const KINDS = propsOf('ResourceDefaults');

@@ -12,7 +12,7 @@ export interface ServiceOptions {
   /**
    * The port of the Service, which forwards to the app's `port`.
    *
-   * @default 80
+   * @default - 80; the app's `port` with `AppProtocol.TCP`
    */
   readonly port?: number;
 
@@ -77,6 +77,8 @@ export interface ResolvedService extends ServiceOptions {
 
 /** The name of the port: of the container, the Service and the Ingress's backend. */
 export const PORT_NAME = 'http';
+/** Service meshes derive the protocol from the name, too. */
+const TCP_PORT_NAME = 'tcp';
 /** The generated types spell the field `clusterIp`. */
 const HEADLESS = { clusterIP: 'None' };
 /** The default port of HTTP, so that URLs need no port. */
@@ -94,14 +96,16 @@ export function resolveService(
   check: Check, port: number, given: ServiceOptions | undefined, { own, helpers }: PodPorts, adopted: AdoptedService | undefined,
 ): ResolvedService {
   const options = check.optionalProps('service', given);
-  const { port: servicePort = SERVICE_PORT, appProtocol = AppProtocol.HTTP, targetPort, sessionAffinityTimeout, annotations = {} } = options;
+  const { appProtocol = AppProtocol.HTTP, targetPort, sessionAffinityTimeout, annotations = {} } = options;
+  const isTcp = appProtocol === AppProtocol.TCP;
+  const { port: servicePort = isTcp ? port : SERVICE_PORT } = options;
   check.all(
     () => check.port('service.port', servicePort),
     () => check.oneOf('service.appProtocol', appProtocol, Object.values(AppProtocol)),
     () => checkAffinityTimeout(check, 'service.sessionAffinityTimeout', sessionAffinityTimeout),
     () => checkAnnotations(check, 'service.annotations', annotations),
   );
-  const first: ResolvedPort = { name: PORT_NAME, port, servicePort, appProtocol, internal: false };
+  const first: ResolvedPort = { name: isTcp ? TCP_PORT_NAME : PORT_NAME, port, servicePort, appProtocol, internal: false };
   const ports = [first, ...own, ...helpers];
   const names = ports.map(({ name }) => name);
   const target = targetPort === undefined ? first : ports.find(({ name }) => name === targetPort);
@@ -133,8 +137,8 @@ function checkAdopted(check: Check, service: ResolvedService): void {
 /** The ports of the Service. */
 export function servicePorts({ ports, target, port, appProtocol, adopted }: ResolvedService): ServicePort[] {
   // a port behind a proxy is reachable only through the proxy
-  const others = ports.filter(({ name, internal }) => name !== PORT_NAME && name !== target.name && !internal);
-  const [name, to] = adopted === undefined ? [PORT_NAME, target.name] : [adopted.portName || undefined, target.port];
+  const others = ports.filter(({ name, internal }) => name !== ports[0].name && name !== target.name && !internal);
+  const [name, to] = adopted === undefined ? [ports[0].name, target.name] : [adopted.portName || undefined, target.port];
   return [{ name, port, target: to, appProtocol }, ...others.map((one) => toServicePort(one, adopted !== undefined))];
 }
 

@@ -5,6 +5,7 @@ import { Exemption, addExemptions, tidy } from '../core';
 import { PatchList } from './patch-list';
 import { checkManifest, isClusterWide } from './manifest-check';
 import { EMITTED, Names } from './names';
+import { withAnnotations } from './object-annotations';
 import { CHANGES } from './patch';
 import { suggestProps } from './prop-hint';
 
@@ -37,7 +38,8 @@ interface EmitOptions<P> {
  */
 export function emit<P>(scope: Construct, id: string, kind: EmittedKind<P>, options: EmitOptions<P>): ApiObject {
   Names.of(scope);
-  const { metadata, fields = ['spec'], exemptions = () => [], afterPatches = (manifest) => manifest } = options;
+  const metadata = withAnnotations(scope, kind.GVK.kind, options.metadata);
+  const { fields = ['spec'], exemptions = () => [], afterPatches = (manifest) => manifest } = options;
   return new EmittedObject(scope, id, { ...kind.GVK, metadata }, fields, () => tidy(propsOf(options)), exemptions, afterPatches);
 }
 

@@ -4,6 +4,7 @@ export * from './emit';
 export * from './emit-shared';
 export * from './manifest-check';
 export * from './names';
+export * from './object-annotations';
 export * from './patch';
 export * from './pattern-app';
 export * from './prop-hint';

@@ -1,5 +1,5 @@
 import type { ApiObject, GroupVersionKind } from 'cdk8s';
-import { Check, quote } from '../core';
+import { Check, quote, warnNow } from '../core';
 import { PatternApp } from './pattern-app';
 import { isMisread } from './yaml';
 
@@ -10,6 +10,9 @@ export const SUPPORTED_MINORS = ['1.34', '1.35', '1.36', '1.37', '1.38'];
 const MAX_ANNOTATION_BYTES = 256 * 1024;
 /** The API server's limit for the data of a ConfigMap. @see https://kubernetes.io/docs/concepts/configuration/configmap/ */
 const MAX_DATA_BYTES = 1024 * 1024;
+
+/** The longest form of a character in JSON. */
+const ESCAPE = '\\u0000';
 
 /** Long strings that passed the check, cached because many objects contain the same programs. */
 const READABLE = new Set<string>();
@@ -29,7 +32,22 @@ export function checkManifest(object: ApiObject, manifest: any): void {
   if (manifest.kind === 'ConfigMap') {
     checkBytes(check, 'data', bytesOf(manifest.data) + bytesOf(manifest.binaryData, 'base64'), MAX_DATA_BYTES, '1 MiB');
   }
-  checkStrings(check, manifest, PatternApp._contains(object) ? isWellFormed : isReadable);
+  const canWrite: typeof isReadable = PatternApp._contains(object) ? isWellFormed : isReadable;
+  let characters = 0;
+  checkStrings(check, manifest, (text, isKey) => {
+    characters += text.length;
+    return canWrite(text, isKey);
+  });
+  if (characters * ESCAPE.length > MAX_ANNOTATION_BYTES && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
+    warnNow(object, `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
+      + 'use server-side apply (kubectl apply --server-side, ServerSideApply=true in Argo CD)');
+  }
+}
+
+/** The size of an object's annotations after a client-side apply. kubectl escapes the characters of HTML in JSON. */
+function clientSideBytes(manifest: any): number {
+  const json = JSON.stringify(manifest).replace(/[<>&\u2028\u2029]/g, ESCAPE);
+  return bytesOf({ ...manifest.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': `${json}\n` });
 }
 
 function bytesOf(texts: { [key: string]: string } = {}, encoding: BufferEncoding = 'utf8'): number {

@@ -36,12 +36,12 @@ export class Gate implements OrderingStrategy {
   public adapt(pods: ProgramPodProps): ProgramPodProps {
     const { check, before, after } = this.migration;
     checkNoHooks(check, pods.container, before.length > 0);
-    const { annotations = {}, permissions = [], existingName, callsApiServer = false } = pods.account ?? {};
+    const { account = { annotations: {}, permissions: [], callsApiServer: false } } = pods;
     const tools = [...(after.length > 0 ? [this.tool('await-rollout', 'init')] : []), ...(before.length > 0 ? [this.tool('record-migration', 'last')] : [])];
     return {
       ...pods,
       helpers: [...tools, ...pods.helpers ?? []],
-      account: { existingName, annotations, callsApiServer, permissions: [...permissions, ...this.permissions(pods.name)] },
+      account: { ...account, permissions: [...account.permissions, ...this.permissions(pods.name)] },
       podAnnotations: { ...pods.podAnnotations, ...(before.length > 0 ? { [DEFAULT_CONTAINER]: pods.container.name } : {}) },
     };
   }

@@ -76,6 +76,10 @@ export class Migration extends Construct implements IWorkload {
       () => relatedWorkloads(check, 'after', after),
       () => Ordering._check(check, 'ordering', ordering),
       () => check.image('toolsImage', toolsImage),
+      () => check.that(typeof run.completions !== 'number' || run.completions <= 1,
+        () => `completions is ${run.completions}, but a migration is complete when one pod has succeeded: leave it out, or use OneOffJob`),
+      () => check.that(typeof run.parallelism !== 'number' || run.parallelism <= 1,
+        () => `parallelism is ${run.parallelism}, but a migration must not run twice at the same time: leave it out, or use OneOffJob`),
     );
     const migration = { construct: this, check, before: successors, after: predecessors, toolsImage };
     checkOrder(migration);

@@ -1,5 +1,5 @@
 import type { PlainText } from '../config';
-import { Check, Exemption, checkReason, copyOf } from '../core';
+import { Check, Exemption, checkReason, copyOf, isPlain } from '../core';
 import { ContainerPort } from './port';
 import { GrpcProbeOptions, Probe, ProbeOptions } from './probe';
 
@@ -42,7 +42,7 @@ export class Health {
    * restart every pod. `options` are for both probes.
    */
   public static http(ready: string, live: string, options: ProbeOptions = {}): Health {
-    return Health.of({ readiness: Probe.http(ready, options), liveness: Probe.http(live, options) });
+    return Health.of({ readiness: Probe.http(ready, options), liveness: Probe.http(live, forLiveness(options)) });
   }
 
   /**
@@ -58,9 +58,15 @@ export class Health {
     return Health.of({ readiness: Probe.grpc(options), liveness: Probe.tcp(withoutHeaders(options)) });
   }
 
+  /** A TCP connection (`tcpSocket`) for readiness and liveness: for programs without HTTP, such as php-fpm, a mail relay or memcached. */
+  public static tcp(options: ProbeOptions = {}): Health {
+    return Health.of({ readiness: Probe.tcp(options), liveness: Probe.tcp(forLiveness(options)) });
+  }
+
   /** Commands in the container, for programs without a port: `live` for liveness, and `ready`, if given, for readiness. */
   public static exec(live: string[], ready?: string[], options: ProbeOptions = {}): Health {
-    return new Health({ liveness: Probe.exec(live, options), readiness: ready === undefined ? undefined : Probe.exec(ready, options) });
+    const readiness = ready === undefined ? undefined : Probe.exec(ready, options);
+    return new Health({ liveness: Probe.exec(live, readiness ? forLiveness(options) : options), readiness });
   }
 
   /** One `Probe` for each purpose. Those that are left out have their defaults. */
@@ -122,6 +128,7 @@ export function checkProbes(check: Check, plain: PlainText, prefix: string, prob
     if (probe !== undefined) {
       check.instance(`${prefix}${role}`, probe, Probe, 'a factory such as Probe.http(\'/healthz\')');
       probe._render(check, role, ports);
+      probe._checkProtocol(check, role, ports);
       plain.command(`${prefix}${role} probe`, role, probe._strings());
     }
   }
@@ -129,5 +136,10 @@ export function checkProbes(check: Check, plain: PlainText, prefix: string, prob
 
 function withoutHeaders(options: ProbeOptions): ProbeOptions {
   const { headers: _, service: __, ...rest } = (copyOf(options) ?? {}) as GrpcProbeOptions;
-  return rest;
+  return forLiveness(rest);
+}
+
+/** Of options for both probes, `successThreshold` applies only to readiness. */
+function forLiveness(options: ProbeOptions): ProbeOptions {
+  return isPlain(options) ? { ...options, successThreshold: undefined } : options;
 }

@@ -1,14 +1,19 @@
-import { Size } from 'cdk8s';
+import { Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Configuration, FileSource, PlainText, Variable } from '../config';
+import { Configuration, EnvFrom, FileSource, PlainText, Variable, renderEnvFrom } from '../config';
 import { Check, Labels, checkReason, quote } from '../core';
-import { HelperOptions, Mount, checkCommand } from './container';
+import { HelperOptions, checkCommand, checkWorkingDir } from './container';
 import { checkProbes } from './health';
+import { ImagePullPolicy } from './image-pull';
+import { resolveLifecycle } from './lifecycle';
 import { fileMounts } from './mounted-files';
+import { Volumes } from './pod-volumes';
 import { Port, resolvePorts } from './port';
 import { Probe } from './probe';
 import { ContainerKind, Resources, resolveResources } from './resources';
+import { checkSecurity } from './security';
+import { Capability, renderContainerSecurity } from './security-options';
 import { Volume } from './volume';
 
 /** An init container (`initContainers`) or a native sidecar. It has the same restricted `securityContext` as the main container. */
@@ -59,7 +64,8 @@ export interface HelperContainer {
   readonly files?: { [path: string]: FileSource };
 
   /**
-   * Whether the container also gets the variables, files, volumes and connections of the main container. `/tmp` is always shared.
+   * Whether the container also gets the variables, files, volumes and connections of the main container. `/tmp` is shared in any case,
+   * unless `volumes` has one.
    *
    * @default - true without `image`, false with it
    */
@@ -113,6 +119,69 @@ export interface HelperContainer {
    * @default - the root file system is read-only
    */
   readonly writableRoot?: string;
+
+  /**
+   * Secrets and ConfigMaps whose keys all become environment variables.
+   *
+   * @default - none
+   */
+  readonly envFrom?: EnvFrom[];
+
+  /**
+   * The working directory.
+   *
+   * @default - that of the main container without `image`, else the image's `WORKDIR`
+   */
+  readonly workingDir?: string;
+
+  /**
+   * When the kubelet pulls the image of this container.
+   *
+   * @default - that of the pod
+   */
+  readonly imagePullPolicy?: ImagePullPolicy;
+
+  /**
+   * The numeric user ID that the container runs as (`runAsUser`).
+   *
+   * @default - that of the pod
+   */
+  readonly user?: number;
+
+  /**
+   * The numeric group ID that the container runs as (`runAsGroup`).
+   *
+   * @default - that of the pod
+   */
+  readonly group?: number;
+
+  /**
+   * Linux capabilities (`capabilities.add`).
+   *
+   * @default - those of the main container without `image`, else none
+   */
+  readonly capabilities?: Capability[];
+
+  /**
+   * The name of the init container that must complete before this sidecar starts, because it prepares files that the sidecar needs.
+   *
+   * @default - the sidecar starts before all init containers
+   */
+  readonly startAfter?: string;
+
+  /**
+   * A command for the `postStart` hook of a sidecar.
+   *
+   * @default - no hook
+   */
+  readonly postStart?: string[];
+
+  /**
+   * A command for the `preStop` hook of a sidecar. It runs as soon as the pod is terminating, while the main container still runs.
+   *
+   * @default - no hook
+   */
+  readonly preStopCommand?: string[];
 }
 
 /** The sidecars and init containers of a pod. */
@@ -130,7 +199,10 @@ export interface MainContainer {
   readonly env: k8s.EnvVar[];
   /** Whether the names of ConfigMaps have no digest. */
   readonly hasFixedNames?: boolean;
-  readonly mounts: (prop: string, volumes: { [path: string]: Volume }) => Mount[];
+  readonly mounts: Volumes['mounts'];
+  readonly envFrom?: k8s.EnvFromSource[];
+  /** The settings that belong to its image. */
+  readonly ofImage?: Pick<HelperContainer, 'workingDir' | 'capabilities'>;
 }
 
 /** A sidecar or init container that has been checked, with its variables and files. */
@@ -149,7 +221,11 @@ export function resolveHelpers(prefix: string, { sidecars, init }: Helpers, main
     check.list(prop, helpers, () => undefined);
     return check.each([...helpers.entries()], ([i, helper]) => resolveHelper(`${prop}[${i}]`, helper, role, main, plain));
   };
-  return check.all(() => resolve(`${prefix}sidecars`, sidecars ?? [], 'sidecar'), () => resolve(`${prefix}init`, init ?? [], 'init')).flat();
+  const all = check.all(() => resolve(`${prefix}sidecars`, sidecars ?? [], 'sidecar'), () => resolve(`${prefix}init`, init ?? [], 'init')).flat();
+  const names = (init ?? []).map(({ name }) => name);
+  sidecars?.forEach(({ startAfter }, i) => check.that(startAfter === undefined || names.includes(startAfter),
+    () => `${prefix}sidecars[${i}].startAfter must be the name of an init container (${names.join(', ') || 'there are none'}), got ${quote(startAfter)}: use one of them, or leave it out`));
+  return all;
 }
 
 function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sidecar', main: MainContainer, plain: PlainText): ResolvedHelper {
@@ -157,9 +233,11 @@ function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sid
   const helper = check.props(prop, given);
   const { name, image = main.image, command, args, sharesAll = helper.image === undefined, volumes = {}, ports = [], writableRoot } = helper;
   check.given(`${prop}.name`, name, 'name the container');
-  const [resolved, resources] = check.all(
+  const [resolved, resources, envFrom, process] = check.all(
     () => resolvePorts(check, `${prop}.ports`, ports),
     () => resolveResources(main.scope, helper.resources, HELPER, { prop: `${prop}.resources` }),
+    () => renderEnvFrom(main.scope, `${prop}.envFrom`, helper.envFrom),
+    () => resolveProcess(prop, helper, main, plain),
     () => check.dnsLabel(`${prop}.name`, name),
     () => helper.image === undefined || check.image(`${prop}.image`, image),
     () => check.boolean(`${prop}.sharesAll`, sharesAll),
@@ -174,19 +252,38 @@ function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sid
   const configMap = { id: `Files-${name}`, name: `${main.name}-${name}-files`, labels: main.labels, hasFixedName: main.hasFixedNames };
   const configuration = new Configuration(main.scope, configMap, helper, plain, `${prop}.`);
   const { env, files } = configuration;
-  const mounts = [...main.mounts(`${prop}.volumes`, volumes), ...fileMounts(files)];
+  const mounts = [...main.mounts(`${prop}.volumes`, volumes, { name, role }), ...fileMounts(files)];
   const twice = mounts.find(({ path }, i) => mounts.findIndex((other) => other.path === path) !== i);
   check.that(twice === undefined, `${prop} has a volume and a file at ${quote(twice?.path)}: give one of them another path`);
   const options: HelperOptions = {
     role, sharesAll, name, image, command, args, writableRoot, startup, readiness, liveness, mounts, resources,
+    ...process,
+    envFrom: [...sharesAll ? main.envFrom ?? [] : [], ...envFrom],
     ports: resolved.length > 0 ? resolved : undefined,
     env: sharesAll ? [...main.env.filter((own) => !env.some((other) => other.name === own.name)), ...env] : env,
   };
   return { options, configuration };
 }
 
-/** An init container has no probes and no ports. */
+/** Checks how the process of the container is started and stopped. */
+function resolveProcess(prop: string, helper: HelperContainer, main: MainContainer, plain: PlainText): Partial<HelperOptions> {
+  const check = new Check(main.scope);
+  const { imagePullPolicy, user, group, startAfter, postStart, preStopCommand } = helper;
+  const [{ preStop }] = check.all(
+    () => resolveLifecycle(check, prop, { postStart, preStopCommand }, Duration.seconds(0)),
+    () => checkSecurity(check, prop, { user, group, capabilities: helper.capabilities }, true),
+    () => checkWorkingDir(check, `${prop}.workingDir`, helper.workingDir),
+    () => check.oneOf(`${prop}.imagePullPolicy`, imagePullPolicy, Object.values(ImagePullPolicy)),
+  );
+  Object.entries({ postStart, preStopCommand }).forEach(([hook, command = []]) => plain.command(`${prop}.${hook}`, hook, command));
+  const inherited = helper.image === undefined ? main.ofImage : undefined;
+  const { workingDir = inherited?.workingDir, capabilities = inherited?.capabilities } = helper;
+  const securityContext = { ...renderContainerSecurity({ capabilities }), runAsUser: user, runAsGroup: group };
+  return { workingDir, imagePullPolicy, startAfter, postStart, preStop, securityContext };
+}
+
+/** An init container has no probes, ports and hooks. */
 function rejectSidecarProps(check: Check, prop: string, helper: HelperContainer): void {
-  const field = (['ports', 'startup', 'readiness', 'liveness'] as const).find((name) => helper[name] !== undefined);
+  const field = (['ports', 'startup', 'readiness', 'liveness', 'startAfter', 'postStart', 'preStopCommand'] as const).find((name) => helper[name] !== undefined);
   check.that(field === undefined, `${prop} has ${field}, but an init container exits before the main container starts: leave it out, or make the container a sidecar`);
 }

@@ -1,4 +1,6 @@
+export * from './affinity';
 export * from './container';
+export * from './environment';
 export * from './health';
 export * from './helper-container';
 export * from './image-pull';
@@ -14,7 +16,10 @@ export * from './probe';
 export * from './resources';
 export * from './scheduling';
 export * from './security';
+export * from './security-options';
 export * from './spread';
 export * from './toleration';
+export * from './undefined-references';
 export * from './user-ids';
 export * from './volume';
+export * from './volume-sources';

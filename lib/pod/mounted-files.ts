@@ -1,6 +1,5 @@
-import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
-import { Configuration, MountedFile, referenceTo } from '../config';
+import { Configuration, EXECUTABLE, MountedFile, referenceTo } from '../config';
 import { Mount } from './container';
 import { PodTemplate } from './pod-template';
 import { volumeName } from './volume';
@@ -13,16 +12,19 @@ const SECRET_MODE = 0o440;
  * Returns the configurations whose changes restart the pod.
  */
 export function mountConfigurations(pod: PodTemplate, own: Configuration[], helpers: Configuration[], hasFixedNames = false): Configuration[] {
-  addFiles(pod, [...own, ...helpers], (configuration) => hasFixedNames ? configuration.configMap! : configuration.versionedConfigMap());
+  addFiles(pod, [...own, ...helpers], hasFixedNames);
   fileMounts(own.flatMap(({ files }) => files)).forEach((mount) => pod.addMount(mount));
   return [...own, ...helpers.filter(({ configMap }) => configMap !== undefined)];
 }
 
 /** One volume for each ConfigMap and Secret, however many of its keys are used. */
-function addFiles(pod: PodTemplate, configurations: Configuration[], configMapOf: (configuration: Configuration) => ApiObject): void {
+function addFiles(pod: PodTemplate, configurations: Configuration[], hasFixedNames: boolean): void {
   const volumes = new Map<string, k8s.KeyToPath[]>();
   for (const [configuration, file] of configurations.flatMap((one) => one.files.map((mounted) => [one, mounted] as const))) {
-    const { configMap, secret, items } = file;
+    const { configMap, secret, optional, executableKeys = [] } = file;
+    // a completed Job would run again with another mode, so it gets one only if it can't start without
+    const keepsModes = executableKeys.length > 0 && (!hasFixedNames || pod.starts(file.path));
+    const items = file.items.map((item) => keepsModes && executableKeys.includes(item.key) ? { ...item, mode: EXECUTABLE } : item);
     const volume = volumeOf(file);
     const known = volumes.get(volume);
     const all = known ?? [];
@@ -31,8 +33,8 @@ function addFiles(pod: PodTemplate, configurations: Configuration[], configMapOf
     if (known === undefined) {
       // with `items`, a missing key fails the mount instead of leaving an empty directory
       pod.addVolume(configMap === undefined
-        ? { name: volume, secret: { secretName: secret!.name, items: all, defaultMode: SECRET_MODE } }
-        : { name: volume, configMap: referenceTo(configMapOf(configuration), all) });
+        ? { name: volume, secret: { secretName: secret!.name, items: all, defaultMode: SECRET_MODE, optional } }
+        : { name: volume, configMap: referenceTo(hasFixedNames ? configuration.configMap! : configuration.versionedConfigMap(), all) });
     }
   }
   // sorted, so that the order of the props doesn't change the manifest
@@ -44,9 +46,10 @@ export function fileMounts(files: MountedFile[]): Mount[] {
   return files.map((file) => ({ volume: volumeOf(file), path: file.path, readOnly: true, ...(file.isFile ? { subPath: file.items[0].path } : {}) }));
 }
 
-function volumeOf({ path, configMap, secret, isFile }: MountedFile): string {
+function volumeOf({ path, configMap, secret, isFile, optional, items: [{ mode }] }: MountedFile): string {
   if (configMap === undefined) {
-    return volumeName('secret', secret!.name);
+    // options apply to a whole volume
+    return volumeName('secret', [secret!.name, mode?.toString(8), optional && 'optional'].filter(Boolean).join(' '));
   }
   // each directory needs a volume of its own for its relative paths
   return isFile ? volumeName('config', configMap) : volumeName('folder', path);

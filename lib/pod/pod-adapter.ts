@@ -41,7 +41,7 @@ export class PodAdapter {
   /** An ID from props or defaults is kept: the pods may have the permission for it. */
   private unstatedIds(): ('user' | 'group')[] {
     const origins = Defaults.originsOf(this.scope).filter(({ from, fact }) => from !== 'library' && fact === undefined);
-    const [user, group] = ['security.user', 'security.group'].map((name) => origins.find(({ prop }) => prop === name));
+    const [user, group] = [/^security\.user$/, /^security\.(group|fsGroup)$/].map((name) => origins.find(({ prop }) => name.test(prop)));
     const stated = user ?? group;
     if (stated !== undefined) {
       this.check.warn(`${stated.prop} is ${stated.value}, but the platform assigns IDs (userIds), and rejects pods with others: leave it out, or permit the ID for the ServiceAccount`);

@@ -2,10 +2,10 @@ import { Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
-import { Mount } from './container';
+import { HelperOptions, Mount } from './container';
 import { PodTemplate } from './pod-template';
 import { ResolvedResources } from './resources';
-import { PodClaim, Volume, VolumeSource, volumeName } from './volume';
+import { PodClaim, Volume, VolumeSource, checkSubPath, volumeName } from './volume';
 
 const TMP = '/tmp';
 
@@ -22,23 +22,30 @@ export class Volumes {
     this.check = new Check(workload);
   }
 
-  /** Checks the volumes of a container, and returns their mounts. */
-  public mounts(prop: string, volumes: { [path: string]: Volume }): Mount[] {
+  /** Checks the volumes of a container, and returns their mounts. `helper`: the container, unless it is the main one. */
+  public mounts(prop: string, volumes: { [path: string]: Volume }, helper?: Pick<HelperOptions, 'name' | 'role'>): Mount[] {
     this.check.map(prop, volumes);
-    return this.check.each(Object.entries(volumes), ([path, volume]) => this.mount(prop, path, volume));
+    return this.check.each(Object.entries(volumes), ([path, volume]) => {
+      // an init container prepares directories for others, so another volume at the same path is a mistake there
+      const isTaken = path === TMP || (helper?.role === 'sidecar' && [...this.resolved.values()].some(({ name }) => name === volumeName('at', path)));
+      return this.mount(prop, path, volume, helper && isTaken ? volumeName('own', `/${helper.name}${path}`) : undefined);
+    });
   }
 
   /** Checks a volume, and returns its mount. `volumeName`: its name in the pod, by default derived from the path. */
   public mount(prop: string, path: string, volume: Volume, volumeName?: string): Mount {
     this.check.mountPath(`${prop}: a path`, path);
     this.check.instance(`${prop}: ${path}`, volume, Volume, 'a factory such as Volume.scratch()');
-    const { name, source } = this.resolve(`${prop}: ${path}`, path, volume, volumeName);
+    const { volume: whole, subPaths, readOnly } = volume._view;
+    subPaths.forEach((subPath = '') => checkSubPath(this.check, `${prop}: ${path}`, subPath));
+    const { name, source } = this.resolve(`${prop}: ${path}`, path, whole, volumeName);
     this.check.that(source.claim === undefined || this.hasStableNames,
       `${prop}: ${path} is a Volume.perPod(), but a recreated pod of this workload has a new name and wouldn't get its claim again: use StatefulApp, or Volume.scratch() for temporary files`);
     if (source.isExclusive) {
       this.exclusiveVolume ??= `${prop}: ${path}`;
     }
-    return { volume: name, path, readOnly: source.readOnly, subPath: source.subPath };
+    const subPath = [source.subPath ?? [], subPaths].flat().join('/') || undefined;
+    return { volume: name, path, readOnly: readOnly ?? source.readOnly, subPath };
   }
 
   public addTo(pod: PodTemplate): void {

@@ -31,5 +31,5 @@ export interface Cluster extends ClusterSettings {
 
 /** Returns the pod options of the controller and of the credentials Job. They hold no data, so the zones and the spread of members don't apply. */
 export function toolPodOptions({ scheduling, imagePull }: Pick<Cluster, 'scheduling' | 'imagePull'>): PodOptions {
-  return { scheduling: { ...scheduling, zones: undefined, hostSpread: undefined }, pull: imagePull };
+  return { scheduling: { ...scheduling, zones: undefined, hostSpread: undefined, zoneSpread: undefined }, pull: imagePull };
 }

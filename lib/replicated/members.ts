@@ -82,7 +82,7 @@ export class Members {
 
   private helperContainers(): ResolvedHelper[] {
     const { scope, container: { image, env = [] }, cluster: { name, labels, spec, plain } } = this;
-    return resolveHelpers('engine.', spec, { scope, name, labels, image, env, mounts: (at, volumes) => this.volumes.mounts(at, volumes) }, plain);
+    return resolveHelpers('engine.', spec, { scope, name, labels, image, env, mounts: this.volumes.mounts.bind(this.volumes) }, plain);
   }
 
   private checkVolumes(): void {

@@ -4,7 +4,7 @@ import { resolveBackup, resolveRestore } from '../backup';
 import { Credentials, PlainText, SharedPrograms } from '../config';
 import { Check, Defaults, Labels, isLabelValue, isPlain, quote } from '../core';
 import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
-import { ContainerKind, checkMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
+import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
 import {
   CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, checkQuorumInZones, checkStorageSize, resolveStorage,
 } from '../workload';
@@ -86,7 +86,7 @@ export function resolveSettings(scope: Construct, id: string, props: Props, kind
     () => props.restoreFrom === undefined || usesSnapshots(props.restoreFrom) ? undefined : resolveRestore(scope, props.restoreFrom),
     () => check.oneOf('durability', props.durability, Object.values(Durability)),
     () => check.boolean('confirmDataDeletion', confirmDataDeletion),
-    () => checkMetadata(check, 'metadata', props.metadata),
+    () => applyMetadata(scope, props.metadata),
     () => checkCredentials(scope, 'systemCredentials', systemCredentials),
   );
   const [durability, labels] = check.all(

@@ -1,4 +1,4 @@
-import { Check, StructName, copyOf } from '../core';
+import { Check, StructName, checkAnnotations, copyOf } from '../core';
 import {
   Agent, AzureAccountOptions, CloudAccountOptions, CloudIdentity, awsRole, azureClient, eksPodIdentity, gcpServiceAccount,
 } from './cloud-identity';
@@ -52,9 +52,17 @@ export class Account {
     return Account.ofCloud(azureClient(clientId, copyOf(options)?.tenantId), options, 'AzureAccountOptions');
   }
 
-  /** A new ServiceAccount with annotations and without permissions, for other identity providers. */
-  public static withAnnotations(annotations: { [key: string]: string }): Account {
-    return new Account([], copyOf(annotations));
+  /** A new ServiceAccount with annotations, for other identity providers. */
+  public static withAnnotations(annotations: { [key: string]: string }, options: CloudAccountOptions = {}): Account {
+    return new Account([], copyOf(annotations), undefined, undefined, copyOf(options));
+  }
+
+  /**
+   * A new ServiceAccount without permissions whose token is mounted (`automountServiceAccountToken`), to log in to a service such as Vault. The
+   * NetworkPolicy stays closed to the API server.
+   */
+  public static withToken(): Account {
+    return Account.withAnnotations({}, { mountToken: true });
   }
 
   /**
@@ -90,17 +98,22 @@ export class Account {
       check.boolean(`${prop}: mountToken`, existing.mountToken);
     }
     this.identity?.check(check, prop);
-    const { rights = this.rights } = check.props(`${prop}: options`, this.options, this.struct);
+    const { rights = this.rights, mountToken = false, annotations: more = {} } = check.props(`${prop}: options`, this.options, this.struct);
     check.map(`${prop}: annotations`, this.annotations);
     for (const [key, value] of Object.entries(this.annotations)) {
       check.qualifiedName(`${prop}: an annotation's name`, key);
       check.string(`${prop}: the annotation ${key}`, value);
     }
+    check.boolean(`${prop}: mountToken`, mountToken);
+    checkAnnotations(check, `${prop}: annotations`, more);
+    const twice = Object.keys(more).find((key) => Object.keys(this.annotations).includes(key));
+    check.that(twice === undefined, `${prop}: the annotation ${twice} is set already: leave it out`);
+    const annotations = { ...more, ...this.annotations };
     const permissions: Permission[] = [];
     check.list(`${prop}: rights`, rights, (item, right) => permissions.push(permission(check, item, right)));
     const callsApiServer = permissions.length > 0 || existing?.mountToken === true;
     const { podLabels, agents } = this.identity ?? {};
-    return { existingName: existing?.name, permissions, annotations: this.annotations, podLabels, agents, callsApiServer };
+    return { existingName: existing?.name, permissions, annotations, podLabels, agents, callsApiServer, mountToken };
   }
 }
 
@@ -115,4 +128,6 @@ export interface ResolvedAccount {
   readonly agents?: Agent[];
   /** Whether the pods need a token and access to the API server. */
   readonly callsApiServer: boolean;
+  /** Whether the pods get a token in any case. */
+  readonly mountToken?: boolean;
 }

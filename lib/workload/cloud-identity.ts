@@ -9,6 +9,20 @@ export interface CloudAccountOptions {
    * @default - none
    */
   readonly rights?: Right[];
+
+  /**
+   * Whether the pods get the token of the ServiceAccount even without `rights` (`automountServiceAccountToken`).
+   *
+   * @default false
+   */
+  readonly mountToken?: boolean;
+
+  /**
+   * Additional annotations of the ServiceAccount.
+   *
+   * @default - none
+   */
+  readonly annotations?: { [annotation: string]: string };
 }
 
 /** Options of `Account.azure()`. */

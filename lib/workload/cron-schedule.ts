@@ -1,4 +1,5 @@
 import { Check, quote } from '../core';
+import { affectedRuns } from './daylight-saving';
 
 /** One of the five fields of a schedule. */
 interface Field {
@@ -19,6 +20,7 @@ const FIELDS: Field[] = [
 const ITEM = /^(\*|([a-z0-9]+)(?:-([a-z0-9]+))?)(?:\/(\d+))?$/i;
 /** The most days that each month can have. */
 const DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+const HOURS_PER_DAY = 24;
 const ZONE = /^[A-Za-z][A-Za-z0-9_+-]*(\/[A-Za-z0-9_+-]+)*$/;
 
 /** Rejects a schedule that Kubernetes can't parse, or that is never due. @see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#schedule-syntax */
@@ -32,6 +34,27 @@ export function checkSchedule(check: Check, prop: string, schedule: string): voi
   // cron also runs when only the day of the week matches
   const isPossible = texts[4] !== '*' || months.some((month) => days.some((day) => day <= DAYS[month - 1]));
   check.that(isPossible, `${prop} names a day that none of its months has, got ${quote(schedule)}: it would never run, so correct the day or the month`);
+}
+
+/** Warns of a valid schedule that is due in an hour which daylight saving time skips or repeats. */
+export function warnOfClockChanges(check: Check, prop: string, schedule: string, timeZone: string): void {
+  const texts = schedule.split(' ');
+  const [minutes, hours, days, months, weekdays] = texts.map((text, i) => valuesOf(check, prop, schedule, text, FIELDS[i]));
+  if (new Set(hours).size === HOURS_PER_DAY) {
+    // the intervals between its runs don't change
+    return;
+  }
+  const needsBothDays = [texts[2], texts[4]].some((text) => text === '*' || text === '*/1');
+  const { skipped, repeated } = affectedRuns(timeZone, (time) => {
+    const [isDay, isWeekday] = [days.includes(time.getUTCDate()), weekdays.includes(time.getUTCDay())];
+    return minutes.includes(time.getUTCMinutes()) && hours.includes(time.getUTCHours()) && months.includes(time.getUTCMonth() + 1)
+      && (needsBothDays ? isDay && isWeekday : isDay || isWeekday);
+  });
+  const effects = Object.entries({ 'is skipped': skipped, 'runs twice': repeated })
+    .flatMap(([effect, time]) => time === undefined ? [] : [`${effect} on ${time.toISOString().replace(/T(..:..).*/, ' at $1')}`]);
+  if (effects.length > 0) {
+    check.warn(`${prop} ${quote(schedule)} ${effects.join(' and ')}, when daylight saving time changes in ${timeZone}: use another hour, or the time zone Etc/UTC`);
+  }
 }
 
 /** Rejects names that aren't in the IANA time zone database. */

@@ -8,6 +8,7 @@ import type { Permission } from './service-account';
 const SECRET_VARIABLES = 'CKV_K8S_35';
 const FROM_VARIABLE: Exemption = { checkov: SECRET_VARIABLES, reason: 'the program takes it from a variable' };
 const TOKEN: Exemption = { checkov: 'CKV_K8S_38', reason: 'calls the API server with its token' };
+const LOGIN: Exemption = { ...TOKEN, reason: 'logs in to other services with its token' };
 
 interface ExemptedProps {
   readonly permissions?: Permission[];
@@ -19,7 +20,7 @@ interface ExemptedProps {
 export function workloadExemptions(pod: PodTemplate, { permissions, account, exemptions = [] }: ExemptedProps): Exemption[] {
   return [
     ...pod.exemptions,
-    ...(callsApiServer(permissions) || account?.callsApiServer ? [TOKEN] : []),
+    ...(callsApiServer(permissions) || account?.callsApiServer ? [TOKEN] : account?.mountToken ? [LOGIN] : []),
     ...exemptions,
     ...(pod.hasSecretVariables && !exemptions.some(({ checkov }) => checkov === SECRET_VARIABLES) ? [FROM_VARIABLE] : []),
   ];

@@ -1,6 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Check } from '../core';
-import type { Mount } from '../pod';
+import { Mount, escapeVariable } from '../pod';
 import type { BoundPod } from './connector';
 import type { GatedPod } from './workload';
 
@@ -50,7 +50,7 @@ export class ForeignPod implements BoundPod, GatedPod {
     if (this.volumes.length + this.gates.length === 0) {
       return manifest;
     }
-    const env = [...this.env, ...this.gates.map((produce) => produce())];
+    const env = [...this.env.map(escapeVariable), ...this.gates.map((produce) => produce())];
     const copy = JSON.parse(JSON.stringify(manifest));
     const { spec } = templateOf(copy)!;
     const { fsGroup } = spec.securityContext ?? {};

@@ -16,6 +16,8 @@ export interface RunProps {
   readonly deadlineSeconds: number;
   readonly retries: number;
   readonly keepForSeconds?: number;
+  /** Parallel pods and the handling of failures. */
+  readonly policy?: Omit<k8s.JobSpec, 'template'>;
 }
 
 /** The settings of a CronJob. */
@@ -25,6 +27,8 @@ export interface JobWorkloadProps extends ProgramPodProps {
   readonly run: RunProps;
   /** The settings of the CronJob. Without them, a Job is created. */
   readonly repeat?: RepeatProps;
+  /** Completes the patched CronJob. */
+  readonly afterPatches?: (manifest: any) => any;
 }
 
 /** A Job or a CronJob of hardened pods, with its ServiceAccount and NetworkPolicy. */
@@ -75,18 +79,25 @@ export class JobWorkload extends Construct {
       metadata,
       props: (): Fields<k8s.KubeCronJobProps> => ({ spec: { ...repeat, jobTemplate: { metadata: { labels: labels.all }, spec: this.spec() } } }),
       exemptions: patchedExemptions,
+      afterPatches: this.props.afterPatches,
     });
   }
 
   private spec(): k8s.JobSpec {
-    const { deadlineSeconds, retries, keepForSeconds } = this.props.run;
+    const { deadlineSeconds, retries, keepForSeconds, policy } = this.props.run;
     const { metadata, spec } = this.pod.render();
     return {
       activeDeadlineSeconds: deadlineSeconds,
       backoffLimit: retries,
       ttlSecondsAfterFinished: keepForSeconds,
+      ...policy,
       // failed pods are kept for their logs
       template: { metadata, spec: { ...spec!, restartPolicy: 'Never' } },
     };
   }
+}
+
+/** The rule that fails a Job at these exit codes. The generated type requires a field that Kubernetes doesn't. */
+export function failOnExit(values: number[], containerName?: string): k8s.PodFailurePolicyRule {
+  return { action: 'FailJob', onExitCodes: { containerName, operator: 'In', values } } as k8s.PodFailurePolicyRule;
 }

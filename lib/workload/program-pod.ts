@@ -43,7 +43,7 @@ export function createPodTemplate(scope: Construct, props: ProgramPodProps, spre
   const pod = new PodTemplate(scope, {
     labels: props.labels,
     serviceAccountName: account.existingName ?? props.name,
-    mountToken: account.callsApiServer,
+    mountToken: account.callsApiServer || account.mountToken === true,
     user: props.user,
     terminationGrace: props.terminationGrace,
     hostSpread: props.hostSpread ?? HostSpread.PREFERRED,

@@ -1,10 +1,10 @@
-import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import type { Construct } from 'constructs';
+import { Construct } from 'constructs';
 import { emitFiles } from '../config';
-import { Check, Labels, quote } from '../core';
-import { EmittedKind, Names, emit } from '../manifest';
-import { BindingContent, Connection, IConnectable, Peer, checkConnected } from '../network';
+import { Check, quote } from '../core';
+import { emit } from '../manifest';
+import { BindingContent, Connection, IConnectable, checkConnected } from '../network';
+import { AUTHENTICATION, KedaScaling, Parameter, ResolvedKeda, ScaleTarget, emitScaledObject, resolveKeda } from './keda';
 
 /**
  * Autoscaling by the length of a RabbitMQ queue. Requires KEDA in the cluster. Unacknowledged messages don't count: with `minReplicas: 0`, the last
@@ -13,7 +13,7 @@ import { BindingContent, Connection, IConnectable, Peer, checkConnected } from '
  *
  * @see https://keda.sh/docs/latest/scalers/rabbitmq-queue/
  */
-export interface QueueScaling {
+export interface QueueScaling extends KedaScaling {
   /**
    * The broker that the worker is connected to, such as `events` or `events.account('shop')`, or a connection whose Secret has a `uri`. The URI names
    * the virtual host.
@@ -25,105 +25,37 @@ export interface QueueScaling {
 
   /** The target number of waiting messages for each pod. */
   readonly messagesPerPod: number;
-
-  /**
-   * The minimum number of pods. With 0, the worker scales to zero while the queue is empty.
-   *
-   * @default 2
-   */
-  readonly minReplicas?: number;
-
-  /** The maximum number of pods. */
-  readonly maxReplicas: number;
-
-  /**
-   * How often KEDA polls the queue (`pollingInterval`). Only with `minReplicas: 0` does it determine how long the first message waits for a pod.
-   *
-   * @default Duration.seconds(30)
-   */
-  readonly interval?: Duration;
-
-  /**
-   * How long the queue must be empty before the worker scales to zero (`cooldownPeriod`).
-   *
-   * @default Duration.minutes(5)
-   */
-  readonly cooldown?: Duration;
-
-  /**
-   * The pods of the KEDA operator. The broker's NetworkPolicy allows them to connect.
-   *
-   * @default - pods labelled `app: keda-operator` in the namespace `keda`
-   */
-  readonly keda?: Peer;
 }
 
 /** `QueueScaling` with all defaults applied. */
-export type ResolvedQueueScaling = Required<QueueScaling>;
-
-/** The fields of KEDA's resources that are set here. @see https://keda.sh/docs/latest/reference/scaledobject-spec/ */
-interface ScaledObjectFields {
-  readonly metadata?: unknown;
-  readonly spec: {
-    readonly scaleTargetRef: { readonly name: string };
-    readonly minReplicaCount: number;
-    readonly maxReplicaCount: number;
-    readonly pollingInterval: number;
-    readonly cooldownPeriod: number;
-    readonly advanced: { readonly horizontalPodAutoscalerConfig: { readonly behavior: object } };
-    readonly triggers: {
-      readonly type: string; readonly metadata: { readonly [key: string]: string }; readonly authenticationRef: { readonly name: string };
-    }[];
-  };
-}
-
-/** A parameter of the scaler, from a key of a Secret or ConfigMap. */
-interface Parameter {
-  readonly parameter: string;
-  readonly name: string;
-  readonly key: string;
-}
-
-interface TriggerAuthenticationFields {
-  readonly metadata?: unknown;
-  readonly spec: { readonly secretTargetRef: Parameter[]; readonly configMapTargetRef?: Parameter[] };
-}
+export type ResolvedQueueScaling = QueueScaling & ResolvedKeda;
 
 /** The key of the CA in the Secrets of cert-manager. */
 const CA = 'ca.crt';
-const GROUP = 'keda.sh/v1alpha1';
-const SCALED_OBJECT: EmittedKind<ScaledObjectFields> = { GVK: { apiVersion: GROUP, kind: 'ScaledObject' } };
-const AUTHENTICATION: EmittedKind<TriggerAuthenticationFields> = { GVK: { apiVersion: GROUP, kind: 'TriggerAuthentication' } };
-/** The label and the namespace that KEDA's Helm chart uses. */
-const KEDA = Peer.pods({ app: 'keda-operator' }, 'keda');
-/** Two pods survive the loss of a node. */
-const MIN_REPLICAS = 2;
 /** The limit of AMQP, in bytes. */
 const MAX_QUEUE_NAME_BYTES = 255;
-/** The same as for `Autoscaling`: a short lull doesn't remove pods before the next peak. */
-const BEHAVIOR = { scaleDown: { stabilizationWindowSeconds: 300, policies: [{ type: 'Percent', value: 25, periodSeconds: 60 }] } };
+
+/** Reports a queue that a broker doesn't declare. */
+type QueueCheck = (check: Check, prop: string, queue: string) => void;
+const QUEUE_CHECKS = new WeakMap<object, QueueCheck>();
+
+/** Registers the check for the queues that workers are scaled by. `broker` is the public construct. */
+export function setQueueCheck(broker: Construct, queueCheck: QueueCheck): void {
+  QUEUE_CHECKS.set(broker, queueCheck);
+}
 
 /** Checks the settings and applies the defaults. `emitQueueScaling` checks the broker. */
 export function resolveQueueScaling(construct: Construct, given: QueueScaling): ResolvedQueueScaling {
   const check = new Check(construct);
   const scaling = check.props('queueScaling', given);
-  const { broker, queue, messagesPerPod, maxReplicas, minReplicas = MIN_REPLICAS, keda = KEDA } = scaling;
-  const { interval = Duration.seconds(30), cooldown = Duration.minutes(5) } = scaling;
-  check.all(
+  const { broker, queue, messagesPerPod } = scaling;
+  const [, , , resolved] = check.all(
     () => check.given('queueScaling.broker', broker, 'name the broker that the worker is connected to'),
     () => checkQueue(check, queue),
     () => check.integer('queueScaling.messagesPerPod', messagesPerPod, 1),
-    () => check.integer('queueScaling.minReplicas', minReplicas, 0),
-    () => check.integer('queueScaling.maxReplicas', maxReplicas, 1),
-    () => check.secondsFrom('queueScaling.interval', interval, 1),
-    () => check.secondsFrom('queueScaling.cooldown', cooldown, 1),
-    () => {
-      check.instance('queueScaling.keda', keda, Peer, 'Peer.pods()');
-      keda._check(check, 'queueScaling.keda');
-    },
+    () => resolveKeda(check, 'queueScaling', scaling),
   );
-  check.that(maxReplicas > minReplicas, `queueScaling.maxReplicas must be more than minReplicas (${minReplicas}), got ${maxReplicas}: raise it, or use replicas`);
-  return { broker, queue, messagesPerPod, minReplicas, maxReplicas, interval, cooldown, keda };
+  return { broker, queue, messagesPerPod, ...resolved };
 }
 
 function checkQueue(check: Check, queue: string): void {
@@ -131,12 +63,6 @@ function checkQueue(check: Check, queue: string): void {
   check.string('queueScaling.queue', queue);
   check.that(queue !== '' && Buffer.byteLength(queue) <= MAX_QUEUE_NAME_BYTES && !/\p{Cc}/u.test(queue),
     `queueScaling.queue must have from 1 to ${MAX_QUEUE_NAME_BYTES} bytes, and no control character, got ${quote(queue)}: use the queue's name`);
-}
-
-/** The workload that KEDA scales. */
-interface ScaleTarget {
-  readonly name: string;
-  readonly labels: Labels;
 }
 
 /** The key of a Secret that holds an entry of a binding. */
@@ -160,8 +86,11 @@ export function emitQueueScaling(scope: Construct, { name, labels }: ScaleTarget
   check.that(found !== undefined, `queueScaling.broker is '${connection.name}', which has no uri in a Secret: `
     + 'use a broker with accounts, or give its connection a kind and a Secret with one');
   checkConnected(scope, connection.name, 'queueScaling.broker', 'call connectTo()');
+  const policy = targetSide?.networkPolicy;
+  if (Construct.isConstruct(policy)) {
+    policy.node.scopes.forEach((owner) => QUEUE_CHECKS.get(owner)?.(check, 'queueScaling.queue', scaling.queue));
+  }
   targetSide?.networkPolicy._allow('from', scaling.keda, [ports[0]]);
-  Names.of(scope).claim(scope, { kind: 'autoscaling/HorizontalPodAutoscaler', name: `keda-hpa-${name}`, creator: 'KEDA creates' });
   const metadata = { name, labels: labels.all };
   const ca = secretEntry(facts!, CA) ?? (facts!.caSecret === undefined ? undefined : { name: facts!.caSecret, key: CA });
   emit(scope, 'QueueAccess', AUTHENTICATION, {
@@ -173,22 +102,9 @@ export function emitQueueScaling(scope: Construct, { name, labels }: ScaleTarget
       },
     },
   });
-  return emit(scope, 'Autoscaler', SCALED_OBJECT, {
-    metadata,
-    props: {
-      spec: {
-        scaleTargetRef: { name },
-        minReplicaCount: scaling.minReplicas,
-        maxReplicaCount: scaling.maxReplicas,
-        pollingInterval: scaling.interval.toSeconds(),
-        cooldownPeriod: scaling.cooldown.toSeconds(),
-        advanced: { horizontalPodAutoscalerConfig: { behavior: BEHAVIOR } },
-        triggers: [{
-          type: 'rabbitmq',
-          metadata: { protocol: 'amqp', queueName: scaling.queue, mode: 'QueueLength', value: String(scaling.messagesPerPod) },
-          authenticationRef: { name },
-        }],
-      },
-    },
-  });
+  return emitScaledObject(scope, { name, labels }, scaling, [{
+    type: 'rabbitmq',
+    metadata: { protocol: 'amqp', queueName: scaling.queue, mode: 'QueueLength', value: String(scaling.messagesPerPod) },
+    authenticationRef: { name },
+  }]);
 }

@@ -10,7 +10,7 @@ export interface RandomSecretProps {
   readonly keys: string[];
 
   /**
-   * The length of each value. Some programs require at least 50 or 64 characters.
+   * The length of each value, from 16 to 1024. Some programs require exactly 16, or at least 50 or 64 characters.
    *
    * @default 32
    */
@@ -45,8 +45,8 @@ export interface RandomSecretProps {
   readonly resources?: Resources;
 }
 
-/** 192 bits, which can't be guessed. */
-const MIN_LENGTH = 32;
+/** 96 bits, which can't be guessed. Keys for AES-128 must have exactly this length. */
+const MIN_LENGTH = 16;
 /** More than any program requires. */
 const MAX_LENGTH = 1024;
 /** For the suffix of `<name>-credentials-<digest>`. */

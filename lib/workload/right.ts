@@ -1,4 +1,4 @@
-import { Check, quote } from '../core';
+import { Check, checkReason, quote } from '../core';
 import type { Permission } from './service-account';
 
 /** An RBAC permission: one rule of a Role or a ClusterRole. @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/ */
@@ -29,12 +29,22 @@ export interface Right {
    * @default false
    */
   readonly clusterWide?: boolean;
+
+  /**
+   * The reason for a broad permission, for linters and auditors. It allows `*`, special verbs such as `bind` and `use`, access to all Secrets, and
+   * resources that allow privilege escalation, such as `pods/exec`.
+   *
+   * @default - broad permissions are errors
+   */
+  readonly reason?: string;
 }
 
 const VERBS = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
+const BROAD_VERBS = ['*', 'approve', 'bind', 'escalate', 'impersonate', 'sign', 'use'];
 const VERBS_WITHOUT_NAMES = ['list', 'watch', 'create', 'deletecollection'];
 const READ_VERBS = ['get', 'list', 'watch'];
 const RESOURCE = /^[a-z][a-z0-9]*(\/[a-z][a-z0-9]*)?$/;
+const ANY_RESOURCE = /^(\*|[a-z][a-z0-9-]*)(\/[a-z][a-z0-9]*)?$/;
 /** Resources that allow privilege escalation. */
 const ESCALATING = [
   'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings', 'pods/exec', 'pods/attach', 'serviceaccounts/token', 'nodes/proxy',
@@ -50,14 +60,19 @@ const CLUSTER_SCOPED = [
 
 /** Checks a `Right` and applies its defaults. */
 export function permission(check: Check, prop: string, given: Right): Permission {
-  const { resource, verbs, apiGroup = '', names, clusterWide = false } = check.props(prop, given, 'Right');
-  check.that(typeof resource === 'string' && RESOURCE.test(resource), `${prop}.resource must be a kind in the plural such as 'configmaps', got ${quote(resource)}: name each kind`);
-  check.that(!ESCALATING.includes(resource), `${prop}.resource is '${resource}', which allows privilege escalation: bind an account of your own by Account.existing()`);
-  if (apiGroup !== '') {
+  const { resource, verbs, apiGroup = '', names, clusterWide = false, reason } = check.props(prop, given, 'Right');
+  checkReason(check, `${prop}.reason`, reason);
+  const isBroad = reason !== undefined;
+  const known = isBroad ? [...VERBS, ...BROAD_VERBS] : VERBS;
+  check.that(typeof resource === 'string' && (isBroad ? ANY_RESOURCE : RESOURCE).test(resource),
+    `${prop}.resource must be a kind in the plural such as 'configmaps', got ${quote(resource)}: name each kind${resource === '*' ? ', or give a reason' : ''}`);
+  check.that(isBroad || !ESCALATING.includes(resource),
+    `${prop}.resource is '${resource}', which allows privilege escalation: give a reason`);
+  if (apiGroup !== '' && !(isBroad && apiGroup === '*')) {
     check.objectName(`${prop}.apiGroup`, apiGroup);
   }
   check.given(`${prop}.verbs`, verbs, 'list the allowed verbs');
-  check.list(`${prop}.verbs`, verbs, (_, verb) => check.that(VERBS.includes(verb), `${prop}.verbs must be some of ${VERBS.join(', ')}, got ${quote(verb)}: name each`));
+  check.list(`${prop}.verbs`, verbs, (_, verb) => check.that(known.includes(verb), `${prop}.verbs must be some of ${known.join(', ')}, got ${quote(verb)}: name each${BROAD_VERBS.includes(verb) ? ', or give a reason' : ''}`));
   check.that(verbs.length > 0, `${prop}.verbs is empty: list the allowed verbs`);
   if (names !== undefined) {
     check.list(`${prop}.names`, names, (item, name) => check.objectName(item, name));
@@ -67,10 +82,10 @@ export function permission(check: Check, prop: string, given: Right): Permission
   }
   const reads = verbs.some((verb) => READ_VERBS.includes(verb));
   check.boolean(`${prop}.clusterWide`, clusterWide);
-  checkScope(check, prop, { resource, apiGroup, clusterWide, writes: verbs.some((verb) => !READ_VERBS.includes(verb)) });
-  check.that(resource !== 'secrets' || apiGroup !== '' || names !== undefined || !reads,
-    `${prop} lets the program read every Secret of the namespace: name those that it needs`);
-  return { apiGroup, resource, verbs, names, clusterWide };
+  checkScope(check, prop, { resource, apiGroup, clusterWide, isBroad, writes: verbs.some((verb) => !READ_VERBS.includes(verb)) });
+  check.that(isBroad || resource !== 'secrets' || apiGroup !== '' || names !== undefined || !reads,
+    `${prop} lets the program read every Secret of the namespace: name those that it needs, or give a reason`);
+  return { apiGroup, resource, verbs, names, clusterWide, reason };
 }
 
 interface Scope {
@@ -78,14 +93,15 @@ interface Scope {
   readonly apiGroup: string;
   readonly clusterWide: boolean;
   readonly writes: boolean;
+  readonly isBroad: boolean;
 }
 
 /** Rejects rules that have no effect, and cluster-wide rules that allow privilege escalation. */
-function checkScope(check: Check, prop: string, { resource, apiGroup, clusterWide, writes }: Scope): void {
+function checkScope(check: Check, prop: string, { resource, apiGroup, clusterWide, writes, isBroad }: Scope): void {
   const [kind] = resource.split('/');
   check.that(clusterWide || !CLUSTER_SCOPED.includes(kind), `${prop}.resource is '${resource}', which is cluster-scoped, so a Role has no effect: give clusterWide: true`);
-  check.that(!clusterWide || resource !== 'secrets' || apiGroup !== '',
-    `${prop} grants access to the Secrets of all namespaces, including ServiceAccount tokens: leave clusterWide out, and name those that it needs`);
-  check.that(!clusterWide || !writes || !WORKLOADS.includes(resource),
-    `${prop} lets the program run ${resource} in every namespace, with any ServiceAccount of the cluster: leave clusterWide out, or bind an account of your own by Account.existing()`);
+  check.that(isBroad || !clusterWide || resource !== 'secrets' || apiGroup !== '',
+    `${prop} grants access to the Secrets of all namespaces, including ServiceAccount tokens: leave clusterWide out, and name those that it needs, or give a reason`);
+  check.that(isBroad || !clusterWide || !writes || !WORKLOADS.includes(resource),
+    `${prop} lets the program run ${resource} in every namespace, with any ServiceAccount of the cluster: leave clusterWide out, or give a reason`);
 }

@@ -29,31 +29,54 @@ export interface RolloutOptions {
 /** Options of `Rollout.rolling()`. */
 export interface RollingOptions extends RolloutOptions {
   /**
-   * How many pods may exist above the desired number during a rollout.
+   * How many pods may exist above the desired number during a rollout. With 0, an old pod stops first, as a full quota requires.
    *
    * @default 1
    */
   readonly maxSurge?: number;
+
+  /**
+   * How many of the desired pods may be unavailable during a rollout.
+   *
+   * @default - 0, or 1 without a surge
+   */
+  readonly maxUnavailable?: number;
+
+  /**
+   * `maxSurge` in percent of the desired pods, rounded up.
+   *
+   * @default - see `maxSurge`
+   */
+  readonly maxSurgePercent?: number;
+
+  /**
+   * `maxUnavailable` in percent of the desired pods, rounded down.
+   *
+   * @default - see `maxUnavailable`
+   */
+  readonly maxUnavailablePercent?: number;
 }
 
 /** A `Rollout` with all defaults applied. */
 export interface ResolvedRollout {
   /** Whether the strategy is `Recreate`. */
   readonly recreates: boolean;
-  readonly maxSurge: number;
+  /** A number of pods, or a percentage. */
+  readonly maxSurge: number | string;
+  readonly maxUnavailable: number | string;
   readonly minReadySeconds: number;
   readonly progressDeadlineSeconds?: number;
   readonly revisions: number;
 }
 
 /** The defaults, which the library's own Deployments also use. */
-export const ROLLING: ResolvedRollout = { recreates: false, maxSurge: 1, minReadySeconds: 5, revisions: 5 };
+export const ROLLING: ResolvedRollout = { recreates: false, maxSurge: 1, maxUnavailable: 0, minReadySeconds: 5, revisions: 5 };
 const PROGRESS_DEADLINE_SECONDS = 300;
 const MIN_DEADLINE_SECONDS = 30;
 
 /** The `strategy` of a Deployment. @see https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#strategy */
 export class Rollout {
-  /** A `RollingUpdate` without downtime: the number of ready pods never drops below the desired number. */
+  /** A `RollingUpdate` without downtime: by default, the number of ready pods never drops below the desired number. */
   public static rolling(options: RollingOptions = {}): Rollout {
     return new Rollout(false, copyOf(options));
   }
@@ -74,10 +97,10 @@ export class Rollout {
    * @internal
    */
   public _resolve(check: Check, startSeconds: number): ResolvedRollout {
-    const { maxSurge = ROLLING.maxSurge, minReady = Duration.seconds(ROLLING.minReadySeconds), revisions = ROLLING.revisions, progressDeadline } =
+    const { minReady = Duration.seconds(ROLLING.minReadySeconds), revisions = ROLLING.revisions, progressDeadline } =
       check.props('rollout', this.options, this.recreates ? 'RolloutOptions' : 'RollingOptions');
-    const [, , minReadySeconds, givenDeadline] = check.all(
-      () => check.integer('rollout.maxSurge', maxSurge, 1),
+    const [pace, , minReadySeconds, givenDeadline] = check.all(
+      () => resolvePace(check, this.options),
       () => check.integer('rollout.revisions', revisions, 0),
       () => check.seconds('rollout.minReady', minReady),
       () => progressDeadline === undefined ? undefined : check.seconds('rollout.progressDeadline', progressDeadline),
@@ -91,8 +114,20 @@ export class Rollout {
     }
     check.that(deadline > minReadySeconds,
       `rollout.progressDeadline must be more than minReady (${minReadySeconds} s), got ${deadline} s: no rollout could succeed, so raise it`);
-    return { recreates: this.recreates, maxSurge, minReadySeconds, progressDeadlineSeconds: deadline, revisions };
+    return { recreates: this.recreates, ...pace, minReadySeconds, progressDeadlineSeconds: deadline, revisions };
   }
+}
+
+function resolvePace(check: Check, options: RollingOptions): Pick<ResolvedRollout, 'maxSurge' | 'maxUnavailable'> {
+  const [surge, unavailable] = check.each(['maxSurge', 'maxUnavailable'] as const, (field) => {
+    const [pods, percent] = [options[field], options[`${field}Percent`]];
+    check.integer(`rollout.${field}`, pods ?? 0, 0);
+    check.integer(`rollout.${field}Percent`, percent ?? 0, 0, 100);
+    check.that(pods === undefined || percent === undefined, `rollout has ${field} and ${field}Percent: leave one of them out`);
+    return pods ?? (percent && `${percent}%`);
+  });
+  check.that(surge !== 0 || unavailable !== 0, 'rollout.maxSurge and maxUnavailable are both 0, so no pod could be replaced: raise one of them');
+  return { maxSurge: surge ?? ROLLING.maxSurge, maxUnavailable: unavailable ?? (surge === 0 ? 1 : ROLLING.maxUnavailable) };
 }
 
 /** Checks the `rollout` prop. `startSeconds` is the time that the startup probe allows. */

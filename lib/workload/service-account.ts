@@ -1,7 +1,7 @@
 import { ApiObject, Chart } from 'cdk8s';
 import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, Labels } from '../core';
+import { Check, Labels, exemptionAnnotations } from '../core';
 import { emit } from '../manifest';
 
 /** One rule of a Role or a ClusterRole. */
@@ -12,16 +12,21 @@ export interface Permission {
   /** The `resourceNames`. Defaults to all objects, as a plain `create`, `list` or `watch` requires. */
   readonly names?: string[];
   readonly clusterWide?: boolean;
+  /** Why a broad permission is needed. */
+  readonly reason?: string;
 }
 
 const RBAC = 'rbac.authorization.k8s.io';
+/** checkov's checks for wildcards and for privilege escalation. */
+const BROAD_RIGHTS = [...[49, 155, 156, 157, 158].map((id) => `CKV_K8S_${id}`), ...[1, 2, 3, 4, 5].map((id) => `CKV2_K8S_${id}`)];
 
 /** Creates a ServiceAccount and its RBAC objects. Its token is mounted only in pods that request it. */
 export function emitServiceAccount(scope: Construct, name: string, labels: Labels, permissions: Permission[] = [],
   annotations: { [key: string]: string } = {}): ApiObject {
   const metadata = { name, labels: labels.all };
   const account = emit(scope, 'ServiceAccount', k8s.KubeServiceAccount, {
-    metadata: { ...metadata, annotations }, props: { automountServiceAccountToken: false }, fields: ['automountServiceAccountToken'],
+    metadata: { ...metadata, annotations: { ...reasonsOf(permissions), ...annotations } },
+    props: { automountServiceAccountToken: false }, fields: ['automountServiceAccountToken'],
   });
   emitRights(scope, name, labels, permissions, name);
   return account;
@@ -32,7 +37,7 @@ export function emitRights(scope: Construct, name: string, labels: Labels, permi
   const [wide, own] = [true, false].map((isWide) => permissions.filter(({ clusterWide = false }) => clusterWide === isWide));
   const subject = { kind: 'ServiceAccount', name: accountName };
   if (own.length > 0) {
-    const metadata = { name, labels: labels.all };
+    const metadata = { name, labels: labels.all, annotations: reasonsOf(own) };
     emit(scope, 'Role', k8s.KubeRole, { metadata, props: { rules: rulesOf(own) }, fields: ['rules'] });
     emit(scope, 'RoleBinding', k8s.KubeRoleBinding, {
       metadata,
@@ -45,7 +50,7 @@ export function emitRights(scope: Construct, name: string, labels: Labels, permi
     new Check(scope).that(namespace !== undefined, 'account: a ClusterRole is named after the namespace of its ServiceAccount, but the chart has none: set the namespace of the chart');
     // unique, because neither part can contain a colon
     const wideName = `${namespace}:${name}`;
-    const metadata = { name: wideName, labels: labels.all };
+    const metadata = { name: wideName, labels: labels.all, annotations: reasonsOf(wide) };
     emit(scope, 'ClusterRole', k8s.KubeClusterRole, { metadata, props: { rules: rulesOf(wide) }, fields: ['rules'] });
     emit(scope, 'ClusterRoleBinding', k8s.KubeClusterRoleBinding, {
       metadata,
@@ -57,4 +62,9 @@ export function emitRights(scope: Construct, name: string, labels: Labels, permi
 
 function rulesOf(permissions: Permission[]): k8s.PolicyRule[] {
   return permissions.map(({ apiGroup, resource, verbs, names }) => ({ apiGroups: [apiGroup], resources: [resource], resourceNames: names, verbs }));
+}
+
+function reasonsOf(permissions: Permission[]): { [key: string]: string } {
+  const reason = [...new Set(permissions.flatMap((one) => one.reason ?? []))].join('; ');
+  return reason === '' ? {} : exemptionAnnotations(BROAD_RIGHTS.map((checkov) => ({ checkov, reason })));
 }

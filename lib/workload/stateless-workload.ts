@@ -11,6 +11,7 @@ import { emitDisruptionBudget } from './disruption-budget';
 import { patchedExemptions, workloadExemptions } from './exemptions';
 import { ProgramPodProps, emitAccount, createPodTemplate } from './program-pod';
 import { ROLLING, ResolvedRollout } from './rollout';
+import { targetPort as intOrString } from './service-port';
 import { setOrdered } from './workload';
 
 export interface StatelessWorkloadProps extends ProgramPodProps {
@@ -69,7 +70,7 @@ export class StatelessWorkload extends Construct {
   }
 
   private spec(): k8s.DeploymentSpec {
-    const { recreates, maxSurge, minReadySeconds, progressDeadlineSeconds, revisions } = this.rollout;
+    const { recreates, maxSurge, maxUnavailable, minReadySeconds, progressDeadlineSeconds, revisions } = this.rollout;
     return {
       replicas: this.props.replicas,
       revisionHistoryLimit: revisions,
@@ -77,7 +78,7 @@ export class StatelessWorkload extends Construct {
       progressDeadlineSeconds,
       strategy: recreates ? { type: 'Recreate' } : {
         type: 'RollingUpdate',
-        rollingUpdate: { maxSurge: k8s.IntOrString.fromNumber(maxSurge), maxUnavailable: k8s.IntOrString.fromNumber(0) },
+        rollingUpdate: { maxSurge: intOrString(maxSurge), maxUnavailable: intOrString(maxUnavailable) },
       },
       selector: { matchLabels: this.props.labels.selector },
       template: this.pod.render(),

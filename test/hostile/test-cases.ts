@@ -30,6 +30,9 @@ const KEYS: { [end: string]: string } = { files: '/srv/a', volumes: '/srv/b', re
 
 /** Valid values of props whose names are ambiguous. */
 const VALID_BY_STRUCT: { [prop: string]: unknown } = {
+  'EventScaling.triggers': [library.ScalingTrigger.of('cpu', {})], 'ExternalMetric.averageValue': '30',
+  'KafkaTriggerProps.bootstrapServers': ['kafka.shop.svc:9092'], 'RedisTriggerProps.address': 'cache.shop.svc:6379',
+  'PrometheusTriggerProps.serverAddress': 'http://prometheus:9090', 'CronTriggerProps.start': '0 8 * * *', 'CronTriggerProps.end': '0 18 * * *',
   'EndpointSpec.ports': ['memo'], 'MemberFolder.files': { 'memo.conf': 'level = info' }, 'MemberFolder.readAnew': ['memo.conf'],
   'ControllerSpec.programs': { 'engine.py': '' }, 'MemberPort.name': 'memo', 'Exemption.reason': 'intended',
   'ExternalSecretProps.keys': { a: { key: 'prod/mail' } }, 'SealedSecretProps.encryptedData': { a: sealed() },

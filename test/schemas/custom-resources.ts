@@ -77,6 +77,7 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
   'autoscaling.k8s.io/v1/VerticalPodAutoscaler': custom(strict({
     targetRef: strict({ apiVersion: TEXT, kind: TEXT, name: TEXT }, ['kind', 'name']),
     updatePolicy: strict({ updateMode: { enum: ['Off', 'Initial', 'Recreate', 'InPlaceOrRecreate', 'Auto'] } }),
+    resourcePolicy: strict({ containerPolicies: list(strict({ containerName: TEXT, minAllowed: LABELS, maxAllowed: LABELS })) }),
   }, ['targetRef'])),
   // https://cloud.google.com/kubernetes-engine/docs/how-to/fqdn-network-policies
   'networking.gke.io/v1alpha1/FQDNNetworkPolicy': custom(strict({
@@ -94,10 +95,11 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
     pollingInterval: { type: 'integer' },
     cooldownPeriod: { type: 'integer' },
     advanced: strict({ horizontalPodAutoscalerConfig: strict({
-      behavior: strict({ scaleDown: strict({
+      behavior: strict(Object.fromEntries(['scaleUp', 'scaleDown'].map((direction) => [direction, strict({
         stabilizationWindowSeconds: { type: 'integer' },
+        selectPolicy: { enum: ['Max', 'Min', 'Disabled'] },
         policies: list(strict({ type: TEXT, value: { type: 'integer' }, periodSeconds: { type: 'integer' } }, ['type', 'value', 'periodSeconds'])),
-      }) }),
+      })]))),
     }) }),
     triggers: list(strict({
       type: TEXT, metadata: { type: 'object', additionalProperties: TEXT }, authenticationRef: strict({ name: TEXT }, ['name']),

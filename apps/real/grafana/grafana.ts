@@ -1,5 +1,5 @@
 import { join } from 'path';
-import { ApiObject, Chart, Duration, Size } from 'cdk8s';
+import { Chart, Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
   Account, AppSecret, Connection, DatabaseEngine, EgressByName, Expose, FileSource, Health, Metrics, PatternDefaults, Peer, PersistentFolder,
@@ -45,16 +45,11 @@ export class Grafana extends Chart {
       account: Account.withRights([{ resource: 'configmaps', verbs: ['get', 'list', 'watch'] }]),
       dns: { hostAliases: { 'ldap.corp.example.com': '10.20.0.5' } },
       metrics: Metrics.prometheus(),
+      verticalScaling: props.single ? {} : undefined,
       ...(props.single ? this.single(found) : this.several(found)),
     });
 
-    if (props.single) {
-      // the library has no construct for a VerticalPodAutoscaler
-      new ApiObject(this, 'vpa', {
-        apiVersion: 'autoscaling.k8s.io/v1', kind: 'VerticalPodAutoscaler', metadata: { name: 'grafana' },
-        spec: { targetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'grafana' }, updatePolicy: { updateMode: 'Off' } },
-      });
-    } else {
+    if (!props.single) {
       const database = new ReplicatedDatabase(this, 'database', {
         engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }), storage: { size: Size.gibibytes(10) }, databases: [{ name: 'grafana' }],
       });

@@ -14,6 +14,7 @@ import { RabbitmqAccess, checkAccess, accessConfig } from './definitions/access'
 import { exchangePlugins } from './definitions/exchange';
 import { RemoteBrokers, pluginsOf } from './definitions/link';
 import { DefinitionRef, RabbitmqRemoval, resolveRemovals } from './definitions/removal';
+import { checkUndeclared } from './definitions/undeclared';
 import { RabbitmqVirtualHost, checkFederation, checkVirtualHosts, declaredIn, linksOf, virtualHostConfig, withDefault } from './definitions/virtual-host';
 import { deniedFeatures } from './deprecated-features';
 import { RabbitmqImage } from './image';
@@ -150,6 +151,8 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
   public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const check = new Check(scope);
     this.check(check, cluster);
+    const accounts = accessConfig(this.access, accountsOf(cluster), this.virtualHosts.map(({ name }) => name));
+    checkUndeclared(scope, this.virtualHosts, this.virtualHost, accounts);
     const { options: { image }, user } = this.image;
     const secret = cluster.passwords([ADMINISTRATOR, 'cookie']);
     const { protocols, protocols: { ports: [client, ...others] } } = this;
@@ -223,7 +226,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
       connections: brokers.connections,
       backup: usesBackups ? backupSpec(cluster, { image: this.image, plugins: allPlugins, secret }) : undefined,
       controller: controllerSpec({
-        accounts: accessConfig(this.access, accountsOf(cluster), this.virtualHosts.map(({ name }) => name)),
+        accounts,
         virtualHosts: this.virtualHosts.map((virtualHost, i) => ({ ...virtualHostConfig(virtualHost), links: links[i] })),
         removed,
         plugins,

@@ -1,5 +1,7 @@
 import type { ApiObject } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
+import { isDeepStrictEqual } from 'util';
 import { KEEP_RESOURCE, podSettings } from '..';
 import { Check, Labels, sizeQuantity } from '../../core';
 import { Durability } from '../../engines';
@@ -89,9 +91,24 @@ function podFields(scope: Construct, settings: Settings, labels: Labels): object
     podSecurityContext: securityContext, postgresUID: securityContext!.runAsUser, postgresGID: securityContext!.runAsGroup,
     topologySpreadConstraints, priorityClassName, schedulerName,
     affinity: {
-      nodeSelector, tolerations, nodeAffinity: affinity!.nodeAffinity, additionalPodAffinity: affinity!.podAffinity,
-      podAntiAffinityType: affinity!.podAntiAffinity!.requiredDuringSchedulingIgnoredDuringExecution ? 'required' : 'preferred',
+      nodeSelector, tolerations, nodeAffinity: affinity?.nodeAffinity, additionalPodAffinity: affinity?.podAffinity,
+      ...antiAffinityFields(labels, affinity?.podAntiAffinity),
     },
+  };
+}
+
+/** The operator writes the term that separates the instances, and adds the others. */
+function antiAffinityFields(labels: Labels, terms: k8s.PodAntiAffinity = {}): object {
+  const { requiredDuringSchedulingIgnoredDuringExecution: required = [], preferredDuringSchedulingIgnoredDuringExecution: preferred = [] } = terms;
+  const isOwn = (term?: k8s.PodAffinityTerm) => isDeepStrictEqual(term?.labelSelector?.matchLabels, labels.selector);
+  const type = isOwn(required[0]) ? 'required' : isOwn(preferred[0]?.podAffinityTerm) ? 'preferred' : undefined;
+  const others = {
+    requiredDuringSchedulingIgnoredDuringExecution: unlessEmpty(required.slice(type === 'required' ? 1 : 0)),
+    preferredDuringSchedulingIgnoredDuringExecution: unlessEmpty(preferred.slice(type === 'preferred' ? 1 : 0)),
+  };
+  return {
+    ...type === undefined ? { enablePodAntiAffinity: false } : { podAntiAffinityType: type },
+    additionalPodAntiAffinity: Object.values(others).some(Boolean) ? others : undefined,
   };
 }
 

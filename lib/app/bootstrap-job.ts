@@ -1,0 +1,125 @@
+import { Duration } from 'cdk8s';
+import type { ApiObject } from 'cdk8s';
+import { Construct } from 'constructs';
+import { join } from 'path';
+import { emitVersionedFiles, referenceTo, script } from '../config';
+import { CONTENT, Check, Labels, checkScope, digest } from '../core';
+import { Names } from '../manifest';
+import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
+import { resolveResources, resolveSecurity } from '../pod';
+import { CREDENTIALS_JOB, IWorkload, JobWorkload, NO_PRUNING, PYTHON, commonPrograms, failOnExit, setOrdered } from '../workload';
+import { ResolvedJob, RunOnceProps, createJob, resolveJob } from './run-once';
+
+/** Props of a `BootstrapJob`. */
+export interface BootstrapJobProps extends RunOnceProps {
+  /**
+   * The image of the Job that starts the program and records its success, with Python 3.9 or newer as `python3`.
+   *
+   * @default - the official Python image
+   */
+  readonly toolsImage?: string;
+}
+
+/** For the suffix of `<name>-launch-<digest>`. */
+const RESERVED_FOR_LAUNCHER = 18;
+/** A suspended CronJob holds a Job template that, unlike a Job, can be updated. The schedule is never due. */
+const NEVER = { schedule: '0 0 31 2 *', suspend: true, startingDeadlineSeconds: 60 };
+/** The time that the launcher gets in addition to the deadline of the program. */
+const LAUNCH_SECONDS = 600;
+/** The launcher repeats only checks, so evictions and outages of the API server needn't fail it. */
+const LAUNCH_RETRIES = 6;
+/** The exit code of launch_once.py if the program has failed. */
+const PROGRAM_FAILED = 3;
+const TOOLS_PATH = '/etc/launch';
+
+/**
+ * A Job that succeeds once ever, not once for each version: to seed a database, or to create the first user. The ConfigMap `<name>-done` records its
+ * success. After a failure, the next version runs.
+ *
+ *     new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/api:1.4.2', command: ['api', 'seed'] }).connectTo(orders);
+ */
+export class BootstrapJob extends Construct implements IWorkload {
+  /** The suspended CronJob with the template of the Job `<name>`. It is the default child, which `ApiObject.of(job)` returns. */
+  public readonly template: ApiObject;
+  /** The Job that runs the template unless its success is recorded, and waits for the result. There is one for each version. */
+  public readonly launcher: ApiObject;
+  /** The ServiceAccount of the program's pods. Undefined with `Account.existing()`. */
+  public readonly serviceAccount?: ApiObject;
+  /** The NetworkPolicy of the program's pods. By default, it allows no incoming connections. */
+  public readonly networkPolicy: NetworkPolicy;
+
+  private readonly workload: JobWorkload;
+
+  public constructor(scope: Construct, id: string, given: BootstrapJobProps) {
+    super(checkScope(scope, id), id);
+    const check = new Check(this);
+    const props = check.props('props', given, 'BootstrapJobProps');
+    const [job] = check.all(
+      () => resolveJob(this, id, props, 'CronJob'),
+      () => check.dnsLabel('name', props.name ?? id, RESERVED_FOR_LAUNCHER),
+      () => check.image('toolsImage', props.toolsImage ?? PYTHON.image),
+      () => check.that(props.keepFor === undefined, 'keepFor could delete the Job before its success is recorded: leave it out'),
+    );
+    this.workload = createJob(this, job, { repeat: NEVER, afterPatches: withVersion });
+    this.template = this.workload.job;
+    this.node.defaultChild = this.template;
+    this.serviceAccount = this.workload.serviceAccount;
+    this.networkPolicy = this.workload.networkPolicy;
+    this.launcher = this.createLauncher(job, props).job;
+    setOrdered(this, { object: this.launcher, pod: this.workload.pod });
+  }
+
+  /**
+   * Connects the job to a database, an app or an external service. See `StatelessWebApp.connectTo`.
+   *
+   * @throws when the target isn't connectable, or its Secret is in another namespace
+   */
+  public connectTo(target: IConnectable, options?: ConnectOptions): void {
+    this.workload.connectTo(target, options);
+  }
+
+  private createLauncher({ program: { name }, run }: ResolvedJob, props: BootstrapJobProps): JobWorkload {
+    const { toolsImage = PYTHON.image, metadata, imagePull, scheduling: { nodeSelector, tolerations, priorityClass } = {} } = props;
+    const scope = new Construct(this, 'Launcher');
+    const labels = new Labels(scope, { instance: name, component: 'launcher', partOf: metadata?.partOf, extra: metadata?.labels });
+    const [own, marker] = [{ name: `${name}-launch`, labels: labels.all }, `${name}-done`];
+    Names.of(this).claim(this, { kind: 'batch/Job', name, creator: 'a Job creates' });
+    Names.of(this).claim(this, { kind: 'core/ConfigMap', name: marker, creator: 'a Job creates' });
+    const { user, ...groups } = resolveSecurity(scope, 'security', undefined);
+    const rules = [failOnExit([PROGRAM_FAILED])];
+    const launcher = new JobWorkload(scope, 'Workload', {
+      name: own.name, labels, user,
+      terminationGrace: Duration.seconds(1),
+      pod: { ...groups, pull: imagePull, scheduling: { nodeSelector, tolerations, priorityClass } },
+      account: {
+        annotations: {},
+        callsApiServer: true,
+        // server-side apply creates the objects, so `create` can be limited to their names
+        permissions: [
+          { apiGroup: 'batch', resource: 'cronjobs', verbs: ['get'], names: [name] },
+          { apiGroup: 'batch', resource: 'jobs', verbs: ['get', 'create', 'patch', 'delete'], names: [name] },
+          { apiGroup: '', resource: 'configmaps', verbs: ['get', 'create', 'patch'], names: [marker] },
+        ],
+      },
+      container: {
+        name: 'launch',
+        image: toolsImage,
+        command: ['python3', `${TOOLS_PATH}/launch_once.py`, JSON.stringify({ name, marker, annotations: NO_PRUNING })],
+        env: [{ name: 'VERSION', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: `metadata.annotations['${CONTENT}']` } } }],
+        resources: resolveResources(scope, undefined, CREDENTIALS_JOB),
+      },
+      run: { deadlineSeconds: run.deadlineSeconds + LAUNCH_SECONDS, retries: LAUNCH_RETRIES, policy: { podFailurePolicy: { rules } } },
+    });
+    const data = { ...commonPrograms(), 'launch_once.py': script(join(__dirname, 'programs'), 'launch_once.py') };
+    const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, () => ({ data })));
+    launcher.pod.addVolume({ name: 'tools', configMap }, { volume: 'tools', path: TOOLS_PATH, readOnly: true });
+    launcher.pod.addAnnotations(() => ({ [CONTENT]: this.template.toJson().metadata.annotations[CONTENT] }));
+    return launcher;
+  }
+}
+
+/** The launcher can start before its template is applied. It recognises the template by this digest. */
+function withVersion(cronJob: any): any {
+  const annotations = { ...cronJob.metadata.annotations, [CONTENT]: digest(cronJob.spec.jobTemplate) };
+  return { ...cronJob, metadata: { ...cronJob.metadata, annotations } };
+}

@@ -1,0 +1,38 @@
+import type { Construct } from 'constructs';
+import { Check, attempt, quote } from '../../../core';
+import { setQueueCheck } from '../../../workload';
+import type { AccessConfig } from './access';
+import type { RabbitmqVirtualHost } from './virtual-host';
+
+/**
+ * Reports dead-letter exchanges, and queues of `queueScaling`, that aren't declared. It is an error if no account may declare them at run time, and
+ * otherwise a warning. `clientHost` is the virtual host of clients.
+ */
+export function checkUndeclared(broker: Construct, virtualHosts: RabbitmqVirtualHost[], clientHost: string, access: AccessConfig): void {
+  for (const { name: host, queues = [], exchanges = [], policies = [] } of virtualHosts) {
+    const report = (check: Check, prop: string, name: string, declared: { readonly name: string }[]): void => {
+      const names = declared.map((one) => one.name);
+      if (!names.includes(name)) {
+        const problem = `${prop} is ${quote(name)}, and the virtual host ${quote(host)} declares ${names.join(', ') || 'none'}`;
+        check.that(canDeclare(access, host, name), `${problem}: no account may declare it either, so correct the name, or declare it`);
+        check.warn(`${problem}: it exists only once a client declares it, so correct the name, or declare it`);
+      }
+    };
+    const targets = [
+      ...queues.map(({ name, deadLetterExchange }) => [`deadLetterExchange of the queue ${quote(name)}`, deadLetterExchange]),
+      ...policies.map(({ name, definition }) => [`dead-letter-exchange of the policy ${quote(name)}`, definition['dead-letter-exchange']]),
+    ];
+    targets.filter(([, exchange]) => typeof exchange === 'string' && exchange !== '' && !exchange.startsWith('amq.'))
+      .forEach(([prop, exchange]) => report(new Check(broker), prop, exchange, exchanges));
+    if (host === clientHost) {
+      // without declared queues, clients declare all of them
+      setQueueCheck(broker, (check, prop, queue) => (queues.length === 0 && canDeclare(access, host, queue)) || report(check, prop, queue, queues));
+    }
+  }
+}
+
+/** A pattern that only RabbitMQ can parse counts as a match. */
+function canDeclare(access: AccessConfig, host: string, name: string): boolean {
+  return Object.values(access).map(({ permissions }) => permissions[host]?.configure)
+    .some((pattern) => pattern && (attempt(() => new RegExp(pattern, 'u').test(name)).ifValid ?? true));
+}

@@ -1,0 +1,67 @@
+import type { k8s } from 'cdk8s-plus-28';
+import { Check, checkUnique, quote } from '../core';
+import type { Security } from './security';
+
+/** A Linux capability that the restricted Pod Security Standard allows. */
+export enum Capability {
+  /** Executables with this file capability, such as Caddy, don't start without it. Other programs don't need it for ports below 1024. */
+  NET_BIND_SERVICE = 'NET_BIND_SERVICE',
+}
+
+/** The props of `Security` that depend on the program, so that neither `PatternDefaults` nor databases have them. */
+export const PROGRAM_SECURITY = ['capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers'] as const;
+
+/** @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline */
+const SAFE_SYSCTLS = [
+  'kernel.shm_rmid_forced', 'net.ipv4.ip_local_port_range', 'net.ipv4.ip_local_reserved_ports', 'net.ipv4.ip_unprivileged_port_start',
+  'net.ipv4.ping_group_range', 'net.ipv4.tcp_fin_timeout', 'net.ipv4.tcp_keepalive_intvl', 'net.ipv4.tcp_keepalive_probes',
+  'net.ipv4.tcp_keepalive_time', 'net.ipv4.tcp_rmem', 'net.ipv4.tcp_syncookies', 'net.ipv4.tcp_wmem',
+];
+
+/** Checks the props in `PROGRAM_SECURITY`. */
+export function checkProgramSecurity(check: Check, prop: string, security: Security): void {
+  const { capabilities = [], fsGroup, sysctls = {}, seccompProfile, hostUsers = true } = security;
+  check.all(
+    () => checkCapabilities(check, `${prop}.capabilities`, capabilities),
+    () => fsGroup === undefined || check.user(`${prop}.fsGroup`, fsGroup),
+    () => checkSysctls(check, `${prop}.sysctls`, sysctls),
+    () => check.that(seccompProfile === undefined || (typeof seccompProfile === 'string' && /^\w[\w.-]*(\/\w[\w.-]*)*$/.test(seccompProfile)),
+      () => `${prop}.seccompProfile must be a path in the kubelet's seccomp directory, got ${quote(seccompProfile)}: use one such as 'profiles/chrome.json'`),
+    () => check.boolean(`${prop}.hostUsers`, hostUsers),
+  );
+}
+
+/** Rejects the props in `PROGRAM_SECURITY`. */
+export function rejectProgramSecurity(check: Check, prop: string, security: Security): void {
+  check.each(PROGRAM_SECURITY, (field) =>
+    check.that(security[field] === undefined, () => `${prop}.${field} is only for apps and jobs, got ${quote(security[field])}: leave it out`));
+}
+
+function checkCapabilities(check: Check, prop: string, capabilities: Capability[]): void {
+  check.list(prop, capabilities, (item, name) => check.that(Object.values(Capability).includes(name),
+    () => `${item} must be NET_BIND_SERVICE, as the restricted Pod Security Standard allows no other, got ${quote(name)}: use a patch for it`));
+  checkUnique(check, capabilities, (name) => `${prop} has ${name} twice: leave one of them out`);
+}
+
+function checkSysctls(check: Check, prop: string, sysctls: { [name: string]: string }): void {
+  check.map(prop, sysctls);
+  for (const [name, value] of Object.entries(sysctls)) {
+    check.that(SAFE_SYSCTLS.includes(name), `${prop} must be safe sysctls, as kubelets reject others, got ${quote(name)}: use some of ${SAFE_SYSCTLS.join(', ')}`);
+    check.that(typeof value === 'string' && /^\d+([ ,-]\d+)*$/.test(value), `${prop}: ${name} must be numbers in a string such as '600', got ${quote(value)}`);
+  }
+}
+
+/** The additions to the restricted `securityContext` of a container. */
+export function renderContainerSecurity({ capabilities = [], seccompProfile }: Security): k8s.SecurityContext {
+  return {
+    ...capabilities.length > 0 && { capabilities: { drop: ['ALL'], add: capabilities } },
+    ...seccompProfile !== undefined && { seccompProfile: { type: 'Localhost', localhostProfile: seccompProfile } },
+  };
+}
+
+/** Adds `fsGroup` and `sysctls` to the `securityContext` of a pod. */
+export function withProgramSecurity(context: k8s.PodSecurityContext, { fsGroup, sysctls = {} }: Security = {}): k8s.PodSecurityContext {
+  const given = Object.keys(sysctls).sort().map((name) => ({ name, value: sysctls[name] }));
+  const all = [...context.sysctls?.filter(({ name }) => !(name in sysctls)) ?? [], ...given];
+  return { ...context, fsGroup: fsGroup ?? context.fsGroup, sysctls: all.length > 0 ? all : undefined };
+}

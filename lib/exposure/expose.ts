@@ -29,7 +29,7 @@ export class Expose {
     return new Expose((scope) => checkGrpcRoute(scope, given), (scope, app) => ({ route: emitGrpcRoute(scope, app, given) }));
   }
 
-  /** A TLSRoute, for TLS passthrough: the gateway selects the app by the server name, and the pods have the certificate. */
+  /** A TLSRoute, for TLS passthrough: the gateway selects the app by the server name. It needs a Gateway API with TLSRoute `v1`, such as 1.6. */
   public static tlsRoute(exposure: TlsRouteExposure): Expose {
     return Expose.streamRoute('TLSRoute', copyOf(exposure));
   }

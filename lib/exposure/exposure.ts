@@ -5,7 +5,7 @@ import { Connection, IConnectable } from '../network';
 import { AppProtocol } from '../pod';
 import { Expose } from './expose';
 import { isHttp } from './exposed';
-import { ResolvedService } from './service';
+import { PORT_NAME, ResolvedService } from './service';
 
 /** Props of an `Exposure`. */
 export interface ExposureProps {
@@ -54,7 +54,9 @@ export class Exposure extends Construct {
       `target '${name}' is in the namespace ${quote(Chart.of(owner).namespace)}, and the Exposure in ${quote(Chart.of(this).namespace)}: put both in the same namespace`);
     const resolved = { ...port, servicePort, appProtocol, internal: false };
     const backend: ResolvedService = {
-      port: servicePort, appProtocol, headless: false, ports: [resolved], target: resolved,
+      port: servicePort, appProtocol, headless: false, target: resolved,
+      // the first port gives its name to that of a load balancer
+      ports: [{ ...resolved, name: isHttp(appProtocol) ? PORT_NAME : port.name }, resolved],
       // the Service belongs to the target, and its port is referred to by number
       adopted: { name: service, portName: '' },
     };

@@ -4,6 +4,7 @@ import { ApiObject, App, Chart, DependencyGraph } from 'cdk8s';
 import type { AppProps } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { quote } from '../core';
+import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
 import { YamlWriter } from './yaml-writer';
 
@@ -34,7 +35,7 @@ export class PatternApp extends App {
     Object.defineProperty(this, PATTERN_APP, { value: true });
   }
 
-  /** Writes all manifests to the output directory. */
+  /** Writes all manifests to the output directory. In a Helm chart, it escapes each `{{` that isn't meant for Helm. */
   public override synth(): void {
     const charts = this.render();
     const writer = new YamlWriter();
@@ -42,7 +43,7 @@ export class PatternApp extends App {
     for (const [name, manifests] of outputFiles(this.yamlOutputType, charts)) {
       const file = join(this.outdir, `${name}${this.outputFileExtension}`);
       mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, textOf(writer, manifests));
+      writeFileSync(file, textOf(writer, manifests, isHelmTemplates(this.outdir) ? escapeForHelm : undefined));
     }
     if (this.hasConstructMetadata) {
       writeFileSync(join(this.outdir, 'construct-metadata.json'), JSON.stringify({ version: '1.0.0', resources: pathsOf(charts) }));
@@ -73,8 +74,8 @@ function pathsOf(charts: RenderedChart[]): { [name: string]: { path: string } } 
   return Object.fromEntries(objects.map(({ name, node }) => [name, { path: node.path }]));
 }
 
-function textOf(writer: YamlWriter, manifests: any[]): string {
-  return manifests.map((manifest) => written(writer, manifest)).join('---\n');
+function textOf(writer: YamlWriter, manifests: any[], escape = (document: string) => document): string {
+  return manifests.map((manifest) => escape(written(writer, manifest))).join('---\n');
 }
 
 const UNPAIRED_SURROGATE = /\p{Cs}/u;

@@ -1,5 +1,6 @@
 import { ApiObject, Lazy } from 'cdk8s';
 import type { IConstruct } from 'constructs';
+import { EMITTED } from '../manifest';
 import { PersistentFolder } from '../storage';
 import type { JobWorkload } from '../workload';
 import { OrderedMigration, OrderingStrategy, objectsOf } from './ordering-strategy';
@@ -13,7 +14,7 @@ const AUTOSCALERS = ['HorizontalPodAutoscaler', 'ScaledObject'];
 /**
  * Objects without an order are in wave 0, a migration is in the next wave, and the workloads that wait for it are in the one after that.
  * Autoscalers and claims are in the wave of their workload: a sync waits until all objects of a wave are healthy, and a claim is bound with its
- * first pod.
+ * first pod. Objects that may never get healthy are in the last wave, for which a sync doesn't wait.
  *
  * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/health/
  */
@@ -29,8 +30,36 @@ export class ArgoWaves implements OrderingStrategy {
     }
     const isOrdered = (user: IConstruct) => ordered.some((workload) => user.node.scopes.includes(workload.construct));
     construct.node.root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && node._users.some(isOrdered))
-      .forEach((folder) => setWave(folder.claim, () => Math.min(...folder._users.map((user) => RolloutOrder.of(construct).levelOfOwner(user)))));
+      .forEach((folder) => setWave(folder.claim, () => waveOfClaim(folder)));
+    // at synthesis, because these objects can be created after the migration
+    construct.node.addValidation({
+      validate: () => {
+        postponeIdleObjects(construct.node.root);
+        return [];
+      },
+    });
   }
+}
+
+/** Moves suspended CronJobs, and claims that no pod mounts yet, to the last wave, unless they already have a wave. */
+function postponeIdleObjects(root: IConstruct): void {
+  const folders = root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && !node._users.some(startsPods));
+  [...folders.map(({ claim }) => claim), ...objectsOf(root).filter((object) => EMITTED in object && object.kind === 'CronJob' && object.toJson().spec.suspend)]
+    .filter((object) => object.toJson().metadata.annotations?.[WAVE] === undefined)
+    .forEach((object) => setWave(object, () => lastWave(root)));
+}
+
+function waveOfClaim(folder: PersistentFolder): number {
+  return Math.min(lastWave(folder.node.root), ...folder._users.filter(startsPods).map((user) => RolloutOrder.of(folder).levelOfOwner(user)));
+}
+
+function lastWave(root: IConstruct): number {
+  return root.node.findAll().reduce((last, node) => Math.max(last, RolloutOrder.of(root).level(node)), 0);
+}
+
+/** Whether a workload has pods as soon as it is applied. */
+function startsPods(workload: IConstruct): boolean {
+  return objectsOf(workload).some((object) => ['Deployment', 'StatefulSet', 'Job'].includes(object.kind) && object.toJson().spec.replicas !== 0);
 }
 
 /** `wave` is called at synthesis, when the order is complete. */

@@ -1,7 +1,9 @@
 import { Chart } from 'cdk8s';
-import { warn } from '../core';
+import { warn, warnNow } from '../core';
 import type { IConnectable } from '../network';
+import type { JobWorkload } from '../workload';
 import { OrderedMigration, OrderingStrategy, podsOf } from './ordering-strategy';
+import { forEachPrerequisite } from './prerequisites';
 
 /** Flux orders Kustomizations, which users write. This class only checks that the charts allow separate Kustomizations. */
 export class FluxKustomizations implements OrderingStrategy {
@@ -13,7 +15,15 @@ export class FluxKustomizations implements OrderingStrategy {
     }
   }
 
-  public apply(): void {}
+  public apply({ job }: JobWorkload): void {
+    const { construct, before } = this.migration;
+    forEachPrerequisite(job, ({ kind, name, source }) => {
+      if (before.some((other) => Chart.of(other.construct) === Chart.of(source))) {
+        warnNow(construct, `it needs the ${kind} '${name}' of ${source.node.path}, which Flux applies after the migration, so the first installation never ends: `
+          + 'create it in the chart of the migration, or use Ordering.gate()');
+      }
+    });
+  }
 
   public connect(target: IConnectable): void {
     const { construct, before } = this.migration;

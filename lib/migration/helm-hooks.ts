@@ -1,7 +1,9 @@
 import type { ApiObject } from 'cdk8s';
+import { warnNow } from '../core';
 import type { IConnectable } from '../network';
 import type { JobWorkload } from '../workload';
 import { OrderedMigration, OrderingStrategy, objectsOf, podsOf } from './ordering-strategy';
+import { forEachPrerequisite } from './prerequisites';
 
 /** The hook weight of the objects that must exist before the Job. */
 const PREREQUISITE_WEIGHT = '-1';
@@ -20,6 +22,13 @@ export class HelmHooks implements OrderingStrategy {
   public apply(workload: JobWorkload): void {
     this.workload = workload;
     this.annotate(workload.job);
+    const { construct, before } = this.migration;
+    forEachPrerequisite(workload.job, ({ kind, name, source }) => {
+      if (before.length > 0 && kind === 'ConfigMap' && !source.node.scopes.includes(construct)) {
+        warnNow(construct, `Helm updates the ConfigMap '${name}' after the pre-upgrade hook, so the migration gets the content of the previous release: `
+          + 'set files on the migration itself, or use Ordering.gate()');
+      }
+    });
   }
 
   /** Adds a NetworkPolicy for the target as a hook: Helm updates the target's own policy only after the migration has run. */

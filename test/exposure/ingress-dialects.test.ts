@@ -109,7 +109,7 @@ describe('an Ingress of an ALB', () => {
     ['sticky sessions', {}, STICKY, { 'target-group-attributes': 'stickiness.enabled=true,stickiness.lb_cookie.duration_seconds=3600' }],
     ['a timeout', { timeout, annotations: { [`${ALB}load-balancer-attributes`]: 'a=b' } }, {}, { 'load-balancer-attributes': 'idle_timeout.timeout_seconds=300,a=b' }],
     ['a group', { controller: IngressController.awsAlb({ cidrs, group: 'shop', internal: true }), path: '/api' }, {},
-      { 'scheme': 'internal', 'group.name': 'shop', 'group.order': '-4' }],
+      { 'scheme': 'internal', 'group.name': 'shop', 'group.order': '-2' }],
   ])('has the annotations for %s', (_, options, props, expected) => {
     expect(annotationsOf(exposed(anIngress(alb, options), props), 'Ingress', ALB)).toMatchObject(expected);
   });
@@ -119,6 +119,23 @@ describe('an Ingress of an ALB', () => {
     expect([annotationsOf(chart, 'Ingress', ALB)['healthcheck-port'], openPorts(chart)]).toEqual(['9000', [8080, 9000]]);
     const sidecars = [{ name: 'login', image: 'ghcr.io/acme/login:1.0.0', ports: [Port.http('login', 4180)] }];
     expect(openPorts(exposed(anIngress(alb), { sidecars, service: { targetPort: 'login' } }))).toEqual([4180]);
+  });
+
+  test('orders the rules of a group from the most specific one', () => {
+    const controller = IngressController.awsAlb({ cidrs, group: 'shop' });
+    const orders = [{ path: '/a/b' }, { path: '/a', pathType: IngressPathType.EXACT }, { path: '/a/' }, {}, { host: '*.example.com', path: '/a/b' }]
+      .map((options) => Number(annotationsOf(exposed(anIngress(controller, options)), 'Ingress', ALB)['group.order']));
+    expect(orders).toEqual([...new Set(orders)].sort((a, b) => a - b));
+  });
+
+  test.each<[string, Partial<IngressExposure>]>([
+    ['timeout', { timeout: Duration.minutes(1) }], ['plainHttp', { tls: Tls.none() }],
+    ['internal', { controller: IngressController.awsAlb({ cidrs, group: 'shop', internal: true }) }],
+  ])('rejects another %s in the same group', (prop, options) => {
+    const [chart, controller] = [aChart(), IngressController.awsAlb({ cidrs, group: 'shop' })];
+    aWebApp(chart, { expose: anIngress(controller, { timeout }) }, 'site');
+    expect(() => aWebApp(chart, { expose: anIngress(controller, { path: '/api', ...options }) }))
+      .toThrow(`expose: ${prop} applies to the whole load balancer of the group 'shop', and differs from that of shop/site`);
   });
 
   test('repeats the probe of a StatefulApp', () => {

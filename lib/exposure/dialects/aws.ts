@@ -2,15 +2,14 @@ import type { Check } from '../../core';
 import { AppProtocol } from '../../pod';
 import type { Backend } from '../backend';
 import type { AwsAlbOptions } from '../controller-options';
-import { IngressPathType } from '../ingress-path-type';
 import { PlainHttp } from '../plain-http';
+import { groupOrder, joinGroup } from './alb-group';
 import { GatewayDialect, IngressChanges, IngressDialect, IngressFeature, IngressRequest, checkUnverified, warnOfAffinity } from './dialect';
 
 const PREFIX = 'alb.ingress.kubernetes.io';
 const NAME = 'the AWS Load Balancer Controller';
 /** The limit of an ALB's idle timeout. */
 const MAX_IDLE_SECONDS = 4000;
-const MIN_GROUP_ORDER = -1000;
 const REDIRECT_ACTION = 'redirect-to-host';
 
 /** The private ranges that a VPC can have. */
@@ -43,7 +42,8 @@ export class AlbDialect implements IngressDialect {
   }
 }
 
-function addLoadBalancer({ backend, annotations, path, pathType }: IngressRequest, { cidrs, internal, group }: AwsAlbOptions): void {
+function addLoadBalancer(request: IngressRequest, { cidrs, internal, group }: AwsAlbOptions): void {
+  const { backend, annotations } = request;
   if (cidrs === undefined) {
     backend.check.warn('expose: the subnets of the ALB are unknown, so all private addresses may connect to the exposed port, including other pods: '
       + 'set cidrs in IngressController.awsAlb()');
@@ -55,8 +55,8 @@ function addLoadBalancer({ backend, annotations, path, pathType }: IngressReques
   }
   if (group !== undefined) {
     annotations.addFor('controller.group', `${PREFIX}/group.name`, group);
-    // the first rule that matches applies, so more specific paths must come first
-    annotations.addDefault(`${PREFIX}/group.order`, String(Math.max(MIN_GROUP_ORDER, -path.length - Number(pathType === IngressPathType.EXACT))));
+    annotations.addDefault(`${PREFIX}/group.order`, String(groupOrder(request)));
+    joinGroup(request, group, internal ?? false);
   }
 }
 

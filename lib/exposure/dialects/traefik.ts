@@ -1,5 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Check, quote } from '../../core';
+import { AppProtocol } from '../../pod';
 import type { Annotations } from '../annotations';
 import type { Backend } from '../backend';
 import type { TraefikOptions } from '../controller-options';
@@ -37,6 +38,8 @@ export class TraefikDialect implements IngressDialect {
     const middleware = (prop: string, suffix: string, spec: object) => [this.emit(backend, prop, 'Middleware', `${backend.name}-${suffix}`, spec)];
     this.denyPlainHttp(request);
     this.configureService(request);
+    backend.check.that(maxBodyKibibytes === undefined || backend.appProtocol !== AppProtocol.GRPC,
+      'expose: Traefik buffers requests and responses for maxBodySize, which breaks gRPC: leave it out');
     // the redirect precedes the user's middlewares, so that none of them asks for a password without TLS
     annotations.addItems(MIDDLEWARES, plainHttp === PlainHttp.REDIRECT ? middleware('plainHttp', 'https', { redirectScheme: { scheme: 'https', permanent: true } }) : [], [
       ...maxBodyKibibytes === undefined ? [] : middleware('maxBodySize', 'body-size', { buffering: { maxRequestBodyBytes: maxBodyKibibytes * 1024 } }),

@@ -1,0 +1,96 @@
+import { App, Chart, Size } from 'cdk8s';
+import {
+  AppConfig, AppSecret, FileSource, GatewayController, IWorkload, Ordering, PatternDefaults, PersistentFolder, ProgramProps, RandomSecret, Variable, Volume,
+} from '../../lib';
+import { everything } from '../everything';
+import { aRoute } from '../exposure/given';
+import { aBroker, aChart, aDatabase, aMigration, aScheduledJob, aWebApp, aWorker, mysql, objectsOf, rabbitmq } from '../given';
+import { obstacles, wavesOf } from './health-rules';
+
+const aFolder = (chart: Chart) => ({ volumes: { '/srv': Volume.claim(new PersistentFolder(chart, 'files', { size: Size.gibibytes(1), shared: true })) } });
+const using = (secret: AppSecret) => ({ variables: { KEY: Variable.secret(secret, 'key') } });
+
+/** Workloads that wait for a migration. */
+const WORKLOADS: [string, (chart: Chart) => IWorkload][] = [
+  ['an exposed app with an autoscaler and a folder', (chart) =>
+    aWebApp(chart, { ...aFolder(chart), autoscaling: { maxReplicas: 5 }, resources: { cpu: '1' }, expose: aRoute(GatewayController.istio()) })],
+  ['a worker that scales by its queue', (chart) => {
+    const broker = aBroker(chart, undefined, { engine: rabbitmq() });
+    const worker = aWorker(chart, { queueScaling: { broker, queue: 'mail', messagesPerPod: 10, maxReplicas: 5 } });
+    worker.connectTo(broker);
+    return worker;
+  }],
+  ['an app that shares its folder with a nightly job', (chart) => {
+    const folder = aFolder(chart);
+    aScheduledJob(chart, folder);
+    return aWebApp(chart, folder);
+  }],
+];
+
+beforeEach(() => jest.spyOn(console, 'warn').mockImplementation());
+afterEach(() => jest.restoreAllMocks());
+
+describe('the first sync of Argo CD', () => {
+  const migrated = (workload: (chart: Chart) => IWorkload, chart = aChart()) => {
+    aMigration(chart, { before: [workload(chart)], ordering: Ordering.argoCd() }).connectTo(aDatabase(chart, { engine: mysql() }));
+    return chart;
+  };
+
+  test.each(WORKLOADS)('makes each wave healthy for %s', (_, workload) => {
+    expect(obstacles('argoCd', wavesOf(objectsOf(migrated(workload))))).toEqual([]);
+  });
+
+  test('reaches the last wave for all constructs with all options', () => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ ordering: Ordering.argoCd() });
+    const [waves, existing] = [wavesOf(objectsOf(everything(chart))), [{ kind: 'Secret', metadata: { name: 'mail' } }]];
+    expect(obstacles('argoCd', waves.slice(0, -1), existing)).toEqual([]);
+    // the template for the Jobs of restore drills
+    expect(obstacles('argoCd', waves, existing)).toEqual(['CronJob/queue-verify: suspended']);
+  });
+
+  test.each<[string, (chart: Chart) => unknown, string]>([
+    ['the folder of a nightly job', (chart) => aScheduledJob(chart, aFolder(chart)), 'PersistentVolumeClaim/files: no pod mounts it'],
+    ['the folder of a worker without pods', (chart) => aWorker(chart, { ...aFolder(chart), replicas: 0 }), 'PersistentVolumeClaim/files: no pod mounts it'],
+    ['a suspended job', (chart) => aScheduledJob(chart, { suspend: true }), 'CronJob/report: suspended'],
+  ])('reaches the last wave in spite of %s', (_, add, remaining) => {
+    const chart = migrated((one) => aWebApp(one));
+    add(chart);
+    const waves = wavesOf(objectsOf(chart));
+    expect([obstacles('argoCd', waves.slice(0, -1)), obstacles('argoCd', waves)]).toEqual([[], [remaining]]);
+  });
+
+  test('would stop if only workloads had waves', () => {
+    const objects = objectsOf(migrated(WORKLOADS[0][1])).map((object) => object.spec?.template ? object : { ...object, metadata: { name: object.metadata.name } });
+    expect(obstacles('argoCd', wavesOf(objects))).toEqual(['PersistentVolumeClaim/files: no pod mounts it', 'HorizontalPodAutoscaler/api: Deployment/api is missing']);
+  });
+});
+
+describe('the first installation by Flux, with charts for the database, the migration and the apps', () => {
+  const install = (workload: (chart: Chart) => IWorkload, props: (apps: Chart) => Partial<ProgramProps> = () => ({})) => {
+    const app = new App();
+    const [database, migration, apps] = ['database', 'migration', 'apps'].map((id) => aChart(id, app));
+    aMigration(migration, { before: [workload(apps)], ...props(apps), ordering: Ordering.flux() }).connectTo(aDatabase(database));
+    return obstacles('flux', [database, migration, apps].map((chart) => chart.toJson()));
+  };
+  const NEVER_ENDS = expect.stringContaining('the first installation never ends');
+
+  test.each(WORKLOADS)('makes each Kustomization ready for %s', (_, workload) => {
+    expect(install(workload)).toEqual([]);
+    expect(console.warn).not.toHaveBeenCalledWith(NEVER_ENDS);
+  });
+
+  test.each<[string, (apps: Chart) => Partial<ProgramProps>]>([
+    ['ConfigMap/settings', (apps) => ({ config: [new AppConfig(apps, 'settings', { files: { '/etc/a': FileSource.text('a') } })] })],
+    ['Secret/session', (apps) => using(new RandomSecret(apps, 'session', { keys: ['key'] }).secret)],
+    ['Secret/vault', (apps) => {
+      const props = using(AppSecret.external('vault', { store: 'vault', keys: { key: { key: 'shop' } } }));
+      aWorker(apps, props);
+      return props;
+    }],
+    ['PersistentVolumeClaim/files', aFolder],
+  ])('has a warning if the migration would wait for %s of the apps', (name, props) => {
+    expect(install((chart) => aWebApp(chart), props)).toEqual([`Job/migrate: ${name} is missing`]);
+    expect(console.warn).toHaveBeenCalledWith(NEVER_ENDS);
+  });
+});

@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { ResolvedSnapshotBackup, resolveSnapshotBackup } from '../backup';
+import { ResolvedSnapshotBackup, resolveSnapshotBackup, warnDuringRestore } from '../backup';
 import { Attempt, Check, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
 import { checkSnapshotSource } from '../storage';
@@ -44,6 +44,7 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
   );
   check.each(Object.entries({ backup, restoreFrom }), ([prop, value]) => check.that(value === undefined || program.claims.length > 0,
     `${prop} applies to volumes of Volume.perPod(), and the app has none: add one, or leave ${prop} out`));
+  warnDuringRestore(check, restoreFrom);
   return { health, update, backup, restoreFrom };
 }
 

@@ -95,3 +95,10 @@ export function resolveSnapshotBackup(scope: Construct, given: SnapshotBackup, p
   );
   return { ...schedule, snapshotClass, resources, image, drill, metrics, hooks: Object.fromEntries(hooks) };
 }
+
+/** Warns as long as the claims of members are created from a backup. */
+export function warnDuringRestore(check: Check, backup: string | undefined): void {
+  if (backup !== undefined) {
+    check.warn(`restoreFrom creates every missing claim from the backup '${backup}', also after the restore: remove it when the members are ready`);
+  }
+}

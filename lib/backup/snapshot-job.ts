@@ -95,28 +95,30 @@ export class SnapshotJob extends Construct {
       run: { deadlineSeconds, retries: 0 },
       repeat: this.repeat(schedule),
     });
-    this.mountPrograms(scope, pod, { storageClass: storageClassName });
+    this.mountPrograms(scope, pod, { storageClass: storageClassName, maximumAgeSeconds: this.maximumAge(this.props.backup.schedule) });
   }
 
   /** The template of the drill's Jobs. As a suspended CronJob, it is subject to patches, linters and admission policies. */
   private emitVerification(scope: Construct, drill: ResolvedSnapshotDrill): void {
     const { app, backup: { deadlineSeconds } } = this.props;
     const { command, resources, schedule, image = app!.image, security = app?.security } = drill;
-    new JobWorkload(scope, 'Workload', {
+    const { job } = new JobWorkload(scope, 'Workload', {
       ...this.podOf(scope, { image, command, resources }, security),
       run: { deadlineSeconds, retries: 0, keepForSeconds: KEEP_VERIFICATION.toSeconds() },
       repeat: { ...this.repeat(schedule), suspend: true },
     });
+    // otherwise Argo CD may show the whole Application as suspended
+    job.metadata.addAnnotation('argocd.argoproj.io/ignore-healthcheck', 'true');
   }
 
   private emitExporter(scope: Construct): void {
-    const { app, backup: { schedule, drill, deadlineSeconds, metrics } } = this.props;
+    const { app, backup: { schedule, drill, metrics } } = this.props;
     const tool = this.toolPod(scope, 'snapshot_exporter.py', [this.statusPermission('get', 'patch')]);
     const ports = [BACKUP_METRICS];
     const container = { ...tool.container, ports, readiness: Probe.http('/metrics'), liveness: Probe.tcp() };
     const { pod, networkPolicy } = new StatelessWorkload(scope, 'Workload', { ...tool, container, replicas: 1, singleton: true });
     this.mountPrograms(scope, pod, { port: BACKUP_METRICS.port, tasks: drill ? ['backup', 'drill'] : ['backup'] });
-    const ages = { backup: longestInterval(schedule) + deadlineSeconds, drill: drill && longestInterval(drill.schedule) + deadlineSeconds };
+    const ages = { backup: this.maximumAge(schedule), drill: drill && this.maximumAge(drill.schedule) };
     const alerts = backupAlerts(scope, tool.name, ages, Duration.seconds(ages.backup));
     const target = { name: tool.name, labels: tool.labels, ports, networkPolicy };
     if (metrics === undefined) {
@@ -165,6 +167,11 @@ export class SnapshotJob extends Construct {
   private repeat(schedule: string): RepeatProps {
     const { timeZone, suspend } = this.props.backup;
     return { schedule, timeZone, suspend, startingDeadlineSeconds: longestInterval(schedule), concurrencyPolicy: 'Forbid', ...HISTORY };
+  }
+
+  /** The seconds after which the last success of a task is overdue. */
+  private maximumAge(schedule: string): number {
+    return longestInterval(schedule) + this.props.backup.deadlineSeconds;
   }
 
   private statusPermission(...verbs: string[]): Permission {

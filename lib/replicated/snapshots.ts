@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'util';
 import type { Construct } from 'constructs';
-import { BackupStore, BackupStoreType, ClusterBackup, ResolvedSnapshotBackup, RestoreSource, resolveSnapshotBackup } from '../backup';
+import { BackupStore, BackupStoreType, ClusterBackup, ResolvedSnapshotBackup, RestoreSource, resolveSnapshotBackup, warnDuringRestore } from '../backup';
 import { PlainText } from '../config';
 import { Check, propsOf, quote } from '../core';
 
@@ -35,6 +35,7 @@ export function resolveSnapshots(scope: Construct, name: string, component: stri
     () => usesSnapshots(props.backup) ? resolveBackup(scope, props.backup!) : undefined,
     () => usesSnapshots(props.restoreFrom) ? backupName(check, name, props.restoreFrom!) : undefined,
   );
+  warnDuringRestore(check, restoreFrom);
   return { backup, restoreFrom };
 }
 

@@ -5,6 +5,9 @@ import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '.
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { aStore } from './given';
 
+const warn = jest.spyOn(console, 'warn').mockImplementation();
+afterAll(() => warn.mockRestore());
+
 const store = BackupStore.snapshots();
 const size = Size.gibibytes(1);
 const volumes = { '/logs': Volume.perPod(size, { name: 'logs' }), '/data': Volume.perPod(size) };
@@ -83,6 +86,12 @@ describe('the metrics of snapshots', () => {
 });
 
 describe('restore of a StatefulApp', () => {
+  test('warns until the prop is removed', () => {
+    warn.mockClear();
+    [{ backup: { store, drill } }, { restoreFrom }].forEach((props) => objectsOf(anApp(props)));
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('restoreFrom creates every missing claim')]]);
+  });
+
   test('creates each claim from its own snapshot, before the StatefulSet and safe from pruning', () => {
     const objects = objectsOf(anApp({ name: 'copy', restoreFrom }));
     const claims = objects.slice(0, objects.findIndex(({ kind }) => kind === 'StatefulSet')).filter(({ kind }) => kind === 'PersistentVolumeClaim');

@@ -45,7 +45,7 @@ export const command: Command = {
     ...Object.entries(SCENARIOS).map(([name, { description }]) => `  ${name}: ${description}`),
     '',
     SOURCES_HELP,
-    'Exit code: 0 passed, 1 failed, 2 inconclusive or not cleaned up.',
+    'An inconclusive run and an incomplete clean-up count as errors.',
   ].join('\n'),
 
   async run(invocation) {

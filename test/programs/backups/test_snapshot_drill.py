@@ -16,7 +16,7 @@ def backup(at: int, *suffixes: str, ready: bool = True) -> List[dict]:
 
 
 class Drill(unittest.TestCase):
-    def drill(self, snapshots: List[dict], end: str = 'Complete') -> None:
+    def drill(self, snapshots: List[dict], end: str = 'Complete', maximum_age: float = 1e12) -> None:
         """Records the snapshots of each Job by mount path, and each deletion."""
         self.steps: list = []
 
@@ -31,7 +31,7 @@ class Drill(unittest.TestCase):
                     'spec': {'jobTemplate': {'metadata': {}, 'spec': {'template': {'spec': {'containers': [{}]}}}}}}
 
         with mock.patch.multiple(kube_api, call=call, read=lambda _: 'shop'), contextlib.redirect_stdout(io.StringIO()):
-            snapshot_drill.drill({'name': 'q'})
+            snapshot_drill.drill({'name': 'q', 'maximumAgeSeconds': maximum_age})
 
     def test_each_member_of_the_newest_complete_backup_is_verified(self) -> None:
         self.drill(backup(1, '-a-0') + backup(2, '-a-0', '-a-1', '-b-1-0', '-b-1-1') + backup(3, '-a-0', ready=False))
@@ -41,6 +41,9 @@ class Drill(unittest.TestCase):
     def test_a_failed_job_fails_the_drill_and_is_kept_for_its_logs(self) -> None:
         self.assertRaisesRegex(OSError, 'q-1 failed: see kubectl logs job/verify', self.drill, backup(1, ''), 'Failed')
         self.assertEqual([{'/restore': 'q-1'}], self.steps)
+
+    def test_an_outdated_backup_fails_the_drill(self) -> None:
+        self.assertRaisesRegex(OSError, 'older than', self.drill, backup(1, ''), maximum_age=3600)
 
     def test_a_missing_snapshot_fails_the_drill(self) -> None:
         self.assertRaisesRegex(OSError, 'no complete backup', self.drill, backup(1, '-a-0', '-a-1')[:1])

@@ -31,6 +31,8 @@ def drill(settings: dict) -> str:
         if not succeeds(name):
             raise OSError('the verification of %s failed: see kubectl logs job/%s' % (snapshots, name))
         kube_api.call('DELETE', batch_path('jobs/%s?propagationPolicy=Background' % name), timeout=30)
+    if time.time() - complete[newest] > settings['maximumAgeSeconds']:
+        raise OSError('the newest backup, %s, is intact, but older than the schedule allows' % newest)
     return '%s is restored and verified' % newest
 
 

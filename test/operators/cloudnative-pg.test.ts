@@ -12,6 +12,8 @@ import { anOperatorDatabase, postgresqlWith, withAllObjects } from './given';
 
 type Props = Partial<CloudNativePgDatabaseProps>;
 
+const TERMS = { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: { matchLabels: { app: 'a' } } }] };
+
 const errorsOf = (object: any) => schemaErrors(object, KUBERNETES_MINORS[0]);
 
 /** Returns the spec of the first object of each kind. All objects must be valid for the published schemas. */
@@ -39,6 +41,10 @@ describe('the Cluster', () => {
       { resources: { requests: { cpu: '4', memory: '8Gi' } }, postgresql: { parameters: { shared_buffers: '2048MB', max_parallel_workers: '4', work_mem: '7MB' } } }],
     ['scheduling', { scheduling: { hostSpread: HostSpread.PREFERRED, priorityClass: 'high', nodeSelector: { pool: 'db' }, tolerations: [Toleration.of('db')], zones: ['a'] } },
       { priorityClassName: 'high', affinity: { podAntiAffinityType: 'preferred', nodeSelector: { pool: 'db' }, tolerations: [{ key: 'db' }], nodeAffinity: {} } }],
+    ['shared nodes', { scheduling: { hostSpread: HostSpread.NONE, schedulerName: 'mine', podAffinity: [{ labels: { app: 'a' } }] } },
+      { schedulerName: 'mine', affinity: { enablePodAntiAffinity: false, additionalPodAffinity: TERMS } }],
+    ['anti-affinity to other pods', { scheduling: { hostSpread: HostSpread.PREFERRED, podAntiAffinity: [{ labels: { app: 'a' } }] } },
+      { affinity: { podAntiAffinityType: 'preferred', additionalPodAntiAffinity: TERMS } }],
     ['an image', { imageName: 'ghcr.io/acme/postgis:17-3.5', imagePull: { secrets: ['registry'] }, security: { user: 999, supplementalGroups: [7] } },
       { imageName: 'ghcr.io/acme/postgis:17-3.5', imagePullSecrets: [{ name: 'registry' }], postgresUID: 999, podSecurityContext: { fsGroup: 999, supplementalGroups: [7] } }],
     ['initdb', { engine: postgresqlWith({ initdb: { icuLocale: 'de-DE', dataChecksums: false, walSegmentSize: Size.mebibytes(64) } }) },
@@ -68,6 +74,11 @@ describe('the Cluster', () => {
   test.each([[undefined, 'keep'], [ClaimRetention.DELETE, undefined]])('with whenDeleted %s has the resource policy %s', (whenDeleted, policy) => {
     const { cluster } = anOperatorDatabase(aChart(), { storage: { size: Size.gibibytes(1), whenDeleted } });
     expect(cluster.toJson().metadata.annotations?.['helm.sh/resource-policy']).toBe(policy);
+  });
+
+  test('has the annotations of metadata', () => {
+    const annotations = { 'cnpg.io/hibernation': 'on' };
+    expect(anOperatorDatabase(aChart(), { metadata: { annotations } }).cluster.toJson().metadata.annotations).toMatchObject(annotations);
   });
 
   test('imports from a ReplicatedDatabase as its superuser', () => {

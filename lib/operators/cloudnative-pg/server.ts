@@ -3,8 +3,8 @@ import type { Construct } from 'constructs';
 import { Check, millicores, quote } from '../../core';
 import { Parameters, ServerTls, checkMinimum, checkServerTls } from '../../engines';
 import {
-  PostgresImage, PostgresInitdb, PostgresVersion, PostgresqlEngine, PostgresqlEngineProps, RELEASES, ResolvedExtension, checkInitdb, checkParameters,
-  resolveExtensions, tune, withExtensionParameters,
+  PostgresImage, PostgresInitdb, PostgresVersion, PostgresqlEngine, PostgresqlEngineProps, RELEASES, ResolvedExtension, amountOf, checkInitdb,
+  checkParameters, resolveExtensions, tune, withExtensionParameters,
 } from '../../engines/postgresql';
 import { Login, SettingsWithLogins, isAdditionalUser } from '../../replicated';
 import { CNPG } from './cloudnative-pg';
@@ -44,7 +44,7 @@ export function resolveServer(scope: Construct, { engine, imageName }: CloudNati
   const check = new Check(scope);
   const props = check.props('DatabaseEngine.postgresql()', (engine as PostgresqlEngine).props, 'PostgresqlEngineProps');
   const { version, parameters: given = {}, initdb = {}, tls } = props;
-  const { memory, cpuLimit } = settings.resources;
+  const { memory, memoryRequest = memory, cpuLimit } = settings.resources;
   RELEASES.checkVersion(check, 'DatabaseEngine.postgresql()', version);
   const [image, extensions] = check.all(
     () => imageOf(check, version, imageName),
@@ -63,10 +63,11 @@ export function resolveServer(scope: Construct, { engine, imageName }: CloudNati
   tls?.secret?._emit(scope, 'tls');
   const { shared_preload_libraries: libraries, ...declared } = withExtensionParameters(check, extensions, given);
   const enabling = Object.assign({}, ...extensions.map(({ name }) => MANAGED_EXTENSIONS.get(name)));
+  // a container has no huge pages unless it requests them
+  const parameters = { huge_pages: 'off', ...tune({ memory, cpuLimit: millicores(cpuLimit) / 1000 }, given), ...enabling, ...declared };
+  checkSharedBuffers(check, parameters, memoryRequest);
   return {
-    version, image, initdb, tls,
-    // a container has no huge pages unless it requests them
-    parameters: { huge_pages: 'off', ...tune({ memory, cpuLimit: millicores(cpuLimit) / 1000 }, given), ...enabling, ...declared },
+    version, image, initdb, tls, parameters,
     libraries: libraries?.split(',').map((library) => library.trim()) ?? [],
     extensions: extensions.filter(({ name }) => !MANAGED_EXTENSIONS.has(name)),
   };
@@ -90,6 +91,13 @@ function checkServerParameters(check: Check, parameters: Parameters, { major }: 
   check.each(Object.entries(parameters), ([name, value]) =>
     check.that(!FIXED.includes(name), () => `parameters: ${name} belongs to CloudNativePG, got ${quote(value)}: leave it out`));
   checkParameters(check, parameters, { members, memory, major });
+}
+
+/** The operator's webhook compares it with the memory request, and reads a number without a unit as megabytes instead of blocks. */
+function checkSharedBuffers(check: Check, { shared_buffers: value }: Parameters, request: Size): void {
+  check.that(/^\d+[kMGT]B$/.test(value), `parameters: shared_buffers must be a whole number with a unit for CloudNativePG, got ${quote(value)}: use one such as '512MB'`);
+  check.that(amountOf(value, 'kB')! <= request.toKibibytes(),
+    `resources.memoryRequest must be at least shared_buffers (${value}) for CloudNativePG, got ${request.asString()}: raise it, or lower the parameter`);
 }
 
 function extensionsOf(check: Check, { extensions = [] }: PostgresqlEngineProps, logins: Login[], available?: string[]): ResolvedExtension[] {

@@ -57,7 +57,9 @@ export function resolveOperatorSettings(scope: Construct, id: string, given: Clo
   check.all(
     () => zones && checkQuorumInZones(check, cluster.members, zones),
     () => CNPG.checkSupport(check, 'security.', security, { user: ids, group: ids, supplementalGroups: ids }),
-    () => CNPG.checkSupport(check, 'metadata.', metadata, { partOf: true, labels: true, podAnnotations: true }),
+    () => CNPG.checkSupport(check, 'metadata.', metadata, {
+      partOf: true, labels: true, podAnnotations: true, annotations: true, workloadAnnotations: 'creates no StatefulSet: use metadata.annotations',
+    }),
     () => check.each(Object.keys(cluster.labels.all), (label) => check.that(label !== 'role' && !label.startsWith('cnpg.io/'),
       `the label ${label} is reserved for CloudNativePG: rename it in metadata.labels or PatternDefaults`)),
   );

@@ -26,7 +26,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'replicated': ['backup', 'config', 'core', 'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'manifest', 'network', 'pod', 'workload'],
   'operators': ['core', 'manifest', 'network', 'pod', 'workload'],
   'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
-  'defaults': ['core', 'exposure', 'migration', 'network', 'pod', 'storage'],
+  'defaults': ['core', 'exposure', 'migration', 'network', 'pod', 'storage', 'workload'],
   // the public API
   'cli': ['.', 'objects', 'reachability', 'updates'],
   'jest': ['cli', 'objects', 'updates'],

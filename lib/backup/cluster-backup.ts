@@ -157,5 +157,5 @@ function scratchClassOf(scope: Construct, given: ScratchStorage | undefined): st
     check.size('backup.scratchStorage.size', size, Size.mebibytes(256));
   }
   StorageClass._check(check, 'backup.scratchStorage.storageClass', storageClass);
-  return storageClass._emit(scope);
+  return storageClass._emitTemporary(scope, 'backup.scratchStorage.storageClass');
 }

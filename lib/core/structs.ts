@@ -151,6 +151,7 @@ export const STRUCTS = {
     props: [
       'ipFamilies', 'userIds', 'kubernetesVersion', 'networkPlugin', 'networkPoliciesEnforced', 'dnsResolvers', 'apiServer', 'clusterCidrs',
       'metadataServers', 'serviceMesh', 'storage', 'podLimits', 'ingressController', 'gatewayController', 'loadBalancerController',
+      'roomForSurge', 'nodeAutoscaler',
     ],
     struct: {
       dnsResolvers: 'DnsResolver', apiServer: 'ApiServer', metadataServers: 'MetadataServer', storage: 'ClusterStorage',
@@ -203,8 +204,8 @@ export const STRUCTS = {
   },
   EngineSpec: {
     props: [
-      'image', 'user', 'userName', 'command', 'args', 'env', 'variables', 'noSecrets', 'folder', 'files', 'restartFor', 'volumes',
-      'dataPath', 'ports', 'endpoints', 'startup', 'readiness', 'liveness', 'preStop', 'terminationGrace', 'init', 'sidecars',
+      'image', 'user', 'userName', 'outsideMesh', 'command', 'args', 'env', 'variables', 'noSecrets', 'folder', 'files', 'restartFor',
+      'volumes', 'dataPath', 'ports', 'endpoints', 'startup', 'readiness', 'liveness', 'preStop', 'terminationGrace', 'init', 'sidecars',
       'connections', 'rights', 'clientUri', 'clientEntries', 'clientCa', 'clientJdbc', 'userSupport', 'metrics', 'backup',
       'reservedConfigMaps', 'exemptions', 'controller', 'tools',
     ],

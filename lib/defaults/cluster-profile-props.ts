@@ -6,8 +6,9 @@ import {
   API_SERVER, ApiServer, CLUSTER_CIDRS, DNS_RESOLVERS, DnsResolver, IP_FAMILIES, IpFamily, METADATA_SERVERS, MetadataServer, NETWORK_PLUGIN,
   NetworkPlugin, POLICIES_ENFORCED, SERVICE_MESH, ServiceMesh,
 } from '../network';
-import { POD_LIMITS, PodLimits, USER_IDS, UserIds } from '../pod';
+import { NODE_AUTOSCALER, NodeAutoscaler, POD_LIMITS, PodLimits, USER_IDS, UserIds } from '../pod';
 import { CLUSTER_STORAGE, ClusterStorage } from '../storage';
+import { ROOM_FOR_SURGE } from '../workload';
 
 /** The facts of a cluster. The defaults hold on a plain conformant cluster. */
 export interface ClusterProfileProps {
@@ -115,6 +116,20 @@ export interface ClusterProfileProps {
    * @default - unknown: no annotations are added
    */
   readonly loadBalancerController?: LoadBalancerController;
+
+  /**
+   * Whether the ResourceQuota has room for an additional pod during a rollout. If not, Deployments default to `maxSurge: 0`.
+   *
+   * @default true
+   */
+  readonly roomForSurge?: boolean;
+
+  /**
+   * The node autoscaler. With Karpenter, pods have no preferred `podAntiAffinity` by default.
+   *
+   * @default NodeAutoscaler.CLUSTER_AUTOSCALER
+   */
+  readonly nodeAutoscaler?: NodeAutoscaler;
 }
 
 /** The declaration of each fact. */
@@ -134,4 +149,6 @@ export const FACTS: { readonly [name in keyof Required<ClusterProfileProps>]: Pr
   serviceMesh: SERVICE_MESH,
   storage: CLUSTER_STORAGE,
   podLimits: POD_LIMITS,
+  roomForSurge: ROOM_FOR_SURGE,
+  nodeAutoscaler: NODE_AUTOSCALER,
 };

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { GatewayController, IngressController, LoadBalancerController } from '../exposure';
 import { NetworkPlugin, Peer } from '../network';
-import { UserIds } from '../pod';
+import { NodeAutoscaler, UserIds } from '../pod';
 import type { ClusterProfileProps } from './cluster-profile-props';
 
 // The facts of new clusters with their provider's defaults. docs/cluster-profiles.md has the sources.
@@ -27,6 +27,7 @@ export const EKS_AUTO_MODE: ClusterProfileProps = {
   storage: { hasDefaultClass: false, drivers: ['ebs.csi.eks.amazonaws.com'] },
   ingressController: IngressController.awsAlb(),
   loadBalancerController: LoadBalancerController.AWS_AUTO_MODE,
+  nodeAutoscaler: NodeAutoscaler.KARPENTER,
 };
 
 export const GKE: ClusterProfileProps = {

@@ -92,6 +92,13 @@ export interface EngineSpec {
    */
   readonly userName?: string;
 
+  /**
+   * Whether the members opt out of a service mesh, because they don't work behind its proxy, which accepts every connection.
+   *
+   * @default false
+   */
+  readonly outsideMesh?: boolean;
+
   /** The program and its arguments. The entry point of the image isn't used. */
   readonly command: string[];
 

@@ -31,6 +31,10 @@ export interface Mesh {
   readonly waypoints?: Peer[];
   /** The ports that the proxy listens on in each pod. */
   readonly reservedPorts: number[];
+  /** The metadata that keeps a pod out of the mesh. */
+  readonly optOut: { readonly labels?: { [key: string]: string }; readonly annotations?: { [key: string]: string } };
+  /** Whether TCP probes reach the proxy instead of the program. */
+  readonly answersTcpProbes?: boolean;
   readonly sidecar?: {
     readonly controlPlanePorts: number[];
     /** Pod annotations that make the proxy a native sidecar: it starts before the init containers, and doesn't keep a Job running. */
@@ -49,6 +53,7 @@ export class ServiceMesh {
     return new ServiceMesh({
       controlPlane: Peer.pods({ app: 'istiod' }, 'istio-system'),
       reservedPorts: [15000, 15001, 15004, 15006, 15008, 15020, 15021, 15053, 15090],
+      optOut: { labels: { 'sidecar.istio.io/inject': 'false' } },
       sidecar: { controlPlanePorts: [15012], annotations: { 'sidecar.istio.io/nativeSidecar': 'true' } },
     }, copyOf(options));
   }
@@ -63,6 +68,7 @@ export class ServiceMesh {
       tunnelPort: 15008,
       probeCidrs: ['169.254.7.127/32', 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128'],
       reservedPorts: [15001, 15006, 15008, 15053],
+      optOut: { labels: { 'istio.io/dataplane-mode': 'none' } },
     }, copyOf(options));
   }
 
@@ -76,6 +82,8 @@ export class ServiceMesh {
       tunnelPort: 4143,
       controlPlane: Peer.pods({}, 'linkerd'),
       reservedPorts: [4140, 4143, 4190, 4191],
+      optOut: { annotations: { 'linkerd.io/inject': 'disabled' } },
+      answersTcpProbes: true,
       // identity, destination and policy
       sidecar: { controlPlanePorts: [8080, 8086, 8090], annotations: { 'config.alpha.linkerd.io/proxy-enable-native-sidecar': 'true' } },
     }, copyOf(options));

@@ -103,7 +103,7 @@ export class Members {
       retention: storage.retention,
       restoreFrom: this.cluster.snapshots.restoreFrom,
       hostSpread: HostSpread.REQUIRED,
-      pod: { scheduling, pull: imagePull, userName: spec.userName, supplementalGroups: this.supplementalGroups() },
+      pod: { scheduling, pull: imagePull, userName: spec.userName, outsideMesh: spec.outsideMesh, supplementalGroups: this.supplementalGroups() },
       podAnnotations: metadata.podAnnotations,
       memberPorts: spec.ports.filter(({ betweenMembers }) => betweenMembers),
       // one eviction at a time keeps the quorum

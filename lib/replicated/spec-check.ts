@@ -23,6 +23,7 @@ export function checkSpec(check: Check, plain: PlainText, spec: EngineSpec, syst
     () => check.image('engine.image', spec.image),
     () => check.user('engine.user', spec.user),
     () => spec.userName === undefined || check.dataKey('engine.userName', spec.userName),
+    () => check.boolean('engine.outsideMesh', spec.outsideMesh ?? false),
     () => check.given('engine.command', spec.command, 'name the program, because the entry point of the image isn\'t used'),
     () => check.mountPath('engine.dataPath', spec.dataPath),
     () => checkShutdown(check, plain, spec),

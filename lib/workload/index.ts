@@ -29,5 +29,6 @@ export * from './service-account';
 export * from './service-port';
 export * from './stateful-workload';
 export * from './stateless-workload';
+export * from './surge';
 export * from './vertical-scaling';
 export * from './workload';

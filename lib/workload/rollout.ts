@@ -64,6 +64,8 @@ export interface ResolvedRollout {
   /** A number of pods, or a percentage. */
   readonly maxSurge: number | string;
   readonly maxUnavailable: number | string;
+  /** Whether the options set `maxSurge`, or require a surge. */
+  readonly isSurgeChosen?: boolean;
   readonly minReadySeconds: number;
   readonly progressDeadlineSeconds?: number;
   readonly revisions: number;
@@ -118,7 +120,7 @@ export class Rollout {
   }
 }
 
-function resolvePace(check: Check, options: RollingOptions): Pick<ResolvedRollout, 'maxSurge' | 'maxUnavailable'> {
+function resolvePace(check: Check, options: RollingOptions): Pick<ResolvedRollout, 'maxSurge' | 'maxUnavailable' | 'isSurgeChosen'> {
   const [surge, unavailable] = check.each(['maxSurge', 'maxUnavailable'] as const, (field) => {
     const [pods, percent] = [options[field], options[`${field}Percent`]];
     check.integer(`rollout.${field}`, pods ?? 0, 0);
@@ -127,7 +129,8 @@ function resolvePace(check: Check, options: RollingOptions): Pick<ResolvedRollou
     return pods ?? (percent && `${percent}%`);
   });
   check.that(surge !== 0 || unavailable !== 0, 'rollout.maxSurge and maxUnavailable are both 0, so no pod could be replaced: raise one of them');
-  return { maxSurge: surge ?? ROLLING.maxSurge, maxUnavailable: unavailable ?? (surge === 0 ? 1 : ROLLING.maxUnavailable) };
+  const isSurgeChosen = surge !== undefined || unavailable === 0;
+  return { isSurgeChosen, maxSurge: surge ?? ROLLING.maxSurge, maxUnavailable: unavailable ?? (surge === 0 ? 1 : ROLLING.maxUnavailable) };
 }
 
 /** Checks the `rollout` prop. `startSeconds` is the time that the startup probe allows. */

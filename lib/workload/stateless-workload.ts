@@ -12,6 +12,7 @@ import { patchedExemptions, workloadExemptions } from './exemptions';
 import { ProgramPodProps, emitAccount, createPodTemplate } from './program-pod';
 import { ROLLING, ResolvedRollout } from './rollout';
 import { targetPort as intOrString } from './service-port';
+import { withinQuota } from './surge';
 import { setOrdered } from './workload';
 
 export interface StatelessWorkloadProps extends ProgramPodProps {
@@ -34,10 +35,12 @@ export class StatelessWorkload extends Construct {
   public readonly networkPolicy: NetworkPolicy;
   public readonly pod: PodTemplate;
   private readonly connector: Connector;
+  private readonly rollout: ResolvedRollout;
 
   public constructor(scope: Construct, id: string, private readonly props: StatelessWorkloadProps) {
     super(scope, id);
-    const { name, labels, isAdopted = false } = props;
+    const { name, labels, isAdopted = false, rollout = ROLLING, singleton = false } = props;
+    this.rollout = withinQuota(scope, { ...rollout, recreates: rollout.recreates || singleton }, props.replicas);
     this.pod = createPodTemplate(scope, props, true);
     Names.of(this).select(this, labels.selector, isAdopted);
     this.serviceAccount = emitAccount(this, props);
@@ -83,11 +86,6 @@ export class StatelessWorkload extends Construct {
       selector: { matchLabels: this.props.labels.selector },
       template: this.pod.render(),
     };
-  }
-
-  private get rollout(): ResolvedRollout {
-    const { rollout = ROLLING, singleton = false } = this.props;
-    return { ...rollout, recreates: rollout.recreates || singleton };
   }
 
   private exemptions(): Exemption[] {

@@ -19,7 +19,7 @@ export interface TestCase {
 /** Valid values for required props and arguments, by name. Others get a value for their type. */
 const VALID: { [name: string]: unknown } = {
   image: 'ghcr.io/acme/api:1.4.2', port: 8080, user: 999, programs: '/usr/bin', host: 'shop.example.com', secretName: 'mine', name: 'mine',
-  clusterIssuer: 'letsencrypt', ingressClass: 'nginx',
+  entity: 'host', previous: 3000, current: 8080, clusterIssuer: 'letsencrypt', ingressClass: 'nginx',
   path: '/ready', command: ['check'], labels: { app: 'a' }, cidrs: ['203.0.113.0/24'], ports: [8443], version: '17.12', instance: 'api', component: 'web', maxReplicas: 5, inNamespace: 'shop',
   roleArn: 'arn:aws:iam::123456789012:role/api', serviceAccount: 'api-shop@my-project.iam.gserviceaccount.com', clientId: '6f1c4c51-8a2c-4b1e-9f0a-3d5b7c9e1a2b',
   ordinal: 0, bucket: 'uploads', keys: ['a'], schedule: '30 2 * * *', resource: 'pods', verbs: ['get'], template: '{a}', parts: { a: library.Variable.podField(library.PodField.IP) },

@@ -13,6 +13,7 @@ interface Cluster {
   readonly plugin?: PluginBehaviour;
   readonly resolvers?: Listener[];
   readonly kubelet?: Endpoint;
+  readonly traefik?: Endpoint;
   readonly tunnel?: number;
   readonly controlPlane?: Listener[];
   readonly withBroker?: boolean;
@@ -34,7 +35,7 @@ const PRESETS: [string, ClusterProfile, Cluster][] = [
   ['GKE with Calico', ClusterProfile.gke(), { resolvers: [...GKE_DNS, [host('169.254.20.10', 'host'), 53]] }],
   ['GKE Autopilot', ClusterProfile.gkeAutopilot(), { plugin: PLUGINS.cilium, resolvers: GKE_DNS }],
   ['AKS', ClusterProfile.aks(), { resolvers: AKS_DNS }],
-  ['k3s', ClusterProfile.k3s(), {}],
+  ['k3s', ClusterProfile.k3s(), { traefik: { ...TRAEFIK, namespace: 'kube-system' } }],
   ['kind', ClusterProfile.kind(), {}],
 ];
 
@@ -57,7 +58,7 @@ type Attempt = [from: Endpoint, to: Endpoint, port: number, protocol?: string];
 
 /** The connections that must work, and those that must not. */
 function attemptsOf(objects: any[], { pods }: Network, cluster: Cluster): { open: Attempt[]; closed: Attempt[] } {
-  const { resolvers = [KUBE_DNS], kubelet = host('10.0.1.1', 'host'), tunnel, controlPlane = [] } = cluster;
+  const { resolvers = [KUBE_DNS], kubelet = host('10.0.1.1', 'host'), traefik = TRAEFIK, tunnel, controlPlane = [] } = cluster;
   const named = (name: string) => pods.find(({ manifest }) => manifest.metadata.name.replace(/-[0-9a-f]{10}$/, '') === name)!;
   const servers = Object.entries(SERVERS).filter(([name]) => name !== 'events' || cluster.withBroker !== false);
   const ports = pods.flatMap((one) => one.ports!.map(({ port }): Listener => [one, port]));
@@ -71,7 +72,7 @@ function attemptsOf(objects: any[], { pods }: Network, cluster: Cluster): { open
     ...['orders', 'orders-controller', 'orders-backup'].map((client): Attempt => [named(client), named('orders'), 5432]),
     ...['blog', 'blog-controller'].map((client): Attempt => [named(client), named('blog'), 3306]),
     [named('queue'), named('queue'), 7000],
-    [TRAEFIK, named('api'), 8080],
+    [traefik, named('api'), 8080],
     ...scraped.map((target): Attempt => [PROMETHEUS, ...target]),
   ];
   const unrelated = [pod('shop', { app: 'other' }), pod('other', named('api').labels!)];
@@ -89,7 +90,7 @@ function attemptsOf(objects: any[], { pods }: Network, cluster: Cluster): { open
       ...unrelated.flatMap((from) => ports.flatMap(([to, port]): Attempt[] => [[from, to, port], [from, to, tunnel ?? port]])),
       ...pods.flatMap((one): Attempt[] => [[one, unrelated[0], tunnel ?? 8080], [one, host('169.254.169.254'), 80]]),
       ...pods.filter((one) => !hasToken(one)).map((one): Attempt => [one, API_SERVER, 6443]),
-      [TRAEFIK, named('api'), 9797],
+      [traefik, named('api'), 9797],
       [named('api'), named('queue'), 7000],
       [named('site'), named('orders'), tunnel ?? 5432],
     ],
@@ -107,6 +108,10 @@ function render(profile: ClusterProfile, cluster: Cluster = {}): any[] {
   const storageClass = cluster.plugin === PLUGINS.eks ? StorageClass.awsEbs() : undefined;
   return objectsOf(allPatterns(aChartOn(profile.withFacts({ networkPoliciesEnforced: true }), { storageClass }), cluster));
 }
+
+// workloads.test.ts asserts the warnings about meshes
+beforeAll(() => jest.spyOn(console, 'warn').mockImplementation((text) => expect(text).toContain('serviceMesh')));
+afterAll(() => jest.restoreAllMocks());
 
 describe('all patterns resolve names, reach their connections, admit probes and scrapers, and reject unrelated pods', () => {
   test.each([...PRESETS, ...DIFFERENT])('on %s', (_, profile, cluster) => {

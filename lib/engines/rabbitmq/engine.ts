@@ -165,6 +165,9 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
     const settings = serverSettings(tune(cluster), parameters, version);
     const allPlugins = [...protocols.plugins, ...plugins];
     const usesBackups = (cluster.backup ?? cluster.restoreFrom) !== undefined;
+    if (cluster.ipv6Only) {
+      cluster.fail('the members of RabbitMQ connect to each other by IPv4, and the cluster has only IPv6 (ipFamilies): use a dual-stack cluster');
+    }
     const erlang = distribution(this.props.tlsBetweenMembers ?? false);
     return {
       image,
@@ -209,6 +212,8 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
       ],
       metrics: { port: 'metrics', alerts: alerts(cluster.members), panels: PANELS },
       // the port is open before there is a quorum
+      // a starting member takes an open port of another member as proof that it has data
+      outsideMesh: true,
       startup: Probe.tcp({ port: DISTRIBUTION, ...STARTS_WITHIN_A_DAY }),
       liveness: Probe.tcp({ port: DISTRIBUTION, period: Duration.seconds(10), timeout: Duration.seconds(5), failureThreshold: 6 }),
       // closed while it starts, and while it is drained

@@ -1,5 +1,9 @@
 /** Terms of Kubernetes and of the engines, by the prop, method or type that a search of API.md for them must find. */
 export const SEARCH_TERMS: { [member: string]: string[] } = {
+  'PatternDefaultsProps.cluster': ['OpenShift', 'EKS', 'GKE', 'AKS'],
+  'ClusterProfileProps.serviceMesh': ['Istio', 'Linkerd', 'ambient'],
+  'ClusterProfileProps.userIds': ['runAsUser', 'fsGroup'],
+  'ClusterProfileProps.ipFamilies': ['IPv6', 'dual-stack'],
   'ProgramProps.command': ['entrypoint'],
   'ProgramProps.env': ['environment variable'],
   'ProgramProps.variables': ['secretKeyRef', 'downward API'],

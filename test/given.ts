@@ -8,6 +8,9 @@ import {
 import { MemoEngine } from './engines/memo';
 import { keepRendered } from './rendered';
 
+/** The last variable of the containers of apps. */
+export const HOME = { name: 'HOME', value: '/tmp' };
+
 /** A chart in a new app, with the namespace `shop`. */
 export function aChart(id = 'shop', scope: Construct = new App()): Chart {
   return new Chart(scope, id, { namespace: 'shop' });

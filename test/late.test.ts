@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
 import { ClusterDns, Connection, Peer, StatelessWebAppProps } from '../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from './given';
+import { HOME, aChart, aDatabase, aWebApp, objectOf, objectsOf } from './given';
 
 describe('objects that were rendered before a later change', () => {
   test.each<[string, (app: ReturnType<typeof aWebApp>) => unknown]>([
@@ -29,7 +29,7 @@ describe('props that are mutated after the constructor', () => {
     const app = aWebApp(aChart(), props);
     props.env.MODE = '\ud800';
     props.command.push('\0');
-    expect(objectOf(app, 'Deployment', 'api').spec.template.spec.containers[0]).toMatchObject({ command: ['run'], env: [{ name: 'MODE', value: 'a' }] });
+    expect(objectOf(app, 'Deployment', 'api').spec.template.spec.containers[0]).toMatchObject({ command: ['run'], env: [{ name: 'MODE', value: 'a' }, HOME] });
   });
 
   test('are read once from a getter', () => {
@@ -54,18 +54,18 @@ describe('output independent of the order of calls', () => {
   test('sorts variables, after those that they refer to', () => {
     const pods = [{ A: '$(Z)/a', Z: 'z', M: '$$(A)' }, { M: '$$(A)', Z: 'z', A: '$(Z)/a' }].map((env) => podOf(() => undefined, { env }));
     expect(pods[0]).toBe(pods[1]);
-    expect(JSON.parse(pods[0]).spec.containers[0].env.map(({ name }: any) => name)).toEqual(['Z', 'A', 'M']);
+    expect(JSON.parse(pods[0]).spec.containers[0].env.map(({ name }: any) => name)).toEqual(['Z', 'A', 'M', 'HOME']);
   });
 
   test('has variables of a binding before the app\'s variables that refer to them', () => {
     const env = JSON.parse(podOf((app, chart) => app.connectTo(aDatabase(chart), { env: { PGHOST: 'host', PGPORT: 'port' } }), { env: { ADDRESS: '$(PGHOST):$(PGPORT)' } })).spec.containers[0].env;
-    expect(env.map(({ name }: any) => name)).toEqual(['PGHOST', 'PGPORT', 'ADDRESS', 'SERVICE_BINDING_ROOT']);
+    expect(env.map(({ name }: any) => name)).toEqual(['PGHOST', 'PGPORT', 'ADDRESS', 'SERVICE_BINDING_ROOT', 'HOME']);
   });
 
   test('sorts long chains of references quickly', () => {
     const names = Array.from({ length: 40 }, (_, i) => `V${i + 10}`);
     const env = Object.fromEntries(names.map((name, i) => [name, names.slice(i + 1).map((other) => `$(${other})`).join('')]));
-    expect(JSON.parse(podOf(() => undefined, { env })).spec.containers[0].env.map(({ name }: any) => name)).toEqual([...names].reverse());
+    expect(JSON.parse(podOf(() => undefined, { env })).spec.containers[0].env.map(({ name }: any) => name)).toEqual([...names].reverse().concat('HOME'));
   });
 
   test.each<[string, (chart: Chart, order: <T>(list: T[]) => T[]) => void]>([

@@ -3,7 +3,7 @@ import { Check, quote } from '../core';
 /** Options of files from a string or from the local disk. */
 export interface FileOptions {
   /**
-   * Whether the files are executable (mode 0555).
+   * Whether the files are executable (mode 0555). Set it if you synthesise on Windows, whose files have no such mode.
    *
    * @default - as on the local disk. In a `OneOffJob` or a `Migration`, only if `command` starts one of the files
    */

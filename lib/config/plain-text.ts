@@ -16,9 +16,11 @@ const MAP = /\s*(?:\[\s*)?\{\s*(?:\}|["']?[\w.-]+["']?\s*[:=])/.source;
 /** The space before a value. A value is on the next line only if that line is indented, and is neither a key nor an item of a list. */
 const GAP = /[ \t]*(?:\r?\n[ \t]+(?![\s[-]|\S+[ \t]*(?::\s|=[^=\r\n])))?/.source;
 /** A line that is a comment. */
-const COMMENT = /^[ \t]*(#|;|\/\/).*$/gm;
+const COMMENT = /^[ \t]*(#|;|\/\/(?![\w.-]+[:/]\S)).*$/gm;
 /** A comment after a value, in a line without quotes. */
 const TRAILING_COMMENT = /^([^\n"'#]*[^\s"'#=])[ \t]+# .*$/gm;
+/** A sentence, or a word without digits. */
+const LABEL = /\s|[^ -~]|^\D*$/;
 /** Files of translations, by their directory or their name. Keys such as `password` are labels there. */
 const TRANSLATIONS = /\/(i18n|l10n|locales?|_locales|langs?|languages|translations?)\/|\/(messages|strings|translations?)([._-][a-z]{2}([_-][A-Z]{2})?)?\.\w+$|[/.](en|de|fr|pt|nl|pl|ru|ja|ko|zh|[a-z]{2}[_-][A-Z]{2})\.(json|ya?ml|toml)$/;
 /** `name=value` anywhere in a string: in a URL's query, libpq's `host=db password=…`, a shell's assignment; `name: value`, as in JSON and headers. */
@@ -137,13 +139,12 @@ export class PlainText {
   private content(what: string, text: string): void {
     const active = text.replace(COMMENT, '').replace(TRAILING_COMMENT, '$1');
     this.markUsed(text);
-    if (!TRANSLATIONS.test(what)) {
-      this.credentials(what, what, active);
-    }
-    // comments and translations have examples of passwords, but a key or a token in them is real
+    const isTranslation = TRANSLATIONS.test(what);
+    this.credentials(what, what, isTranslation ? active.replace(/\b(Basic|Bearer) [A-Z]?[a-z]+\b/g, '') : active);
+    // comments have examples of passwords, but a key or a token in them is real
     this.check.that(!PRIVATE_KEY.test(text) && !TOKEN.test(text), `${what} has credentials in it, which ${this.wayOut}`);
-    if (SETTINGS.test(what) && !TRANSLATIONS.test(what)) {
-      this.assignments(what, active);
+    if (SETTINGS.test(what)) {
+      this.assignments(what, active, isTranslation);
     }
   }
 
@@ -165,12 +166,12 @@ export class PlainText {
     this.logins(what, name, text);
   }
 
-  private assignments(what: string, text: string): void {
+  private assignments(what: string, text: string, isTranslation = false): void {
     if (!HINT.test(text)) {
       return;
     }
     for (const [, given, value] of [...text.matchAll(ASSIGNMENT), ...text.matchAll(OPTION_IN_TEXT)]) {
-      if (isSecret(given, value.replace(/^(['"])(.*)\1$/, '$2')) && !this.isExempt(given)) {
+      if (isSecret(given, value.replace(/^(['"])(.*)\1$/, '$2')) && !(isTranslation && LABEL.test(value)) && !this.isExempt(given)) {
         throw this.check.error(`${what} sets ${given}, which looks like a secret and ${this.wayOut}`);
       }
     }

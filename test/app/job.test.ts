@@ -29,14 +29,14 @@ describe('ScheduledJob with a database connection', () => {
     const chart = aChart();
     aScheduledJob(chart).connectTo(aDatabase(chart), { env: { PGHOST: 'host' } });
     const { env } = objectOf(chart, 'CronJob', 'report').spec.jobTemplate.spec.template.spec.containers[0];
-    expect(env.map(({ name }: any) => name)).toEqual(['PGHOST', 'SERVICE_BINDING_ROOT']);
+    expect(env.map(({ name }: any) => name)).toEqual(['PGHOST', 'SERVICE_BINDING_ROOT', 'HOME']);
     expect(brokenReferences(objectsOf(chart))).toEqual([]);
   });
 });
 
 describe('ScheduledJob options', () => {
   test('set time zone, concurrency, deadline, retries and suspension', () => {
-    const props = { timeZone: 'Europe/Berlin', concurrencyPolicy: ConcurrencyPolicy.REPLACE, deadline: Duration.minutes(5), retries: 0, keepFor: Duration.days(1), suspend: true };
+    const props = { schedule: '30 4 * * *', timeZone: 'Europe/Berlin', concurrencyPolicy: ConcurrencyPolicy.REPLACE, deadline: Duration.minutes(5), retries: 0, keepFor: Duration.days(1), suspend: true };
     const { spec } = objectOf(aScheduledJob(aChart(), props), 'CronJob', 'report');
     expect(spec).toMatchObject({ timeZone: 'Europe/Berlin', concurrencyPolicy: 'Replace', suspend: true });
     expect(spec.jobTemplate.spec).toMatchObject({ activeDeadlineSeconds: 300, backoffLimit: 0, ttlSecondsAfterFinished: 86_400 });

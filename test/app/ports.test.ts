@@ -1,5 +1,5 @@
 import { Chart, Duration } from 'cdk8s';
-import { AppProtocol, Expose, HelperContainer, IngressController, Port, StatelessWebApp, StatelessWebAppProps, Tls } from '../../lib';
+import { AppProtocol, Expose, Health, HelperContainer, IngressController, Port, StatelessWebApp, StatelessWebAppProps, Tls } from '../../lib';
 import { aChart, aWebApp, objectOf, objectsOf } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 
@@ -67,7 +67,7 @@ describe('Service options', () => {
   });
 
   test('add a headless Service for the ready pods', () => {
-    const { spec } = serviceOf({ service: { headless: true, appProtocol: AppProtocol.GRPC } }, 'api-pods');
+    const { spec } = serviceOf({ service: { headless: true, appProtocol: AppProtocol.GRPC }, health: Health.grpc() }, 'api-pods');
     expect(spec).toMatchObject({ clusterIP: 'None', ports: [{ name: 'http', port: 8080, targetPort: 'http', appProtocol: 'grpc' }] });
     expect(spec).not.toHaveProperty('publishNotReadyAddresses');
   });

@@ -1,7 +1,9 @@
 import { Duration } from 'cdk8s';
-import { Architecture, Expose, Health, IngressController, IngressExposure, IngressPathType, Peer, Probe, StatelessWebAppProps, Tls } from '../../lib';
+import {
+  Architecture, EnvFrom, Expose, Health, IngressController, IngressExposure, IngressPathType, Peer, Probe, StatelessWebAppProps, Tls,
+} from '../../lib';
 import { WARNING } from '../../lib/core';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { HOME, aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 
 const templateOf = (props: Partial<StatelessWebAppProps> = {}): any => objectOf(aWebApp(aChart(), props), 'Deployment', 'api').spec.template;
 const ingressOf = (given: Partial<IngressExposure>): any => objectOf(aWebApp(aChart(), {
@@ -81,11 +83,14 @@ describe('startup probe', () => {
 });
 
 describe('detection of secrets in plain text', () => {
+  // defines the variables that values refer to
+  const envFrom = [EnvFrom.configMap('settings')];
+
   test.each([
     { APP_SECRET_KEY: 'file:///run/secrets/key' }, { GF_SECURITY_ADMIN_PASSWORD: '$__file{/run/secrets/admin}' }, { DB_PASSWORD: '$(OTHER)' }, { MAX_TOKENS: '4k' },
     { URL: 'postgres://app:$(PGPASSWORD)@db/app' }, { DSN: 'host=db passfile=/run/secrets/pgpass' },
   ])('accepts the variable %j', (env: any) => {
-    expect(templateOf({ env }).spec.containers[0].env).toEqual(Object.entries(env).map(([name, value]) => ({ name, value })));
+    expect(templateOf({ env, envFrom }).spec.containers[0].env).toEqual([...Object.entries(env).map(([name, value]) => ({ name, value })), HOME]);
   });
 
   test.each([

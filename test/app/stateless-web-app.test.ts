@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, Duration, Size } from 'cdk8s';
 import { Expose, Health, ImagePullPolicy, IngressController, Peer, Probe, StatelessWebAppProps, Tls } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { HOME, aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 
 /** The Deployment of an app with these props. */
 function deploymentOf(props: Partial<StatelessWebAppProps> = {}): any {
@@ -108,7 +108,7 @@ describe('StatelessWebApp container options', () => {
     ['MAX_TOKENS', '4096'], ['REQUIRE_PASSWORD', 'true'], ['API_TOKEN', ''], ['AWS_ACCESS_KEY_ID', 'AKIA'], ['PUBLIC_KEY', 'abc'], ['SORT_KEY', 'name'],
     ['COMPASS', 'north'], ['TOKENIZER', 'bpe'], ['PROXY', 'http://proxy.example.com:3128/@home'],
   ])('accept %s=%s, which is no secret', (name, value) => {
-    expect(containerOf({ env: { [name]: value } }).env).toEqual([{ name, value }]);
+    expect(containerOf({ env: { [name]: value } }).env).toEqual([{ name, value }, HOME]);
   });
 
   test('raise the limits with the requests', () => {
@@ -211,6 +211,7 @@ describe('connection from a StatelessWebApp to a database', () => {
       { name: 'PGHOST', value: 'orders-primary.shop.svc' },
       { name: 'PGUSER', valueFrom: { secretKeyRef: { name: 'orders-db-orders', key: 'username' } } },
       { name: 'SERVICE_BINDING_ROOT', value: '/bindings' },
+      HOME,
     ]);
   });
 });

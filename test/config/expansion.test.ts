@@ -34,6 +34,13 @@ describe('a program receives', () => {
     expect(expand(escapeDollars(text))).toBe(received);
   });
 
+  test('one dollar for a shell variable that is escaped for Kubernetes, with a warning', () => {
+    const { args } = podOf(aWorker(aChart(), { command: ['/bin/sh', '-ec'], args: ['echo $$A "$${A}" $$ pa$$word'] })).containers[0];
+
+    expect(expand(args[0])).toBe('echo $A "${A}" $$ pa$$word');
+    expect(warn).toHaveBeenCalledTimes(1);
+  });
+
   test('its dollars in every field of every container', () => {
     const [chart, command] = [aChart(), ['a$$b']];
     const own = { command, args: command, env: { A: 'a$$b' } };

@@ -22,6 +22,7 @@ describe('the check for secrets in files', () => {
     ['app.json', '{"redis":{"password":"hunter2"}}'],
     ['app.json', '{"users":[{"password":"hunter2"}]}'],
     ['app.json', '{\n  "redis": {\n    "password":\n      "hunter2"\n  }\n}'],
+    ['de.yaml', 'password: hunter2\n'],
     ['app.env', 'USER=\npassword=hunter2\n'],
     ['app.ini', '[database]\n  user =\n  password = #hunter2\n'],
     ['app.toml', 'redis = { password = "hunter2" }\n'],

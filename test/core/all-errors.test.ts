@@ -10,7 +10,7 @@ const PROGRAM = {
   ...CONTAINER, command: [], env: { 1: 'a' }, config: [1], volumes: { data: 1 }, dns: 1, lifecycle: { postStart: [] }, account: Account.aws('x'),
 };
 const SERVER = { ...PROGRAM, health: Health.http('ready', '/live'), metrics: Metrics.prometheus({ path: 'x' }), maxUnavailable: 0 };
-const DEPLOYMENT = { ...SERVER, replicas: -1, rollout: Rollout.rolling({ maxSurge: 0 }), adopt: { podLabels: {} } };
+const DEPLOYMENT = { ...SERVER, replicas: -1, rollout: Rollout.rolling({ maxSurge: -1 }), adopt: { podLabels: {} } };
 const JOB = { ...PROGRAM, init: [{ name: 'A' }], deadline: Duration.seconds(0), retries: -1, keepFor: 1 };
 
 function errorsOf(create: Create, props: object): string[] {

@@ -16,7 +16,7 @@ describe('unknown props', () => {
     ['a misspelt prop of a factory', (chart) => aWebApp(chart, { health: Health.of({ readiness: Probe.http('/', untyped({ timeOut: 1 })) }) }), '[shop/api] readiness probe: unknown prop \'timeOut\': did you mean \'timeout\'?'],
     ['a misspelt prop of a connection', (chart) => aWebApp(chart).connectTo(Connection.external(untyped({ host: 'a.b', port: 1 }))), '[shop/api] Connection.external(): unknown prop \'port\': did you mean \'ports\'?'],
     ['a prop without a similar name', (chart) => aWebApp(chart, untyped({ scheduling: { pool: 'a' } })),
-      '[shop/api] scheduling: unknown prop \'pool\': leave it out, or use one of priorityClass, nodeSelector, tolerations, zones, hostSpread, runtimeClass, architecture'],
+      '[shop/api] scheduling: unknown prop \'pool\': leave it out, or use one of priorityClass, nodeSelector, tolerations, zones, hostSpread, runtimeClass, architecture, zoneSpread, nodeAffinity, podAffinity, podAntiAffinity, schedulerName'],
   ])('rejects %s', (_, build, error) => {
     expect(() => build(aChart())).toThrow(new Error(error));
   });

@@ -159,8 +159,8 @@ describe('invalid engine specs', () => {
       'engine.controller.programs has kube_api.py, which every controller has: give it another name'],
     ['a volume for each member', { volumes: [{ name: 'more', path: '/more', volume: Volume.perPod(Size.gibibytes(1), { name: 'more' }) }] },
       'engine.volumes has a Volume.perPod(), and the only claim of a member is at dataPath: use Volume.scratch()'],
-    ['the same check for liveness and readiness', { readiness: Probe.tcp(), liveness: Probe.tcp() },
-      'readiness and liveness probes are the same (a connection to port 7070), so an outage of a dependency would restart every pod: use a liveness probe that depends on nothing outside the pod'],
+    ['the same check for liveness and readiness', { readiness: Probe.http('/'), liveness: Probe.http('/') },
+      'readiness and liveness probes are the same (GET / on port 7070), so an outage of a dependency would restart every pod: use a liveness probe that depends on nothing outside the pod'],
     ['an invalid variable', { variables: { A: 'b' } }, 'engine.variables: A must be made by a factory such as Variable.secret(), got \'b\''],
   ])('rejects %s', (_, spec, error) => {
     expect(wrong(spec)).toThrow(new Error(`[shop/events] ${error}`));

@@ -1,8 +1,8 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import {
-  Account, AppConfig, AppProtocol, AppSecret, Connection, Expose, FileSource, Health, HostSpread, ImagePullPolicy, IngressController, Metrics,
-  OneOffJob, Peer, PersistentFolder, PodField, Port, Probe, ProgramProps, Rollout, ScheduledJob, StatefulApp, StatelessWebApp, Tls, Toleration,
-  Variable, Volume, Worker,
+  Account, AppConfig, AppProtocol, AppSecret, Capability, Connection, EnvFrom, Expose, FileSource, Health, HostSpread, ImagePullPolicy,
+  IngressController, Metrics, OneOffJob, Peer, PersistentFolder, PodField, Port, Probe, ProgramProps, Rollout, ScheduledJob, StatefulApp,
+  StatelessWebApp, Tls, Toleration, Variable, Volume, Worker, ZoneSpread,
 } from '../../lib';
 import { PASSPHRASE, aStore } from '../backup/given';
 import { aBroker, aDatabase, mysql, rabbitmq } from '../given';
@@ -31,11 +31,18 @@ const PROGRAM: Factors<Level> = {
   security: {
     none: NONE,
     user: () => ({ security: { user: 1000, supplementalGroups: [2000] } }),
+    special: () => ({
+      security: { capabilities: [Capability.NET_BIND_SERVICE], seccompProfile: 'chrome.json', sysctls: { 'net.ipv4.tcp_keepalive_time': '60' } },
+      envFrom: [EnvFrom.secret(SECRET)],
+      resources: { cpu: '1', cpuLimit: 'none' },
+    }),
     writable: () => ({ security: { writableRoot: 'it keeps its cache beside its programs' } }),
   },
   account: {
     none: NONE,
     rights: () => ({ account: Account.withRights([{ resource: 'configmaps', verbs: ['get', 'list'] }]) }),
+    token: () => ({ account: Account.withToken() }),
+    broad: () => ({ account: Account.withRights([{ apiGroup: '*', resource: '*', verbs: ['*'], reason: 'it deploys apps' }]) }),
     annotations: () => ({ account: Account.withAnnotations({ 'eks.amazonaws.com/role-arn': 'arn:aws:iam::123456789012:role/api' }) }),
   },
   helpers: {
@@ -49,6 +56,7 @@ const PROGRAM: Factors<Level> = {
   scheduling: {
     none: NONE,
     some: () => ({ scheduling: { priorityClass: 'high', nodeSelector: { pool: 'web' }, tolerations: [Toleration.of('dedicated')], zones: ['a', 'b'] } }),
+    packed: () => ({ scheduling: { hostSpread: HostSpread.NONE, zoneSpread: ZoneSpread.NONE } }),
     apart: () => ({ scheduling: { hostSpread: HostSpread.REQUIRED, runtimeClass: 'gvisor' } }),
   },
   pod: {
@@ -65,6 +73,7 @@ const LONG_RUNNING: Factors<Level> = {
     two: NONE,
     five: () => ({ replicas: 5, maxUnavailable: 2 }),
     one: () => ({ replicas: 1 }),
+    external: () => ({ externalScaling: true }),
     auto: () => ({ autoscaling: { maxReplicas: 5, memoryUtilization: 80 } }),
   },
   rollout: { none: NONE, rolling: () => ({ rollout: Rollout.rolling({ maxSurge: 2 }) }), recreate: () => ({ rollout: Rollout.recreate() }) },
@@ -76,6 +85,7 @@ const WEB: Factors<Level> = {
     two: NONE,
     one: () => ({ health: Health.single('/health', { headers: { Host: 'shop.example.com' } }) }),
     grpc: () => ({ health: Health.grpc() }),
+    tcp: () => ({ health: Health.tcp() }),
     command: () => ({ health: Health.exec(['app', 'alive'], ['app', 'ready']) }),
   },
   ports: {

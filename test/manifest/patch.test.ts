@@ -1,6 +1,6 @@
 import { ApiObject, JsonPatch } from 'cdk8s';
 import { Patch, PatternApp, StatelessWebAppProps } from '../../lib';
-import { aChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp, objectOf, objectsOf } from '../given';
+import { HOME, aChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp, objectOf, objectsOf } from '../given';
 import { hostileValues } from '../hostile/values';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
@@ -57,7 +57,7 @@ describe('several patches of the same map', () => {
       JsonPatch.add(`${TEMPLATE}/spec/containers/0/env/-`, { name: 'A', value: 'a' }),
       JsonPatch.add(`${TEMPLATE}/spec/containers/0/env/-`, { name: 'B', value: 'b' }),
     ));
-    expect(spec.template.spec.containers[0].env).toEqual([{ name: 'A', value: 'a' }, { name: 'B', value: 'b' }]);
+    expect(spec.template.spec.containers[0].env).toEqual([HOME, { name: 'A', value: 'a' }, { name: 'B', value: 'b' }]);
     expect(metadata.annotations).toEqual(plain.metadata.annotations);
     const app = aWebApp(aChart());
     app.service.addJsonPatch(JsonPatch.add('/metadata/annotations/example.com~1a', 'a'));
@@ -77,7 +77,7 @@ describe('Patch.merge', () => {
     })), { env: { MODE: 'a', LEVEL: 'info' } }).spec.template.spec;
     expect(containers).toHaveLength(1);
     expect(containers[0]).toEqual({
-      ...plain.containers[0], stdin: true, env: [{ name: 'MODE', value: 'b' }],
+      ...plain.containers[0], stdin: true, env: [{ name: 'MODE', value: 'b' }, HOME],
       volumeMounts: [...plain.containers[0].volumeMounts, { mountPath: '/opt', name: 'more' }],
       ports: [{ containerPort: 8080, hostIP: '127.0.0.1', name: 'http', protocol: 'TCP' }],
     });

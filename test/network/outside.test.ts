@@ -3,7 +3,7 @@ import {
   AppSecret, ConnectOptions, Connection, FileSource, IConnectable, MysqlSslMode, Peer, PostgresSslMode, PostgresqlConnectionProps, RandomSecret,
   SmtpSecurity, StatelessWebApp,
 } from '../../lib';
-import { aChart, aWebApp, objectOf, objectsOf } from '../given';
+import { HOME, aChart, aWebApp, objectOf, objectsOf } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
@@ -50,6 +50,7 @@ describe('a connection to an external database', () => {
       { name: 'PGHOST', value: 'db.example.com' },
       { name: 'PGPASSWORD', valueFrom: { secretKeyRef: { name: 'orders-login', key: 'password' } } },
       { name: 'SERVICE_BINDING_ROOT', value: '/bindings' },
+      HOME,
     ]);
   });
 

@@ -1,6 +1,6 @@
 import { Chart, Size } from 'cdk8s';
 import { AppSecret, FileSource, HelperContainer, Port, Probe, StatelessWebAppProps, Variable, Volume } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { HOME, aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 
 const IMAGE = 'ghcr.io/acme/helper:2.0.0';
@@ -35,13 +35,13 @@ describe('init containers', () => {
   });
 
   test('have only their own variables and volumes if they use another image', () => {
-    expect(fetch).toMatchObject({ image: IMAGE, args: ['--to=/out'], env: [{ name: 'MODE', value: 'fetch' }] });
+    expect(fetch).toMatchObject({ image: IMAGE, args: ['--to=/out'], env: [{ name: 'MODE', value: 'fetch' }, HOME] });
     expect(fetch.volumeMounts).toEqual([{ name: 'at-srv-html', mountPath: '/out' }, { name: 'tmp', mountPath: '/tmp' }]);
   });
 
   test('have the variables and volumes of the app with sharesAll', () => {
     const [check] = podOf({ init: [{ name: 'check', image: IMAGE, sharesAll: true, env: { PGCONNECT_TIMEOUT: '5' } }] }).initContainers;
-    expect(check.env.map(({ name }: any) => name)).toEqual(['PGCONNECT_TIMEOUT', 'PGHOST', 'SERVICE_BINDING_ROOT']);
+    expect(check.env.map(({ name }: any) => name)).toEqual(['PGCONNECT_TIMEOUT', 'PGHOST', 'SERVICE_BINDING_ROOT', 'HOME']);
     expect(check.volumeMounts.map(({ mountPath }: any) => mountPath)).toEqual(['/bindings/orders', '/tmp']);
   });
 
@@ -75,7 +75,7 @@ describe('sidecars', () => {
     expect(pod.initContainers[0]).toMatchObject({
       ports: [{ name: 'proxy', containerPort: 4180, protocol: 'TCP' }], startupProbe: { httpGet: { path: '/ping', port: 'proxy' } },
       readinessProbe: { httpGet: { path: '/ready', port: 'proxy' } },
-      env: [{ name: 'COOKIE', valueFrom: { secretKeyRef: { name: 'proxy', key: 'cookie' } } }],
+      env: [{ name: 'COOKIE', valueFrom: { secretKeyRef: { name: 'proxy', key: 'cookie' } } }, HOME],
     });
   });
 });

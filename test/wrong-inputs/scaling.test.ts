@@ -47,7 +47,7 @@ testRejected('invalid scaling', [
   ['an unknown durability', database({ durability: untyped('zero_loss') }),
     '[shop/orders] durability must be one of zero-loss, available, best-effort, got \'zero_loss\''],
   ['an unknown host spread', database({ hostSpread: untyped('never') }),
-    '[shop/orders] scheduling.hostSpread must be one of required, preferred, got \'never\''],
+    '[shop/orders] scheduling.hostSpread must be one of required, preferred, none, got \'never\''],
   ['an unknown pull policy of an app', app({ imagePull: { policy: untyped('Sometimes') } }),
     '[shop/api] imagePull.policy must be one of Always, IfNotPresent, Never, got \'Sometimes\''],
   ['an unknown pull policy of a database', database({ imagePullPolicy: untyped('Sometimes') }),

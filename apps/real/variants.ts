@@ -1,11 +1,15 @@
 import { App } from 'cdk8s';
 import { PatternApp } from '../../lib';
+import { Alertmanager } from './alertmanager/alertmanager';
 import { Authentik } from './authentik/authentik';
+import { Dex } from './dex/dex';
 import { Grafana } from './grafana/grafana';
+import { Immich } from './immich/immich';
 import { Keycloak } from './keycloak/keycloak';
 import { Mattermost } from './mattermost/mattermost';
 import { Netbox } from './netbox/netbox';
 import { Podinfo } from './podinfo/podinfo';
+import { Registry } from './registry/registry';
 
 /** The default variant of an app. */
 export const USUAL = 'usual';
@@ -18,6 +22,10 @@ const FORMS: { [app: string]: { [form: string]: (app: App) => unknown } } = {
   keycloak: { [USUAL]: (app) => new Keycloak(app, 'keycloak'), managed: (app) => new Keycloak(app, 'keycloak-managed', { managed: true }) },
   netbox: { [USUAL]: (app) => new Netbox(app, 'netbox'), managed: (app) => new Netbox(app, 'netbox-managed', { managed: true }) },
   authentik: { [USUAL]: (app) => new Authentik(app, 'authentik'), managed: (app) => new Authentik(app, 'authentik-managed', { managed: true }) },
+  alertmanager: { [USUAL]: (app) => new Alertmanager(app, 'alertmanager') },
+  registry: { [USUAL]: (app) => new Registry(app, 'registry'), managed: (app) => new Registry(app, 'registry-managed', { managed: true }) },
+  dex: { [USUAL]: (app) => new Dex(app, 'dex') },
+  immich: { [USUAL]: (app) => new Immich(app, 'immich') },
 };
 
 /** A variant of an application. */

@@ -5,7 +5,7 @@ import { Check, attempt, isPlain, checkScope } from '../core';
 import { Expose, IngressPathType } from '../exposure';
 import { IP_FAMILIES, IpFamily } from '../network';
 import { ContainerKind, Health, ImagePull, Metadata, Resources, Scheduling, Security } from '../pod';
-import type { Autoscaling, Rollout } from '../workload';
+import type { Autoscaling, EventScaling, Rollout, VerticalScaling } from '../workload';
 import { NGINX_CONFIGURATION, nginxFiles } from './nginx-configuration';
 import { LIVE_PATH, NGINX_PORT, READY_PATH } from './nginx-options';
 import { StatelessWebApp, StatelessWebAppProps } from './stateless-web-app';
@@ -135,6 +135,27 @@ export interface StaticSiteProps {
    * @default - a fixed number of pods
    */
   readonly autoscaling?: Autoscaling;
+
+  /**
+   * Scales the pods with a ScaledObject of KEDA: by Kafka lag, a Redis list, a Prometheus query, the time of day or any other trigger.
+   *
+   * @default - a fixed number of pods
+   */
+  readonly eventScaling?: EventScaling;
+
+  /**
+   * Whether the Deployment has no `replicas`, so that an apply keeps the number that your own autoscaler or `kubectl scale` has set.
+   *
+   * @default false
+   */
+  readonly externalScaling?: boolean;
+
+  /**
+   * Recommends or sets the requests of the pods, with a VerticalPodAutoscaler (VPA).
+   *
+   * @default - fixed requests
+   */
+  readonly verticalScaling?: VerticalScaling;
 
   /**
    * How many pods may be evicted at the same time, as in a node drain (`maxUnavailable` of the PodDisruptionBudget). With several pods, it must be

@@ -684,7 +684,7 @@ export const STRUCTS = {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort'],
   },
   ServiceOptions: {
-    props: ['port', 'appProtocol', 'targetPort', 'sessionAffinityTimeout', 'stickyFor', 'headless', 'annotations'],
+    props: ['port', 'appProtocol', 'targetPort', 'sessionAffinityTimeout', 'stickyFor', 'headless', 'trafficDistribution', 'annotations'],
     moved: { stickyFor: 'sessionAffinityTimeout' },
   },
   SidecarMeshOptions: {
@@ -745,12 +745,13 @@ export const STRUCTS = {
   StaticSiteProps: {
     props: [
       'image', 'folder', 'files', 'singlePage', 'notFoundPage', 'cacheForever', 'headers', 'redirects', 'basePath', 'cleanUrls',
-      'contentTypes', 'pathHeaders', 'accessLog', 'noSecrets', 'sessionAffinityTimeout', 'name', 'replicas', 'autoscaling',
-      'maxUnavailable', 'rollout', 'expose', 'resources', 'security', 'scheduling', 'imagePull', 'pull', 'metadata',
+      'contentTypes', 'pathHeaders', 'accessLog', 'noSecrets', 'sessionAffinityTimeout', 'name', 'replicas', 'autoscaling', 'eventScaling',
+      'externalScaling', 'verticalScaling', 'maxUnavailable', 'rollout', 'expose', 'resources', 'security', 'scheduling', 'imagePull',
+      'pull', 'metadata',
     ],
     struct: {
-      autoscaling: 'Autoscaling', resources: 'Resources', security: 'Security', scheduling: 'Scheduling', imagePull: 'ImagePull',
-      pull: 'ImagePull', metadata: 'Metadata',
+      autoscaling: 'Autoscaling', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling', resources: 'Resources',
+      security: 'Security', scheduling: 'Scheduling', imagePull: 'ImagePull', pull: 'ImagePull', metadata: 'Metadata',
     },
     moved: { pull: 'imagePull' },
   },

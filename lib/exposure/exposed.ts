@@ -23,7 +23,7 @@ export interface ExposedObjects {
 
 /** Whether an Ingress or an HTTPRoute can forward to a port. */
 export function isHttp(appProtocol: string | undefined): boolean {
-  return Object.values(AppProtocol).some((one) => one === appProtocol) && appProtocol !== 'tcp';
+  return Object.values(AppProtocol).some((one) => one === appProtocol) && appProtocol !== AppProtocol.TCP;
 }
 
 export function checkExposedAnnotations(check: Check, annotations: { [key: string]: string }): void {

@@ -46,7 +46,7 @@ export class Exposure extends Construct {
     const { name, _backend: served } = connection!;
     expose._check(this);
     const needsHttp = expose._httpExposures().length > 0;
-    const appProtocol = (served?.appProtocol ?? 'tcp') as AppProtocol;
+    const appProtocol = (served?.appProtocol ?? AppProtocol.TCP) as AppProtocol;
     check.that(served !== undefined && (!needsHttp || isHttp(appProtocol)),
       () => `target ${quote(name)} isn't ${needsHttp ? 'an HTTP' : 'a'} port of a Service that this library creates: use another one of its ports`);
     const { scope: owner, labels, service, servicePort, networkPolicy, port } = served!;

@@ -7,6 +7,14 @@ import { emit } from '../manifest';
 import { AppProtocol, ResolvedPort } from '../pod';
 import { AdoptedService, ServicePort, adoptedAnnotation, checkServicePorts, emitPodService, toServicePort } from '../workload';
 
+/** Which pods a Service prefers. @see https://kubernetes.io/docs/concepts/services-networking/service/#traffic-distribution */
+export enum TrafficDistribution {
+  /** Pods in the zone of the client, which saves the cost of traffic between zones. */
+  PREFER_SAME_ZONE = 'PreferSameZone',
+  /** Pods on the node of the client, then those in its zone. */
+  PREFER_SAME_NODE = 'PreferSameNode',
+}
+
 /** Options of the app's Service. */
 export interface ServiceOptions {
   /**
@@ -32,7 +40,8 @@ export interface ServiceOptions {
   readonly targetPort?: string;
 
   /**
-   * Sticky sessions (`sessionAffinity: ClientIP`): how long connections from one client IP go to the same pod, from 1 second to a day.
+   * Sticky sessions (`sessionAffinity: ClientIP`): how long connections from one client IP go to the same pod, from 1 second to a day. An ingress
+   * controller uses a cookie instead.
    *
    * @default - no session affinity
    */
@@ -53,6 +62,13 @@ export interface ServiceOptions {
    * @default - true if a port is `internal`
    */
   readonly headless?: boolean;
+
+  /**
+   * Topology-aware routing (`trafficDistribution`) for clients in the cluster.
+   *
+   * @default - all ready pods get the same share
+   */
+  readonly trafficDistribution?: TrafficDistribution;
 
   /**
    * Annotations of the Service.
@@ -103,6 +119,7 @@ export function resolveService(
     () => check.port('service.port', servicePort),
     () => check.oneOf('service.appProtocol', appProtocol, Object.values(AppProtocol)),
     () => checkAffinityTimeout(check, 'service.sessionAffinityTimeout', sessionAffinityTimeout),
+    () => check.oneOf('service.trafficDistribution', options.trafficDistribution, Object.values(TrafficDistribution)),
     () => checkAnnotations(check, 'service.annotations', annotations),
   );
   const first: ResolvedPort = { name: isTcp ? TCP_PORT_NAME : PORT_NAME, port, servicePort, appProtocol, internal: false };
@@ -158,6 +175,8 @@ export function emitService(scope: Construct, name: string, labels: Labels, serv
   const annotations = adopted === undefined ? own : { ...own, ...adoptedAnnotation(true, 'spec.clusterIP', 'the name of its port') };
   return emitPodService(scope, { name: serviceName(name, service), labels, annotations }, servicePorts(service), {
     ...(adopted?.headless ? HEADLESS : {}),
+    // newer than the generated types
+    ...{ trafficDistribution: service.trafficDistribution },
     sessionAffinity: sessionAffinityTimeout && 'ClientIP',
     sessionAffinityConfig: sessionAffinityTimeout && affinityConfig(sessionAffinityTimeout),
   });

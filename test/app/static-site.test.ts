@@ -140,6 +140,10 @@ describe('StaticSite in its cluster', () => {
     expect([undefined, '/docs/', '/'].map((basePath) => warningsOf(aSite(aChart(), { expose, basePath })))).toEqual([[expect.stringContaining('set basePath')], [], []]);
   });
 
+  test('leaves the number of pods to others', () => {
+    expect(objectOf(aSite(aChart(), { externalScaling: true }), 'Deployment', 'site').spec).not.toHaveProperty('replicas');
+  });
+
   test('has sticky sessions', () => {
     expect(objectOf(aSite(aChart(), { sessionAffinityTimeout: Duration.minutes(5) }), 'Service', 'site').spec.sessionAffinity).toBe('ClientIP');
   });
@@ -187,7 +191,7 @@ describe('StaticSite with invalid props', () => {
     ['an invalid Content-Security-Policy', { headers: { 'Content-Security-Policy': '\'self\'' } },
       'headers: Content-Security-Policy must be directives such as "default-src \'self\'; frame-ancestors \'none\'", got \'\'self\'\''],
     ['a duplicate header', { headers: { 'X-Id': 'a', 'x-id': 'b' } }, 'headers: x-id is given twice: leave one of them out'],
-    ['the prop port', { port: 80 } as any, 'unknown prop \'port\': leave it out, or use one of image, folder, files, singlePage, notFoundPage, cacheForever, headers, redirects, basePath, cleanUrls, contentTypes, pathHeaders, accessLog, noSecrets, sessionAffinityTimeout, name, replicas, autoscaling, maxUnavailable, rollout, expose, resources, security, scheduling, imagePull, metadata'],
+    ['the prop port', { port: 80 } as any, 'unknown prop \'port\': leave it out, or use one of image, folder, files, singlePage, notFoundPage, cacheForever, headers, redirects, basePath, cleanUrls, contentTypes, pathHeaders, accessLog, noSecrets, sessionAffinityTimeout, name, replicas, autoscaling, eventScaling, externalScaling, verticalScaling, maxUnavailable, rollout, expose, resources, security, scheduling, imagePull, metadata'],
   ])('%s is rejected', (_, props, error) => {
     expect(() => aSite(aChart(), props)).toThrow(new Error(`[shop/site] ${error}`));
   });

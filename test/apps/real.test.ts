@@ -9,7 +9,7 @@ import { findings } from '../lint/findings';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 /** Secrets that are created outside of the manifests. */
-const SECRETS = ['mail', 'login', 'rds', 'bucket', 'google', 'keycloak-cert', 'maxmind'];
+const SECRETS = ['mail', 'login', 'rds', 'bucket', 'google', 'keycloak-cert', 'maxmind', 'pager', 'registry-cert', 'dex-cert', 'dex-config'];
 /** Hosts outside of the cluster. */
 const HOSTS = [
   'mail.example.com', 's3.eu-central-1.amazonaws.com', ...['chat', 'login', 'netbox', 'id'].map((name) => `${name}.abc123.eu-central-1.rds.amazonaws.com`),
@@ -17,7 +17,7 @@ const HOSTS = [
 /** Ports of mail servers, databases, buckets and APIs outside of the cluster. */
 const PORTS = [25, 443, 587, 5432];
 /** Minimum share of requirements that typed props cover, in percent. */
-const LEAST_TYPED = 90;
+const LEAST_TYPED = 100;
 
 describe('manifests of public applications', () => {
   beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());

@@ -7,7 +7,7 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 // the scenarios for every engine, those of the engine, and those of apps, which use the shop with PostgreSQL
 const FOLDERS = ['.', ENGINE, ...(ENGINE === 'postgresql' ? ['app'] : [])];
 // the scenarios in these folders deploy their own apps
-const OWN_APPS = ['updates', 'real', 'profiles', 'snapshots', 'prove', 'operators'];
+const OWN_APPS = ['updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'traefik'];
 // they, `mutation` and `operations` run only when they are named on the command line
 const APART = ['mutation', 'operations', ...OWN_APPS].find((folder) => process.argv.slice(2).some((argument) => argument.includes(folder)));
 const FILES = APART ? [`${APART}/*`] : process.env.E2E === 'smoke' ? SMOKE.map((n) => `${n}-*`) : ['*'];

@@ -1,5 +1,7 @@
 import { Duration } from 'cdk8s';
-import { AppProtocol, BackendTls, ClusterProfile, Expose, Exposure, ExternalTrafficPolicy, GatewayController, Health, Peer, Port } from '../../lib';
+import {
+  AppProtocol, BackendTls, ClusterProfile, Expose, Exposure, ExternalTrafficPolicy, GatewayController, Health, Peer, Port, TrafficDistribution,
+} from '../../lib';
 import { aChart, aStatefulApp, aWebApp, objectsOf } from '../given';
 import { AppProps, HOST, aChartOn, aRoute, annotationsOf, exposed, openPorts, specOf, warningsOf } from './given';
 
@@ -154,10 +156,28 @@ describe('a Service for clients outside the cluster', () => {
     ]);
   });
 
+  test('exposes the port of a TCP app', () => {
+    const chart = exposed(Expose.loadBalancer({ sourceRanges }), { port: 2525, service: { appProtocol: AppProtocol.TCP } });
+    expect(specOf(chart, 'Service', 'api-lb').ports).toEqual([{ name: 'tcp', port: 2525, targetPort: 'tcp', protocol: 'TCP', appProtocol: 'tcp' }]);
+  });
+
+  test('keeps the name http for an additional HTTP port', () => {
+    const chart = aChart();
+    new Exposure(chart, 'way', { target: aWebApp(chart, { ports: [Port.http('admin', 9090)] }).port('admin'), expose: Expose.loadBalancer({ sourceRanges, ports: ['http'] }) });
+    expect(specOf(chart, 'Service', 'api-lb').ports).toMatchObject([{ name: 'http', port: 9090, targetPort: 'admin' }]);
+  });
+
   test.each([['TCP', Port.tcp], ['UDP', Port.udp]])('exposes a %s port of a StatefulApp without calling it HTTP', (protocol, port) => {
     const chart = aChart();
     const app = aStatefulApp(chart, { ports: [Port.http('http', 8080), port('log', 5140)] });
     new Exposure(chart, 'log', { target: app.port('log'), expose: Expose.loadBalancer({ sourceRanges }) });
     expect(specOf(chart, 'Service', 'queue-lb').ports).toMatchObject([{ name: 'log', port: 5140, targetPort: 'log', protocol }]);
+  });
+});
+
+describe('the Service of an app', () => {
+  test('can prefer pods in the zone of the client', () => {
+    const app = aWebApp(aChart(), { service: { trafficDistribution: TrafficDistribution.PREFER_SAME_ZONE } });
+    expect(specOf(app, 'Service').trafficDistribution).toBe('PreferSameZone');
   });
 });

@@ -2,7 +2,7 @@
  * What the library uses of custom resources, as their definitions have it: a field that isn't here is refused, though the cluster would take it.
  */
 const METADATA = { $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta' };
-const TEXT = { type: 'string' };
+export const TEXT = { type: 'string' };
 const LABELS = { type: 'object', additionalProperties: { type: 'string', maxLength: 63, pattern: '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$' } };
 const SELECTOR = strict({
   matchLabels: LABELS,
@@ -12,8 +12,8 @@ const NAME = { type: 'string', maxLength: 255, pattern: '^([-a-zA-Z0-9_]+[.]?)+$
 const PATTERN = { type: 'string', maxLength: 255, pattern: '^(\\*\\*\\.)?([-a-zA-Z0-9_*]+[.]?)+$' };
 const OBJECT_NAME = { type: 'string', minLength: 1, maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$' };
 const DIGITS = { type: 'string', pattern: '^(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[0-9]{1,4})$' };
-const DNS_LABEL = { type: 'string', maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$' };
-const DNS_NAME = { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$' };
+export const DNS_LABEL = { type: 'string', maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$' };
+export const DNS_NAME = { type: 'string', maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$' };
 const DURATION = { type: 'string', pattern: '^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$' };
 const ENTITIES = list({ enum: ['all', 'world', 'cluster', 'host', 'ingress', 'remote-node', 'kube-apiserver'] });
 const TLS_CONFIG = strict({ ca: strict({ secret: strict({ name: TEXT, key: TEXT }, ['key']) }), serverName: TEXT });
@@ -51,17 +51,6 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
       ports: list(strict({ port: { type: 'integer', minimum: 1, maximum: 65535 }, protocol: { enum: ['TCP', 'UDP', 'SCTP'] } })),
     })),
   }, ['podSelector'])),
-  // https://github.com/kubernetes-sigs/gateway-api/blob/main/config/crd/standard/gateway.networking.k8s.io_httproutes.yaml
-  'gateway.networking.k8s.io/v1/HTTPRoute': custom(strict({
-    parentRefs: list(strict({ group: TEXT, kind: TEXT, name: DNS_NAME, namespace: DNS_LABEL, sectionName: DNS_NAME }, ['name'])),
-    hostnames: list({ type: 'string', maxLength: 253, pattern: '^(\\*\\.)?[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$' }),
-    rules: list(strict({
-      matches: list(strict({ path: strict({ type: { enum: ['Exact', 'PathPrefix', 'RegularExpression'] }, value: { type: 'string', maxLength: 1024 } }) })),
-      backendRefs: list(strict({
-        group: TEXT, kind: TEXT, name: DNS_NAME, port: { type: 'integer', minimum: 1, maximum: 65535 }, weight: { type: 'integer', minimum: 0 },
-      }, ['name'])),
-    })),
-  })),
   // https://github.com/prometheus-operator/prometheus-operator/tree/main/example/prometheus-operator-crd
   'monitoring.coreos.com/v1/PodMonitor': custom(strict({
     selector: SELECTOR,
@@ -129,14 +118,14 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
   }, ['encryptedData'])),
 };
 
-function custom(spec: any): any {
+export function custom(spec: any): any {
   return strict({ apiVersion: TEXT, kind: TEXT, metadata: METADATA, spec }, ['spec']);
 }
 
-function strict(properties: any, required: string[] = []): any {
+export function strict(properties: any, required: string[] = []): any {
   return { type: 'object', properties, required, additionalProperties: false };
 }
 
-function list(items: any): any {
+export function list(items: any): any {
   return { type: 'array', items, minItems: 1 };
 }

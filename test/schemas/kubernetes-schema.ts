@@ -9,6 +9,7 @@ import { join } from 'path';
 import { Ajv, ErrorObject, ValidateFunction } from 'ajv';
 import { SUPPORTED_MINORS } from '../../lib/manifest';
 import { CUSTOM_RESOURCES } from './custom-resources';
+import { EXPOSURE_RESOURCES } from './exposure-resources';
 import { OPERATOR_RESOURCES } from './operator-resources';
 
 /** The Kubernetes minors that are supported, each of which has a stored schema; `./renew` makes the files. */
@@ -105,8 +106,8 @@ function load(minor: string): Validators {
     throw new Error(`no schemas for Kubernetes ${minor}, only for ${KUBERNETES_MINORS.join(', ')}; test/schemas/renew makes them`);
   }
   const { definitions, kinds }: Schemas = JSON.parse(readFileSync(join(__dirname, `v${minor}.json`), 'utf8'));
-  Object.assign(definitions, REPLACED, CUSTOM_RESOURCES, OPERATOR_RESOURCES);
-  Object.keys({ ...CUSTOM_RESOURCES, ...OPERATOR_RESOURCES }).forEach((kind) => (kinds[kind] = kind));
+  Object.assign(definitions, REPLACED, CUSTOM_RESOURCES, EXPOSURE_RESOURCES, OPERATOR_RESOURCES);
+  Object.keys({ ...CUSTOM_RESOURCES, ...EXPOSURE_RESOURCES, ...OPERATOR_RESOURCES }).forEach((kind) => (kinds[kind] = kind));
   for (const [definition, property, values] of ENUMERATIONS) {
     // null stays valid, as everywhere in these schemas: it stands for an absent field
     definitions[definition].properties[property].enum = [...values, null];

@@ -66,6 +66,8 @@ testRejected('invalid routes and load balancers', ofApp([
     'internal needs the annotation of a cloud, and none is known for this load balancer: set loadBalancerController in the ClusterProfile, or use annotations instead'],
   ['the traffic policy Cluster without a peer', app({ expose: Expose.loadBalancer({ sourceRanges, externalTrafficPolicy: ExternalTrafficPolicy.CLUSTER }) }),
     'with externalTrafficPolicy Cluster the pods see the addresses of nodes, which the NetworkPolicy must allow: set peer'],
+  ['an HTTPRoute to a TCP app', app({ expose: aRoute(main.controller), service: { appProtocol: AppProtocol.TCP } }),
+    'an Ingress or an HTTPRoute forwards only HTTP, got the appProtocol \'tcp\': use Expose.loadBalancer() or Expose.tcpRoute()'],
   ['node port 0', app({ expose: Expose.nodePort({ peer: Peer.anywhere(), nodePort: 0 }) }), 'nodePort must be a port from 1 to 65535, got 0'],
 ]));
 

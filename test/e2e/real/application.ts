@@ -1,10 +1,10 @@
 import { App } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { PatternApp, PatternDefaults, Stage } from '../../../lib';
-import { apply, get, isReady, list, waitFor } from '../cluster';
+import { apply, get, isReady, kubectl, list, waitFor } from '../cluster';
 
-/** Kinds of custom resources that the test cluster may not have. */
-const CUSTOM_RESOURCES = ['CiliumNetworkPolicy', 'ExternalSecret', 'HTTPRoute', 'PodMonitor'];
+/** Kinds for which the test cluster may have no controller. */
+const CUSTOM_RESOURCES = ['CiliumNetworkPolicy', 'ExternalSecret', 'HTTPRoute', 'Ingress', 'Middleware', 'PodMonitor', 'PrometheusRule'];
 /** Maximum CPU request in millicores, for small test machines. */
 const MOST_CPU = 100;
 
@@ -66,3 +66,10 @@ export function replacedWorkloads(before: Record<string, string>, after: Record<
 
 export const addressOf = async (instance: string): Promise<string> =>
   (await list('pods', `app.kubernetes.io/instance=${instance}`)).find(isReady)!.status.podIP;
+
+/** Creates a Secret that an application expects. */
+export const putSecret = (name: string, stringData: Record<string, string>): Promise<string> =>
+  apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData }));
+
+/** Stops the pods of an application, and releases its node ports. */
+export const remove = (instance: string): Promise<string> => kubectl(['delete', 'deployments,statefulsets,services', '-l', `app.kubernetes.io/instance=${instance}`]);

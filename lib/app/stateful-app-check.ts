@@ -4,17 +4,17 @@ import { Attempt, Check, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
 import { checkSnapshotSource } from '../storage';
 import {
-  MemberUpdate, PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
+  PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
   checkServicePorts, checkSomeRemain, checkVerticalScaling, toServicePort, tolerated,
 } from '../workload';
 import type { Program } from './program';
 import type { StatefulAppProps } from './stateful-app-props';
-import { UpdateStrategy } from './update-strategy';
+import { ResolvedUpdate, UpdateStrategy } from './update-strategy';
 
 /** The props that only a `StatefulApp` has, with all defaults applied. */
 interface ResolvedStatefulApp {
   readonly health: ResolvedHealth;
-  readonly update: MemberUpdate;
+  readonly update: ResolvedUpdate;
   readonly backup?: ResolvedSnapshotBackup;
   /** The name of the backup. */
   readonly restoreFrom?: string;
@@ -54,10 +54,11 @@ function resolveHealth(check: Check, { health }: StatefulAppProps, program: Prog
   return health._resolve(check, program.plain, program.probedPorts(ports.get()));
 }
 
-function resolveUpdate(check: Check, { members, updateStrategy = UpdateStrategy.rolling() }: StatefulAppProps): MemberUpdate {
+function resolveUpdate(check: Check, props: StatefulAppProps): ResolvedUpdate {
+  const { members, podManagementPolicy, updateStrategy = UpdateStrategy.rolling() } = props;
   check.instance('updateStrategy', updateStrategy, UpdateStrategy, 'UpdateStrategy.rolling() or UpdateStrategy.onDelete()');
   checkMemberCount(check, members);
-  return updateStrategy._resolve(check, members);
+  return updateStrategy._resolve(check, members, podManagementPolicy === PodManagementPolicy.ORDERED_READY);
 }
 
 function checkMemberCount(check: Check, members: number): void {

@@ -7,6 +7,7 @@ import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../netw
 import { HostSpread, PRE_STOP_SLEEP, ResolvedPort, resolvePorts } from '../pod';
 import { AdoptedStatefulSet, StatefulWorkload, connectionTo, disruptionsOf, emitPodService, emitVerticalScaling, toServicePort } from '../workload';
 import { Program } from './program';
+import { RollbackController } from './rollback-controller';
 import { checkStatefulApp } from './stateful-app-check';
 import type { StatefulAppProps } from './stateful-app-props';
 
@@ -94,6 +95,9 @@ export class StatefulApp extends Construct implements IConnectable {
     emitVerticalScaling(this, this.statefulSet, this.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports, networkPolicy: this.networkPolicy });
     this.backupCronJob = backup && this.emitBackup(props, program, backup);
+    if (update.replaceStuckPods) {
+      new RollbackController(this, 'Rollback', this.name, props);
+    }
   }
 
   /**

@@ -19,6 +19,20 @@ export interface RollingUpdateOptions {
    * @default 0
    */
   readonly partition?: number;
+
+  /**
+   * Whether a small controller deletes the pod of a failed rollout when you apply the previous or a corrected version (forced rollback). Only for
+   * `podManagementPolicy: OrderedReady`, with which Kubernetes waits indefinitely for this pod to become ready.
+   *
+   * @default false
+   * @see https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback
+   */
+  readonly replaceStuckPods?: boolean;
+}
+
+/** An update strategy with all defaults applied. */
+export interface ResolvedUpdate extends MemberUpdate {
+  readonly replaceStuckPods?: boolean;
 }
 
 const MIN_READY = Duration.seconds(5);
@@ -42,8 +56,8 @@ export class UpdateStrategy {
    *
    * @internal
    */
-  public _resolve(check: Check, members: number): MemberUpdate {
-    const { minReady = MIN_READY, partition } = check.props('updateStrategy', this.options, 'RollingUpdateOptions');
+  public _resolve(check: Check, members: number, isOrdered: boolean): ResolvedUpdate {
+    const { minReady = MIN_READY, partition, replaceStuckPods = false } = check.props('updateStrategy', this.options, 'RollingUpdateOptions');
     if (this.waitsForDeletion) {
       return { onDelete: true };
     }
@@ -52,6 +66,9 @@ export class UpdateStrategy {
       check.integer('updateStrategy.partition', partition, 0);
       check.that(partition < members, `updateStrategy.partition must be less than members (${members}), got ${partition}: no member would ever be updated, so lower it`);
     }
-    return { onDelete: false, partition, minReadySeconds };
+    check.boolean('updateStrategy.replaceStuckPods', replaceStuckPods);
+    check.that(isOrdered || !replaceStuckPods,
+      'updateStrategy.replaceStuckPods requires podManagementPolicy ORDERED_READY: leave it out, because Kubernetes replaces such pods with PARALLEL');
+    return { onDelete: false, partition, minReadySeconds, replaceStuckPods };
   }
 }

@@ -606,7 +606,7 @@ export const STRUCTS = {
     props: ['minReady', 'progressDeadline', 'revisions', 'maxSurge', 'maxUnavailable', 'maxSurgePercent', 'maxUnavailablePercent'],
   },
   RollingUpdateOptions: {
-    props: ['minReady', 'partition'],
+    props: ['minReady', 'partition', 'replaceStuckPods'],
   },
   RolloutOptions: {
     props: ['minReady', 'progressDeadline', 'revisions'],

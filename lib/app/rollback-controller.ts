@@ -1,0 +1,47 @@
+import { join } from 'path';
+import { Duration, Size } from 'cdk8s';
+import { Construct } from 'constructs';
+import { SharedPrograms, script } from '../config';
+import { Labels } from '../core';
+import { ContainerKind, Probe, resolveResources, resolveSecurity } from '../pod';
+import { PYTHON, StatelessWorkload, commonPrograms, memberNames } from '../workload';
+import type { StatefulAppProps } from './stateful-app-props';
+
+const MOUNT_PATH = '/etc/rollback';
+const PROGRAM = 'stuck_pods.py';
+const CONTAINER: ContainerKind = { kind: 'tools', cpu: '10m', cpuLimit: '500m', memory: Size.mebibytes(64) };
+/** A busy node takes seconds to start an exec probe. */
+const PROBE = { period: Duration.seconds(30), timeout: Duration.seconds(10) };
+
+/** The Deployment `<name>-rollback`, which deletes the pod of a failed rollout when another version is applied. */
+export class RollbackController extends Construct {
+  public constructor(scope: Construct, id: string, name: string, { members, metadata, imagePull: pull, scheduling }: StatefulAppProps) {
+    super(scope, id);
+    const { user, ...groups } = resolveSecurity(this, 'security', undefined, PYTHON.user);
+    const permissions = [
+      { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
+      { apiGroup: '', resource: 'pods', verbs: ['get', 'delete'], names: memberNames(name, members) },
+    ];
+    const { pod } = new StatelessWorkload(this, 'Workload', {
+      name: `${name}-rollback`,
+      labels: new Labels(this, { instance: name, component: 'controller', partOf: metadata?.partOf, extra: metadata?.labels }),
+      user,
+      replicas: 1,
+      singleton: true,
+      pod: { pull, scheduling, ...groups },
+      terminationGrace: Duration.seconds(5),
+      account: { permissions, annotations: {}, callsApiServer: true },
+      container: {
+        name: 'rollback',
+        image: PYTHON.image,
+        command: [...PYTHON.interpreter, `${MOUNT_PATH}/${PROGRAM}`, name],
+        liveness: Probe.exec(['sh', '-c', 'find /tmp/beat -mmin -3 | grep -q .'], PROBE),
+        readiness: Probe.exec(['test', '-e', '/tmp/beat'], PROBE),
+        resources: resolveResources(this, undefined, CONTAINER),
+      },
+    });
+    const programs = { ...commonPrograms(), [PROGRAM]: script(join(__dirname, 'programs'), PROGRAM) };
+    const sources = new SharedPrograms(this, 'stateful').sourcesFor('rollback', programs);
+    pod.addVolume({ name: 'rollback', projected: { sources } }, { volume: 'rollback', path: MOUNT_PATH, readOnly: true });
+  }
+}

@@ -18,8 +18,8 @@ export class Kubectl {
   }
 
   /** Returns the standard output, or throws an `InputError` with the message of kubectl. */
-  public run(args: string[], input?: string): string {
-    return outputOf(this.program, [...this.flags, ...args], input).toString();
+  public run(args: string[], input?: string, harmless?: RegExp): string {
+    return outputOf(this.program, [...this.flags, ...args], input, harmless).toString();
   }
 
   /** Returns the namespace of the context. */

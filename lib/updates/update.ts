@@ -77,7 +77,8 @@ export function updateOf(previous: KubeObject[], manifests: KubeObject[], option
 
 function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolean): Change {
   const [type, before, applied] = [typeOf(manifest), stored(previous), lastApplied(previous)];
-  const after = stored(merged(before, applied, manifest));
+  // an apply always sends annotations, so those of controllers remain
+  const after = stored(merged(before, applied, { ...manifest, metadata: { ...manifest.metadata, annotations: { ...manifest.metadata.annotations } } }));
   if (type === 'Service' && after.spec.type !== 'ExternalName') {
     fill(after.spec, { clusterIP: before.spec.clusterIP, ipFamilies: before.spec.ipFamilies });
   }

@@ -101,6 +101,9 @@ describe('an object in the cluster counts as removed', () => {
     const warn = jest.fn();
 
     expect(liveObjects({ list, find: () => [] } as unknown as ClusterReader, [OLD], { namespace: 'shop', warn }).previous).toEqual([objects[0]]);
-    expect(warn.mock.calls).toEqual([['warning: listing Secret in shop is forbidden, so only those in the manifests are compared']]);
+    expect(warn.mock.calls).toEqual([
+      ['warning: listing Secret in shop is forbidden, so only those in the manifests are compared'],
+      [expect.stringContaining('warning: no label links StatefulSet shop/foreign to the manifests')],
+    ]);
   });
 });

@@ -78,4 +78,9 @@ describe('objects from a cluster', () => {
   ])('%s', (_, live, manifest, expected) => {
     expect(verdict([live], [manifest])).toEqual(expected);
   });
+
+  test('keep the annotations of controllers', () => {
+    const live = deployment({ ...recorded(deployment({ 'metadata.annotations': {} })), 'metadata.annotations.revision': '1' });
+    expect(analyzeUpdate([live], [deployment()]).objects).toEqual([]);
+  });
 });

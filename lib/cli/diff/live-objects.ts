@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../objects';
-import { ObjectSet, idOf, inNamespace, isVersioned, namespaceOf, wasApplied } from '../../updates';
+import { KubeObject, displayName, typeOf } from '../../objects';
+import { ObjectSet, idOf, inNamespace, isVersioned, listed, namespaceOf, wasApplied } from '../../updates';
 import { InputError } from '../command';
 import type { ClusterReader } from '../input/cluster';
 
@@ -10,6 +10,7 @@ const RELATED = [
   'Gateway.gateway.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io', 'GRPCRoute.gateway.networking.k8s.io', 'Cluster.postgresql.cnpg.io',
   'Database.postgresql.cnpg.io', 'StorageClass.storage.k8s.io',
 ];
+const WITH_DATA = ['Cluster', 'PersistentVolumeClaim', 'StatefulSet'];
 /** The labels that name an application. The first label that an object has counts. */
 const APPLICATION_LABELS = ['app.kubernetes.io/part-of', 'app.kubernetes.io/instance', 'release', 'app.kubernetes.io/name', 'app'];
 
@@ -27,11 +28,12 @@ export function liveObjects(cluster: ClusterReader, manifests: KubeObject[], sco
   const list = (selector?: string) => [...namespaces].flatMap((namespace) => listPermitted(cluster, RELATED, { ...scope, namespace, selector }))
     .filter((object) => !declared.has(idOf(object)) && !isVersioned(object));
   const [found, rest] = [cluster.find(manifests, scope.namespace), list()];
-  const removed = (scope.selector ? list(scope.selector) : ofSameApplication(rest, [...placed, ...found]))
+  const removed = (scope.selector ? list(scope.selector) : ofSameApplication(rest, placed, found))
     .filter((object) => object.metadata.namespace && wasApplied(object));
-  const ids = new Set(removed.map(idOf));
+  const ids = new Set([...found, ...removed].map(idOf));
   // controllers may add keys to their Secrets in the same update
   const others = rest.filter((object) => !ids.has(idOf(object)) && !['ConfigMap', 'Secret'].includes(object.kind));
+  warnAboutData(scope.selector ? [] : others, placed.filter((object) => !ids.has(idOf(object))), scope);
   return { previous: [...found, ...removed], others };
 }
 
@@ -50,12 +52,22 @@ function listPermitted(cluster: ClusterReader, resources: string[], scope: Scope
   }
 }
 
-/** A cluster doesn't record which manifests an object is from. The evidence is the Helm release, a label, or a Service of the manifests. */
-function ofSameApplication(candidates: KubeObject[], known: KubeObject[]): KubeObject[] {
-  const applications = new Set(known.flatMap((object) => applicationOf(object) ?? []));
-  const unlabelled = new ObjectSet(candidates.filter((object) => applicationOf(object) === undefined));
-  const served = new Set(new ObjectSet(known).ofType('Service').flatMap((service) => unlabelled.behind(service)));
-  return candidates.filter((object) => served.has(object) || applications.has(applicationOf(object)!));
+/** A cluster doesn't record which manifests an object is from. The evidence is the Helm release, a label, or the selector of a Service. */
+function ofSameApplication(candidates: KubeObject[], manifests: KubeObject[], found: KubeObject[]): KubeObject[] {
+  const applications = new Set([...manifests, ...found].flatMap((object) => applicationOf(object) ?? []));
+  const [outside, inside] = [new ObjectSet(candidates), new ObjectSet(found)];
+  const [wasServed, isServed] = [inside, new ObjectSet(manifests)].map((side) => new Set(side.ofType('Service').flatMap((service) => outside.behind(service))));
+  const servesManifests = (object: KubeObject) => typeOf(object) === 'Service' && !applicationOf(object) && inside.behind(object).length > 0;
+  return candidates.filter((object) => applications.has(applicationOf(object)!) || (wasServed.has(object) && !isServed.has(object)) || servesManifests(object));
+}
+
+/** Names the objects with data that may have left the manifests: those without labels, and those of a kind that the manifests add. */
+function warnAboutData(others: KubeObject[], added: KubeObject[], { warn }: Scope): void {
+  const unclear = others.filter((object) => WITH_DATA.includes(object.kind) && wasApplied(object)
+    && (!applicationOf(object) || added.some(({ kind }) => kind === object.kind)));
+  if (unclear.length > 0) {
+    warn(`warning: no label links ${listed(unclear.map(displayName))} to the manifests: if the update removes or renames it, give --selector, or compare files`);
+  }
 }
 
 function applicationOf(object: KubeObject): string | undefined {

@@ -3,6 +3,8 @@ import type { Kubectl } from '../kubectl';
 
 /** kubectl would wait forever for an API server that doesn't answer. */
 const TIMEOUT = '--request-timeout=60s';
+/** kubectl lists the other resources if an aggregated API, such as that of metrics-server, is down. */
+const PARTIAL_DISCOVERY = /unable to retrieve the complete list of server APIs/;
 
 /** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
 export function resourceOf(object: KubeObject): string {
@@ -15,7 +17,8 @@ export class ClusterReader {
   private readonly namespaced: Map<string, boolean>;
 
   constructor(private readonly kubectl: Kubectl) {
-    const rows = kubectl.run(['api-resources', '--no-headers', TIMEOUT]).trim().split('\n').map((row) => row.trim().split(/\s+/).slice(-3));
+    const rows = kubectl.run(['api-resources', '--no-headers', TIMEOUT], '', PARTIAL_DISCOVERY)
+      .trim().split('\n').map((row) => row.trim().split(/\s+/).slice(-3));
     this.namespaced = new Map(rows.map(([apiVersion, namespaced, kind]) => [resourceOf({ apiVersion, kind, metadata: {} }), namespaced === 'true']));
   }
 

@@ -68,7 +68,8 @@ function* downtime({ type, before, after }: Change): Iterable<Finding> {
   const { strategy, updateStrategy = strategy, replicas } = after.spec;
   const unavailable = updateStrategy?.rollingUpdate?.maxUnavailable;
   // a database serves its clients without its controller
-  if ((updateStrategy?.type === 'Recreate' || unavailable === '100%') && componentOf(after) !== 'controller') {
+  if ((updateStrategy?.type === 'Recreate' || unavailable === '100%' || (type === 'Deployment' && unavailable >= replicas))
+    && componentOf(after) !== 'controller') {
     yield finding('pods-stopped', after, 'its strategy stops all pods before new pods are ready', { solution: 'apply in a maintenance window, or replace fewer pods at a time' });
   } else if (type === 'StatefulSet' && replicas === 1) {
     yield finding('pods-stopped', after, 'its only pod stops before the new pod starts', { solution: 'apply in a maintenance window' });

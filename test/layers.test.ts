@@ -8,7 +8,11 @@ const LAYERS: { [folder: string]: string[] } = {
   'objects': [],
   'reachability': ['objects'],
   'updates': ['objects', 'reachability'],
+  'topology': ['objects', 'reachability', 'updates'],
+  'capacity': ['objects', 'topology'],
+  'diagram': ['objects', 'reachability', 'topology', 'updates'],
   'core': [],
+  'picture': ['core', 'diagram', 'topology'],
   'manifest': ['core'],
   'config': ['core', 'manifest'],
   'storage': ['core', 'manifest'],
@@ -28,7 +32,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
   'defaults': ['core', 'exposure', 'migration', 'network', 'pod', 'storage', 'workload'],
   // the public API
-  'cli': ['.', 'objects', 'reachability', 'updates'],
+  'cli': ['.', 'capacity', 'diagram', 'objects', 'reachability', 'topology', 'updates'],
   'jest': ['cli', 'objects', 'updates'],
 };
 

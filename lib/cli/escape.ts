@@ -1,10 +1,6 @@
-/** Control characters, line separators, lone surrogates, and the characters that change the direction of text. */
-const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
+import { forTerminal } from '../objects';
 
-/** Escapes a string so that it is one line, without escape sequences for the terminal. */
-export function forTerminal(text: string): string {
-  return text.replace(UNPRINTABLE, (character) => character === '\n' ? '\\n' : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
+export { forTerminal };
 
 /** Words that GitHub and GitLab turn into links, mentions, references or emojis in spite of backslashes. */
 const LINKED = /@|:\/\/|www\.|[#!]\d|:[\w+-]+:/i;

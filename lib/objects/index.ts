@@ -1,4 +1,5 @@
 export * from './command-line';
+export * from './for-terminal';
 export * from './kube-object';
 export * from './label-selector';
 export * from './parse-quantity';

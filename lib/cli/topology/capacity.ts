@@ -1,0 +1,35 @@
+import { readFileSync, statSync } from 'fs';
+import { Prices, capacityOf, pricesFrom } from '../../capacity';
+import { InputError } from '../command';
+import { DocumentParser } from '../input/documents';
+import { checkSize } from '../input/files';
+import { capacityTables } from './capacity-tables';
+import { markdownTable, textTable } from './table';
+import { topologyCommand } from './topology-command';
+
+/** `cdk8s-patterns capacity` */
+export const command = topologyCommand({
+  'format': { choices: ['text', 'markdown', 'json'], default: 'text', description: 'the output format' },
+  'prices': { value: 'FILE', description: 'a price table in YAML or JSON, with unit, cpu, memory, storage, storageClasses and loadBalancer' },
+  'node-cpu': { value: 'QUANTITY', description: 'the allocatable CPU of a node, such as 3900m' },
+  'node-memory': { value: 'QUANTITY', description: 'the allocatable memory of a node, such as 14Gi' },
+}, (topology, { options }) => {
+  const prices = options.prices === undefined ? undefined : readPrices(options.prices);
+  const capacity = capacityOf(topology, prices);
+  if (options.format === 'json') {
+    return JSON.stringify({ unit: prices?.unit, ...capacity }, (key, value) => key === 'cost' ? prices && Number(value.toFixed(6)) : value, 2);
+  }
+  return capacityTables(capacity, topology.cluster, prices?.unit).map(options.format === 'markdown' ? markdownTable : textTable).join('\n\n');
+});
+
+function readPrices(file: string): Prices {
+  let text: string;
+  try {
+    checkSize(file, statSync(file).size);
+    text = readFileSync(file, 'utf8');
+  } catch (error: any) {
+    throw error instanceof InputError ? error : new InputError(`can't read the price table ${file} (${error.code}): check --prices`);
+  }
+  const documents = new DocumentParser().parse(text, file);
+  return pricesFrom(documents.length === 1 ? documents[0].value : undefined, file);
+}

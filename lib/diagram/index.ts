@@ -1,0 +1,3 @@
+export * from './diagram';
+export * from './mermaid';
+export * from './svg';

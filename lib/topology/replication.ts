@@ -1,0 +1,46 @@
+import { KubeObject, typeOf } from '../objects';
+import { Product, componentOf } from '../updates';
+import { CNPG_CLUSTER } from './cloudnative-pg';
+
+/** How the members of a data store depend on each other. */
+export interface Replication {
+  readonly description: string;
+  /** The members that it needs to accept writes. Undefined if the manifests don't show that. */
+  readonly needed?: number;
+}
+
+const ASYNCHRONOUS: Replication = { description: 'asynchronous replication: a failover may lose writes', needed: 1 };
+
+/** `settings`: the content of the workload's configuration. */
+export function replicationOf(object: KubeObject, members: number, product: Product | undefined, settings: string[]): Replication {
+  const majority = Math.floor(members / 2) + 1;
+  const isOfLibrary = ['database', 'broker'].includes(componentOf(object)!);
+  const patroni = settings.find((text) => text.startsWith('patroni.yml='));
+  if (members <= 1) {
+    return { description: 'one copy of the data', needed: 1 };
+  }
+  if (object.declaredBy && typeOf(object.declaredBy) === CNPG_CLUSTER) {
+    return ofOperator(object.declaredBy.spec, members);
+  }
+  if (isOfLibrary && patroni) {
+    return /^ *synchronous_mode: quorum$/m.test(patroni) ? synchronous(members, majority, /^ *synchronous_mode_strict: true$/m.test(patroni), true) : ASYNCHRONOUS;
+  }
+  if (object.kind === 'StatefulSet' && (product?.hasQuorum || (isOfLibrary && product?.name === 'MySQL'))) {
+    return { description: `quorum: ${majority} of ${members}${isOfLibrary ? '' : ' (assumed)'}`, needed: majority };
+  }
+  return { description: 'replication unknown' };
+}
+
+function ofOperator({ postgresql, minSyncReplicas, maxSyncReplicas }: any, members: number): Replication {
+  const { number = minSyncReplicas || maxSyncReplicas, dataDurability = 'required', failoverQuorum } = postgresql?.synchronous ?? {};
+  const isStrict = Boolean(postgresql?.synchronous) && dataDurability === 'required';
+  return number > 0 ? synchronous(members, Number(number) + 1, isStrict, failoverQuorum === true) : ASYNCHRONOUS;
+}
+
+/** A failover by quorum needs so many members that one of them is certain to have each write. */
+function synchronous(members: number, copies: number, isStrict: boolean, failsOverByQuorum: boolean): Replication {
+  return {
+    description: `synchronous: ${copies} of ${members} copies${isStrict ? '' : ', while available'}`,
+    needed: Math.max(isStrict ? copies : 1, failsOverByQuorum ? members - copies + 1 : 1),
+  };
+}

@@ -1,0 +1,55 @@
+import { KubeObject, podTemplateOf } from '../objects';
+import { itemsOf } from '../reachability';
+import { ObjectSet, idFor, idOf, mapsIn, namespaceOf } from '../updates';
+import { quantityIn } from './pod-resources';
+
+/** A PersistentVolumeClaim, or a template of claims. */
+export interface Claim {
+  readonly id: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** Undefined for a claim that isn't in the manifests. */
+  readonly bytes?: number;
+  readonly storageClass?: string;
+  /** Whether only one node can mount it. Such a volume is assumed to be in one zone. */
+  readonly isSingleNode: boolean;
+}
+
+/** Where the pods of a workload keep files. */
+export interface WorkloadVolumes {
+  /** Claims of each pod that outlive it. */
+  readonly perPod: Claim[];
+  /** Claims of each pod that are deleted with it. */
+  readonly ephemeral: Claim[];
+  /** Claims that all pods mount. */
+  readonly shared: Claim[];
+  /** Descriptions of volumes without a claim. */
+  readonly other: string[];
+}
+
+/** Reads a claim, or a template of its `owner`. */
+export function claimOf(owner: KubeObject, { metadata, spec }: any = owner): Claim {
+  const modes = itemsOf(spec?.accessModes);
+  return {
+    id: idOf(owner),
+    namespace: namespaceOf(owner),
+    name: String(metadata?.name),
+    bytes: quantityIn(owner, spec?.resources?.requests?.storage),
+    storageClass: spec?.storageClassName ? String(spec.storageClassName) : undefined,
+    isSingleNode: modes.length > 0 && modes.every((mode) => String(mode).startsWith('ReadWriteOnce')),
+  };
+}
+
+export function volumesOf(object: KubeObject, objects: ObjectSet): WorkloadVolumes {
+  const namespace = namespaceOf(object);
+  const perPod = mapsIn(object.spec.volumeClaimTemplates).map((template) => claimOf(object, template));
+  const volumes = mapsIn(podTemplateOf(object).spec.volumes).filter(({ name }) => !perPod.some((claim) => claim.name === name));
+  const kind = 'PersistentVolumeClaim';
+  return {
+    perPod,
+    ephemeral: volumes.flatMap(({ ephemeral }) => ephemeral?.volumeClaimTemplate ?? []).map((template) => claimOf(object, template)),
+    shared: [...new Set<string>(volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []))]
+      .map((name) => claimOf(objects.get(idFor(kind, namespace, name)) ?? { apiVersion: 'v1', kind, metadata: { name, namespace } })),
+    other: volumes.flatMap(({ hostPath, nfs }) => hostPath ? `hostPath ${hostPath.path}` : nfs ? `NFS ${nfs.server}:${nfs.path}` : []),
+  };
+}

@@ -140,7 +140,7 @@ export class TestCases {
   }
 
   /** The static methods that return this type or a subtype, also of other classes. */
-  private factories(declaration: Declaration): { readonly of: Declaration; readonly name: string; readonly parameters: Value[] }[] {
+  public factories(declaration: Declaration): { readonly of: Declaration; readonly name: string; readonly parameters: Value[] }[] {
     return Object.values(this.api).flatMap((of) => (of.methods ?? [])
       .filter((method) => method.static && this.isA(method.returns?.type.fqn, declaration))
       .map(({ name, parameters = [] }) => ({ of, name, parameters })))

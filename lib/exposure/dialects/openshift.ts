@@ -16,7 +16,7 @@ export const OPENSHIFT_ROUTER: IngressDialect = {
     if (pathType === IngressPathType.EXACT) {
       backend.check.warn('expose: OpenShift creates no Route for pathType Exact: use IngressPathType.PREFIX');
     }
-    annotations.addDefault(TERMINATION, backend.hasTls ? 'reencrypt' : undefined);
+    annotations.addDefault(TERMINATION, backend.hasTls ? 'reencrypt' : tls === 'controller' ? 'edge' : undefined);
     if (timeoutSeconds !== undefined) {
       annotations.addFor('timeout', `${ROUTER}/timeout`, `${timeoutSeconds}s`);
     }
@@ -26,11 +26,7 @@ export const OPENSHIFT_ROUTER: IngressDialect = {
     if (backend.isH2c) {
       backend.configure({ reader: ROUTER, values: {}, appProtocol: 'h2c', apply: () => undefined });
     }
-    if (tls !== 'controller') {
-      return {};
-    }
     // no Route is created for a host in `tls` that has no Secret
-    annotations.addDefault(TERMINATION, 'edge');
-    return { tls: [] };
+    return tls === 'controller' ? { tls: [] } : {};
   },
 };

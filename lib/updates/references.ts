@@ -64,7 +64,8 @@ function targetsOf(object: KubeObject): Target[] {
   ];
 }
 
-function targetsOfPod(pod: any): Target[] {
+/** Returns the objects that the `spec` of a pod refers to. */
+export function targetsOfPod(pod: any): Target[] {
   const inContainers = (field: string) => containersOf(pod).flatMap((container) => container[field] ?? []);
   const config = (configMap: any, secret: any, read: Target['read']): Target[] => {
     const { secretName, name = secretName, key, items = [{ key }], optional } = configMap ?? secret ?? {};

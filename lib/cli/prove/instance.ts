@@ -1,4 +1,5 @@
-import { KubeObject, containersOf, displayName } from '../../objects';
+import { KubeObject, displayName } from '../../objects';
+import { Reference, targetsOfPod } from '../../updates';
 import { InputError } from '../command';
 import { PRODUCTS, Product, WANT } from './products';
 
@@ -7,13 +8,6 @@ export interface Instance {
   readonly name: string;
   readonly product: Product;
   readonly objects: KubeObject[];
-}
-
-/** A pod's reference to a ConfigMap or a Secret. */
-export interface Reference {
-  readonly kind: string;
-  readonly name: string;
-  readonly optional?: boolean;
 }
 
 /** Returns one of the recommended labels. */
@@ -57,11 +51,6 @@ export function wantOf(instance: Instance): any {
 }
 
 /** Returns the ConfigMaps and Secrets that the `spec` of a pod uses. The kubelet ignores a missing image pull Secret. */
-export function referencesOf(pod: any): Reference[] {
-  const sources = [
-    ...(pod.volumes ?? []).flatMap((volume: any) => volume.projected?.sources ?? volume),
-    ...containersOf(pod).flatMap(({ env = [], envFrom = [] }) => [...env.flatMap(({ valueFrom }: any) => valueFrom ?? []), ...envFrom]),
-  ];
-  return sources.flatMap((source) => Object.entries<any>(source)).filter(([field]) => /^(configMap|secret)/.test(field))
-    .map(([field, { name, secretName, optional }]) => ({ kind: field.startsWith('secret') ? 'Secret' : 'ConfigMap', name: name ?? secretName, optional }));
+export function referencesOf(pod: any): Pick<Reference, 'type' | 'name' | 'optional'>[] {
+  return targetsOfPod(pod).filter(({ name, read }) => name !== undefined && read !== undefined);
 }

@@ -31,7 +31,7 @@ export function isolatedCopy(all: KubeObject[], members: KubeObject, options: Co
   const pods = objects.flatMap((object) => podTemplateOf(object)?.spec ?? []);
   const { image } = members.spec.template.spec.containers[0];
   pods.flatMap(containersOf).filter((container) => container.image === image).forEach((container) => container.image = options.image ?? image);
-  const used = pods.flatMap(referencesOf).filter(({ kind }) => kind === 'ConfigMap').map((reference) => reference.name);
+  const used = pods.flatMap(referencesOf).filter(({ type }) => type === 'ConfigMap').map((reference) => reference.name);
   const configMaps = neighbours.filter(({ kind, metadata }) => kind === 'ConfigMap' && used.includes(metadata.name))
     .map((object) => moved(object, options.namespace));
   for (const { data = {} } of configMaps) {

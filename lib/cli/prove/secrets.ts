@@ -18,7 +18,7 @@ export function suppliedObjects(instance: Instance, given: KubeObject[], namespa
   const random = [...randomCredentials(instance)].filter(([name]) => !known.has(`Secret ${name}`));
   random.forEach(([name]) => known.add(`Secret ${name}`));
   const missing = instance.objects.flatMap((object) => referencesOf(podTemplateOf(object)?.spec ?? {}))
-    .filter(({ optional }) => !optional).map(({ kind, name }) => `${kind} ${name}`).filter((name) => !known.has(name));
+    .filter(({ optional }) => !optional).map(({ type, name }) => `${type} ${name}`).filter((name) => !known.has(name));
   if (missing.length > 0) {
     throw new InputError(`${instance.name} needs ${[...new Set(missing)].join(' and ')}, and nothing is read from other namespaces: give a version for the test with --with FILE`);
   }

@@ -65,7 +65,7 @@ function drawPart(part: Part & Point, cards: Map<string, Card>): string {
   ]);
 }
 
-/** Leads an arrow from the side of a box horizontally through each column, so that it crosses no box. Bends alternate between lanes and columns. */
+/** Routes an arrow from the side of a box horizontally through each column, so that it crosses no box. Bends alternate between lanes and columns. */
 function route(arrow: Arrow, bends: Point[], { boxes }: Part, cards: Map<string, Card>): Point[] {
   const [from, to] = [arrow.from, arrow.to].map((end) => boxes.find(({ id }) => id === end)!);
   const half = Math.sign(to.x - from.x) * BOX_WIDTH / 2;

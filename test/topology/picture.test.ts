@@ -3,7 +3,7 @@ import { join } from 'path';
 import { App } from 'cdk8s';
 import fc from 'fast-check';
 import { Pipeline } from '../../apps/pipeline/pipeline';
-import { Picture } from '../../lib/picture';
+import { Picture } from '../../lib';
 import { DiagramOptions, diagramOf, toMermaid, toSvg } from '../../lib/diagram';
 import { topologyOf } from '../../lib/topology';
 import { aChart, aDatabase, aWebApp, objectsOf } from '../given';
@@ -62,7 +62,7 @@ describe('a connection', () => {
     expect(arrowsOf([client('db:5432'), anObject('Service', 'db', { externalName: 'db.example.com' })])).toEqual(['web > db.example.com 5432 inferred']);
   });
 
-  test.each([['Patroni', aDatabase], ['CloudNativePG', anOperatorDatabase]])('to %s is shown without the platform, unless all is asked for', (_, database) => {
+  test.each([['Patroni', aDatabase], ['CloudNativePG', anOperatorDatabase]])('to %s is shown without the platform, unless all is set', (_, database) => {
     const chart = aChart();
     aWebApp(chart).connectTo(database(chart));
     expect(arrowsOf(objectsOf(chart))).toEqual(['api > orders 5432 declared']);

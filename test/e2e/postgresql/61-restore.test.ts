@@ -2,7 +2,7 @@ import { Credentials, RecoveryTarget, ReplicatedDatabaseProps } from '../../../l
 import { apply, exec, get, kubectl, sleep, waitFor } from '../cluster';
 import { settled } from '../engine';
 import { Ledger } from '../ledger';
-import { HAS_STORE, scenarioWithStore } from '../object-store';
+import { HAS_STORE, listObjects, scenarioWithStore } from '../object-store';
 import { print } from '../scenario';
 import { restartApp } from '../start-app';
 import { Location, SECONDS, backupStatus, deleteDatabase, enableBackups, firstBackup, reportOf, runForCopy, runJob, withBackup } from './backups';
@@ -112,6 +112,7 @@ describe('restores', () => {
     const restored = new Set(await waitFor('the rows', SECONDS, ids));
     expect(archived.filter((id) => !restored.has(id))).toEqual([]);
     await firstBackup();
+    expect((await listObjects(`${location.path}-restored/archive`)).filter(({ key }) => key.endsWith('.history'))).not.toEqual([]);
     print(61, `three members restored in ${seconds.toFixed(0)} s: 0 of ${archived.length} rows lost that were older than ${ARCHIVED_SECONDS} s, `
       + `${written.length - restored.size} of ${written.length} rows weren't archived yet; ${await runJob('orders-drill')}`);
   });

@@ -4,6 +4,7 @@ import { LANGUAGES } from './docs/site/languages.mjs';
 
 const { types, name: module } = JSON.parse(readFileSync(process.argv[2] ?? '.jsii', 'utf8'));
 const language = LANGUAGES[process.argv[3] ?? 'typescript'];
+const EFFECTS = JSON.parse(readFileSync(new URL('docs/prop-effects.json', import.meta.url), 'utf8'));
 const CONSTRUCT = 'constructs.Construct';
 
 const isInPackage = (fqn) => fqn?.startsWith(`${module}.`);
@@ -55,13 +56,19 @@ function propertiesOf(type) {
   return [...own.values()].filter(({ static: isStatic }) => !isStatic).sort(inOrder);
 }
 
+/** What a change of a prop does to a running installation. See docs/updates.md. */
+function onChange(struct, name, { collection, fqn = collection?.elementtype.fqn }) {
+  const effect = EFFECTS[`${struct.name}.${name}`];
+  return effect ? ` **On change:** ${effect}${types[fqn]?.datatype ? '. Its props can have other effects' : ''}.` : '';
+}
+
 function table(type) {
   const properties = propertiesOf(type);
   if (properties.length === 0) {
     return [];
   }
   const rows = type.datatype
-    ? properties.map(({ name, type: of, optional, docs }) => `| \`${language.name(name)}\` | ${typeOf(of)} | ${description(docs)} | ${optional ? inline(docs?.default ?? '').replace(/^- /, '') : '**required**'} |`)
+    ? properties.map(({ name, type: of, optional, docs }) => `| \`${language.name(name)}\` | ${typeOf(of)} | ${description(docs)}${onChange(type, name, of)} | ${optional ? inline(docs?.default ?? '').replace(/^- /, '') : '**required**'} |`)
     : properties.map(({ name, type: of, docs }) => `| \`${language.name(name)}\` | ${typeOf(of)} | ${description(docs)} |`);
   return [type.datatype ? '| prop | type | description | default |\n|---|---|---|---|' : '| property | type | description |\n|---|---|---|', ...rows, ''];
 }

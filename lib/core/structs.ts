@@ -57,7 +57,7 @@ export const STRUCTS = {
     props: ['name', 'retain', 'parameters', 'volumeType', 'iops', 'throughput', 'autoMode', 'kmsKeyId'],
   },
   AzureAccountOptions: {
-    props: ['rights', 'mountToken', 'annotations', 'tenantId'],
+    props: ['rights', 'mountToken', 'extraAnnotations', 'tenantId'],
     struct: { rights: 'Right' },
   },
   AzureDiskOptions: {
@@ -117,7 +117,7 @@ export const STRUCTS = {
     props: ['username', 'secret', 'database', 'privileges', 'connectionLimit', 'searchPath'],
   },
   CloudAccountOptions: {
-    props: ['rights', 'mountToken', 'annotations'],
+    props: ['rights', 'mountToken', 'extraAnnotations'],
     struct: { rights: 'Right' },
   },
   CloudNativePgDatabaseProps: {

@@ -98,14 +98,14 @@ export class Account {
       check.boolean(`${prop}: mountToken`, existing.mountToken);
     }
     this.identity?.check(check, prop);
-    const { rights = this.rights, mountToken = false, annotations: more = {} } = check.props(`${prop}: options`, this.options, this.struct);
+    const { rights = this.rights, mountToken = false, extraAnnotations: more = {} } = check.props(`${prop}: options`, this.options, this.struct);
     check.map(`${prop}: annotations`, this.annotations);
     for (const [key, value] of Object.entries(this.annotations)) {
       check.qualifiedName(`${prop}: an annotation's name`, key);
       check.string(`${prop}: the annotation ${key}`, value);
     }
     check.boolean(`${prop}: mountToken`, mountToken);
-    checkAnnotations(check, `${prop}: annotations`, more);
+    checkAnnotations(check, `${prop}: extraAnnotations`, more);
     const twice = Object.keys(more).find((key) => Object.keys(this.annotations).includes(key));
     check.that(twice === undefined, `${prop}: the annotation ${twice} is set already: leave it out`);
     const annotations = { ...more, ...this.annotations };

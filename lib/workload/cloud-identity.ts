@@ -22,7 +22,7 @@ export interface CloudAccountOptions {
    *
    * @default - none
    */
-  readonly annotations?: { [annotation: string]: string };
+  readonly extraAnnotations?: { [annotation: string]: string };
 }
 
 /** Options of `Account.azure()`. */

@@ -98,7 +98,7 @@ describe('detection of secrets in plain text', () => {
     'curl -u "$USER:$PASSWORD" http://a', 'curl -u admin http://a:80', 'curl --user-agent=a:b http://a', 'curl -sf http://localhost:8080/up', 'mysqladmin ping -h 127.0.0.1 -P 3306 -p', 'mongosh -p --quiet',
     'redis-cli -a "$PASS" ping', 'gosu -u 1000:1000 run', 'mysql -p"$PASSWORD"',
   ])('accepts the shell command %j', (text) => {
-    expect(templateOf({ command: ['sh', '-c', text] }).spec.containers[0].command[2]).toBe(text);
+    expect(templateOf({ command: ['sh', '-c', text], envFrom }).spec.containers[0].command[2]).toBe(text);
   });
 
   test('accepts an exemption in noSecrets for a command, and rejects an unused one', () => {

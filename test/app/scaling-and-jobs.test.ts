@@ -132,7 +132,7 @@ describe('an app', () => {
     const chart = aChart();
     const flags = new PlainConfigMap(chart, 'flags', { data: { a: 'b' }, labels: { c: 'd' }, annotations: { e: 'f' } });
     const rights = [flags.readRight, { apiGroup: '*', resource: '*', verbs: ['*'], clusterWide: true, reason: 'it deploys' }];
-    aWorker(chart, { account: Account.eksPodIdentity({ rights, annotations: { g: 'h' } }) });
+    aWorker(chart, { account: Account.eksPodIdentity({ rights, extraAnnotations: { g: 'h' } }) });
 
     expect(workloadOf(flags)).toMatchObject({ metadata: { name: 'flags', labels: { c: 'd' }, annotations: { e: 'f' } }, data: { a: 'b' } });
     expect(objectOf(chart, 'Role', 'mailer').rules).toMatchObject([{ resourceNames: ['flags'], verbs: ['get'] }]);

@@ -39,7 +39,8 @@ function ofContainer({ securityContext = {}, resources = {}, image, imagePullPol
   return [
     ...unless(securityContext.allowPrivilegeEscalation === false && String(securityContext.capabilities?.drop) === 'ALL', 'container security context isn\'t restricted'),
     ...unless(securityContext.readOnlyRootFilesystem === true || isExempt('CKV_K8S_22'), 'writable root file system without an exemption'),
-    ...unless(['cpu', 'memory', 'ephemeral-storage'].every((name) => name in requests && name in limits), 'no resource requests or limits'),
+    ...unless(['cpu', 'memory', 'ephemeral-storage'].every((name) => name in requests && (name in limits || (name === 'cpu' && isExempt('CKV_K8S_11')))),
+      'no resource requests or limits'),
     ...unless(/@sha256:|:(?!latest$)[\w.-]+$/.test(image), 'image without a version'),
     ...unless(image.includes('@sha256:') || isExempt('CKV_K8S_43'), 'image without a digest or an exemption'),
     ...unless(imagePullPolicy === 'Always' || isExempt('container-image-pull-policy'), 'imagePullPolicy isn\'t Always, without an exemption'),

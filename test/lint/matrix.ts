@@ -167,5 +167,9 @@ export const MATRIX: Sample[] = Object.entries(KINDS).flatMap(([kind, { factors,
 
 function propsOf(factors: Factors<Level>, combination: Combination, chart: Chart, n: number): ProgramProps {
   const levels = Object.entries(combination).map(([factor, level]) => factors[factor][level](chart, n));
+  if (combination.health === 'grpc' && combination.service === 'other') {
+    // a gRPC probe needs a port without TLS
+    levels.push({ service: { port: 443, appProtocol: AppProtocol.GRPC } });
+  }
   return Object.assign({ image: 'ghcr.io/acme/api:1.4.2', resources: { cpu: '250m', ephemeralStorage: Size.gibibytes(2) } }, ...levels);
 }

@@ -132,7 +132,7 @@ describe('a pod', () => {
     const requests = [aWorker, aOneOffJob].map((create) =>
       podOf(create(aChart(), { volumes: { '/tmp': Volume.scratch(Size.gibibytes(20)) } })).containers[0].resources.requests['ephemeral-storage']);
 
-    expect(requests).toEqual(['1280Mi', '20736Mi']);
+    expect(requests).toEqual(['2304Mi', '20736Mi']);
     expect(warn.mock.calls).toEqual([[expect.stringMatching(/shop\/import.*set resources.ephemeralStorageRequest/)]]);
   });
 

@@ -7,7 +7,7 @@ import { block } from './nginx-syntax';
 
 export const VALIDATORS = [['ETag', '$etag'], ['Last-Modified', '""']];
 
-/** An internal status that leads to the named location. */
+/** An internal status that selects the named location. */
 const REVALIDATE = 418;
 
 /** The variables. A pod is called `<deployment>-<pod-template-hash>-<suffix>`; with any other host name, ETags are valid only for this process. */

@@ -67,7 +67,8 @@ export interface StaticSiteProps {
   readonly redirects?: { [path: string]: string };
 
   /**
-   * The path below which the site is served (base URL, subpath): with `/docs`, the file `index.html` is at `/docs/`. All other paths are relative to it.
+   * The path below which the site is served (base URL, subpath): with `/docs`, the file `index.html` is at `/docs/`. All other paths are
+   * relative to it.
    *
    * @default '/'
    */

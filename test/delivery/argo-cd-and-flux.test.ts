@@ -1,6 +1,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
-  AppConfig, AppSecret, FileSource, GatewayController, IWorkload, Ordering, PatternDefaults, PersistentFolder, ProgramProps, RandomSecret, Variable, Volume,
+  AppConfig, AppSecret, FileSource, GatewayController, IWorkload, Ordering, PatternDefaults, PersistentFolder, ProgramProps, RandomSecret, Variable,
+  Volume,
 } from '../../lib';
 import { everything } from '../everything';
 import { aRoute } from '../exposure/given';
@@ -61,7 +62,8 @@ describe('the first sync of Argo CD', () => {
   });
 
   test('would stop if only workloads had waves', () => {
-    const objects = objectsOf(migrated(WORKLOADS[0][1])).map((object) => object.spec?.template ? object : { ...object, metadata: { name: object.metadata.name } });
+    const objects = objectsOf(migrated(WORKLOADS[0][1]))
+      .map((object) => object.spec?.template ? object : { ...object, metadata: { name: object.metadata.name } });
     expect(obstacles('argoCd', wavesOf(objects))).toEqual(['PersistentVolumeClaim/files: no pod mounts it', 'HorizontalPodAutoscaler/api: Deployment/api is missing']);
   });
 });

@@ -7,8 +7,9 @@ import { aChart, aStatefulApp, aWebApp, objectsOf } from '../given';
 import { AppProps, HOST, aChartOn, anIngress, annotationsOf, exposed, openPorts, specOf, warningsOf } from './given';
 
 const cidrs = ['10.0.0.0/24'];
-const [traefik, nginx, alb, gke, openShift] =
-  [IngressController.traefik(), IngressController.nginx(), IngressController.awsAlb({ cidrs }), IngressController.gke(), IngressController.openShift()];
+const [traefik, nginx, alb, gke, openShift] = [
+  IngressController.traefik(), IngressController.nginx(), IngressController.awsAlb({ cidrs }), IngressController.gke(), IngressController.openShift(),
+];
 const [TRAEFIK, NGINX, ALB] = ['traefik', 'nginx', 'alb'].map((name) => `${name}.ingress.kubernetes.io/`);
 const HTTPS: AppProps = { service: { appProtocol: AppProtocol.HTTPS } };
 const GRPC: AppProps = { service: { appProtocol: AppProtocol.GRPC }, health: Health.grpc() };

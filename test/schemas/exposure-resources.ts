@@ -46,7 +46,8 @@ export const EXPOSURE_RESOURCES: { [kind: string]: any } = {
     stripPrefix: strict({ prefixes: list(TEXT) }),
   })),
   'traefik.io/v1alpha1/ServersTransport': custom(strict({
-    serverName: TEXT, insecureSkipVerify: BOOLEAN, rootCAs: list(strict({ secret: TEXT, configMap: TEXT })), forwardingTimeouts: strict({ responseHeaderTimeout: DURATION }),
+    serverName: TEXT, insecureSkipVerify: BOOLEAN, rootCAs: list(strict({ secret: TEXT, configMap: TEXT })),
+    forwardingTimeouts: strict({ responseHeaderTimeout: DURATION }),
   })),
   // https://cert-manager.io/docs/reference/api-docs/
   'cert-manager.io/v1/Certificate': custom(strict({ secretName: DNS_NAME, dnsNames: list(TEXT), issuerRef: TARGET }, ['secretName', 'issuerRef'])),

@@ -1,8 +1,8 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  AppProtocol, ClusterProfile, Connection, DatabaseEngine, Expose, FileSource, Health, Metrics, PatternDefaults, PlainConfigMap, Port, PostgresVersion,
-  ReplicatedDatabase, Rollout, StatelessWebApp, Toleration, Volume,
+  AppProtocol, ClusterProfile, Connection, DatabaseEngine, Expose, FileSource, Health, Metrics, PatternDefaults, PlainConfigMap, Port,
+  PostgresVersion, ReplicatedDatabase, Rollout, StatelessWebApp, Toleration, Volume,
 } from '../../../lib';
 
 const VERSION = 'v2.1.0';

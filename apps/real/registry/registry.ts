@@ -2,8 +2,8 @@ import { join } from 'path';
 import { Chart, Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  Account, AppConfig, AppProtocol, AppSecret, ClusterProfile, Connection, Expose, FileSource, Health, IngressController, Metrics, PatternDefaults, Peer,
-  PersistentFolder, Port, RandomSecret, Rollout, ScheduledJob, StatelessWebApp, StatelessWebAppProps, Tls, TlsCertificate, Variable, Volume,
+  Account, AppConfig, AppProtocol, AppSecret, ClusterProfile, Connection, Expose, FileSource, Health, IngressController, Metrics, PatternDefaults,
+  Peer, PersistentFolder, Port, RandomSecret, Rollout, ScheduledJob, StatelessWebApp, StatelessWebAppProps, Tls, TlsCertificate, Variable, Volume,
 } from '../../../lib';
 
 const HOST = 'registry.example.com';

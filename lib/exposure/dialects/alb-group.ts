@@ -23,7 +23,8 @@ export function groupOrder({ host, path, pathType }: IngressRequest): number {
 }
 
 /** Rejects settings that contradict another Ingress of the group: the controller would stop updating all of them, or apply one to all. */
-export function joinGroup({ backend: { scope, check }, tls, plainHttp = PlainHttp.REDIRECT, timeoutSeconds }: IngressRequest, group: string, internal: boolean): void {
+export function joinGroup(request: IngressRequest, group: string, internal: boolean): void {
+  const { backend: { scope, check }, tls, plainHttp = PlainHttp.REDIRECT, timeoutSeconds } = request;
   const redirects = tls !== 'none' && plainHttp === PlainHttp.REDIRECT;
   const settings = { internal, timeout: timeoutSeconds, plainHttp: plainHttp === PlainHttp.DENY ? undefined : redirects };
   const members = MEMBERS.get(scope.node.root) ?? [];

@@ -40,7 +40,7 @@ export class TraefikDialect implements IngressDialect {
     this.configureService(request);
     backend.check.that(maxBodyKibibytes === undefined || backend.appProtocol !== AppProtocol.GRPC,
       'expose: Traefik buffers requests and responses for maxBodySize, which breaks gRPC: leave it out');
-    // the redirect precedes the user's middlewares, so that none of them asks for a password without TLS
+    // the redirect precedes the user's middlewares, so that none of them requests a password without TLS
     annotations.addItems(MIDDLEWARES, plainHttp === PlainHttp.REDIRECT ? middleware('plainHttp', 'https', { redirectScheme: { scheme: 'https', permanent: true } }) : [], [
       ...maxBodyKibibytes === undefined ? [] : middleware('maxBodySize', 'body-size', { buffering: { maxRequestBodyBytes: maxBodyKibibytes * 1024 } }),
       ...stripPrefix ? middleware('stripPrefix', 'strip-prefix', { stripPrefix: { prefixes: [path.replace(/\/$/, '')] } }) : [],

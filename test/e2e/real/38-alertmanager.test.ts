@@ -14,7 +14,8 @@ async function rollOut(subject: string): Promise<void> {
   await apply(manifests((app) => new Alertmanager(app, 'alertmanager', { namespace: NAMESPACE, subject }).members.networkPolicy.allowFrom(Peer.pods(LOAD_LABELS), [9093]), {}));
   await waitFor('all members', UP_SECONDS, async () => {
     const { metadata, status } = await get('statefulset/alertmanager');
-    return status.observedGeneration === metadata.generation && status.currentRevision === status.updateRevision && status.availableReplicas === MEMBERS.length;
+    const isCurrent = status.observedGeneration === metadata.generation;
+    return isCurrent && status.currentRevision === status.updateRevision && status.availableReplicas === MEMBERS.length;
   });
   await onAllMembers('/status', ({ cluster }) => cluster.peers.length === MEMBERS.length);
 }

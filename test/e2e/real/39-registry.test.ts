@@ -23,7 +23,7 @@ async function asUser(method: string, url: string, body?: string): Promise<{ sta
 
 async function serving(): Promise<void> {
   await up(UP_SECONDS, 'registry');
-  await waitFor('the registry to ask for a login', 60, async () => (await request('GET', `${URL}/`)).status === 401);
+  await waitFor('the registry to require a login', 60, async () => (await request('GET', `${URL}/`)).status === 401);
 }
 
 describe('a registry with a volume', () => {

@@ -1,8 +1,8 @@
 import { join } from 'path';
 import { ApiObject, Chart, Duration, Size } from 'cdk8s';
 import {
-  AppSecret, BackendTls, ClusterProfile, Expose, Exposure, FileSource, GatewayController, IngressController, PatternApp, PatternDefaults, PlainHttp, Port,
-  StatelessWebApp, StaticSite, Tls,
+  AppSecret, BackendTls, ClusterProfile, Expose, Exposure, FileSource, GatewayController, IngressController, PatternApp, PatternDefaults, PlainHttp,
+  Port, StatelessWebApp, StaticSite, Tls,
 } from '../../../lib';
 import { NAMESPACE } from '../cluster';
 

@@ -141,7 +141,8 @@ describe('a Service for clients outside the cluster', () => {
   });
 
   test.each([['eks', 'internal by default'], ['k3s', 'port 80 of the nodes']] as const)('warns on %s: %s', (profile, text) => {
-    expect(warningsOf(exposed(Expose.loadBalancer({ sourceRanges }), {}, aChartOn(ClusterProfile[profile]())))).toEqual([expect.stringContaining(text)]);
+    expect(warningsOf(exposed(Expose.loadBalancer({ sourceRanges }), {}, aChartOn(ClusterProfile[profile]()))))
+      .toEqual([expect.stringContaining(text)]);
   });
 
   test('has the session affinity of the app, and its own name and traffic policy', () => {

@@ -50,8 +50,8 @@ const VALID_BY_STRUCT: { [prop: string]: unknown } = {
 /** Optional props without which a struct isn't valid, because it needs one of several. */
 const NEEDED: { [struct: string]: object } = {
   IngressExposure: { controller: library.IngressController.traefik() },
-  GatewayExposure: { peer: library.Peer.pods({ app: 'gateway' }) },
-  RouteOptions: { peer: library.Peer.pods({ app: 'gateway' }), listener: 'tcp' },
+  GatewayExposure: { controller: library.GatewayController.istio() },
+  RouteOptions: { controller: library.GatewayController.istio(), listener: 'tcp' },
   S3StoreProps: { credentials: S3_KEYS },
   GcsStoreProps: { credentials: library.AppSecret.existing('gcs-key', ['key.json']) },
   AzureStoreProps: { credentials: library.AppSecret.existing('azure-key', ['account-key']) },

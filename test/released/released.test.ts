@@ -1,4 +1,5 @@
 import { breakingChanges } from './breaking-changes';
+import { CORRECTION, corrected } from './corrections';
 import { Project } from './project';
 import { RELEASES, Results, readRecording } from './release';
 
@@ -22,7 +23,7 @@ describe.each(RELEASES)('programs written against %s', (release) => {
     breakingChanges(objects, current[entryPoint].manifests[file] ?? []).map((change) => `${file}: ${change}`));
 
   beforeAll(() => {
-    project = new Project(programs);
+    project = new Project(corrected(programs));
     current = project.synth();
   }, TIMEOUT);
   afterAll(() => project.remove());
@@ -34,7 +35,7 @@ describe.each(RELEASES)('programs written against %s', (release) => {
   test.each(programs.entryPoints)('synthesise without a breaking change: %s', (entryPoint) => {
     expect(Object.values(released[entryPoint].manifests).flat()).not.toEqual([]);
     expect(current[entryPoint].error).toBeUndefined();
-    expect(changesOf(entryPoint).filter((change) => !deliberate.some((pattern) => pattern.test(change)))).toEqual([]);
+    expect(changesOf(entryPoint).filter((change) => ![...deliberate, CORRECTION].some((pattern) => pattern.test(change)))).toEqual([]);
   });
 
   test('show each deliberate change', () => {

@@ -5,11 +5,15 @@ import { RELEASES, Results, readRecording } from './release';
 
 /** The deliberate changes since each release. docs/compatibility.md explains them. */
 const DELIBERATE: { [release: string]: RegExp[] } = {
-  d211080: [
+  'd211080': [
     // a security fix: the host name of an external connection doesn't open private addresses
     /NetworkPolicy scaled: TCP 443 to "anywhere" is missing$/,
     // the two releases have different defaults, and the later one applies
     /imagePullPolicy was "Always", and is "IfNotPresent"$/,
+  ],
+  '447f567': [
+    // browsers could keep a stale page, and nginx didn't start without IPv6
+    /: file \/etc\/static-site\/nginx\.conf was /,
   ],
 };
 const TIMEOUT = 600_000;

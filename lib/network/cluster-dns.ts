@@ -67,7 +67,8 @@ export class ClusterDns {
       },
       { to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'openshift-dns' } } }], ports: udpAndTcp([OPENSHIFT_PORT]) },
       { to: ofClusterFamilies(scope, [...NODE_RANGES, NODE_RANGE_IPV6]).map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
-      ...uniqueSorted([...DNS_RESOLVERS.of(scope), ...added].map(({ peer, ports = [DNS_PORT] }) => ({ to: peer._render(), ports: udpAndTcp(ports) }))),
+      ...uniqueSorted([...DNS_RESOLVERS.of(scope), ...added]
+        .map(({ peer, ports = [DNS_PORT] }) => ({ to: peer._render(), ports: udpAndTcp(ports) }))),
     ];
   }
 

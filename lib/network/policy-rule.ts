@@ -33,7 +33,7 @@ export interface RulePort extends Omit<OpenPort, 'port'> {
 /** The ports of a rule with their aliases, and the port of the service mesh's tunnel. */
 export function portsOf(scope: Construct, direction: Direction, { peer, ports, aliases }: PolicyRule): RulePort[] {
   const tunnelPort = SERVICE_MESH.of(scope)?._resolved.tunnelPort;
-  // only for selected pods, because the tunnel leads to all ports
+  // only for selected pods, because the tunnel reaches all ports
   const isTunnelled = tunnelPort !== undefined && peer._selectsPods && ports.some(({ protocol }) => protocol !== 'UDP');
   const named = aliases !== undefined && pluginOf(scope).namedPorts.includes(direction) ? aliases.namesOf(ports) : [];
   return [

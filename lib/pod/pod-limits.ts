@@ -64,6 +64,10 @@ export function checkPodLimits(scope: Construct, pod: k8s.PodSpec): void {
 /** The sum of the containers that run at the same time, at its peak. @see https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/ */
 function totalOf({ initContainers = [], containers }: k8s.PodSpec, field: 'requests' | 'limits', resource: string): number {
   const sidecarsOf = (some: k8s.Container[]) => some.filter(({ restartPolicy }) => restartPolicy === 'Always');
-  const phases = [...initContainers.map((one, i) => [...sidecarsOf(initContainers.slice(0, i)), one]), [...sidecarsOf(initContainers), ...containers]];
-  return Math.max(...phases.map((running) => running.reduce((sum, { resources }) => sum + (parseQuantity(resources?.[field]?.[resource]?.value) ?? 0), 0)));
+  const phases = [
+    ...initContainers.map((one, i) => [...sidecarsOf(initContainers.slice(0, i)), one]),
+    [...sidecarsOf(initContainers), ...containers],
+  ];
+  return Math.max(...phases.map((running) =>
+    running.reduce((sum, { resources }) => sum + (parseQuantity(resources?.[field]?.[resource]?.value) ?? 0), 0)));
 }

@@ -27,6 +27,7 @@ function labelMatches(pattern: string, label: string): boolean {
   if (last === undefined) {
     return label === first;
   }
-  const end = middle.reduce((from, part) => label.includes(part, from) ? Math.max(from, label.indexOf(part, from)) + part.length : Infinity, first.length);
+  const end = middle.reduce((from, part) =>
+    label.includes(part, from) ? Math.max(from, label.indexOf(part, from)) + part.length : Infinity, first.length);
   return label.startsWith(first) && label.endsWith(last) && end + last.length <= label.length;
 }

@@ -1,7 +1,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
-  BackupStore, ClusterProfile, ClusterProfileProps, Expose, IngressController, Metrics, PatternDefaults, PatternDefaultsProps, Port, RandomSecret, StaticSite,
-  Tls, Volume,
+  BackupStore, ClusterProfile, ClusterProfileProps, Expose, IngressController, Metrics, PatternDefaults, PatternDefaultsProps, Port, RandomSecret,
+  StaticSite, Tls, Volume,
 } from '../../lib';
 import { WARNING } from '../../lib/core';
 import { aStore } from '../backup/given';

@@ -7,9 +7,11 @@ import {
 import { podTemplateOf } from '../../lib/objects';
 import { aStore } from '../backup/given';
 import { aBroker, aChart, aDatabase, aWebApp, aWorker, objectOf, objectsOf, rabbitmq } from '../given';
+import { anOperatorDatabase } from '../operators/given';
 import { aChartOn, allPatterns, warningsOf } from './given';
 
-const workloadsOf = (chart: Chart) => objectsOf(chart).filter(podTemplateOf).map((object) => ({ name: object.metadata.name, ...podTemplateOf(object) }));
+const workloadsOf = (chart: Chart) =>
+  objectsOf(chart).filter(podTemplateOf).map((object) => ({ name: object.metadata.name, ...podTemplateOf(object) }));
 const podOf = (chart: Chart) => workloadsOf(chart)[0].spec;
 const size = Size.gibibytes(10);
 
@@ -83,6 +85,11 @@ describe('a quota without room for a surge', () => {
 
   test('makes all Deployments stop a pod first', () => {
     expect(strategiesOf(allPatterns(aChartOn({ roomForSurge: false })))).toEqual(Array(3).fill({ maxSurge: 0, maxUnavailable: 1 }));
+  });
+
+  test('applies to the pooler of an operator', () => {
+    const objects = objectsOf(anOperatorDatabase(aChartOn({ roomForSurge: false }), { pooler: {} }));
+    expect(objects.find(({ kind }) => kind === 'Pooler').spec.deploymentStrategy.rollingUpdate).toEqual({ maxSurge: 0, maxUnavailable: 1 });
   });
 
   test.each([
@@ -161,7 +168,8 @@ describe('storage', () => {
   });
 
   test('deletes the disks of drills on a cluster without a default class', () => {
-    const withBackup = (storageClass: StorageClass) => aDatabase(aChartOn({ storage: { hasDefaultClass: false } }, { storageClass }), { backup: { store: aStore() } });
+    const withBackup = (storageClass: StorageClass) =>
+      aDatabase(aChartOn({ storage: { hasDefaultClass: false } }, { storageClass }), { backup: { store: aStore() } });
     const orders = withBackup(StorageClass.awsEbs());
     expect(['ebs-gp3', 'ebs-gp3-temporary'].map((name) => objectOf(orders, 'StorageClass', name).reclaimPolicy)).toEqual(['Retain', 'Delete']);
     expect(JSON.stringify(objectOf(orders, 'CronJob', 'orders-drill'))).toContain('"storageClassName":"ebs-gp3-temporary"');

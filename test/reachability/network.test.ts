@@ -73,7 +73,8 @@ describe('flows', () => {
 
   test('are found in malformed policies without an error', () => {
     const key = fc.constantFrom('ingress', 'egress', 'from', 'to', 'ports', 'port', 'podSelector', 'matchLabels', 'matchExpressions', 'ipBlock', 'toPorts');
-    fc.assert(fc.property(fc.object({ key, maxDepth: 5 }), (spec) => Array.isArray(flowsOf(networkOf([null, {}, API, policy(spec), cilium(spec)])))), SEED);
+    fc.assert(fc.property(fc.object({ key, maxDepth: 5 }), (spec) =>
+      Array.isArray(flowsOf(networkOf([null, {}, API, policy(spec), cilium(spec)])))), SEED);
   });
 });
 
@@ -81,7 +82,7 @@ describe('matching', () => {
   test('of blocks agrees with integer arithmetic', () => {
     const text = (address: number) => [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
     fc.assert(fc.property(fc.integer(), fc.nat(31), fc.nat(32), (first, bit, prefix) =>
-      blockContains(`${text(first)}/${prefix}`, text(first ^ (1 << bit))) === bit < 32 - prefix), SEED);
+      blockContains(`${text(first)}/${prefix}`, text(first ^ (1 << bit))) === (bit < 32 - prefix)), SEED);
   });
 
   test('of host names agrees with a regular expression', () => {

@@ -1,6 +1,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
-  ClusterProfile, ClusterProfileProps, IpFamily, NetworkPlugin, PatternDefaults, Peer, PersistentFolder, ServiceMesh, StorageClass, VolumeAttributesClass,
+  ClusterProfile, ClusterProfileProps, IpFamily, NetworkPlugin, PatternDefaults, Peer, PersistentFolder, ServiceMesh, StorageClass,
+  VolumeAttributesClass,
 } from '../../lib';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectsOf, rabbitmq } from '../given';
 import { aChartOn } from '../profiles/given';

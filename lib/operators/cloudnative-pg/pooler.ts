@@ -5,7 +5,7 @@ import { OperatorPods, podSettings } from '..';
 import { Check, Defaults, Labels, quote } from '../../core';
 import { Parameters, checkParameterText } from '../../engines';
 import { ContainerKind, HostSpread, ResolvedResources, resolveResources } from '../../pod';
-import { disruptionsOf, emitDisruptionBudget } from '../../workload';
+import { ROLLING, disruptionsOf, emitDisruptionBudget, withinQuota } from '../../workload';
 import { CNPG, PORT, SCRATCH } from './cloudnative-pg';
 import { CloudNativePgPooler, PoolMode } from './props';
 import { Settings, labelsFor } from './settings';
@@ -47,7 +47,9 @@ export function emitPooler(scope: Construct, settings: Settings, given: CloudNat
   }
   CNPG.reserve(scope, { 'core/Service': [name], 'core/ServiceAccount': [name], 'apps/Deployment': [name], 'core/Secret': [`${settings.name}-pooler`] });
   const template = templateOf(pods, settings, labels, { image, resources });
-  const spec = { cluster: { name: settings.name }, type: 'rw', instances: replicas, pgbouncer: { poolMode, parameters }, template };
+  const { maxSurge, maxUnavailable } = withinQuota(pods, ROLLING, replicas);
+  const deploymentStrategy = maxSurge === 0 ? { type: 'RollingUpdate', rollingUpdate: { maxSurge, maxUnavailable } } : undefined;
+  const spec = { cluster: { name: settings.name }, type: 'rw', instances: replicas, pgbouncer: { poolMode, parameters }, template, deploymentStrategy };
   return { pods, resource: CNPG.emit(pods, 'Resource', 'Pooler', { name, labels, spec }) };
 }
 

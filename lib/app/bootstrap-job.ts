@@ -3,7 +3,7 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { join } from 'path';
 import { emitVersionedFiles, referenceTo, script } from '../config';
-import { CONTENT, Check, Labels, checkScope, digest } from '../core';
+import { CONTENT, Check, Labels, MAX_INT32, checkScope, digest } from '../core';
 import { Names } from '../manifest';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
 import { resolveResources, resolveSecurity } from '../pod';
@@ -86,6 +86,9 @@ export class BootstrapJob extends Construct implements IWorkload {
     Names.of(this).claim(this, { kind: 'batch/Job', name, creator: 'a Job creates' });
     Names.of(this).claim(this, { kind: 'core/ConfigMap', name: marker, creator: 'a Job creates' });
     const { user, ...groups } = resolveSecurity(scope, 'security', undefined);
+    const data = { ...commonPrograms(), 'launch_once.py': script(join(__dirname, 'programs'), 'launch_once.py') };
+    const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, () => ({ data })));
+    const deadlineSeconds = Math.min(run.deadlineSeconds + LAUNCH_SECONDS, MAX_INT32);
     const rules = [failOnExit([PROGRAM_FAILED])];
     const launcher = new JobWorkload(scope, 'Workload', {
       name: own.name, labels, user,
@@ -108,10 +111,8 @@ export class BootstrapJob extends Construct implements IWorkload {
         env: [{ name: 'VERSION', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: `metadata.annotations['${CONTENT}']` } } }],
         resources: resolveResources(scope, undefined, CREDENTIALS_JOB),
       },
-      run: { deadlineSeconds: run.deadlineSeconds + LAUNCH_SECONDS, retries: LAUNCH_RETRIES, policy: { podFailurePolicy: { rules } } },
+      run: { deadlineSeconds, retries: LAUNCH_RETRIES, policy: { podFailurePolicy: { rules } } },
     });
-    const data = { ...commonPrograms(), 'launch_once.py': script(join(__dirname, 'programs'), 'launch_once.py') };
-    const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, () => ({ data })));
     launcher.pod.addVolume({ name: 'tools', configMap }, { volume: 'tools', path: TOOLS_PATH, readOnly: true });
     launcher.pod.addAnnotations(() => ({ [CONTENT]: this.template.toJson().metadata.annotations[CONTENT] }));
     return launcher;

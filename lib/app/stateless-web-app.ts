@@ -256,7 +256,8 @@ function checkWebApp(app: Construct, props: StatelessWebAppProps, program: Progr
     check.that(expose === undefined || !probes._lacksReadiness, 'health has no readiness probe, but the app is exposed: a pod that can\'t serve would get requests, so add one');
     const { ports: [main], target } = service.get();
     // behind a proxy, `service.appProtocol` may be only the protocol of the proxy
-    return probes._resolve(check, program.plain, [target === main ? main : { ...main, appProtocol: undefined }, ...ports.get(), ...program.helperPorts]);
+    const first = target === main ? main : { ...main, appProtocol: undefined };
+    return probes._resolve(check, program.plain, [first, ...ports.get(), ...program.helperPorts]);
   });
   const rollout = attempt(() => resolveRollout(check, props.rollout ?? Rollout.rolling(), health.ifValid?.startSeconds));
   const scale = attempt(() => resolveScale(app, props, program.resources.ifValid));

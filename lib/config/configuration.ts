@@ -85,8 +85,8 @@ export class Configuration {
   /** Returns the immutable ConfigMap of its files. If `configMap` has a fixed name, the first call creates a copy. */
   public versionedConfigMap(): ApiObject {
     const { name, labels } = this.options;
-    return this.versioned ??=
-      this.annotated(emitVersionedFiles(this.scope, 'VersionedFiles', { name, labels: labels.all }, () => this.configMap!.toJson()));
+    return this.versioned
+      ??= this.annotated(emitVersionedFiles(this.scope, 'VersionedFiles', { name, labels: labels.all }, () => this.configMap!.toJson()));
   }
 
   /** The digest of the ConfigMap's content, including patches. */

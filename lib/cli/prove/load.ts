@@ -3,8 +3,8 @@ import { LoadRecord, WriteWindow } from './ledger/load-record';
 import { LOAD } from './load-pod';
 import type { KubectlCall } from './process';
 
-/** The longest time between two acknowledged writes while the load is undisturbed. */
-const UNDISTURBED_MS = 1000;
+/** The longest time between two acknowledged writes while the load is undisturbed: the timeout of the client. */
+const UNDISTURBED_MS = 3000;
 const READ_SECONDS = 300;
 
 /** The ledger of the load pod. The pod logs each write with its own clock, so a slow connection to the cluster changes no result. */

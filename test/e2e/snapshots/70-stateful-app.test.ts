@@ -34,7 +34,9 @@ const instance = (name: string): string => `app.kubernetes.io/instance=${name}`;
 async function deploy(name: string, count: number, build: (chart: Chart) => unknown): Promise<string[]> {
   const chart = new Chart(new App(), 'snapshots', { namespace: NAMESPACE });
   build(chart);
-  await apply(App.of(chart).synthYaml());
+  // the test scrapes the metrics itself, and needs no Prometheus Operator
+  const items = chart.toJson().filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.'));
+  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   return waitFor(`the pods of ${name}`, ROLLOUT_SECONDS, async () => {
     const ready = (await list('pods', `${instance(name)},app.kubernetes.io/component in (stateful,worker)`)).filter(isReady);
     return ready.length === count && ready.map(({ metadata }) => metadata.name);
@@ -98,7 +100,7 @@ describe('volume snapshots', () => {
 
   scenarioWithSnapshots('a restore into existing claims is rejected', async () => {
     await inMembers('echo later > /data/note');
-    await expect(deployQueue(-1, backup)).rejects.toThrow('immutable');
+    await expect(deployQueue(-1, backup)).rejects.toThrow(/\(Invalid\)[^]*PersistentVolumeClaim/);
     expect(await inMembers('cat /data/note')).toEqual(['later', 'later']);
   });
 

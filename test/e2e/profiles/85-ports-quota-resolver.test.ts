@@ -7,6 +7,7 @@ import { print, scenario } from '../scenario';
 import { relay } from './relay';
 
 const SECONDS = 240;
+const PER_SECOND = Number(process.env.E2E_PER_SECOND ?? 50);
 /** How long a failed rollout is observed. */
 const STUCK_SECONDS = 10;
 const WITHOUT_NAMES = { networkPlugin: NetworkPlugin.of({ namedPorts: false }) };
@@ -31,14 +32,14 @@ describe('an app under constant requests', () => {
     await wait();
     const window = await traffic.finish(label);
     print(85, `${label}: ${trafficSummary(window)}`);
-    expect(window.sent).toBeGreaterThan(100);
+    expect(window.sent).toBeGreaterThan(STUCK_SECONDS * PER_SECOND);
     return window.failed;
   }
 
   beforeAll(async () => {
     await apply(relay({ port: 8080 }));
     await up(SECONDS, 'api', 'web');
-    traffic = await Traffic.start('e2e-http-web', 'http://web/relay', 20, { readOnly: true });
+    traffic = await Traffic.start('e2e-http-web', 'http://web/relay', PER_SECOND, { readOnly: true });
     await sleep(5);
   });
 

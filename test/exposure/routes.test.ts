@@ -70,7 +70,7 @@ describe('a route of a cloud\'s gateway', () => {
 
   test.each<[string, AppProps, string, object]>([
     ['HTTP', {}, 'http', { httpHealthCheck: { ...serving, requestPath: '/readyz' } }],
-    ['HTTP', { ports: [Port.http('status', 9000)], health: Health.single('/up', { port: 9000, headers: { Host: HOST } }) }, 'http',
+    ['HTTP', { ports: [Port.http('status', 9000)], health: Health.single('/up', { port: 9000, headers: { Host: `${HOST}:443` } }) }, 'http',
       { httpHealthCheck: { portSpecification: 'USE_FIXED_PORT', port: 9000, requestPath: '/up', host: HOST } }],
     ['HTTPS', HTTPS, 'HTTPS', { httpsHealthCheck: { ...serving, requestPath: '/readyz' } }],
     ['GRPC', GRPC, 'kubernetes.io/h2c', { grpcHealthCheck: { ...serving, grpcServiceName: 'shop' } }],

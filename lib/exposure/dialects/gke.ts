@@ -147,8 +147,9 @@ function healthCheckConfig(backend: Backend): object {
     [`${protocol.toLowerCase()}HealthCheck`]: {
       ...isServingPort ? { portSpecification: 'USE_SERVING_PORT' } : { portSpecification: 'USE_FIXED_PORT', port },
       requestPath: path,
-      host: headers?.host,
-      grpcServiceName: grpcService,
+      // the schema allows neither a port in the host nor an empty service
+      host: headers?.host?.toLowerCase().replace(/:\d+$/, ''),
+      grpcServiceName: grpcService || undefined,
     },
   };
 }

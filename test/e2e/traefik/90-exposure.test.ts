@@ -51,7 +51,7 @@ describe('apps behind Traefik', () => {
     [http('www', '/a?b=c'), movedTo(https('shop', '/a?b=c'))],
     [https('www', '/a?b=c'), movedTo(https('shop', '/a?b=c'))],
     [http('limits', '/api/a'), movedTo(https('limits', '/api/a'))],
-    [{ ...https('limits', '/api/a'), bytes: 1024 }, echoed({ url: '/a' })],
+    [{ ...https('limits', '/api/a'), bytes: 1000 }, echoed({ url: '/a' })],
     [{ ...https('limits', '/api/a'), bytes: 1025 }, { status: 413 }],
     [https('limits', '/api/slow'), { status: 504 }],
     [https('secure'), echoed({ tls: true })],

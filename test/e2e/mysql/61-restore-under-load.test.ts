@@ -47,10 +47,9 @@ describe('backups of three members under load', () => {
     await deleteObjects(PREFIX);
   });
 
-  scenarioWithStore('begin when the prop is added to a running cluster', async () => {
-    await installStoreSecret();
-    await apply(synth({ backup: SOURCE }));
-    await rolled();
+  scenarioWithStore('begin after the bootstrap', async () => {
+    await emptyNamespace();
+    await start<BlogOptions>({ backup: SOURCE });
     ledger = await Ledger.open();
     expect(await result(0, 'backup.success', 'backup.failure')).toMatch(/^backup.success/);
     await asOwner('create table steps (id int primary key); insert into steps values (1)');

@@ -52,7 +52,7 @@ describe('with the default settings', () => {
       const waited = keyless ? `; ${keyless} was writable after ${((Date.now() - began) / 1000).toFixed(0)} s` : '';
       const result = await asFramework(name, `${command} use`);
       print(54, result + waited);
-      expect(result).toMatch(/^2 rows/m);
+      expect(result).toMatch(/^2 \w+ with/m);
     });
   }
 

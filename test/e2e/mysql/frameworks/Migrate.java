@@ -6,7 +6,7 @@ class Migrate {
     var url = "jdbc:mysql://127.0.0.1:" + System.getenv("DB_PORT") + "/" + System.getenv("DB_NAME") + "?sslMode=REQUIRED";
     var flyway = Flyway.configure().dataSource(url, System.getenv("DB_USER"), System.getenv("DB_PASSWORD")).locations("filesystem:flyway")
       .target(arguments[0].equals("migrate") ? "1" : "2").load();
-    var version = flyway.migrate().flywayVersion;
-    System.out.println(flyway.info().applied().length + " rows with Flyway " + version);
+    var result = flyway.migrate();
+    System.out.println(result.targetSchemaVersion + " migrations with Flyway " + result.flywayVersion);
   }
 }

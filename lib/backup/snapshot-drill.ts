@@ -57,7 +57,7 @@ export interface ResolvedSnapshotDrill extends Pick<SnapshotDrill, 'command' | '
   readonly storageClassName?: string;
 }
 
-const CONTAINER: ContainerKind = { kind: 'tools', cpu: '100m', cpuLimit: '2', memory: Size.mebibytes(256) };
+const CONTAINER: ContainerKind = { kind: 'programs', cpu: '100m', cpuLimit: '2', memory: Size.mebibytes(256) };
 
 /** Checks the prop `backup.drill`, and applies the defaults. */
 export function resolveSnapshotDrill(scope: Construct, given: SnapshotDrill, plain: PlainText): ResolvedSnapshotDrill {

@@ -23,11 +23,11 @@ describe('PatternDefaults.resources', () => {
     const containers = podsOf(chart).flatMap(containersOf);
     const names = (cpu: string) => [...new Set(containers.filter((one) => one.resources.requests.cpu === cpu).map(({ name }) => name))].sort();
     expect(Object.fromEntries(['111m', '222m', '333m', '444m', '555m'].map((cpu) => [cpu, names(cpu)]))).toEqual({
-      '111m': ['api', 'import', 'mailer', 'migrate', 'queue', 'report'],
+      '111m': ['api', 'import', 'mailer', 'migrate', 'queue', 'report', 'verify'],
       '222m': ['site'],
       '333m': ['agent', 'prepare', 'shipper'],
       '444m': ['postgresql'],
-      '555m': ['controller', 'credentials', 'record-migration'],
+      '555m': ['backup', 'controller', 'credentials', 'drill', 'record-migration'],
     });
   });
 

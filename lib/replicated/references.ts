@@ -138,7 +138,7 @@ class References {
       case 'Ingress':
         return spec.rules.flatMap(({ http }: any) => http.paths.flatMap(({ backend }: any) => this.unless(
           this.ofKind('Service').some((service) => service.metadata.name === backend.service.name
-            && service.spec.ports.some(({ name }: any) => name === backend.service.port.name)),
+            && service.spec.ports.some(({ name, port }: any) => [name, port].includes(backend.service.port.name ?? backend.service.port.number))),
           `routes to the missing Service ${backend.service.name}`)));
       case 'NetworkPolicy':
         return this.policyErrors(namespace, spec);

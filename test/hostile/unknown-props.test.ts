@@ -40,7 +40,7 @@ const SPECIAL_SETUPS: [string, (chart: Chart) => unknown][] = [
 ];
 /** Base structs, and structs that the library returns. */
 const NEVER_PASSED = [
-  'BackupFacts', 'BackupLocation', 'BackupSchedule', 'BindingOptions', 'ClientAccount', 'DeprecatedWebAppProps', 'ExplainedValue', 'ObjectStoreProps',
+  'BackupFacts', 'BackupLocation', 'BackupSchedule', 'BindingOptions', 'ClientAccount', 'DeprecatedWebAppProps', 'ExplainedValue', 'HttpRouting', 'ObjectStoreProps',
   'ProgramProps', 'ReplicatedWorkloadProps', 'RestoreFacts', 'ServiceConnectionProps', 'StorageClassOptions',
 ];
 

@@ -15,15 +15,15 @@ const ASYNCHRONOUS: Replication = { description: 'asynchronous replication: a fa
 export function replicationOf(object: KubeObject, members: number, product: Product | undefined, settings: string[]): Replication {
   const majority = Math.floor(members / 2) + 1;
   const isOfLibrary = ['database', 'broker'].includes(componentOf(object)!);
-  const patroni = settings.find((text) => text.startsWith('patroni.yml='));
+  const has = (setting: RegExp) => settings.some((text) => setting.test(text));
   if (members <= 1) {
     return { description: 'one copy of the data', needed: 1 };
   }
   if (object.declaredBy && typeOf(object.declaredBy) === CNPG_CLUSTER) {
     return ofOperator(object.declaredBy.spec, members);
   }
-  if (isOfLibrary && patroni) {
-    return /^ *synchronous_mode: quorum$/m.test(patroni) ? synchronous(members, majority, /^ *synchronous_mode_strict: true$/m.test(patroni), true) : ASYNCHRONOUS;
+  if (isOfLibrary && has(/^ *synchronous_mode: /m)) {
+    return has(/^ *synchronous_mode: quorum$/m) ? synchronous(members, majority, has(/^ *synchronous_mode_strict: true$/m), true) : ASYNCHRONOUS;
   }
   if (object.kind === 'StatefulSet' && (product?.hasQuorum || (isOfLibrary && product?.name === 'MySQL'))) {
     return { description: `quorum: ${majority} of ${members}${isOfLibrary ? '' : ' (assumed)'}`, needed: majority };

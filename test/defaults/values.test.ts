@@ -119,8 +119,10 @@ describe('PatternDefaults.apiServer', () => {
     const chart = everything(chartWith({ apiServer: { cidrs: ['192.0.2.10/32', '10.96.0.1/32'], ports: [443, 8443] } }));
     const egress = objectsOf(chart).filter(({ kind }) => kind === 'NetworkPolicy').map(({ metadata, spec }) => ({ name: metadata.name, rules: spec.egress as any[] }));
     const opened = egress.filter(({ rules }) => rules.some(({ to }) => JSON.stringify(to) === JSON.stringify([{ ipBlock: { cidr: '10.96.0.1/32' } }, { ipBlock: { cidr: '192.0.2.10/32' } }])));
-    expect(opened.map(({ name }) => name).sort()).toEqual(
-      ['api', 'import', 'mailer', 'migrate', 'orders', 'orders-controller', 'orders-credentials', 'queue', 'report', 'session-credentials']);
+    expect(opened.map(({ name }) => name).sort()).toEqual([
+      'api', 'import', 'mailer', 'migrate', 'orders', 'orders-controller', 'orders-credentials', 'queue', 'queue-backup', 'queue-drill', 'report',
+      'session-credentials',
+    ]);
     expect(egress.filter(({ rules }) => rules.some(({ to }) => to === undefined))).toEqual([]);
   });
 });

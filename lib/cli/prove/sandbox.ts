@@ -56,8 +56,11 @@ export class Sandbox {
       return [];
     }
     await this.awaitProvisioning();
+    const selector = `--selector=app.kubernetes.io/instance=${this.instance.name}`;
     const steps: [string, () => Promise<string[]>][] = [
-      [`the objects in the namespace ${this.namespace}`, () => this.deleteObjects()],
+      // first, because they would wait minutes for a switchover, and recreate ConfigMaps and Secrets
+      [`the pods in the namespace ${this.namespace}`, () => this.remove('deployments,statefulsets,jobs,pods', selector, '--grace-period=1')],
+      [`the objects in the namespace ${this.namespace}`, () => this.deleteObjects(selector)],
       [`the PersistentVolumes of the namespace ${this.namespace}`, () => this.deleteVolumes()],
     ];
     const problems: string[] = [];
@@ -106,23 +109,21 @@ export class Sandbox {
     await this.waiting.until('new volumes', PROVISIONING_SECONDS, async () => !(await this.list('pvc')).some(isProvisioning)).catch(() => {});
   }
 
-  /** Starts the deletions, and returns the objects that still existed. */
-  private async deleteObjects(): Promise<string[]> {
-    const remove = async (...args: string[]) => lines(await this.kubectl(['delete', ...args, '--ignore-not-found', '--wait=false', '--output=name']));
-    const { name } = this.instance;
-    const selector = `--selector=app.kubernetes.io/instance=${name}`;
-    // pods first: they would wait minutes for a switchover, and recreate ConfigMaps and Secrets
-    const running = await remove('deployments,statefulsets,jobs,pods', selector, '--grace-period=1');
-    if (running.length > 0) {
-      return running;
-    }
+  /** Starts the deletion of objects, and returns those that still existed. */
+  private async remove(...args: string[]): Promise<string[]> {
+    const output = await this.kubectl(['delete', ...args, '--ignore-not-found', '--wait=false', '--output=name']);
+    // without a match, kubectl prints a sentence
+    return lines(output).filter((line) => /^\S+\/\S+$/.test(line));
+  }
+
+  private async deleteObjects(selector: string): Promise<string[]> {
     if (this.state === 'created') {
-      return remove('namespace', this.namespace);
+      return this.remove('namespace', this.namespace);
     }
-    const generated = [`configmap/${name}-founded`, ...wantOf(this.instance).secrets.map((secret: any) => `secret/${secret.name}`)];
+    const generated = [`configmap/${this.instance.name}-founded`, ...wantOf(this.instance).secrets.map((secret: any) => `secret/${secret.name}`)];
     return [
-      ...await remove('persistentvolumeclaims,configmaps,services', selector),
-      ...await remove(...this.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`), ...generated, `configmap/${LOCK}`),
+      ...await this.remove('persistentvolumeclaims,configmaps,services', selector),
+      ...await this.remove(...this.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`), ...generated, `configmap/${LOCK}`),
     ];
   }
 

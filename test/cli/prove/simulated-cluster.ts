@@ -58,6 +58,7 @@ export class SimulatedCluster {
       'api-resources': () => 'events\nwidgets.acme.io\n',
       'get widgets.acme.io ': () => this.content!.join('\n'),
       'get storageclasses': () => [{ metadata: { name: 'disk' }, reclaimPolicy: 'Retain' }],
+      '--selector': () => 'No resources found\n',
       'get pvc': () => [],
       'get persistentvolumes': () => this.volumes,
       'get persistentvolumeclaim/': () => this.pausedUntil,

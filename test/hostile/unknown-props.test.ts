@@ -40,8 +40,8 @@ const SPECIAL_SETUPS: [string, (chart: Chart) => unknown][] = [
 ];
 /** Base structs, and structs that the library returns. */
 const NEVER_PASSED = [
-  'BackupFacts', 'BackupLocation', 'BackupSchedule', 'BindingOptions', 'ClientAccount', 'DeprecatedWebAppProps', 'ExplainedValue', 'HttpRouting', 'ObjectStoreProps',
-  'ProgramProps', 'ReplicatedWorkloadProps', 'RestoreFacts', 'ServiceConnectionProps', 'StorageClassOptions',
+  'BackupFacts', 'BackupLocation', 'BackupSchedule', 'BindingOptions', 'ClientAccount', 'DeprecatedWebAppProps', 'ExplainedValue', 'HttpRouting', 'KedaScaling',
+  'ObjectStoreProps', 'ProgramProps', 'ReplicatedWorkloadProps', 'RestoreFacts', 'ScalingBehavior', 'ServiceConnectionProps', 'StorageClassOptions',
 ];
 
 /** The paths at which the prop was accepted. The error may be about another problem, if there are several. */

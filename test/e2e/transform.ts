@@ -6,6 +6,7 @@ export function transformManifests(yaml: string, change?: (object: any) => void)
   return parseAllDocuments(yaml).map((document) => {
     const object = document.toJS();
     change(object);
-    return stringify(object);
+    // kubectl reads an unquoted `off` as a boolean
+    return stringify(object, { compat: 'yaml-1.1' });
   }).join('---\n');
 }

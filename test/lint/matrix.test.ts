@@ -35,8 +35,9 @@ describe('pairwise combinations of props', () => {
     expect(updates.flatMap(({ before, after }) => rejected(before.objects, after.objects).map((field) => `${field}, from ${before.what} to ${after.what}`))).toEqual([]);
   });
 
-  test('set all fields whose defaults an apply wouldn\'t update', () => {
-    expect(MATRIX.flatMap((sample) => unsettled(objectsOfOne(sample)).map((field) => `${field}, in ${sample.what}`))).toEqual([]);
+  test('set all fields whose defaults an apply wouldn\'t update, except for replicas that others set', () => {
+    expect(MATRIX.flatMap((sample) => unsettled(objectsOfOne(sample)).map((field) => `${field}, in ${sample.what}`))).toEqual(
+      MATRIX.filter(({ what }) => what.includes('scale external')).map(({ what }) => `Deployment api: spec.replicas, in ${what}`));
   });
 
   test('fail the checks when resources and probes are removed', () => {

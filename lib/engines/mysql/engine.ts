@@ -15,7 +15,7 @@ import { controllerSpec } from './controller';
 import { INTERPRETER, MysqlImage } from './image';
 import { checkParameters } from './parameter-check';
 import { RESERVED_NAMES, SYSTEM_USERS, passwordKeys } from './system-users';
-import { checkConnectionLimits, tune } from './tuning';
+import { ALLOCATOR_ENV, checkConnectionLimits, limitOverhead, tune } from './tuning';
 import { MysqlVersion, RELEASES } from './version';
 
 /** MySQL with Group Replication, for automatic failover. */
@@ -98,7 +98,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       tools: { image, user, interpreter: INTERPRETER },
       command: [...INTERPRETER, `${CONFIG_PATH}/start.py`],
       // the home directory is read-only, and mysqlsh doesn't start without a folder for its log
-      env: { DOMAIN: cluster.headlessHost, MYSQLSH_USER_CONFIG_HOME: '/tmp', ...cluster.restoreFrom && { RESTORE: 'true' } },
+      env: { DOMAIN: cluster.headlessHost, MYSQLSH_USER_CONFIG_HOME: '/tmp', ...ALLOCATOR_ENV, ...cluster.restoreFrom && { RESTORE: 'true' } },
       variables: secretVariables(passwords, passwordKeys(SYSTEM_USERS)),
       folder: {
         name: 'member',
@@ -180,7 +180,8 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
   }
 
   private settings(cluster: ClusterFacts): string {
-    return myCnf({ ...tune(cluster, this.parameters), ...this.parameters, ...bootstrapParameters(this.props) }, this.tls.secret !== undefined);
+    const all = { ...tune(cluster, this.parameters), ...this.parameters };
+    return myCnf({ ...limitOverhead(cluster.memory, all), ...all, ...bootstrapParameters(this.props) }, this.tls.secret !== undefined);
   }
 }
 

@@ -51,6 +51,18 @@ const RESERVED_CONNECTIONS = 30;
 /** MySQL's default number of applier threads, regardless of the cores. */
 const MIN_APPLIERS = 4;
 const MAX_APPLIERS = 64;
+/** The server rounds the buffer pool up to whole chunks, by default of 128 MiB for each instance. The manual advises at most this many. */
+const MAX_CHUNKS = 1000;
+/** With less memory in MiB, MySQL's fixed buffers leave no room for transactions once the caches are full. */
+const SMALL_MEMBER = 2048;
+const SMALL_BUFFERS: Parameters = {
+  innodb_log_buffer_size: '16M',
+  performance_schema_digests_size: '1000',
+  performance_schema_error_size: '0',
+  performance_schema_events_statements_history_long_size: '1000',
+};
+/** glibc returns freed blocks of this size to the kernel. By default it raises the threshold up to 32 MiB, and keeps the copies of transactions. */
+export const ALLOCATOR_ENV = { MALLOC_MMAP_THRESHOLD_: String(2 ** 20) };
 
 /** The resources of a member. */
 interface MemberResources {
@@ -78,6 +90,14 @@ export function tune({ memory: given, storage, cpuLimit }: MemberResources, over
     replica_parallel_workers: String(Math.min(Math.max(MIN_APPLIERS, 2 * Math.ceil(cpuLimit)), MAX_APPLIERS)),
     group_replication_message_cache_size: mebibytes(messages),
     group_replication_transaction_size_limit: mebibytes(shareOf(memory - OVERHEAD, TRANSACTION)),
+  };
+}
+
+/** Returns the defaults that keep the server's real memory usage close to these validated parameters. */
+export function limitOverhead(memory: Size, all: Parameters): Parameters {
+  return {
+    innodb_buffer_pool_chunk_size: mebibytes(Math.ceil(Number(amountOf(all.innodb_buffer_pool_size)) / 2 ** 20 / MAX_CHUNKS)),
+    ...memory.toMebibytes({ rounding: 1 }) < SMALL_MEMBER && SMALL_BUFFERS,
   };
 }
 

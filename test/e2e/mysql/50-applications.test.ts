@@ -59,6 +59,15 @@ describe('the defaults of MySQL', () => {
     expect(await incarnations()).toEqual(before);
   });
 
+  scenario('take an import that fills all caches, and no member restarts', async () => {
+    const before = await incarnations();
+    const tenMebibytes = `insert into large (content) ${numbers(100)} select random_bytes(1024) from n, n m;`;
+    expect(await asOwner('create table if not exists large (id serial, content longblob)')).toBe('');
+    for (let i = 0; i < 2; i++) expect(await asOwner(tenMebibytes.repeat(20))).toBe('');
+    await settled();
+    expect(await incarnations()).toEqual(before);
+  });
+
   scenario('reject a huge row and a million small rows, and no member restarts', async () => {
     const before = await incarnations();
     const row = (mebibytes: number) => asOwner(`insert into large (content) values (repeat(random_bytes(1024), ${mebibytes} * 1024))`);

@@ -163,3 +163,15 @@ describe('tables without a primary key', () => {
     expect(JSON.parse(objectOf(database, 'ConfigMap', 'orders-controller').data['want.json']).addsKeys).toBe(adds);
   });
 });
+
+describe('a member with full caches stays within its memory', () => {
+  test.each([[1, undefined, '1M'], [4, undefined, '3M'], [64, undefined, '45M'], [64, '2G', '3M']])('with %i GiB and the pool %s, by chunks of %s', (size, pool, chunk) => {
+    const found = settings({ resources: { memory: Size.gibibytes(size) } }, { parameters: pool ? { innodb_buffer_pool_size: pool } : {} });
+    expect(found.innodb_buffer_pool_chunk_size).toBe(chunk);
+  });
+
+  test('by smaller buffers below 2 GiB, unless parameters set them', () => {
+    const logBuffer = (size: number, parameters = {}) => settings({ resources: { memory: Size.mebibytes(size) } }, { parameters }).innodb_log_buffer_size;
+    expect([logBuffer(2047), logBuffer(2048), logBuffer(1024, { innodb_log_buffer_size: '32M' })]).toEqual(['16M', undefined, '32M']);
+  });
+});

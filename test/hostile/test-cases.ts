@@ -16,6 +16,9 @@ export interface TestCase {
   readonly covered: boolean;
 }
 
+/** A trigger uses only the address and login of its target. The props of connections are tested with `connectTo`. */
+const ONLY_REFERENCED = /ScalingTrigger\.\w+\(\w+\)\.target$/;
+
 /** Valid values for required props and arguments, by name. Others get a value for their type. */
 const VALID: { [name: string]: unknown } = {
   image: 'ghcr.io/acme/api:1.4.2', port: 8080, user: 999, programs: '/usr/bin', host: 'shop.example.com', secretName: 'mine', name: 'mine',
@@ -73,7 +76,7 @@ export class TestCases {
   /** All test cases for one value. */
   public on(value: Value, path: string, visited: string[] = []): TestCase[] {
     const here = this.hostile(value.type, () => this.valid(value)).map((hostile) => ({ path, hostile, make: () => hostile, covered: false }));
-    return [...here, ...this.nested(value.type, path, visited)];
+    return ONLY_REFERENCED.test(path) ? here : [...here, ...this.nested(value.type, path, visited)];
   }
 
   /** A valid value. */

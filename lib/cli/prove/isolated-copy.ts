@@ -17,6 +17,8 @@ const KINDS = ['ServiceAccount', 'Role', 'RoleBinding', 'NetworkPolicy', 'Cilium
 const LOCAL_VOLUMES = ['configMap', 'downwardAPI', 'emptyDir', 'image', 'projected', 'secret'];
 /** The parts of pods that use a backup store. */
 const BACKUP = { volume: 'backup', sidecar: 'archiver', variables: ['BACKUP_AGENT', 'RESTORE'] };
+/** Other annotations of pods can give a cloud identity, a fixed address, or the name of the original in a service registry. */
+const POD_ANNOTATIONS = /^cdk8s-patterns\/|\b(istio|linkerd)\.io\/|^karpenter\.sh\/|^container\.apparmor\.|^(cluster-autoscaler|kubectl)\.kubernetes\.io\//;
 
 /** Returns a copy of an instance for another namespace: without backups, restores, cloud identities, alerts and external addresses. */
 export function isolatedCopy(all: KubeObject[], members: KubeObject, options: CopyOptions): Instance {
@@ -62,6 +64,8 @@ function isolate(object: KubeObject, { namespace, storageClass }: CopyOptions): 
   for (const template of spec?.volumeClaimTemplates ?? []) {
     const { accessModes, resources, volumeMode, storageClassName } = template.spec;
     template.spec = { accessModes, resources, volumeMode, storageClassName: storageClass ?? storageClassName };
+    // provisioners for NFS can take the folder from an annotation
+    delete template.metadata.annotations;
   }
   if (WORKLOADS.includes(kind)) {
     refuseSharedResources(object);
@@ -86,6 +90,7 @@ function isolatePod({ metadata, spec }: any): void {
   // with a priority, the copy could preempt pods of other namespaces
   delete spec.priorityClassName;
   delete metadata.labels['azure.workload.identity/use'];
+  metadata.annotations &&= Object.fromEntries(Object.entries(metadata.annotations).filter(([key]) => POD_ANNOTATIONS.test(key)));
   spec.volumes = without(spec.volumes, BACKUP.volume);
   spec.initContainers = without(spec.initContainers, BACKUP.sidecar);
   spec.containers = without(spec.containers, BACKUP.sidecar);

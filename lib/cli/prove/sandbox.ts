@@ -83,10 +83,10 @@ export class Sandbox {
 
   private async checkStorageClass(): Promise<void> {
     const wanted = partOf(this.instance, 'StatefulSet').spec.volumeClaimTemplates[0].spec.storageClassName;
+    const all = await this.list('storageclasses');
     // existing volumes belong to the user, and would keep the data of the test
-    const classes = (await this.list('storageclasses')).filter(({ provisioner }) => provisioner !== 'kubernetes.io/no-provisioner');
-    const found = classes.find(({ metadata: { name, annotations } }) =>
-      wanted === undefined ? annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true' : name === wanted);
+    const classes = all.filter(({ provisioner }) => provisioner !== 'kubernetes.io/no-provisioner');
+    const found = classes.find(({ metadata }) => metadata.name === (wanted ?? defaultClass(all)));
     if (found === undefined) {
       throw new InputError(`the cluster has no ${wanted === undefined ? 'default StorageClass' : `StorageClass '${wanted}'`} that provisions volumes: `
         + `set --storage-class to one of ${classes.map(({ metadata }) => metadata.name).join(', ') || 'a class that you create'}`);
@@ -146,6 +146,13 @@ export class Sandbox {
   private async list(type: string): Promise<KubeObject[]> {
     return JSON.parse(await this.kubectl(['get', type, '--output=json'])).items;
   }
+}
+
+/** Of several default classes, Kubernetes uses the newest, and then the first by name, which is the order of the list. */
+function defaultClass(classes: KubeObject[]): string | undefined {
+  return classes.map(({ metadata }) => metadata)
+    .filter(({ annotations }) => ['storageclass', 'storageclass.beta'].some((prefix) => annotations?.[`${prefix}.kubernetes.io/is-default-class`] === 'true'))
+    .sort((a, b) => Date.parse(b.creationTimestamp) - Date.parse(a.creationTimestamp))[0]?.name;
 }
 
 function lines(text: string): string[] {

@@ -72,6 +72,17 @@ describe('the copy', () => {
     expect(textOf(await copyOf(fileOf(objects))).match(/precious|LoadBalancer/g)).toBeNull();
   });
 
+  test('has no annotation that links its pods or claims to the original', async () => {
+    const objects = objectsOf(aDatabase(aChart()));
+    const { template, volumeClaimTemplates } = ofKind(objects, 'StatefulSet')[0].spec;
+    const kept = { ...template.metadata.annotations, 'linkerd.io/inject': 'disabled' };
+    template.metadata.annotations = { ...kept, 'consul.hashicorp.com/connect-service': 'precious', 'iam.amazonaws.com/role': 'precious' };
+    volumeClaimTemplates[0].metadata.annotations = { 'nfs.io/storage-path': 'precious' };
+    const copy = await copyOf(fileOf(objects));
+    expect(textOf(copy).match(/precious/g)).toBeNull();
+    expect(ofKind(copy, 'StatefulSet')[0].spec.template.metadata.annotations).toEqual(kept);
+  });
+
   test('gets random passwords instead of existing Secrets, and certificates from --with, which a dry run doesn\'t print', async () => {
     const tls = ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt']));
     const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls });

@@ -1,0 +1,18 @@
+import { Sandbox } from '../../../lib/cli/prove/sandbox';
+import { CLAIM, statefulSet } from '../../updates/cases/objects';
+
+const aDefault = (name: string, creationTimestamp: string, provisioner: string) =>
+  ({ provisioner, metadata: { name, creationTimestamp, annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } } });
+
+test.each([
+  ['disk', 'could bind the existing PersistentVolume precious'],
+  ['kubernetes.io/no-provisioner', 'no default StorageClass that provisions volumes'],
+])('prove checks the newest of two default classes, with the provisioner %s', async (provisioner, error) => {
+  const lists: { [type: string]: object[] } = {
+    storageclasses: [aDefault('a', '2024-01-01', 'disk'), aDefault('b', '2025-01-01', provisioner)],
+    persistentvolumes: [{ metadata: { name: 'precious' }, spec: { storageClassName: 'b' } }],
+  };
+  const kubectl = async ([, type]: string[]) => type in lists ? JSON.stringify({ items: lists[type] }) : '';
+  const instance: any = { name: 'my-app', objects: [statefulSet({ [`${CLAIM}.spec.storageClassName`]: undefined })] };
+  await expect(new Sandbox(kubectl, 'test', instance, []).open()).rejects.toThrow(error);
+});

@@ -4,11 +4,12 @@ import { Finding, withoutContent } from './finding';
 import { idOf } from './object-set';
 import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
 import { configuration } from './rules/configuration';
+import { customResources } from './rules/custom-resources';
 import { duplicates, ignoredChanges } from './rules/ignored';
 import { jobs } from './rules/jobs';
 import { networkPolicies } from './rules/network-policies';
 import { rejections } from './rules/rejections';
-import { removals } from './rules/removals';
+import { hooksWithData, pruningProtection, removals } from './rules/removals';
 import { admission, rollout } from './rules/rollout';
 import { routes } from './rules/routes';
 import { disruptionBudgets, scaling } from './rules/scaling';
@@ -19,10 +20,10 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] =
-  [rejections, volumes, majorVersions, scaling, rollout, admission, services, ignoredChanges, cloudNativePg];
+  [rejections, volumes, majorVersions, scaling, rollout, admission, services, ignoredChanges, cloudNativePg, customResources, pruningProtection];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] =
-  [removals, configuration, routes, networkPolicies, jobs, disruptionBudgets, duplicates, cloudNativePgNames];
+  [removals, hooksWithData, configuration, routes, networkPolicies, jobs, disruptionBudgets, duplicates, cloudNativePgNames];
 
 /** An object that an update adds, changes or removes. */
 export interface ObjectChange {

@@ -3,6 +3,8 @@ import { kubectlIn } from './finding';
 
 /** Limits the memory for an absurd number of replicas. */
 const MAX_MEMBERS = 1000;
+/** Folders of a node that have no data of a workload. */
+const SYSTEM_PATH = /^\/($|(boot|dev|etc|lib|proc|run|sys|tmp|usr|var\/(log|run|lib\/(containerd|docker|kubelet)))(\/|$))/;
 
 /** A mount of a volume that outlives its pod. */
 export interface DataMount {
@@ -43,14 +45,29 @@ export function retainVolumes(owner: KubeObject, claims: string[]): string {
   return `kubectl patch pv $(${volumes}) -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
 }
 
-/** Returns the mounts of claims in the containers and sidecars of a workload. */
+/** Identifies the storage of a volume that outlives its pod without a claim. The host paths of a DaemonSet belong to the node. */
+function inlineSource(volume: any, { kind }: KubeObject): string | undefined {
+  const { hostPath, nfs, awsElasticBlockStore, azureDisk, azureFile, gcePersistentDisk } = volume;
+  if (hostPath) {
+    const isData = kind !== 'DaemonSet' && !SYSTEM_PATH.test(hostPath.path) && !/File|Socket|CharDevice/.test(hostPath.type);
+    return isData ? `hostPath ${folderOf(hostPath.path)}` : undefined;
+  }
+  const disk = awsElasticBlockStore?.volumeID ?? azureDisk?.diskName ?? azureFile?.shareName ?? gcePersistentDisk?.pdName;
+  return nfs ? `NFS share ${nfs.server}:${folderOf(nfs.path)}` : disk && `volume ${disk}`;
+}
+
+/** Returns a path without a trailing slash. */
+export const folderOf = (path: unknown): string => String(path ?? '').replace(/\/$/, '');
+
+/** Returns the mounts of persistent volumes in the containers and sidecars of a workload. */
 export function dataMounts(workload: KubeObject): DataMount[] {
   const pod = podTemplateOf(workload)?.spec;
   const sources = new Map<string, string>([
-    ...(pod?.volumes ?? []).map(({ name, persistentVolumeClaim: claim }: any) => [name, claim && `claim ${claim.claimName}`]),
+    ...(pod?.volumes ?? []).map(({ name, persistentVolumeClaim: claim, ...volume }: any) =>
+      [name, claim ? `claim ${claim.claimName}` : inlineSource(volume, workload)]),
     ...claimTemplatesOf(workload).map(({ metadata: { name } }) => [name, `claim template ${name}`]),
   ]);
   return containersOf(pod).filter((container) => container.restartPolicy === 'Always' || pod.containers?.includes(container)).flatMap((container) =>
-    (container.volumeMounts ?? []).filter(({ name }: any) => sources.get(name)).map(({ name, mountPath = '', subPath }: any) =>
-      ({ container, source: `${subPath ? `folder ${subPath} of the ` : ''}${sources.get(name)}`, path: mountPath.replace(/\/$/, '') })));
+    (container.volumeMounts ?? []).filter(({ name }: any) => sources.get(name)).map(({ name, mountPath, subPathExpr, subPath = subPathExpr }: any) =>
+      ({ container, source: `${subPath ? `folder ${subPath} of the ` : ''}${sources.get(name)}`, path: folderOf(mountPath) })));
 }

@@ -15,7 +15,7 @@ const IMMUTABLE = new Map(Object.entries({
   'GatewayClass': spec('controllerName'),
   'IngressClass': spec('controller'),
   'Job': spec('template', 'selector', 'completionMode', 'completions', 'podFailurePolicy', 'successPolicy', 'backoffLimitPerIndex', 'managedBy'),
-  'PersistentVolume': spec('csi', 'hostPath', 'local', 'nfs', 'iscsi', 'fc', 'volumeMode', 'nodeAffinity'),
+  'PersistentVolume': spec('csi', 'hostPath', 'local', 'nfs', 'iscsi', 'fc', 'awsElasticBlockStore', 'azureDisk', 'azureFile', 'gcePersistentDisk', 'volumeMode', 'nodeAffinity'),
   'PersistentVolumeClaim': spec('accessModes', 'storageClassName', 'volumeMode', 'volumeName', 'selector', 'dataSource', 'dataSourceRef', 'resources.limits'),
   'Pod': ['spec'],
   'PriorityClass': ['value', 'preemptionPolicy'],

@@ -32,6 +32,7 @@ const PRODUCTS: Product[] = [
 ];
 /** Images that are named after a product, but aren't its server. */
 const COMPANION = /exporter|operator|reloader|backup|dashboards|express|insight|postgrest|-ui\b/;
+const CLIENT = /-(admin|agent|api|box|bridge|cli|client|commander|connect|connector|console|consumer|csi|k8s|producer|proxy|rest|router|worker)\b/;
 
 function nameAndTag(image: unknown): string[] {
   return String(image).split('@')[0].split('/').pop()!.split(':');
@@ -42,7 +43,8 @@ export const imageName = (image: unknown): string => nameAndTag(image)[0];
 
 /** Returns the data store that an image runs. */
 export function productOf(image: unknown): Product | undefined {
-  return COMPANION.test(imageName(image)) ? undefined : PRODUCTS.find((product) => product.image.test(imageName(image)));
+  const name = imageName(image);
+  return COMPANION.test(name) || CLIENT.test(name) ? undefined : PRODUCTS.find((product) => product.image.test(name));
 }
 
 /** Returns the version in the tag of an image. Dates and commit hashes are no versions. */

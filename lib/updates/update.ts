@@ -44,6 +44,8 @@ export interface Update {
   readonly removed: KubeObject[];
   /** Objects that Helm or Argo CD create for each update. */
   readonly hooks: KubeObject[];
+  /** Existing objects that a hook of the same name replaces in this update. */
+  readonly replacedByHooks: KubeObject[];
   /** Whether a hook differs from its previous manifest. */
   readonly hooksChange: boolean;
   /** Definitions that a later, different definition overwrites. */
@@ -54,6 +56,9 @@ export interface Update {
 
 /** Returns the Helm or Argo CD phases in which an object is created, if it is a hook. */
 export const hookOf = ({ metadata: { annotations } }: KubeObject): string | undefined => annotations?.['argocd.argoproj.io/hook'] ?? annotations?.['helm.sh/hook'];
+
+/** Whether a hook runs in an update, as opposed to those for the installation, tests and deletion. */
+export const runsInUpdate = (hook: KubeObject): boolean => /upgrade|Sync\b/.test(hookOf(hook)!);
 
 /** Simulates the apply of manifests over previous manifests, or over objects from a cluster. */
 export function updateOf(previous: KubeObject[], manifests: KubeObject[], options: UpdateOptions = {}): Update {
@@ -70,9 +75,19 @@ export function updateOf(previous: KubeObject[], manifests: KubeObject[], option
     before: new ObjectSet([...changes.map(({ before }) => before), ...removed, ...hooks, ...unchanged]),
     after: new ObjectSet([...changes.map(({ after }) => after), ...added, ...hooks, ...unchanged]),
     overwritten: later.filter((object) => object.metadata.name && differences(object, next.get(idOf(object))).length > 0),
+    replacedByHooks: hooks.filter((hook) => old.has(idOf(hook)) && replaces(hook, old.get(idOf(hook))!))
+      .map((hook) => stored(old.get(idOf(hook))!)),
     hooksChange: hooks.map(idOf).some((id) => old.has(id) && changeOf(old.get(id)!, next.get(id)!, serverSide).fields.length > 0),
     changes, added, removed, hooks, serverSide, networkPlugin,
   };
+}
+
+/** By default, a hook is deleted before it is created again. Helm also deletes an object that leaves the release to become a hook. */
+function replaces(hook: KubeObject, previous: KubeObject): boolean {
+  const { annotations } = hook.metadata;
+  const policy = annotations['argocd.argoproj.io/hook-delete-policy'] ?? annotations['helm.sh/hook-delete-policy'];
+  const leavesRelease = !hookOf(previous) && annotations['helm.sh/hook'] && previous.metadata.annotations?.['helm.sh/resource-policy'] !== 'keep';
+  return leavesRelease || (runsInUpdate(hook) && (policy === undefined || /before/i.test(policy)));
 }
 
 function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolean): Change {

@@ -1,9 +1,6 @@
 import { typeOf } from '../../objects';
 import { Finding, finding } from '../finding';
-import { Update, hookOf } from '../update';
-
-/** The hooks that run in an update, as opposed to those for the installation, tests and deletion. */
-const IN_UPDATE = /upgrade|Sync\b/;
+import { Update, runsInUpdate } from '../update';
 
 /** Jobs that an apply starts. */
 export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): Iterable<Finding> {
@@ -12,7 +9,7 @@ export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): 
   if (!hooksChange && added.length + removed.length === 0 && changes.every(({ fields }) => fields.length === 0)) {
     return;
   }
-  yield* hooks.filter((hook) => typeOf(hook) === 'Job' && IN_UPDATE.test(hookOf(hook)!)).map((job) => finding('job-runs', job, 'the hook is recreated, and runs'));
+  yield* hooks.filter((hook) => typeOf(hook) === 'Job' && runsInUpdate(hook)).map((job) => finding('job-runs', job, 'the hook is recreated, and runs'));
   for (const { type, before, after, fields, status } of changes) {
     if (type === 'Job' && before.spec.suspend && !after.spec.suspend) {
       yield finding('job-runs', after, 'the Job is resumed');

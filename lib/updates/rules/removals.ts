@@ -4,12 +4,12 @@ import { differs } from '../differences';
 import { Finding, finding, kubectl, listed } from '../finding';
 import { idOf, namespaceOf } from '../object-set';
 import { imageName } from '../products';
-import type { Update } from '../update';
+import { Change, Update, hookOf } from '../update';
 import { CNPG_CLUSTER } from './cloudnative-pg';
+import { customLoss } from './custom-resources';
+import { mounts } from './volumes';
 
 const KEEP = { 'helm.sh/resource-policy': 'keep', 'argocd.argoproj.io/sync-options': 'Prune=false', 'kustomize.toolkit.fluxcd.io/prune': 'disabled' };
-/** The fields with which the custom resources of operators request volumes. */
-const REQUESTS_STORAGE = /"(volumeClaimTemplates?|persistence|storage|storageClass(Name)?|dataVolumeClaimSpec|volumeSpec|volume)":/;
 
 /** Whether an annotation keeps Helm, Argo CD or Flux from pruning an object. */
 export function isKept({ metadata }: KubeObject): boolean {
@@ -27,6 +27,7 @@ export function* removals(update: Update): Iterable<Finding> {
     if (loss) {
       yield dataRemoved(object, loss, successor);
     } else if (successor) {
+      yield* mounts({ before: object, after: successor });
       yield finding('recreated', object, `it is replaced by ${displayName(successor)}: pruning stops the old pods before the new pods are ready`,
         { solution: 'apply without pruning, and delete the old object when the new pods are ready', commands: [kubectl('delete', object)] });
     } else if (isRunning) {
@@ -38,6 +39,22 @@ export function* removals(update: Update): Iterable<Finding> {
       yield finding('service-removed', object, 'it leaves the manifests, and pruning removes its DNS name and addresses',
         { severity: isRetired ? 'warning' : 'error', solution: 'keep it until no client uses it, then delete it', commands: [kubectl('delete', object)] });
     }
+  }
+}
+
+/** Objects with data that are deleted because they are hooks. Helm never deletes a CustomResourceDefinition that is a hook. */
+export function* hooksWithData(update: Update): Iterable<Finding> {
+  for (const object of update.replacedByHooks.filter((old) => lossOf(old, update) && !(hookOf(old) && old.kind === 'CustomResourceDefinition'))) {
+    yield finding('data-removed', object, `it ${hookOf(object) ? 'is' : 'becomes'} a hook, so Helm or Argo CD deletes it in the update, which ${lossOf(object, update)}`,
+      { severity: hookOf(object) ? 'warning' : 'error', solution: 'remove the hook annotation, unless the data is temporary' });
+  }
+}
+
+/** Objects with data that lose the annotations that keep them from being pruned. */
+export function* pruningProtection({ before, after }: Change, update: Update): Iterable<Finding> {
+  if (isKept(before) && !isKept(after) && lossOf(after, update)) {
+    yield finding('retention-weakened', after, 'no annotation excludes it from pruning any more',
+      { field: 'metadata.annotations', solution: 'keep the annotation, unless the data has a backup or can be rebuilt' });
   }
 }
 
@@ -67,7 +84,7 @@ function lossOf(object: KubeObject, { after }: Update): string | undefined {
     case 'Database.postgresql.cnpg.io':
       return spec.databaseReclaimPolicy === 'delete' ? 'drops the database' : undefined;
     default:
-      return typeOf(object) !== object.kind && REQUESTS_STORAGE.test(JSON.stringify(spec)) ? 'can make its operator delete its volumes' : undefined;
+      return customLoss(object);
   }
 }
 

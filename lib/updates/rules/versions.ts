@@ -19,6 +19,9 @@ export function* majorVersions({ before, after }: Change): Iterable<Finding> {
       yield finding('major-version', after, `${nextProduct.name} gets the data of ${product.name}`, { solution: 'create a second workload with another name, and migrate the data' });
     } else if (from && to && ((product && nextProduct) || imageName(image) === imageName(successor!.image))) {
       yield* versionChange(after, name, product, from, to);
+    } else if (product && nextProduct && from && !to && !successor!.image.includes('@')) {
+      yield finding('major-version', after, `${product.name} changes from version ${from[0]} to a tag without a version, which may be another major version`,
+        { severity: 'warning', solution: 'use a tag with the version' });
     }
   }
 }

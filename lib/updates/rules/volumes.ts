@@ -1,21 +1,26 @@
-import { claimNames, claimPairs, claimTemplatesOf, dataMounts, growth, retainVolumes, sizeOf } from '../claims';
+import { containersOf, podTemplateOf } from '../../objects';
+import { claimNames, claimPairs, claimTemplatesOf, dataMounts, folderOf, growth, retainVolumes, sizeOf } from '../claims';
 import { differs, valueAt } from '../differences';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
 import { rejectedFields } from '../immutable-fields';
 import { hasController } from '../library-objects';
 import { idFor } from '../object-set';
+import { productOf } from '../products';
 import type { Change, Update } from '../update';
 
 const SIZE = 'spec.resources.requests.storage';
 const RETENTION = [
   'spec.persistentVolumeClaimRetentionPolicy.whenDeleted', 'spec.persistentVolumeClaimRetentionPolicy.whenScaled', 'spec.persistentVolumeReclaimPolicy',
 ];
+/** The variables with which common images of data stores choose their data directory. */
+const DATA_DIRECTORY = /^(PGDATA|(ETCD|MARIADB|MONGODB|MYSQL|PATRONI_POSTGRESQL|POSTGRESQL|ZOO)_DATA_DIR|KAFKA_(CFG_)?LOG_DIRS|RABBITMQ_MNESIA_(BASE|DIR))$/;
 
 /** Changes of claims, claim templates and their mounts. */
 export function* volumes(change: Change, update: Update): Iterable<Finding> {
   const { type, before, after } = change;
   yield* replacements(change, update);
   yield* mounts(change);
+  yield* dataDirectories(change);
   yield* type === 'PersistentVolumeClaim' ? resize(change, update) : [];
   yield* RETENTION.filter((field) => differs(before, after, field) && valueAt(after, field) === 'Delete').map((field) =>
     finding('retention-weakened', after, `${field} becomes Delete`, { field, solution: 'keep Retain, unless the data has a backup or can be rebuilt' }));
@@ -61,7 +66,8 @@ function* resize(change: Change, update: Update): Iterable<Finding> {
   }
 }
 
-function* mounts({ before, after }: Change): Iterable<Finding> {
+/** Data that the new pods of a workload, or the pods of its successor, don't find at its previous path. */
+export function* mounts({ before, after }: Pick<Change, 'before' | 'after'>): Iterable<Finding> {
   const [old, next] = [before, after].map(dataMounts);
   const details = { solution: 'keep the previous claim and mount, or copy the data before the apply', commands: [kubectlIn(after, 'get', 'pvc')] };
   const isOf = (source: string, whole: string) => source.endsWith(whole);
@@ -70,7 +76,11 @@ function* mounts({ before, after }: Change): Iterable<Finding> {
   yield* dropped.map((source) => finding('volume-replaced', after, `the ${source} is removed or renamed, so new pods start without its data`, details));
   for (const { source, path, container } of old.filter((mount) => !dropped.some((template) => isOf(mount.source, template)))) {
     const successor = next.find((mount) => mount.path === path && mount.container.name === container.name);
-    const remaining = next.filter((mount) => isOf(source, mount.source));
+    // a sidecar that keeps the volume is of no use to the server
+    const containers = containersOf(podTemplateOf(after)?.spec);
+    const isServer = container === (old.find((mount) => productOf(mount.container.image))?.container ?? podTemplateOf(before).spec.containers?.[0])
+      && containers.some(({ name }) => name === container.name);
+    const remaining = next.filter((mount) => isOf(source, mount.source) && (!isServer || mount.container.name === container.name));
     if (successor ? successor.source !== source : remaining.length === 0) {
       yield finding('volume-replaced', after, `${path} is ${successor ? `the ${successor.source} instead of` : 'no longer'} the ${source}, so new pods start without its data`, details);
     } else if (!successor && !remaining.some((mount) => old.some((known) => known.path === mount.path))) {
@@ -78,4 +88,26 @@ function* mounts({ before, after }: Change): Iterable<Finding> {
         { severity: 'warning', solution: 'check that the program uses the new path: files at the previous path are lost with the pod' });
     }
   }
+}
+
+function* dataDirectories({ before, after }: Change): Iterable<Finding> {
+  const [old, next] = [before, after].map(dataMounts);
+  for (const mount of old) {
+    const successor = next.find(({ source, container }) => source === mount.source && container.name === mount.container.name);
+    const sides = successor ? [mount, successor] : [];
+    for (const { name } of sides.flatMap(({ container }) => container.env ?? []).filter((variable) => DATA_DIRECTORY.test(variable.name))) {
+      const values = sides.map(({ container }) => container.env?.find((variable: any) => variable.name === name)?.value);
+      const [from, to] = sides.map(({ path }, i) => folderWithin(path, values[i] ?? path));
+      if (values[0] !== values[1] && from !== undefined && from !== to && (values[0] !== undefined || to !== undefined)) {
+        // the default of the image, and the result of $(VARIABLE), are unknown
+        const isCertain = values.every((value) => value !== undefined && !String(value).includes('$('));
+        yield finding('volume-replaced', after, `${name} changes, so the server ${isCertain ? 'starts' : 'may start'} without its data in the ${mount.source}`,
+          { severity: isCertain ? 'error' : 'warning', solution: 'keep the data directory, or move the files while the server is stopped' });
+      }
+    }
+  }
+}
+
+function folderWithin(mountPath: string, path: unknown): string | undefined {
+  return `${folderOf(path)}/`.startsWith(`${mountPath}/`) ? folderOf(path).slice(mountPath.length) : undefined;
 }

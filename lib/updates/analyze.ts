@@ -38,7 +38,7 @@ export interface UpdateReport {
   readonly objects: ObjectChange[];
 }
 
-/** Returns what an apply of the manifests restarts, recreates, loses or cuts off, and what Kubernetes rejects. The order of the objects is irrelevant. */
+/** Returns what an apply of the manifests restarts, recreates, loses or cuts off, and what Kubernetes rejects. */
 export function analyzeUpdate(previous: KubeObject[], manifests: KubeObject[], options: UpdateOptions = {}): UpdateReport {
   const update = updateOf(sortedBy(previous, idOf), sortedBy(manifests, idOf), options);
   const findings = [

@@ -64,7 +64,8 @@ export const runsInUpdate = (hook: KubeObject): boolean => /upgrade|Sync\b/.test
 export function updateOf(previous: KubeObject[], manifests: KubeObject[], options: UpdateOptions = {}): Update {
   const { namespace, serverSide = false, networkPlugin, others = [] } = options;
   const [earlier, later] = [previous, manifests].map((objects) => objects.map((object) => inNamespace(object, namespace)));
-  const [old, next] = [earlier.filter(({ metadata }) => metadata.name), later].map((objects) => new Map(objects.map((object) => [idOf(object), object])));
+  const [old, next] = [earlier.filter(({ metadata }) =>
+    metadata.name), later].map((objects) => new Map(objects.map((object) => [idOf(object), object])));
   const regular = [...next].filter(([, object]) => !hookOf(object));
   const changes = regular.filter(([id]) => old.has(id)).map(([id, manifest]) => changeOf(old.get(id)!, manifest, serverSide));
   const added = regular.filter(([id]) => !old.has(id)).map(([, object]) => stored(object));
@@ -93,7 +94,8 @@ function replaces(hook: KubeObject, previous: KubeObject): boolean {
 function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolean): Change {
   const [type, before, applied] = [typeOf(manifest), stored(previous), lastApplied(previous)];
   // an apply always sends annotations, so those of controllers remain
-  const after = stored(merged(before, applied, { ...manifest, metadata: { ...manifest.metadata, annotations: { ...manifest.metadata.annotations } } }));
+  const metadata = { ...manifest.metadata, annotations: { ...manifest.metadata.annotations } };
+  const after = stored(merged(before, applied, { ...manifest, metadata }));
   if (type === 'Service' && after.spec.type !== 'ExternalName') {
     fill(after.spec, { clusterIP: before.spec.clusterIP, ipFamilies: before.spec.ipFamilies });
   }

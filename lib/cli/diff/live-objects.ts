@@ -58,7 +58,8 @@ function ofSameApplication(candidates: KubeObject[], manifests: KubeObject[], fo
   const [outside, inside] = [new ObjectSet(candidates), new ObjectSet(found)];
   const [wasServed, isServed] = [inside, new ObjectSet(manifests)].map((side) => new Set(side.ofType('Service').flatMap((service) => outside.behind(service))));
   const servesManifests = (object: KubeObject) => typeOf(object) === 'Service' && !applicationOf(object) && inside.behind(object).length > 0;
-  return candidates.filter((object) => applications.has(applicationOf(object)!) || (wasServed.has(object) && !isServed.has(object)) || servesManifests(object));
+  return candidates.filter((object) =>
+    applications.has(applicationOf(object)!) || (wasServed.has(object) && !isServed.has(object)) || servesManifests(object));
 }
 
 /** Names the objects with data that may have left the manifests: those without labels, and those of a kind that the manifests add. */

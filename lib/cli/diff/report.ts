@@ -20,7 +20,8 @@ export interface DiffReport {
 
 /** Returns the headings that have findings. */
 export function sections(findings: LocatedFinding[]): [string, LocatedFinding[]][] {
-  return Object.entries(EFFECTS).map(([effect, heading]): [string, LocatedFinding[]] => [heading, findings.filter((found) => found.effect === effect)])
+  return Object.entries(EFFECTS)
+    .map(([effect, heading]): [string, LocatedFinding[]] => [heading, findings.filter((found) => found.effect === effect)])
     .filter(([, group]) => group.length > 0);
 }
 
@@ -46,7 +47,8 @@ export function json(report: DiffReport): string {
   return JSON.stringify({
     version: 1,
     summary: counts(report),
-    findings: report.findings.map((found) => ({ ...found, object: flat(found.object), commands: found.commands ?? [], allowed: found.allowed ?? false })),
+    findings: report.findings.map((found) =>
+      ({ ...found, object: flat(found.object), commands: found.commands ?? [], allowed: found.allowed ?? false })),
     objects: report.objects.map((change) => ({ ...change, object: flat(change.object) })),
   }, undefined, 2);
 }

@@ -60,5 +60,6 @@ function owned(value: any, sets: any[]): any {
 /** For the output of `kubectl get`, which has no `managedFields`. */
 function unassigned(object: KubeObject): object {
   return JSON.parse(JSON.stringify(object), (key, value) =>
-    ASSIGNED_KEY.test(key) || ASSIGNED_FIELDS.get(object.kind)?.includes(key) || (isMap(value) && Object.keys(value).length === 0) ? undefined : value);
+    ASSIGNED_KEY.test(key) || ASSIGNED_FIELDS.get(object.kind)?.includes(key)
+    || (isMap(value) && Object.keys(value).length === 0) ? undefined : value);
 }

@@ -19,37 +19,37 @@ const DEFAULTS = new Map(Object.entries<(object: any) => void>({
     fill(spec.affinity, { podAntiAffinityType: 'preferred' });
     [spec.plugins].flat().forEach((plugin) => fill(plugin, { enabled: true, isWALArchiver: false }));
   },
-  ClusterRoleBinding: fillBinding,
-  CronJob: ({ spec }) => fill(spec, { concurrencyPolicy: 'Allow', suspend: false, successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 }),
-  CSIDriver: ({ spec }) => fill(spec, { attachRequired: true, volumeLifecycleModes: ['Persistent'] }),
-  DaemonSet: ({ spec }) => fillStrategy(spec, 'updateStrategy', { maxSurge: 0, maxUnavailable: 1 }),
-  Deployment: ({ spec }) => {
+  'ClusterRoleBinding': fillBinding,
+  'CronJob': ({ spec }) => fill(spec, { concurrencyPolicy: 'Allow', suspend: false, successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 }),
+  'CSIDriver': ({ spec }) => fill(spec, { attachRequired: true, volumeLifecycleModes: ['Persistent'] }),
+  'DaemonSet': ({ spec }) => fillStrategy(spec, 'updateStrategy', { maxSurge: 0, maxUnavailable: 1 }),
+  'Deployment': ({ spec }) => {
     fill(spec, { replicas: 1, progressDeadlineSeconds: 600 });
     fillStrategy(spec, 'strategy', { maxSurge: '25%', maxUnavailable: '25%' });
   },
-  Job: ({ spec }) => {
+  'Job': ({ spec }) => {
     fill(spec, { completions: spec.parallelism === undefined ? 1 : undefined, parallelism: 1, completionMode: 'NonIndexed', suspend: false });
     [spec.podFailurePolicy?.rules].flat().flatMap((rule) => rule?.onPodConditions).forEach((condition) => fill(condition, { status: 'True' }));
   },
-  NetworkPolicy: ({ spec }) => {
+  'NetworkPolicy': ({ spec }) => {
     fill(spec, { podSelector: {}, policyTypes: spec.egress ? ['Ingress', 'Egress'] : ['Ingress'] });
     [...spec.ingress ?? [], ...spec.egress ?? []].flatMap(({ ports }) => ports).forEach((port) => fill(port, { protocol: 'TCP' }));
   },
-  PersistentVolume: ({ spec }) => fill(spec, { volumeMode: 'Filesystem', persistentVolumeReclaimPolicy: 'Retain' }),
-  PersistentVolumeClaim: ({ spec }) => fill(spec, { volumeMode: 'Filesystem' }),
-  PriorityClass: (object) => fill(object, { preemptionPolicy: 'PreemptLowerPriority' }),
-  RoleBinding: fillBinding,
-  Secret: (secret) => {
+  'PersistentVolume': ({ spec }) => fill(spec, { volumeMode: 'Filesystem', persistentVolumeReclaimPolicy: 'Retain' }),
+  'PersistentVolumeClaim': ({ spec }) => fill(spec, { volumeMode: 'Filesystem' }),
+  'PriorityClass': (object) => fill(object, { preemptionPolicy: 'PreemptLowerPriority' }),
+  'RoleBinding': fillBinding,
+  'Secret': (secret) => {
     const encoded = Object.entries(secret.stringData ?? {}).map(([key, value]) => [key, Buffer.from(String(value)).toString('base64')]);
     const data = Object.entries(secret.data ?? {}).map(([key, value]) => [key, String(value).replace(/[\r\n]/g, '')]);
     Object.assign(secret, { type: secret.type ?? 'Opaque', data: Object.fromEntries([...data, ...encoded]), stringData: undefined });
   },
-  Service: ({ spec }) => {
+  'Service': ({ spec }) => {
     fill(spec, { type: 'ClusterIP', sessionAffinity: 'None', clusterIP: spec.clusterIPs?.[0], ports: [] });
     spec.ports.forEach((port: any) => fill(port, { protocol: 'TCP', targetPort: port.port }));
   },
-  StatefulSet: ({ spec }) => fillStatefulSet(spec),
-  StorageClass: (object) => fill(object, { reclaimPolicy: 'Delete', volumeBindingMode: 'Immediate' }),
+  'StatefulSet': ({ spec }) => fillStatefulSet(spec),
+  'StorageClass': (object) => fill(object, { reclaimPolicy: 'Delete', volumeBindingMode: 'Immediate' }),
 }));
 
 /** Returns a copy of an object as the API server stores it: with defaults, and without empty values. It always has a `spec`, and no `status`. */

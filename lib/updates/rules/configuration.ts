@@ -22,7 +22,8 @@ export function* configuration(update: Update): Iterable<Finding> {
   const [before, after] = [update.before, update.after].map((objects) => ({ providers: providersIn(objects), references: referencesIn(objects) }));
   // a key that leaves `stringData` remains only until the Secret is recreated, so it counts as removed
   for (const { after: object, applied, manifest } of update.changes.filter(({ type }) => type === 'Secret')) {
-    after.providers.set(idOf(object), { object, parts: keysOf(object).filter((key) => keysOf(manifest).includes(key) || !keysOf(applied).includes(key)) });
+    after.providers.set(idOf(object), { object, parts: keysOf(object).filter((key) =>
+      keysOf(manifest).includes(key) || !keysOf(applied).includes(key)) });
   }
   yield* brokenReferences(before, after);
   yield* removedKeys(before, after);

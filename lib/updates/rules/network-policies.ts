@@ -50,7 +50,8 @@ function* isolations(before: Network, after: Network): Iterable<Finding> {
   const running = new Map(before.pods.map((pod) => [pod.id, pod]));
   for (const pod of after.pods.filter(({ id, manifest }) => manifest && running.has(id))) {
     const [old, next] = [before.policiesOf(running.get(pod.id)!), after.policiesOf(pod)];
-    for (const direction of DIRECTIONS.filter((side) => next.some(({ isolates }) => isolates.includes(side)) && !old.some(({ isolates }) => isolates.includes(side)))) {
+    const [wasIsolated, isIsolated] = [old, next].map((policies) => policies.flatMap(({ isolates }) => isolates));
+    for (const direction of DIRECTIONS.filter((side) => isIsolated.includes(side) && !wasIsolated.includes(side))) {
       const details = {
         solution: `allow ${direction === 'egress' ? 'DNS and all its dependencies' : 'all its clients'} in the same apply`,
         commands: [kubectlIn(pod.manifest, 'describe', 'networkpolicies')],

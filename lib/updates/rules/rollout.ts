@@ -76,7 +76,8 @@ function* downtime({ type, before, after }: Change): Iterable<Finding> {
   } else if (type === 'StatefulSet' && replicas === 1) {
     yield finding('pods-stopped', after, 'its only pod stops before the new pod starts', { solution: 'apply in a maintenance window' });
   }
-  const [probed, isProbed] = [before, after].map((workload) => containersOf(podTemplateOf(workload).spec).some(({ readinessProbe }) => readinessProbe));
+  const [probed, isProbed] = [before, after].map((workload) =>
+    containersOf(podTemplateOf(workload).spec).some(({ readinessProbe }) => readinessProbe));
   if (probed && !isProbed) {
     yield finding('readiness-removed', after, 'without a readiness probe, the rollout continues before new pods can serve', { solution: 'keep the readinessProbe' });
   }
@@ -99,10 +100,12 @@ function* obstacles({ type, before, after, status }: Change, update: Update): It
     const claims = (pod: any) => mapsIn(pod.volumes).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
     const isExclusive = (name: string) =>
       update.after.get(idFor('PersistentVolumeClaim', namespaceOf(after), name))?.spec.accessModes?.every((mode: string) => mode.startsWith('ReadWriteOnce'));
-    yield* claims(template.spec).filter((name) => isExclusive(name) && (replicas > 1 || claims(before.spec.template.spec).includes(name))).map((name) =>
+    yield* claims(template.spec).filter((name) =>
+      isExclusive(name) && (replicas > 1 || claims(before.spec.template.spec).includes(name))).map((name) =>
       finding('rollout-blocked', after, `a new pod on another node waits for the ReadWriteOnce claim ${name}`, { solution: 'use one pod with the strategy Recreate, or a StatefulSet' }));
   }
-  const isStuck = status?.updatedReplicas > 0 && status.updateRevision !== status.currentRevision && (status.readyReplicas ?? 0) < before.spec.replicas;
+  const isStuck = status?.updatedReplicas > 0 && status.updateRevision !== status.currentRevision
+    && (status.readyReplicas ?? 0) < before.spec.replicas;
   if (podManagementPolicy === 'OrderedReady' && isStuck) {
     const pod = membersOf(before)[Math.max(0, before.spec.replicas - status.updatedReplicas)];
     yield finding('rollout-blocked', after, 'the previous rollout isn\'t complete, and with OrderedReady, Kubernetes doesn\'t replace a pod that isn\'t ready',

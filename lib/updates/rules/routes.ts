@@ -78,7 +78,8 @@ function* attachments({ type, before, after }: Change): Iterable<Finding> {
       yield detaches(`the name or allowedRoutes of the listener ${old.name} changes`);
     }
   }
-  const loses = (side: string) => mapsIn(before.spec[side]).some((old) => mapsIn(after.spec[side]).every((next) => differences(old, next).length > 0));
+  const loses = (side: string) =>
+    mapsIn(before.spec[side]).some((old) => mapsIn(after.spec[side]).every((next) => differences(old, next).length > 0));
   yield* type === 'ReferenceGrant' && ['from', 'to'].some(loses) ? [detaches('a grant is removed')] : [];
   if (type === 'Ingress' && before.spec.tls && !after.spec.tls) {
     yield finding('port-closed', after, 'tls is removed, so HTTPS clients no longer get its certificate', { severity: 'warning', solution: 'keep tls, unless a load balancer terminates it' });

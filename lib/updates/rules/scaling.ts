@@ -78,7 +78,8 @@ function needsQuorum(statefulSet: KubeObject, objects: ObjectSet): boolean {
 }
 
 function covers(budget: KubeObject, workload: KubeObject): boolean {
-  return namespaceOf(budget) === namespaceOf(workload) && budget.spec.selector && selects(budget.spec.selector, workload.spec.template?.metadata?.labels);
+  return namespaceOf(budget) === namespaceOf(workload)
+    && budget.spec.selector && selects(budget.spec.selector, workload.spec.template?.metadata?.labels);
 }
 
 /** PodDisruptionBudgets that allow no eviction after the update. */

@@ -22,7 +22,8 @@ const CASES = UPDATES.filter(([name, before, after]) => !LEFT_OUT.includes(name)
 
 const asList = (items: object[]) => JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
 const nameOf = (object: any) => `${object.kind.toLowerCase()}/${object.name ?? object.metadata.name}`;
-const objectsWith = (findings: any[], effect: string) => [...new Set(findings.filter((found) => found.effect === effect).map(({ object }) => nameOf(object)))].sort();
+const objectsWith = (findings: any[], effect: string) =>
+  [...new Set(findings.filter((found) => found.effect === effect).map(({ object }) => nameOf(object)))].sort();
 const remove = (objects: object[]) => kubectl([...IN_NAMESPACE, 'delete', '-f', '-', '--ignore-not-found', '--wait=false'], { input: asList(objects) });
 
 async function diffWithCluster(objects: object[], flags: string[]): Promise<any> {

@@ -76,8 +76,12 @@ function instances(declaration: Declaration, valid: any[], depth: number): unkno
     return [...valid, ...generator.props(declaration).flatMap((prop) => inner(prop).map((value) => ({ ...valid[0], [prop.name]: value })))];
   }
   const constants = (declaration.properties ?? []).filter((constant) => constant.static && constant.type.fqn === declaration.fqn);
-  const calls = generator.factories(declaration).map(({ of, name, parameters }) => (parameters.length > 0 ? inner(parameters[0]) : [undefined]).flatMap((first) =>
-    attempted(() => exported(of)[name](first, ...parameters.slice(1).map((other) => other.optional ? undefined : inner(other)[0])))));
+  const calls = generator.factories(declaration).map(({ of, name, parameters }) =>
+    (parameters.length > 0 ? inner(parameters[0]) : [undefined]).flatMap((first) =>
+      attempted(() => exported(of)[name](first, ...parameters.slice(1).map((other) => other.optional ? undefined : inner(other)[0])))));
   // one value of each factory first
-  return [...constants.map(({ name }) => exported(declaration)[name]), ...calls.flatMap((values) => values.slice(0, 1)), ...calls.flatMap((values) => values.slice(1))];
+  return [
+    ...constants.map(({ name }) => exported(declaration)[name]),
+    ...calls.flatMap((values) => values.slice(0, 1)), ...calls.flatMap((values) => values.slice(1)),
+  ];
 }

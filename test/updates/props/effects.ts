@@ -50,7 +50,8 @@ export function allProps(): Prop[] {
 export function effectOf(subject: Prop): string {
   const depth = ({ path }: Usage) => path.split(/[.[]/).length;
   const usages = usagesOf(subject.struct).sort((a, b) => depth(a) - depth(b));
-  const firstEffect = (places: Usage[]) => places.slice(0, MAX_USAGES).reduce<string | undefined>((found, usage) => found ?? effectAt(usage, subject), undefined);
+  const firstEffect = (places: Usage[]) =>
+    places.slice(0, MAX_USAGES).reduce<string | undefined>((found, usage) => found ?? effectAt(usage, subject), undefined);
   const groupsByEffect = new Map<string | undefined, string[]>();
   for (const [group, pattern] of GROUPS) {
     const effect = firstEffect(usages.filter(({ path }) => pattern.test(path)));

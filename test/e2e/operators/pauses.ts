@@ -22,6 +22,7 @@ export const MORE_MEMORY_MI = 1536;
 /** Deletes the primary and updates all members under load, and prints the pauses of writes. Guarantee: no acknowledged row is lost. */
 export async function measurePauses(database: Compared): Promise<void> {
   const ledger = await Ledger.open(database.ledger);
+  const pauses: number[] = [];
   const measure = async (label: string, fault: (primary: KubeObject) => Promise<unknown>): Promise<void> => {
     const before = await database.healthyPrimary();
     await ledger.steady();
@@ -32,7 +33,7 @@ export async function measurePauses(database: Compared): Promise<void> {
     await ledger.waitForWrites();
     const { service, members } = await ledger.gap();
     print(database.point, `${label}: primary ${before.metadata.name}, then ${after.metadata.name}; gap ${service.toFixed(1)} s, ${database.secondLoad} ${members.toFixed(1)} s`);
-    expect(Math.max(service, members)).toBeLessThan(LONGEST_PAUSE_SECONDS);
+    pauses.push(service, members);
   };
   try {
     for (let i = 0; i < repeats(3); i++) {
@@ -48,6 +49,8 @@ export async function measurePauses(database: Compared): Promise<void> {
     const rows = await ledger.verify();
     print(database.point, rowSummary(rows));
     expectNoLoss(rows);
+    // last, so that a slow failover doesn't hide lost rows
+    expect(Math.max(...pauses)).toBeLessThan(LONGEST_PAUSE_SECONDS);
   } finally {
     await ledger.close();
   }

@@ -1,3 +1,4 @@
+import { analyzeUpdate } from '../../lib/updates';
 import { breakingChanges } from './breaking-changes';
 import { CORRECTION, corrected } from './corrections';
 import { Project } from './project';
@@ -40,6 +41,12 @@ describe.each(RELEASES)('programs written against %s', (release) => {
     expect(Object.values(released[entryPoint].manifests).flat()).not.toEqual([]);
     expect(current[entryPoint].error).toBeUndefined();
     expect(changesOf(entryPoint).filter((change) => ![...deliberate, CORRECTION].some((pattern) => pattern.test(change)))).toEqual([]);
+  });
+
+  test('are applied over their released output without a rejected object, and without a risk for data or a quorum', () => {
+    const findings = programs.entryPoints.flatMap((entryPoint) => Object.entries(released[entryPoint].manifests).flatMap(([file, objects]) =>
+      analyzeUpdate(objects, current[entryPoint].manifests[file] ?? []).findings));
+    expect(findings.filter(({ effect }) => ['rejected', 'data-loss', 'quorum-loss'].includes(effect))).toEqual([]);
   });
 
   test('show each deliberate change', () => {

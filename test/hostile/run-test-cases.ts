@@ -19,6 +19,8 @@ const STRIDE_COVERED = STRIDE === 1 ? 1 : 8 * STRIDE - 1;
  * local paths, templates, the extensions that an image has, and facts of an engine that the test has no client or controller for.
  */
 const NOT_RENDERED = /FileSource\.local|compose\(template\)|\.noSecrets|Connection\.(external|pods)\(props\)\.host|\.cpu(Limit)?$|options\.env\[\]|\.restartFor$|\.readAnew|\.reloadable|\.reservedConfigMaps|\.clientEntries|\.connections|\.panels|\.userName$|\.storage\.drivers|\.minCpuFor|Image\.of\(options\)\.extensions\[\]|ClusterFacts\./;
+/** The same for the keys of a Secret that is used whole, a path that is split, millicores, and controllers that the test has no route or target for. */
+const NOT_RENDERED_HERE = /nodePublishSecret=.*\(keys\)|^CloudNativePgDatabase\.(backup|restoreFrom)\.path$|\.(min|max)Cpu$|eventScaling\.keda=|\(facts\)\.(gateway|ingress)Controller=/;
 
 export const api = assembly();
 const testCases = new TestCases(api);
@@ -183,7 +185,8 @@ export function testMethods(): void {
 
 function check(list: TestCase[], build: (value: any) => (chart: any) => unknown): string[] {
   return list.filter(({ covered }, i) => i % (covered ? STRIDE_COVERED : STRIDE) === 0).flatMap(({ path, hostile, make }, i) => {
-    const wrong = problemWith(build(make()), hostile, !NOT_RENDERED.test(path), STRIDE === 1 ? APPS : [APPS[i % APPS.length]]);
+    const isRendered = !NOT_RENDERED.test(path) && !NOT_RENDERED_HERE.test(path);
+    const wrong = problemWith(build(make()), hostile, isRendered, STRIDE === 1 ? APPS : [APPS[i % APPS.length]]);
     return wrong === undefined ? [] : [`${path} given ${describeValue(hostile)}: ${wrong}`];
   });
 }

@@ -8,6 +8,8 @@ const { PythonVisitor, SnippetParameters, SnippetTranslator } = require('jsii-ro
 export const EXAMPLE = /^```ts\n([\s\S]*?)^```$/gm;
 /** Whole programs, and syntax that rosetta doesn't translate: functions, classes, spreads, loops, methods of arrays and JavaScript's globals. */
 const UNTRANSLATABLE = /^import |=>|\.\.\.|^\s*(export )?(class|function|for|if) |\.(join|repeat)\(|\b(JSON|Date|process|__dirname)\b/m;
+/** What rosetta translates wrongly: untyped manifests, a list of structs as an argument, strings of several lines, and conditional expressions. */
+const MISTRANSLATED = /new ApiObject\(|\.merge\(|\(\[\s*\{|^[^`\n]*`[^`\n]*$|\s\? /m;
 
 const namesIn = (assembly) => Object.values(JSON.parse(read(assembly)).types).map(({ name }) => name).sort();
 const OURS = namesIn('.jsii');
@@ -35,7 +37,7 @@ function toPython(sources) {
 /** The examples that exist in both languages. They can use `chart`, the database `orders` and the web app `api`. */
 export function translatedExamples() {
   const examples = PAGES.flatMap((page) => [...page.text.matchAll(EXAMPLE)].map(([, typescript]) => ({ page, typescript })))
-    .filter(({ typescript }) => !UNTRANSLATABLE.test(typescript));
+    .filter(({ typescript }) => !UNTRANSLATABLE.test(typescript) && !MISTRANSLATED.test(typescript));
   const python = toPython(examples.map(({ typescript }) => typescript));
   return examples.map((example, i) => ({ ...example, python: python[i] }));
 }

@@ -171,7 +171,8 @@ describe('a member with full caches stays within its memory', () => {
   });
 
   test('by smaller buffers below 2 GiB, unless parameters set them', () => {
-    const logBuffer = (size: number, parameters = {}) => settings({ resources: { memory: Size.mebibytes(size) } }, { parameters }).innodb_log_buffer_size;
+    const logBuffer = (size: number, parameters = {}) =>
+      settings({ resources: { memory: Size.mebibytes(size) } }, { parameters }).innodb_log_buffer_size;
     expect([logBuffer(2047), logBuffer(2048), logBuffer(1024, { innodb_log_buffer_size: '32M' })]).toEqual(['16M', undefined, '32M']);
   });
 });

@@ -30,7 +30,7 @@ describe.each(Object.entries(ENGINES))('engine of the end-to-end tests: %s', (_n
   test('allows connections from the load, and applies the changes of mutation tests', () => {
     const policies = objects.filter(({ kind, spec }) => kind === 'NetworkPolicy' && JSON.stringify(spec).includes(JSON.stringify(LOAD_LABELS)));
     expect(policies.map(({ metadata }) => metadata.name)).toContain(engine.cluster);
-    expect(engine.synth({ change: (object) => { object.metadata.labels = { changed: 'yes' }; } })).toContain('changed: yes');
+    expect(engine.synth({ change: (object) => { object.metadata.labels = { changed: 'yes' }; } })).toContain('changed: "yes"');
   });
 
   test('has a driver, and its last change restores the defaults', () => {

@@ -46,7 +46,9 @@ describe.each(RELEASES)('programs written against %s', (release) => {
   test('are applied over their released output without a rejected object, and without a risk for data or a quorum', () => {
     const findings = programs.entryPoints.flatMap((entryPoint) => Object.entries(released[entryPoint].manifests).flatMap(([file, objects]) =>
       analyzeUpdate(objects, current[entryPoint].manifests[file] ?? []).findings));
-    expect(findings.filter(({ effect }) => ['rejected', 'data-loss', 'quorum-loss'].includes(effect))).toEqual([]);
+    const risks = findings.filter(({ effect }) => ['rejected', 'data-loss', 'quorum-loss'].includes(effect));
+    // an upgrade may restart pods, which empties the in-memory cache of podinfo
+    expect(risks.filter(({ object, message }) => object.metadata.name !== 'cache' || !message.includes('has no persistent volume'))).toEqual([]);
   });
 
   test('show each deliberate change', () => {

@@ -19,7 +19,7 @@ const STRIDE_COVERED = STRIDE === 1 ? 1 : 8 * STRIDE - 1;
  * local paths, templates, the extensions that an image has, and facts of an engine that the test has no client or controller for.
  */
 const NOT_RENDERED = /FileSource\.local|compose\(template\)|\.noSecrets|Connection\.(external|pods)\(props\)\.host|\.cpu(Limit)?$|options\.env\[\]|\.restartFor$|\.readAnew|\.reloadable|\.reservedConfigMaps|\.clientEntries|\.connections|\.panels|\.userName$|\.storage\.drivers|\.minCpuFor|Image\.of\(options\)\.extensions\[\]|ClusterFacts\./;
-/** The same for the keys of a Secret that is used whole, a path that is split, millicores, and controllers that the test has no route or target for. */
+/** The same for the keys of a Secret that is used whole, a path that is split, millicores, and controllers without a route or target. */
 const NOT_RENDERED_HERE = /nodePublishSecret=.*\(keys\)|^CloudNativePgDatabase\.(backup|restoreFrom)\.path$|\.(min|max)Cpu$|eventScaling\.keda=|\(facts\)\.(gateway|ingress)Controller=/;
 
 export const api = assembly();

@@ -95,7 +95,8 @@ export function manifests(app: App): any[] {
 
 /** Throws unless both apps render the same YAML, except fields that the generated classes lack; returns the number of objects. */
 export function checkSame(one: App, other: App): number {
-  const [a, b] = [one, other].map((app) => manifests(app).map((manifest) => Yaml.stringify(without(manifest))));
+  const sorted = (manifest: object) => Object.fromEntries(Object.entries(manifest).sort(([x], [y]) => x < y ? -1 : 1));
+  const [a, b] = [one, other].map((app) => manifests(app).map((manifest) => Yaml.stringify(sorted(without(manifest)))));
   const different = a.findIndex((yaml, i) => yaml !== b[i]);
   if (a.length !== b.length || different >= 0) {
     throw new Error(`the baseline has ${b.length} objects of ${a.length}, and differs in:\n${a[different]}\n---\n${b[different]}`);

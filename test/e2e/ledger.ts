@@ -14,23 +14,7 @@ export interface Gap {
 }
 
 /** The result of both loads: see `HistoryReport`. */
-export interface Rows {
-  readonly acked: number;
-  /** Acknowledged and missing. */
-  readonly lost: number;
-  /** Sent, with an unknown result. */
-  readonly unknown: number;
-  readonly unknownPresent: number;
-  /** Present, although they were never sent or were rejected. */
-  readonly unexpected: number;
-  /** For messages: duplicates, and messages that arrived after a later one of the same publisher. */
-  readonly duplicates?: number;
-  readonly outOfOrder?: number;
-  /** Ids of lost and unexpected rows. */
-  readonly examples: string[];
-  /** Why the run is inconclusive. */
-  readonly inconclusive?: string;
-}
+export type Rows = Pick<HistoryReport, 'acked' | 'lost' | 'unknown' | 'unknownPresent' | 'unexpected' | 'duplicates' | 'outOfOrder' | 'examples' | 'inconclusive'>;
 
 /** The longest time between two acknowledged rows while the load is undisturbed. */
 const UNDISTURBED_MS = 500;

@@ -11,6 +11,9 @@ const relativePath = (entry, path) => `./${relative(dirname(entry), path).replac
 /** Node.js finds the names for `import` in the text of a CommonJS file, and misses getters that esbuild has wrapped. */
 const withPlainExports = (text) => text.replace(/^Object\.defineProperty\(exports, "(\w+)", .*\n +return ([\w.]+);\n.*$/gm, 'exports.$1 = $2;');
 
+/** One other character, such as in a comment, doubles the size of the source in memory, and slows its parsing. */
+const inAscii = (text) => text.replace(/[\u0080-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 /** Modules read programs relative to their own folder, and all entry points share one copy of the library. */
 const keepPaths = (entry) => ({
   name: 'keep-paths',
@@ -59,7 +62,7 @@ const entries = [...Object.values(own.bin ?? {}), ...Object.values(own.exports).
 const results = await Promise.all([...new Set(entries)].map(bundle));
 readdirSync('build', { recursive: true }).filter((file) => file.endsWith('.js')).forEach((file) => rmSync(join('build', file)));
 for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
-  writeFileSync(path, withPlainExports(text), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  writeFileSync(path, inAscii(withPlainExports(text)), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
 
 const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));

@@ -34,7 +34,12 @@ export default tseslint.config(
   {
     files: ['lib/**/*.ts'],
     plugins: { local: { rules: { documented } } },
-    rules: { 'local/documented': 'error' },
+    rules: {
+      'local/documented': 'error',
+      '@typescript-eslint/no-restricted-imports': ['error', {
+        paths: [{ name: 'cdk8s-plus-28', allowTypeImports: true, message: 'It is slow to load: use Kube, quantity() and intOrString().' }],
+      }],
+    },
   },
   { files: ['**/*.{js,mjs}'], languageOptions: { globals: globals.node } },
   { files: ['apps/*/frontend/**/*.js', 'docs/site/site.test.mjs', 'docs/site/.vitepress/theme/*.mjs'], languageOptions: { globals: globals.browser } },

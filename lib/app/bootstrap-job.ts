@@ -87,7 +87,7 @@ export class BootstrapJob extends Construct implements IWorkload {
     Names.of(this).claim(this, { kind: 'core/ConfigMap', name: marker, creator: 'a Job creates' });
     const { user, ...groups } = resolveSecurity(scope, 'security', undefined);
     const data = { ...commonPrograms(), 'launch_once.py': script(join(__dirname, 'programs'), 'launch_once.py') };
-    const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, () => ({ data })));
+    const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, { data }));
     const deadlineSeconds = Math.min(run.deadlineSeconds + LAUNCH_SECONDS, MAX_INT32);
     const rules = [failOnExit([PROGRAM_FAILED])];
     const launcher = new JobWorkload(scope, 'Workload', {

@@ -1,6 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
+import { isUnmodified } from '../manifest';
 import { MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, undefinedReferences } from '../pod';
 import { templateOf } from '../workload';
 import type { ProgramProps } from './program-props';
@@ -26,7 +27,10 @@ export function checkReferences(scope: Construct, pod: PodTemplate, object: ApiO
   scope.node.addValidation({
     validate: () => {
       const names = pod.references;
-      const { initContainers = [], containers = [] } = (names.length > 0 && templateOf(object.toJson())?.spec) || {};
+      if (names.length === 0 || (isUnmodified(object) && pod.definesItsReferences)) {
+        return [];
+      }
+      const { initContainers = [], containers = [] } = templateOf(object.toJson())?.spec ?? {};
       return [...initContainers, ...containers].flatMap((container) => undefinedReferences(scope, container, names));
     },
   });

@@ -1,10 +1,10 @@
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { SharedPrograms, emitVersionedFiles, referenceTo } from '../config';
 import { Labels } from '../core';
-import { emit } from '../manifest';
+import { Kube, emit } from '../manifest';
 import { ImagePull, Metadata, PodTemplate, Probe, Scheduling, Security, resolveSecurity } from '../pod';
 import { SNAPSHOT_GROUP, snapshotSuffix } from '../storage';
 import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, commonPrograms, memberNames } from '../workload';
@@ -59,7 +59,7 @@ export class SnapshotJob extends Construct {
     this.status = `${name}-backup-status`;
     if (!hasStatus) {
       // without `data`, so that an apply keeps the results
-      emit(this, 'Status', k8s.KubeConfigMap, { metadata: { name: this.status, labels: this.labelsOf('backup').all }, props: {}, fields: ['data'] });
+      emit(this, 'Status', Kube.ConfigMap, { metadata: { name: this.status, labels: this.labelsOf('backup').all }, props: {}, fields: ['data'] });
     }
     this.cronJob = this.emitBackup(new Construct(this, 'backup'));
     if (drill !== undefined) {
@@ -153,7 +153,7 @@ export class SnapshotJob extends Construct {
   private mountPrograms(scope: Construct, pod: PodTemplate, settings: object): void {
     const [{ name }, { id }] = [this.props, scope.node];
     const data = { 'settings.json': `${JSON.stringify({ name, ...settings }, undefined, 2)}\n` };
-    const configMap = emitVersionedFiles(scope, 'ConfigMap', { name: `${name}-${id}`, labels: this.labelsOf(id).all }, () => ({ data }));
+    const configMap = emitVersionedFiles(scope, 'ConfigMap', { name: `${name}-${id}`, labels: this.labelsOf(id).all }, { data });
     const sources = [{ configMap: referenceTo(configMap) }, ...this.programs];
     pod.addVolume({ name: 'backup', projected: { sources } }, { volume: 'backup', path: MOUNT_PATH, readOnly: true });
   }

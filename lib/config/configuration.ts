@@ -2,6 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Labels, digest } from '../core';
+import { fieldsOf } from '../manifest';
 import type { AppSecret } from './app-secret';
 import { EXECUTABLE } from './file-options';
 import { FileContent, FileSource } from './file-source';
@@ -77,7 +78,7 @@ export class Configuration {
     check.that(twice === undefined, `${prefix}the variable ${twice?.name} is set twice, by env, variables or a part of a composed one: use another name`);
     if (this.files.some(({ configMap }) => configMap !== undefined)) {
       const { data, binaryData } = this;
-      this.versioned = hasFixedName ? undefined : emitVersionedFiles(scope, id, { name, labels: labels.all }, () => ({ data, binaryData }));
+      this.versioned = hasFixedName ? undefined : emitVersionedFiles(scope, id, { name, labels: labels.all }, { data, binaryData });
       this.configMap = this.annotated(this.versioned ?? emitFiles(scope, id, name, labels, data, binaryData));
     }
   }
@@ -86,7 +87,7 @@ export class Configuration {
   public versionedConfigMap(): ApiObject {
     const { name, labels } = this.options;
     return this.versioned
-      ??= this.annotated(emitVersionedFiles(this.scope, 'VersionedFiles', { name, labels: labels.all }, () => this.configMap!.toJson()));
+      ??= this.annotated(emitVersionedFiles(this.scope, 'VersionedFiles', { name, labels: labels.all }, this.configMap!));
   }
 
   /** The digest of the ConfigMap's content, including patches. */
@@ -94,7 +95,7 @@ export class Configuration {
     if (this.configMap === undefined) {
       return undefined;
     }
-    const { data, binaryData } = this.configMap.toJson();
+    const { data, binaryData } = fieldsOf(this.configMap);
     return digest([data, binaryData]);
   }
 

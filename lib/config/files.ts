@@ -1,8 +1,9 @@
-import type { ApiObject, ApiObjectMetadata } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import { ApiObject } from 'cdk8s';
+import type { ApiObjectMetadata } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Labels, digest } from '../core';
-import { emit } from '../manifest';
+import { Kube, emit, fieldsOf, isUnmodified } from '../manifest';
 
 /** The contents of files, by their names. */
 export interface Files {
@@ -30,25 +31,41 @@ const NOT_PRUNED = {
 /** The annotation that keeps Flux from replacing `${VAR}` in an object, with the value `disabled`. */
 export const FLUX_SUBSTITUTE = 'kustomize.toolkit.fluxcd.io/substitute';
 
+/** For each ConfigMap that follows the content of another one, that other one. */
+const SOURCES = new WeakMap<ApiObject, ApiObject>();
+
 /** Creates a ConfigMap with a fixed name. Changes reach running pods. */
 export function emitFiles(scope: Construct, id: string, name: string, labels: Labels, data: Files, binaryData: Files = {}): ApiObject {
   const props = withoutEmpty({ data, binaryData });
-  return emit(scope, id, k8s.KubeConfigMap, { metadata: { name, labels: labels.all }, props, fields: Object.keys(props) });
+  return emit(scope, id, Kube.ConfigMap, { metadata: { name, labels: labels.all }, props, fields: Object.keys(props) });
 }
 
-/** Creates an immutable ConfigMap whose name ends with a digest of its content, patches included. Pods keep the files that they started with. */
-export function emitVersionedFiles(scope: Construct, id: string, metadata: ApiObjectMetadata, content: () => ConfigMapContent): ApiObject {
+/**
+ * Creates an immutable ConfigMap whose name ends with a digest of its content, patches included. Pods keep the files that they started with.
+ * `source`: the content, or another ConfigMap whose content it follows.
+ */
+export function emitVersionedFiles(scope: Construct, id: string, metadata: ApiObjectMetadata, source: ConfigMapContent | ApiObject): ApiObject {
+  const content = (): ConfigMapContent => ApiObject.isApiObject(source) ? fieldsOf(source) : source;
   const nameOf = (files: ConfigMapContent): string => `${metadata.name}-${digest(withoutEmpty(files))}`;
   const name = nameOf(content());
-  return emit(scope, id, k8s.KubeConfigMap, {
+  const configMap: ApiObject = emit(scope, id, Kube.ConfigMap, {
     metadata: { name, labels: { ...metadata.labels, [VERSIONED]: 'true' }, annotations: { ...metadata.annotations, ...NOT_PRUNED } },
     props: () => withoutEmpty(content()),
     fields: ['data', 'binaryData'],
     // a name that a patch sets doesn't follow the content, so that ConfigMap has to remain mutable
     afterPatches: ({ apiVersion, kind, metadata: patched, ...fields }) => patched.name === name
-      ? { apiVersion, kind, metadata: { ...patched, name: nameOf(fields) }, immutable: true, ...fields }
+      ? { apiVersion, kind, metadata: { ...patched, name: keepsName(configMap) ? name : nameOf(fields) }, immutable: true, ...fields }
       : { apiVersion, kind, metadata: patched, ...fields },
   });
+  if (ApiObject.isApiObject(source)) {
+    SOURCES.set(configMap, source);
+  }
+  return configMap;
+}
+
+/** Whether a ConfigMap is certain to be rendered with the name that it was created with. */
+function keepsName(configMap: ApiObject): boolean {
+  return isUnmodified(configMap) && isUnmodified(SOURCES.get(configMap) ?? configMap);
 }
 
 /** Refers to a ConfigMap in a volume. Its name is read at synthesis, because patches can change it. */
@@ -56,7 +73,7 @@ export function referenceTo(configMap: ApiObject, items?: k8s.KeyToPath[]): k8s.
   return {
     items,
     get name(): string {
-      return configMap.toJson().metadata.name;
+      return keepsName(configMap) ? configMap.name : configMap.toJson().metadata.name;
     },
   };
 }

@@ -46,11 +46,8 @@ const OPTION = /^--?([A-Za-z][\w.-]*)$/;
 /** Configuration files. In source code, `name=value` rarely assigns a literal secret. */
 const SETTINGS = /\.(env|ini|conf|cfg|cnf|properties|ya?ml|json|toml)$/i;
 
-const PROGRAM = /\.(py|sh)$/i;
 /** A part of every name that `SECRET` matches: strings without it are skipped. */
 const HINT = /pass|pwd|secret|token|credential|key/i;
-/** A cache of scripts without findings: all databases of an app have the same scripts. */
-const CLEAN = new Set<string>();
 
 /** Names that look like those of secrets, and the reason why each holds none. */
 export interface NoSecrets {
@@ -110,16 +107,9 @@ export class PlainText {
 
   /** Checks a file. `what`: its name in error messages, which ends with its path. */
   public file(what: string, text: string): void {
-    const isProgram = PROGRAM.test(what);
-    if (isProgram && CLEAN.has(text)) {
-      return;
-    }
     const { isValid, get } = attempt(() => this.content(what, text));
     if (!this.isExemptFile(what) && !isValid) {
       get();
-    }
-    if (isProgram && Object.keys(this.noSecrets).length === 0) {
-      CLEAN.add(text);
     }
   }
 
@@ -179,7 +169,7 @@ export class PlainText {
 
   /** `text`: a command line, or a string that may contain one. */
   private logins(what: string, name: string, text: string): void {
-    const passwords = LOGINS.flatMap((login) => login.exec(text)?.[1] ?? []).filter((password) => !HARMLESS.test(password));
+    const passwords = LOGINS.map((login) => login.exec(text)?.[1]).filter((password) => password !== undefined && !HARMLESS.test(password));
     this.check.that(passwords.length === 0 || this.isExempt(name), `${what} gives a program a password, which ${this.wayOut}`);
   }
 

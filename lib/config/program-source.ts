@@ -1,7 +1,9 @@
-import { readFileSync } from 'fs';
+import { existsSync, readFileSync, readdirSync } from 'fs';
+import { memoize } from '../core';
+import type { Files } from './files';
 
-/** The programs that were read, by their paths. */
-const PROGRAMS = new Map<string, string>();
+/** The contents of the programs that were read. */
+const PROGRAMS = new Set<string>();
 
 /** A string, a comment, an escaped line break, a bracket, a line break, or a run of other characters. */
 const PYTHON_TOKEN = /"""(?:\\.|[^\\])*?"""|'''(?:\\.|[^\\])*?'''|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|#[^\n]*|\\\n|[()[\]{}\n]|[^"'#\\()[\]{}\n]+/gs;
@@ -10,17 +12,25 @@ const SHELL_COMMENT = /^((?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^'"\\])*?)(?:^|\s)#(?
 
 /** Returns one of the library's programs without comments, docstrings and empty lines: rewording them changes no manifest. */
 export function script(folder: string, file: string): string {
-  const path = `${folder}/${file}`;
-  if (!PROGRAMS.has(path)) {
-    const source = readFileSync(path, 'utf8').replace(/\r\n/g, '\n');
-    PROGRAMS.set(path, file.endsWith('.py') ? stripPython(source) : stripShell(source));
-  }
-  return PROGRAMS.get(path)!;
+  return readProgram(`${folder}/${file}`);
 }
+
+/** Like `script`, for all programs of a folder, by file name. A missing folder has none. */
+export const scriptsIn = memoize((folder): Files => {
+  const files = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.py') || file.endsWith('.sh')) : [];
+  return Object.freeze(Object.fromEntries(files.map((file) => [file, script(folder, file)])));
+});
+
+const readProgram = memoize((path) => {
+  const source = readFileSync(path, 'utf8').replace(/\r\n/g, '\n');
+  const program = path.endsWith('.py') ? stripPython(source) : stripShell(source);
+  PROGRAMS.add(program);
+  return program;
+});
 
 /** Whether a file is one of the library's programs, and so the same for all databases and brokers. */
 export function isLibraryProgram(content: string): boolean {
-  return [...PROGRAMS.values()].includes(content);
+  return PROGRAMS.has(content);
 }
 
 /** Removes comments, docstrings and empty lines. A body that is only a docstring becomes `pass`. */

@@ -44,11 +44,11 @@ export class SharedPrograms {
 
   private configMapOf(process: string, data: Files): ApiObject {
     const chart = Chart.of(this.scope);
-    const scope = chart.node.tryFindChild(ID) ?? lastInChart(chart);
+    const scope = chart.node.tryFindChild(ID) ?? new Construct(chart, ID);
     const id = `${this.product}-${process}-${digest(data)}`;
     const shared = scope.node.tryFindChild(id) as SharedScope | undefined ?? new SharedScope(scope, id);
     shared.users.push(this.scope);
-    return shared.node.defaultChild as ApiObject | undefined ?? this.emitConfigMap(shared, process, data);
+    return shared.node.defaultChild as ApiObject | undefined ?? lastInChart(this.emitConfigMap(shared, process, data), scope);
   }
 
   private emitConfigMap(scope: Construct, process: string, data: Files): ApiObject {
@@ -66,7 +66,7 @@ export class SharedPrograms {
         ...(isLabelValue(id) ? { 'app.kubernetes.io/part-of': id } : {}),
       },
       annotations: { 'about.cdk8s-patterns/programs': about, ...FIRST_WAVE, ...hasVariables && { [FLUX_SUBSTITUTE]: 'disabled' } },
-    }, () => ({ data }));
+    }, { data });
   }
 }
 
@@ -83,15 +83,18 @@ export function splitPrograms(files: Files): { readonly programs: Files; readonl
   return { programs: where(true), others: where(false) };
 }
 
-/** Creates a scope that depends on all other objects of the chart, also on those that are added later, so cdk8s writes its objects last. */
-function lastInChart(chart: Chart): Construct {
-  const scope = new Construct(chart, ID);
-  const otherObjects = {};
-  Dependable.implement(otherObjects, {
+/**
+ * Makes cdk8s write the ConfigMaps of a scope last, also after objects that are added later. Only the first one depends on the rest of the chart,
+ * because dependencies are slow: the others follow it in the order of the tree.
+ */
+function lastInChart(configMap: ApiObject, scope: IConstruct): ApiObject {
+  const restOfChart = {};
+  Dependable.implement(restOfChart, {
     get dependencyRoots(): IConstruct[] {
-      return chart.node.findAll().filter((node) => ApiObject.isApiObject(node) && !node.node.scopes.includes(scope) && Chart.of(node) === chart);
+      const isFirst = scope.node.findAll().find(ApiObject.isApiObject) === configMap;
+      return isFirst ? configMap.chart.node.children.filter((child) => child !== scope && !Chart.isChart(child)) : [];
     },
   });
-  scope.node.addDependency(otherObjects);
-  return scope;
+  configMap.node.addDependency(restOfChart);
+  return configMap;
 }

@@ -1,6 +1,6 @@
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, copyOf, quote } from '../core';
+import { Check, copyOf, quantity, quote } from '../core';
 import { AppSecret, useSecret } from './app-secret';
 import { escapeReferences } from './expansion';
 import type { PlainText } from './plain-text';
@@ -97,7 +97,7 @@ export class Variable {
       check.given(`${prop}: the field`, field, 'use one such as ResourceField.MEMORY_LIMIT');
       check.oneOf(`${prop}: the field`, field, Object.values(ResourceField));
       check.oneOf(`${prop}: the divisor`, divisor, field.endsWith('.cpu') ? CPU_DIVISORS : SIZE_DIVISORS);
-      return [{ name, valueFrom: { resourceFieldRef: { resource: field, divisor: k8s.Quantity.fromString(divisor) } } }];
+      return [{ name, valueFrom: { resourceFieldRef: { resource: field, divisor: quantity(divisor) } } }];
     });
   }
 

@@ -1,7 +1,7 @@
 import { SizeRoundingBehavior } from 'cdk8s';
 import type { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { isIP } from 'net';
+import { isIPv4 } from 'net';
 import { copyOf, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
 import { quote } from './quote';
@@ -199,7 +199,7 @@ export class Check {
   /** A fully qualified host name, possibly with a wildcard as its first label. */
   public host(prop: string, value: string): void {
     const labels = typeof value === 'string' ? value.replace(/^\*\./, '').split('.') : [];
-    this.that(typeof value === 'string' && value.length <= 253 && value.includes('.') && isIP(value) === 0
+    this.that(typeof value === 'string' && value.length <= 253 && value.includes('.') && !isIPv4(value)
       && labels.every((label) => label.length <= 63 && DNS_SUBDOMAIN.test(label)),
     () => `${prop} must be a host name such as 'shop.example.com', got ${quote(value)}`);
   }
@@ -278,14 +278,14 @@ export class Check {
     this.that(!/[^\S ]| $/.test(value), () => `${prop} must not have line breaks, tabs or a space at its end, got ${quote(value)}: leave them out`);
     this.unambiguousPath(prop, value);
     this.that(value !== '/' && !value.endsWith('/') && !value.includes(':') && !/\/\.\.?(\/|$)/.test(value),
-      `${prop} must be a path in a container such as '/etc/app/app.ini', without ':' and without '/' at its end, got ${quote(value)}`);
-    this.that(!SYSTEM_PATH.test(value), `${prop} is a reserved system path, got ${quote(value)}: use another path`);
+      () => `${prop} must be a path in a container such as '/etc/app/app.ini', without ':' and without '/' at its end, got ${quote(value)}`);
+    this.that(!SYSTEM_PATH.test(value), () => `${prop} is a reserved system path, got ${quote(value)}: use another path`);
   }
 
   /** A key of a ConfigMap or a Secret. */
   public dataKey(prop: string, value: string): void {
     this.that(typeof value === 'string' && value.length <= 253 && /^[-._a-zA-Z0-9]+$/.test(value) && !/^\.\.?$|^\.\./.test(value),
-      `${prop} must be a key of letters, digits, '-', '_' and '.', got ${quote(value)}`);
+      () => `${prop} must be a key of letters, digits, '-', '_' and '.', got ${quote(value)}`);
   }
 
   /** A path without empty, relative or encoded segments. */

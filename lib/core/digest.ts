@@ -1,4 +1,5 @@
 import { createHash } from 'crypto';
+import { memoize } from './memoize';
 import { inOrder } from './tidy';
 
 /** The pod annotation with the digest of the configuration: a change of the content causes a rollout. */
@@ -11,15 +12,9 @@ export function digest(content: unknown): string {
   return `d${createHash('sha256').update(JSON.stringify(content, sorted)).digest('hex').slice(0, 9)}`;
 }
 
-/** Hashes of long strings, cached because many objects contain the same programs. */
-const HASHES = new Map<string, string>();
+/** Longer strings are hashed by themselves, and only once, because many objects contain the same programs. */
 const MIN_CACHED_LENGTH = 1000;
-
-function cachedHash(text: string): string {
-  const known = HASHES.get(text) ?? createHash('sha256').update(text).digest('hex');
-  HASHES.set(text, known);
-  return known;
-}
+const cachedHash = memoize((text) => createHash('sha256').update(text).digest('hex'));
 
 function sorted(_: string, value: any): unknown {
   if (typeof value === 'string' && value.length > MIN_CACHED_LENGTH) {

@@ -99,7 +99,7 @@ export class Labels {
     const ofChart = ['partOf defaults to the chart\'s id, and', ': give partOf'];
     for (const [key, value] of Object.entries(labels)) {
       const [what, wayOut = ''] = key !== PART_OF ? [`label ${key}`] : props.partOf === undefined ? ofChart : ['partOf'];
-      check.that(isLabelValue(value) && value !== '', `${what} must have at most 63 letters, digits, '-', '_' and '.', got ${quote(value)}${wayOut}`);
+      check.that(isLabelValue(value) && value !== '', () => `${what} must have at most 63 letters, digits, '-', '_' and '.', got ${quote(value)}${wayOut}`);
     }
     check.labels('extra', props.extra ?? {});
     for (const [key, value] of Object.entries(props.extra ?? {})) {

@@ -1,5 +1,6 @@
 import type { Size } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
+import { quantity } from './scalars';
 
 const UNITS = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi'];
 
@@ -14,16 +15,16 @@ export function sizeQuantity(size: Size): k8s.Quantity {
     amount /= 1024;
     unit += 1;
   }
-  return k8s.Quantity.fromString(`${amount}${UNITS[unit]}`);
+  return quantity(`${amount}${UNITS[unit]}`);
 }
 
 /** Returns CPU in the canonical form of the API server: `2`, or `500m` for 0.5. */
 export function cpuQuantity(cpu: string): k8s.Quantity {
   const rounded = Math.max(1, Math.round(millicores(cpu)));
-  return k8s.Quantity.fromString(rounded % 1000 === 0 ? String(rounded / 1000) : `${rounded}m`);
+  return quantity(rounded % 1000 === 0 ? String(rounded / 1000) : `${rounded}m`);
 }
 
 /** Converts a valid CPU quantity to millicores. */
-export function millicores(quantity: string): number {
-  return quantity.endsWith('m') ? Number.parseFloat(quantity) : Number.parseFloat(quantity) * 1000;
+export function millicores(cpu: string): number {
+  return cpu.endsWith('m') ? Number.parseFloat(cpu) : Number.parseFloat(cpu) * 1000;
 }

@@ -1,4 +1,4 @@
-import { k8s } from 'cdk8s-plus-28';
+import { isScalar } from './scalars';
 
 /**
  * Returns a copy with sorted keys and without `null` and `undefined`, as cdk8s renders objects. Unwraps `Quantity` and `IntOrString`.
@@ -7,11 +7,11 @@ export function tidy(value: any, isSorted = !process.env.CDK8S_DISABLE_SORT): an
   if (typeof value !== 'object' || value === null) {
     return value ?? undefined;
   }
-  if (value instanceof k8s.Quantity || value instanceof k8s.IntOrString) {
-    return value.value;
-  }
   if (Array.isArray(value)) {
     return value.map((item) => tidy(item, isSorted));
+  }
+  if (isScalar(value)) {
+    return value.value;
   }
   const copy: any = {};
   const keys = Object.keys(value);
@@ -24,7 +24,21 @@ export function tidy(value: any, isSorted = !process.env.CDK8S_DISABLE_SORT): an
   return copy;
 }
 
-/** Sorts keys, with a fast path for the common case that they are already sorted. */
+/** Up to this number of keys, an insertion sort is several times faster than `sort()`. */
+const FEW_KEYS = 24;
+
+/** Sorts keys in place. */
 export function inOrder(keys: string[]): string[] {
-  return keys.every((key, i) => i === 0 || keys[i - 1] < key) ? keys : keys.sort();
+  if (keys.length > FEW_KEYS) {
+    return keys.sort();
+  }
+  for (let i = 1; i < keys.length; i++) {
+    const key = keys[i];
+    let at = i;
+    for (; at > 0 && keys[at - 1] > key; at--) {
+      keys[at] = keys[at - 1];
+    }
+    keys[at] = key;
+  }
+  return keys;
 }

@@ -1,7 +1,5 @@
-import { existsSync, readdirSync } from 'fs';
-import { join } from 'path';
 import { backupPrograms } from '../backup';
-import { Files, script } from '../config';
+import { Files, scriptsIn } from '../config';
 import { commonPrograms, secretPrograms } from '../workload';
 
 type Process = 'member' | 'controller';
@@ -50,6 +48,5 @@ export function deprecatedPrograms(process: Process): Files {
 
 /** Returns the programs in these subfolders of `<folder>/programs`, by file name. */
 export function programsIn(folder: string, ...subfolders: string[]): Files {
-  const folders = subfolders.map((name) => join(folder, 'programs', name)).filter((path) => existsSync(path));
-  return Object.fromEntries(folders.flatMap((path) => readdirSync(path).filter((file) => /\.(py|sh)$/.test(file)).map((file) => [file, script(path, file)])));
+  return Object.assign({}, ...subfolders.map((name) => scriptsIn(`${folder}/programs/${name}`)));
 }

@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, digest } from '../core';
-import { emit, isInTree } from '../manifest';
+import { emit, fieldsOf, isInTree } from '../manifest';
 import type { Peer } from '../network';
 import { AppProtocol, usesTls } from '../pod';
 import { Annotations } from './annotations';
@@ -68,7 +68,7 @@ export class Backend {
 
   /** The session affinity of the Service. Controllers connect to the pods directly, so it has no effect on their requests. */
   public get stickySeconds(): number | undefined {
-    return this.app.serviceObject.toJson().spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
+    return fieldsOf(this.app.serviceObject).spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
   }
 
   public get ingressBackend(): k8s.IngressBackend {
@@ -116,14 +116,14 @@ export class Backend {
 
   private get servicePort(): k8s.ServicePort {
     const { protocol = 'TCP' } = this.app.service.target;
-    return this.app.serviceObject.toJson().spec.ports.find((one: k8s.ServicePort) => one.port === this.port && one.protocol === protocol) ?? {};
+    return fieldsOf(this.app.serviceObject).spec.ports.find((one: k8s.ServicePort) => one.port === this.port && one.protocol === protocol) ?? {};
   }
 
   private emitService(appProtocol: string): ApiObject {
     const name = `${this.name}-${this.kind.toLowerCase()}`;
     const suffix = `-${digest(name)}`;
     this.service = name.length <= MAX_SERVICE_NAME ? name : `${name.slice(0, MAX_SERVICE_NAME - suffix.length)}${suffix}`;
-    const { selector, ipFamilyPolicy } = this.app.serviceObject.toJson().spec;
+    const { selector, ipFamilyPolicy } = fieldsOf(this.app.serviceObject).spec;
     return this.emit('v1', 'Service', this.service, { type: 'ClusterIP', ipFamilyPolicy, selector, ports: [{ ...this.servicePort, appProtocol }] });
   }
 }

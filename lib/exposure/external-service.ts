@@ -1,5 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Check, quote } from '../core';
+import { fieldsOf } from '../manifest';
 import { Peer } from '../network';
 import type { ServicePort } from '../workload';
 import type { Exposed } from './exposed';
@@ -29,6 +30,6 @@ export function openPorts(check: Check, app: Exposed, given: string[] | undefine
 
 /** The fields that a second Service has in common with the app's Service. Its selector can include the role of a member. */
 export function inheritedSpec({ serviceObject }: Exposed): k8s.ServiceSpec {
-  const { selector, sessionAffinity, sessionAffinityConfig } = serviceObject.toJson().spec;
+  const { selector, sessionAffinity, sessionAffinityConfig } = fieldsOf(serviceObject).spec;
   return { selector, sessionAffinity, sessionAffinityConfig };
 }

@@ -1,5 +1,6 @@
 import type { ApiObject } from 'cdk8s';
 import { Check } from '../core';
+import { fieldsOf } from '../manifest';
 import type { ContainerPort, Probe } from '../pod';
 
 /** A readiness probe that a cloud load balancer can repeat. These ignore the readiness of pods, and by default request `/`. */
@@ -29,7 +30,7 @@ export function healthCheckOf(service: ApiObject, servingPort: number): HealthCh
   const { probe, ports = [] } = READINESS.get(service) ?? {};
   const { httpGet, grpc } = probe?._render(new Check(service), 'readiness', ports) ?? {};
   const probed = ports.find((port) => isNamedBy(port, grpc?.port ?? httpGet?.port.value));
-  if (probed === undefined || !service.toJson().spec.ports.some(({ targetPort }: any) => isNamedBy(probed, targetPort))) {
+  if (probed === undefined || !fieldsOf(service).spec.ports.some(({ targetPort }: any) => isNamedBy(probed, targetPort))) {
     return undefined;
   }
   return {

@@ -1,8 +1,8 @@
 import type { ApiObject, Size } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
-import { ADDRESS, Names, address, emit } from '../manifest';
+import { ADDRESS, Kube, Names, address, emit } from '../manifest';
 import { Annotations } from './annotations';
 import { Backend } from './backend';
 import type { IngressDialect, IngressFeature } from './dialects/dialect';
@@ -132,7 +132,7 @@ export function emitIngress(scope: Construct, app: Exposed, given: IngressExposu
   checkSharedHost(host, ingressClass, { scope, tls: source, ownLoadBalancer });
 
   const rules = [...rulesOf([host], rewritten, backend.ingressBackend), ...redirectBackend ? rulesOf(redirectFrom, routing, redirectBackend) : []];
-  const ingress = emit(scope, id, k8s.KubeIngress, {
+  const ingress = emit(scope, id, Kube.Ingress, {
     metadata: { name, labels: app.labels.all, annotations: { ...tlsFields.annotations, ...classAnnotations, ...annotations.all } },
     props: { spec: { ingressClassName, tls: tls?.length ? tls : undefined, rules } },
   });

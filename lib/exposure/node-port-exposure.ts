@@ -1,10 +1,8 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, addExemptions } from '../core';
-import { Names, emit } from '../manifest';
+import { Check, addExemptions, intOrString } from '../core';
+import { Kube, Names, emit } from '../manifest';
 import { Peer } from '../network';
-import { targetPort } from '../workload';
 import { Exposed, exposureId } from './exposed';
 import { ExternalTrafficPolicy, inheritedSpec, openPorts } from './external-service';
 
@@ -56,12 +54,12 @@ export function emitNodePort(scope: Construct, app: Exposed, given: NodePortExpo
   if (nodePort !== undefined) {
     Names.of(scope).claim(scope, { kind: 'node port', name: String(nodePort), creator: 'a Service opens', clusterWide: true });
   }
-  return emit(scope, exposureId(check, scope, 'NodePort', given.name ?? app.name, app), k8s.KubeService, {
+  return emit(scope, exposureId(check, scope, 'NodePort', given.name ?? app.name, app), Kube.Service, {
     metadata: { name, labels: app.labels.all, annotations: addExemptions({}, [{ kubeScore: 'service-type', reason: 'the app is exposed on a node port' }]) },
     props: {
       spec: {
         type: 'NodePort', ipFamilyPolicy: 'PreferDualStack', ...inheritedSpec(app), externalTrafficPolicy,
-        ports: [{ ...port, protocol, targetPort: targetPort(target), nodePort }],
+        ports: [{ ...port, protocol, targetPort: intOrString(target), nodePort }],
       },
     },
   });

@@ -1,9 +1,9 @@
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, Labels, checkAnnotations, quote } from '../core';
-import { emit } from '../manifest';
+import { Check, Labels, checkAnnotations, intOrString, quote } from '../core';
+import { Kube, emit } from '../manifest';
 import { AppProtocol, ResolvedPort } from '../pod';
 import { AdoptedService, ServicePort, adoptedAnnotation, checkServicePorts, emitPodService, toServicePort } from '../workload';
 
@@ -184,7 +184,7 @@ export function emitService(scope: Construct, name: string, labels: Labels, serv
 
 /** Creates the headless Service. With an internal port it also publishes pods that aren't ready, so that they can discover each other. */
 export function emitHeadlessService(scope: Construct, name: string, labels: Labels, { ports }: ResolvedService): ApiObject {
-  return emit(scope, 'HeadlessService', k8s.KubeService, {
+  return emit(scope, 'HeadlessService', Kube.Service, {
     metadata: { name: headlessName(name), labels: labels.all },
     props: {
       spec: {
@@ -194,7 +194,7 @@ export function emitHeadlessService(scope: Construct, name: string, labels: Labe
         ipFamilyPolicy: 'PreferDualStack',
         selector: labels.selector,
         ports: ports.map((port) => ({
-          name: port.name, port: port.port, targetPort: k8s.IntOrString.fromString(port.name), protocol: port.protocol ?? 'TCP', appProtocol: port.appProtocol,
+          name: port.name, port: port.port, targetPort: intOrString(port.name), protocol: port.protocol ?? 'TCP', appProtocol: port.appProtocol,
         })),
       },
     },

@@ -9,7 +9,7 @@ import { withAnnotations } from './object-annotations';
 import { CHANGES } from './patch';
 import { suggestProps } from './prop-hint';
 
-/** A kind and the type of its props: a class that cdk8s generated, or an equivalent for a custom resource. */
+/** A kind and the type of its props: one of `Kube`, or a class that cdk8s generated for a custom resource. */
 export interface EmittedKind<P> {
   readonly GVK: GroupVersionKind;
   /** Only provides the type of the props. It is never called, because generated classes drop fields that they don't know. */
@@ -40,11 +40,21 @@ export function emit<P>(scope: Construct, id: string, kind: EmittedKind<P>, opti
   Names.of(scope);
   const metadata = withAnnotations(scope, kind.GVK.kind, options.metadata);
   const { fields = ['spec'], exemptions = () => [], afterPatches = (manifest) => manifest } = options;
-  return new EmittedObject(scope, id, { ...kind.GVK, metadata }, fields, () => tidy(propsOf(options)), exemptions, afterPatches);
+  return new EmittedObject(scope, id, { metadata, ...kind.GVK }, fields, () => tidy(propsOf(options)), exemptions, afterPatches);
 }
 
 /** The number of built-in resolvers of an app. Custom resolvers can replace any value. */
 const BUILT_IN_RESOLVERS = new App().resolvers.length;
+
+/** Whether an object is rendered as it was created: it has no patch, and its app has no custom resolver. */
+export function isUnmodified(object: ApiObject): boolean {
+  return (object as EmittedObject)[CHANGES]?.count === 0 && App.of(object).resolvers.length === BUILT_IN_RESOLVERS;
+}
+
+/** Returns the fields of an object of the library after its patches. Faster than `toJson`, because it may leave out the metadata and the checks. */
+export function fieldsOf(object: ApiObject): any {
+  return isUnmodified(object) ? (object as EmittedObject).render() : object.toJson();
+}
 
 /** An `ApiObject` that validates its manifest after all patches. */
 class EmittedObject extends ApiObject {
@@ -52,13 +62,13 @@ class EmittedObject extends ApiObject {
   public readonly [CHANGES]: PatchList;
 
   public constructor(
-    scope: Construct, id: string, props: ApiObjectProps, private readonly fields: string[], private readonly render: () => any,
+    scope: Construct, id: string, props: ApiObjectProps, private readonly fields: string[], public readonly render: () => any,
     private readonly exemptions: (manifest: any) => Exemption[], private readonly afterPatches: (manifest: any) => any,
   ) {
     // cdk8s resolves the fields in this order, so the first field renders the manifest again
     let manifest: any;
     const lazy = fields.map((field, i) => [field, Lazy.any({ produce: () => (manifest = i === 0 ? render() : manifest)[field] })]);
-    super(scope, id, { ...props, ...Object.fromEntries(lazy) });
+    super(scope, id, Object.assign(Object.fromEntries(lazy), props));
     this[CHANGES] = new PatchList(this);
   }
 
@@ -70,8 +80,7 @@ class EmittedObject extends ApiObject {
   public override toJson(): any {
     const isPatched = this[CHANGES].count > 0;
     const isClusterScoped = isClusterWide(this);
-    const isPlain = !isPatched && !isClusterScoped && App.of(this).resolvers.length === BUILT_IN_RESOLVERS;
-    const json = isPlain ? this.toPlainJson() : super.toJson();
+    const json = isUnmodified(this) && !isClusterScoped ? this.toPlainJson() : super.toJson();
     if (isClusterScoped) {
       // cdk8s sets the chart's namespace on every object
       delete json.metadata.namespace;
@@ -92,8 +101,9 @@ class EmittedObject extends ApiObject {
   /** A much faster equivalent of `super.toJson()`, for objects without patches and custom resolvers. */
   private toPlainJson(): any {
     const manifest = this.render();
-    const fields = Object.fromEntries(this.fields.filter((field) => field in manifest).map((field) => [field, manifest[field]]));
-    return { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson(), ...fields };
+    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson() };
+    this.fields.filter((field) => field in manifest).forEach((field) => (json[field] = manifest[field]));
+    return json;
   }
 }
 

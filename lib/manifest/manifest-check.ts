@@ -1,5 +1,5 @@
 import type { ApiObject, GroupVersionKind } from 'cdk8s';
-import { Check, quote, warnNow } from '../core';
+import { Check, memoize, quote, warnNow } from '../core';
 import { PatternApp } from './pattern-app';
 import { isMisread } from './yaml';
 
@@ -14,8 +14,7 @@ const MAX_DATA_BYTES = 1024 * 1024;
 /** The longest form of a character in JSON. */
 const ESCAPE = '\\u0000';
 
-/** Long strings that passed the check, cached because many objects contain the same programs. */
-const READABLE = new Set<string>();
+/** Results for long strings are cached, because many objects contain the same programs. */
 const MIN_CACHED_LENGTH = 1000;
 
 /** A string that can't be written, and its path in the manifest. */
@@ -55,7 +54,7 @@ function bytesOf(texts: { [key: string]: string } = {}, encoding: BufferEncoding
 }
 
 function checkBytes(check: Check, what: string, bytes: number, most: number, shown: string): void {
-  check.that(bytes <= most, `its ${what} must have at most ${shown} together, got ${bytes} bytes: leave some out, or keep them in a volume`);
+  check.that(bytes <= most, () => `its ${what} must have at most ${shown} together, got ${bytes} bytes: leave some out, or keep them in a volume`);
 }
 
 /** Rejects strings that aren't valid Unicode, or that kubectl would misread in the output. */
@@ -76,9 +75,8 @@ function findInvalid(value: unknown, canWrite: (text: string, isKey: boolean) =>
   if (typeof value !== 'object' || value === null) {
     return undefined;
   }
-  const isList = Array.isArray(value);
-  for (const key of Object.keys(value)) {
-    const wrong = isList || canWrite(key, true) ? findInvalid((value as any)[key], canWrite) : { path: '', text: key };
+  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+    const wrong = typeof key === 'number' || canWrite(key, true) ? findInvalid((value as any)[key], canWrite) : { path: '', text: key };
     if (wrong !== undefined) {
       return { path: `/${key}${wrong.path}`, text: wrong.text };
     }
@@ -93,15 +91,10 @@ function isWellFormed(text: string): boolean {
 }
 
 function isReadable(text: string, isKey: boolean): boolean {
-  if (text.length >= MIN_CACHED_LENGTH && READABLE.has(text)) {
-    return true;
-  }
-  const canRead = isWellFormed(text) && !isMisread(text, isKey);
-  if (canRead && text.length >= MIN_CACHED_LENGTH) {
-    READABLE.add(text);
-  }
-  return canRead;
+  return text.length >= MIN_CACHED_LENGTH ? isLongTextReadable(text) : isWellFormed(text) && !isMisread(text, isKey);
 }
+
+const isLongTextReadable = memoize((text) => isWellFormed(text) && !isMisread(text, false));
 
 /** The cluster-scoped kinds that an app is likely to contain. */
 const CLUSTER_WIDE = [
@@ -111,9 +104,10 @@ const CLUSTER_WIDE = [
   'admissionregistration.k8s.io/ValidatingWebhookConfiguration', 'admissionregistration.k8s.io/MutatingWebhookConfiguration',
   'apiregistration.k8s.io/APIService', 'cert-manager.io/ClusterIssuer', 'external-secrets.io/ClusterSecretStore',
 ];
+const GROUP_OF_KIND = new Map(CLUSTER_WIDE.map((name) => name.split('/').reverse() as [string, string]));
 
 /** Whether a kind is cluster-scoped. */
 export function isClusterWide({ apiVersion, kind }: GroupVersionKind): boolean {
-  const [group, version] = apiVersion.split('/');
-  return CLUSTER_WIDE.includes(`${version === undefined ? 'core' : group}/${kind}`);
+  const group = GROUP_OF_KIND.get(kind);
+  return group !== undefined && (group === 'core' ? !apiVersion.includes('/') : apiVersion.startsWith(`${group}/`));
 }

@@ -61,9 +61,10 @@ export class PatternApp extends App {
     if (errors.length > 0) {
       throw new Error(`Validation failed with the following errors:\n  ${errors.join('\n  ')}`);
     }
-    const manifests = new Map(this.charts.map((chart) => [chart, chart.toJson()]));
-    // `toJson` makes charts depend on each other if their constructs do, so the order may have changed
-    return this.charts.map((chart) => ({ chart, manifests: manifests.get(chart)! }));
+    const charts = this.node.findAll().filter(Chart.isChart);
+    const manifests = new Map(charts.map((chart) => [chart, chart.toJson()]));
+    // `toJson` makes charts depend on each other if their constructs do, so their order is known only now
+    return (charts.length > 1 ? this.charts : charts).map((chart) => ({ chart, manifests: manifests.get(chart)! }));
   }
 }
 

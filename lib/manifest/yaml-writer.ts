@@ -1,15 +1,25 @@
+import { memoize } from '../core';
 import { toYaml } from './yaml';
 
-/** Names and paths that need no quotes: they start with two letters or a slash, so no parser takes them for a number or a date. */
-const PLAIN = /^(?!(?:true|false|null|yes|no|on|off)$)(?:[a-z]{2}|\/)[\w./-]{0,250}$/i;
+/**
+ * Names, paths and sentences that need no quotes. No parser takes their first two characters for the start of a number or a date, and they have no
+ * colon before a space.
+ */
+const PLAIN = /^(?!(?:true|false|null|yes|no|on|off)$)(?:[a-z]{2}|[a-df-z]\d|\$\(|\/)(?:[\w./,;'()=$@-]|:(?! |$)| (?!$)){0,250}$/i;
+/** Quantities and IPv4 ranges need no quotes either. */
+const PLAIN_WITH_DIGIT = /^\d+(?:[ms]|[KMGT][iB]|(?:\.\d+){3}\/\d+)$/;
+const INTEGER = /^\d{1,15}$/;
+/** The start of a file that needs no indentation indicator, and the characters that a literal block may not have. */
+const STARTS_WITH_TEXT = /^[!-~]/;
+const NOT_LITERAL = /[^\n -~]/;
 
 /**
- * Writes many objects as `toYaml` writes each of them, in a fraction of the time. `toYaml` decides how a string is quoted, once for each string,
- * because objects share most of their strings. This class only nests them. No value may be undefined: cdk8s removes these.
+ * Writes many objects as `toYaml` writes each of them, in a fraction of the time. `toYaml` decides how an unusual string is quoted, once for
+ * each string, because objects share most of them. No value may be undefined: cdk8s removes these.
  */
 export class YamlWriter {
-  private readonly scalars = new Map<unknown, string>();
-  private readonly keys = new Map<string, string>();
+  private readonly stringOf = memoize(stringOf);
+  private readonly keyOf = memoize((key) => PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length));
 
   public write(content: unknown): string {
     if (!isBlock(content)) {
@@ -23,31 +33,44 @@ export class YamlWriter {
   /** Returns the lines of a non-empty list or object. The first line isn't indented. */
   private block(content: object, indent: string): string {
     const inner = `${indent}  `;
-    const lines = Array.isArray(content)
-      ? content.map((item) => `- ${isBlock(item) ? this.block(item, inner) : this.scalar(item, indent)}`)
-      : Object.entries(content).map(([key, value]) =>
-          `${this.key(key, indent)}${isBlock(value) ? `\n${inner}${this.block(value, inner)}` : ` ${this.scalar(value, indent)}`}`);
-    return lines.join(`\n${indent}`);
-  }
-
-  private key(key: string, indent: string): string {
-    return indented(cached(this.keys, key, () => PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length)), indent);
+    const isList = Array.isArray(content);
+    let text = '';
+    for (const key of isList ? content.keys() : Object.keys(content)) {
+      const value = (content as any)[key];
+      text += text === '' ? '' : `\n${indent}`;
+      text += typeof key === 'number' ? '-' : indented(this.keyOf(key), indent);
+      text += isBlock(value) ? (isList ? ' ' : `\n${inner}`) + this.block(value, inner) : ` ${this.scalar(value, indent)}`;
+    }
+    return text;
   }
 
   private scalar(value: unknown, indent: string): string {
-    const make = () => typeof value === 'string' && PLAIN.test(value) ? value : toYaml([value, 0]).slice('- '.length, -'\n- 0\n'.length);
-    return indented(cached(this.scalars, value, make), indent);
+    if (typeof value === 'string') {
+      return isFile(value) ? indented(`|\n${value.slice(0, -1)}`, `${indent}  `) : indented(this.stringOf(value), indent);
+    }
+    // `true`, `80`, `null`, `[]` and `{}` are the same in JSON
+    return typeof value !== 'number' || (Number.isSafeInteger(value) && !Object.is(value, -0)) ? JSON.stringify(value) : scalarOf(value);
   }
 }
 
-function cached<K>(texts: Map<K, string>, key: K, make: () => string): string {
-  const text = texts.get(key) ?? make();
-  texts.set(key, text);
-  return text;
+function stringOf(text: string): string {
+  if (PLAIN.test(text) || PLAIN_WITH_DIGIT.test(text)) {
+    return text;
+  }
+  return INTEGER.test(text) ? `'${text}'` : scalarOf(text);
+}
+
+function scalarOf(value: unknown): string {
+  return toYaml([value, 0]).slice('- '.length, -'\n- 0\n'.length);
+}
+
+/** Whether a string is ASCII text that ends with one line break, which is written as a literal block. */
+function isFile(text: string): boolean {
+  return text.endsWith('\n') && !text.endsWith('\n\n') && STARTS_WITH_TEXT.test(text) && !NOT_LITERAL.test(text);
 }
 
 function isBlock(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && Object.keys(value).length > 0;
+  return typeof value === 'object' && value !== null && (Array.isArray(value) ? value : Object.keys(value)).length > 0;
 }
 
 function indented(text: string, indent: string): string {

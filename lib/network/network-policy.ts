@@ -1,8 +1,8 @@
 import { ApiObject, Chart } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { Check, Labels, checkScope, copyOf } from '../core';
-import { Fields, emit } from '../manifest';
+import { Fields, Kube, emit } from '../manifest';
 import { DIRECTIONS, Direction } from '../reachability';
 import { apiServerOf } from './api-server';
 import { emitCiliumPolicy } from './cilium-policy';
@@ -57,7 +57,7 @@ export class NetworkPolicy extends Construct {
     this.check.objectName('name', this.props.name);
     this.check.instance('labels', this.props.labels, Labels, 'new Labels()');
     const { name, labels } = this.props;
-    this.resource = emit(this, 'Resource', k8s.KubeNetworkPolicy, { metadata: { name, labels: labels.all }, props: () => this.render() });
+    this.resource = emit(this, 'Resource', Kube.NetworkPolicy, { metadata: { name, labels: labels.all }, props: () => this.render() });
     reportNetworkFacts(this);
     this._allowNodes();
   }
@@ -162,7 +162,7 @@ export class NetworkPolicy extends Construct {
     const [here, there] = [this, client].map((policy) => Chart.of(policy).namespace);
     const from = Peer.pods(client.props.labels.selector, here === there ? undefined : there);
     const rule = () => renderRule(this, 'ingress', { peer: from, ports: open, aliases: this._aliases });
-    return emit(client, id, k8s.KubeNetworkPolicy, {
+    return emit(client, id, Kube.NetworkPolicy, {
       metadata: { name: `${client.props.name}-${id.toLowerCase()}`, namespace: here === there ? undefined : here, labels: client.props.labels.all },
       props: () => ({ spec: { podSelector: { matchLabels: this.props.labels.selector }, policyTypes: ['Ingress'], ingress: [rule()] } }),
     });

@@ -1,5 +1,6 @@
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
+import { intOrString } from '../core';
 import type { Direction } from '../reachability';
 import { ofClusterFamilies, renderPeer } from './cluster-addresses';
 import { pluginOf } from './network-plugin';
@@ -20,7 +21,7 @@ const ALL_PORTS: OpenPort = { port: 1, endPort: 65535 };
 /** Renders a rule for the cluster of a construct. */
 export function renderRule(scope: Construct, direction: Direction, rule: PolicyRule): k8s.NetworkPolicyIngressRule & k8s.NetworkPolicyEgressRule {
   const ports = portsOf(scope, direction, rule).map(({ protocol, port, endPort }) =>
-    ({ protocol, port: typeof port === 'number' ? k8s.IntOrString.fromNumber(port) : k8s.IntOrString.fromString(port), endPort }));
+    ({ protocol, port: intOrString(port), endPort }));
   // all ports without a range, which some plugins don't support
   return { [direction === 'ingress' ? 'from' : 'to']: renderPeer(scope, rule.peer), ports: rule.ports[0] === ALL_PORTS ? [{ protocol: 'TCP' }] : ports };
 }

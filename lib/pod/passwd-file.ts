@@ -1,4 +1,5 @@
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
+import { quantity } from '../core';
 
 /** The name of the volume and of the init container. */
 const NAME = 'etc-passwd';
@@ -23,6 +24,6 @@ export function withPasswdFile(pod: k8s.PodSpec, userName: string): k8s.PodSpec 
     ...pod,
     initContainers: [writer, ...(pod.initContainers ?? []).map(mounted)],
     containers: pod.containers.map(mounted),
-    volumes: [...pod.volumes ?? [], { name: NAME, emptyDir: { medium: 'Memory', sizeLimit: k8s.Quantity.fromString('1Mi') } }],
+    volumes: [...pod.volumes ?? [], { name: NAME, emptyDir: { medium: 'Memory', sizeLimit: quantity('1Mi') } }],
   };
 }

@@ -12,14 +12,19 @@ const LIKELY = /^\w*[A-Z_]\w*$/;
 
 /** Returns the names of variables that a container refers to. */
 export function referencesOf({ env = [], command = [], args = [] }: Pick<k8s.Container, 'env' | 'command' | 'args'>): string[] {
-  return [...new Set([...env.map(({ value }) => value), ...command, ...args].flatMap((text) => referencesIn(String(text))))]
-    .filter((name) => LIKELY.test(name) && !INJECTED.test(name));
+  const texts = [...env.map(({ value }) => String(value)), ...command, ...args].filter((text) => String(text).includes('$('));
+  return [...new Set(texts.flatMap(referencesIn))].filter((name) => LIKELY.test(name) && !INJECTED.test(name));
+}
+
+/** Returns the names of the variables, except for those that refer to themselves. */
+export function definedIn(env: k8s.EnvVar[]): string[] {
+  return env.filter(({ name, value }) => !referencesIn(String(value)).includes(name)).map(({ name }) => name);
 }
 
 /** Returns an error for each of the `names` that a final container refers to and doesn't define: Kubernetes would pass `$(NAME)` on as it is. */
 export function undefinedReferences(scope: Construct, container: k8s.Container, names: string[]): string[] {
   const { env = [], envFrom = [] } = container;
-  const defined = env.filter(({ name, value }) => !referencesIn(String(value)).includes(name)).map(({ name }) => name);
+  const defined = definedIn(env);
   const missing = referencesOf(container)
     .filter((name) => names.includes(name) && !defined.includes(name) && !envFrom.some(({ prefix = '' }) => name.startsWith(prefix)));
   const message = (name: string) => `the container '${container.name}' refers to $(${name}), and has ${defined.join(', ') || 'no variables'} `

@@ -1,8 +1,7 @@
-import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { BACKUP_PATH, StoreAccess, longestInterval } from '../backup';
 import { emitFiles } from '../config';
-import { emit } from '../manifest';
+import { Kube, emit } from '../manifest';
 import type { IConnectable } from '../network';
 import type { PodTemplate } from '../pod';
 import { Permission, ResolvedAccount, memberHosts } from '../workload';
@@ -38,7 +37,7 @@ function backupConfig(scope: Construct, cluster: Cluster): object {
 export function emitBackupConfig(scope: Construct, cluster: Cluster): void {
   emitFiles(scope, 'Config', configName(cluster), cluster.labels, { 'config.json': `${JSON.stringify(backupConfig(scope, cluster), undefined, 2)}\n` });
   // without `data`, so that an apply keeps the results that the programs have written
-  emit(scope, 'Status', k8s.KubeConfigMap, { metadata: { name: statusName(cluster), labels: cluster.labels.all }, props: {}, fields: ['data'] });
+  emit(scope, 'Status', Kube.ConfigMap, { metadata: { name: statusName(cluster), labels: cluster.labels.all }, props: {}, fields: ['data'] });
 }
 
 /** Returns the permissions that a program needs to report the status of backups. */

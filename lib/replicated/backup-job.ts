@@ -122,7 +122,7 @@ class BackupJob extends Construct {
 
   private mountPrograms(pod: PodTemplate): void {
     const { programs, others: data } = splitPrograms({ ...commonPrograms(), ...backupPrograms('shared', 'store', 'job'), ...this.spec.programs });
-    const own = Object.keys(data).length === 0 ? [] : [emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, () => ({ data }))];
+    const own = Object.keys(data).length === 0 ? [] : [emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, { data })];
     const sources = [...own.map((configMap) => ({ configMap: referenceTo(configMap) })), ...this.cluster.programs.sourcesFor('backup', programs)];
     pod.addVolume({ name: 'programs', projected: { sources } }, { volume: 'programs', path: PROGRAMS, readOnly: true });
   }

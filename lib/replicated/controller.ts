@@ -87,7 +87,7 @@ export class Controller extends Construct {
   private emitFiles(): k8s.VolumeProjection[] {
     const { programs, others } = splitPrograms(this.programs());
     const data = { ...others, [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n` };
-    const configMap = emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, () => ({ data }));
+    const configMap = emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, { data });
     return [{ configMap: referenceTo(configMap) }, ...this.cluster.programs.sourcesFor('controller', programs)];
   }
 

@@ -1,7 +1,8 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Files, emitFiles, emitVersionedFiles, referenceTo, splitPrograms } from '../config';
+import { Files, emitFiles, emitVersionedFiles, isLibraryProgram, referenceTo, splitPrograms } from '../config';
+import { memoize } from '../core';
 import { EnginePrograms, EngineSpec, RESERVED_MODULES, resolveModuleConflicts } from '../engines';
 import type { Cluster } from './cluster';
 
@@ -21,7 +22,7 @@ export class MemberFiles {
     const configMaps: ApiObject[] = [];
     if (Object.keys(others).length > 0) {
       const metadata = { name: `${cluster}-${name}`, labels: labels.all };
-      configMaps.push(emitVersionedFiles(scope, isMainReloadable ? 'StartupFiles' : 'ConfigMap', metadata, () => ({ data: others })));
+      configMaps.push(emitVersionedFiles(scope, isMainReloadable ? 'StartupFiles' : 'ConfigMap', metadata, { data: others }));
     }
     if (reloadable.length > 0) {
       // not `<cluster>-<name>`: pods of earlier releases run their programs from that one, so an update must not change it
@@ -44,17 +45,24 @@ function onlyForPreStop(spec: EngineSpec, files: Files, programs: Files): string
   const ofHook = usedBy(spec.preStop ?? [], programs);
   const commands = [spec, ...spec.sidecars ?? [], ...spec.init ?? []].flatMap(({ command = [], args = [], env = {}, startup, readiness, liveness }) =>
     [...command, ...args, ...Object.values(env), ...[startup, readiness, liveness].flatMap((probe) => probe?._strings() ?? [])]);
-  const ofOthers = usedBy([...commands, ...Object.values(pick(files, (file) => !ofHook.has(file)))], programs);
+  const ofOthers = usedBy([commands.join('\n'), ...Object.values(pick(files, (file) => !ofHook.has(file)))], programs);
   return [...ofHook].filter((file) => !ofOthers.has(file));
 }
 
 /** Returns the programs that commands or files name or import, directly or through other programs. */
 function usedBy(texts: string[], programs: Files, found = new Set<string>()): Set<string> {
-  for (const [, module, named] of texts.flatMap((text) => [...text.matchAll(/^ *(?:from|import) (\w+)|\b(\w+\.(?:py|sh))\b/gm)])) {
-    const file = named ?? `${module}.py`;
-    if (file in programs && !found.has(file)) {
-      usedBy([programs[file]], programs, found.add(file));
+  for (const text of texts) {
+    for (const file of isLibraryProgram(text) ? filesOfProgram(text) : filesNamedIn(text)) {
+      if (!found.has(file) && file in programs) {
+        usedBy([programs[file]], programs, found.add(file));
+      }
     }
   }
   return found;
 }
+
+function filesNamedIn(text: string): string[] {
+  return [...text.matchAll(/^ *(?:from|import) (\w+)|\b(\w+\.(?:py|sh))\b/gm)].map(([, module, named]) => named ?? `${module}.py`);
+}
+
+const filesOfProgram = memoize(filesNamedIn);

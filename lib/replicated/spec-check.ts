@@ -1,4 +1,4 @@
-import { AppSecret } from '../config';
+import { AppSecret, isLibraryProgram } from '../config';
 import type { PlainText } from '../config';
 import { Check, checkExemptions, checkJson, quote } from '../core';
 import { ControllerSpec, DatabasePrivileges, EndpointSpec, EngineSpec, MemberFolder, MemberPort, UserSupport } from '../engines';
@@ -177,8 +177,10 @@ export function checkFiles(check: Check, plain: PlainText, prop: string, files: 
   check.map(prop, files);
   for (const [file, text] of Object.entries(files)) {
     check.dataKey(`${prop}: a file's name`, file);
-    check.string(`${prop}: ${file}`, text);
-    plain.file(`${prop}: ${file}`, text);
+    if (!isLibraryProgram(text)) {
+      check.string(`${prop}: ${file}`, text);
+      plain.file(`${prop}: ${file}`, text);
+    }
   }
   check.that(Object.keys(files).length > 0, `${prop} is empty: give it a file, or leave it out`);
 }

@@ -1,9 +1,8 @@
 import { Chart, Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { Check, Labels, checkScope, quote, sizeQuantity } from '../core';
-import { emit, isInTree } from '../manifest';
+import { Kube, emit, isInTree } from '../manifest';
 import { SnapshotSource, checkSnapshotSource, fromSnapshot } from './snapshot-source';
 import { StorageClass } from './storage-class';
 
@@ -121,7 +120,7 @@ export class PersistentFolder extends Construct {
     }
     this.name = name;
     this.shared = shared;
-    this.claim = emit(this, 'Resource', k8s.KubePersistentVolumeClaim, {
+    this.claim = emit(this, 'Resource', Kube.PersistentVolumeClaim, {
       metadata: { name, labels: new Labels(this, { instance: name, component: 'files' }).all, annotations: KEEP_CLAIM },
       props: {
         spec: {

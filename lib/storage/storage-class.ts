@@ -1,7 +1,7 @@
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct, IConstruct } from 'constructs';
 import { Check, Defaults, copyOf } from '../core';
-import { Fields, emitShared } from '../manifest';
+import { Fields, Kube, emitShared } from '../manifest';
 import { AwsEbsOptions, awsEbs } from './aws-ebs';
 import { AzureDiskOptions, azureDisk } from './azure-disk';
 import { CLUSTER_STORAGE, ClaimNeeds, checkDefaultClass, installedDriver } from './cluster-storage';
@@ -113,7 +113,7 @@ export class StorageClass {
         // a StatefulApp can have volumes of several classes
         id: scope.node.tryFindChild('StorageClass') === undefined ? 'StorageClass' : `StorageClass-${name}`,
         what: 'storage class',
-        kind: k8s.KubeStorageClass,
+        kind: Kube.StorageClass,
         name: resolved.name,
         props: render({ ...resolved, driver: this._driverIn(scope)! }),
         fields: ['provisioner', 'parameters', 'reclaimPolicy', 'allowVolumeExpansion', 'volumeBindingMode', 'allowedTopologies'],

@@ -1,8 +1,7 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Labels, digest } from '../core';
-import { emit } from '../manifest';
+import { Kube, emit } from '../manifest';
 
 /** A time series panel of a Grafana dashboard. */
 export interface Panel {
@@ -52,7 +51,7 @@ export function checkPanels(check: Check, prop: string, panels: Panel[]): void {
 /** Creates the ConfigMap with a Grafana dashboard. */
 export function emitDashboard(scope: Construct, target: DashboardTarget, namespace: string | undefined, panels: Panel[]): ApiObject {
   const { name, labels } = target;
-  return emit(scope, 'Dashboard', k8s.KubeConfigMap, {
+  return emit(scope, 'Dashboard', Kube.ConfigMap, {
     metadata: { name: `${name}-dashboard`, labels: { ...labels.all, ...LABEL } },
     props: { data: { [`${name}.json`]: `${JSON.stringify(dashboard(target, namespace, panels), undefined, 2)}\n` } },
     fields: ['data'],

@@ -1,8 +1,7 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
 import type { Construct, IConstruct } from 'constructs';
-import { Check, Defaults, Labels } from '../core';
-import { emit } from '../manifest';
+import { Check, Defaults, Labels, intOrString } from '../core';
+import { Kube, emit } from '../manifest';
 
 /** Checks that `maxUnavailable` allows evictions. */
 export function checkMaxUnavailable(check: Check, maxUnavailable = 1): void {
@@ -29,11 +28,11 @@ export function disruptionsOf(construct: IConstruct, pods: number, given: number
  * @see https://kubernetes.io/docs/tasks/run-application/configure-pdb/#unhealthy-pod-eviction-policy
  */
 export function emitDisruptionBudget(scope: Construct, name: string, labels: Labels, maxUnavailable: number): ApiObject {
-  return emit(scope, 'DisruptionBudget', k8s.KubePodDisruptionBudget, {
+  return emit(scope, 'DisruptionBudget', Kube.PodDisruptionBudget, {
     metadata: { name, labels: labels.all },
     props: {
       spec: {
-        maxUnavailable: k8s.IntOrString.fromNumber(maxUnavailable),
+        maxUnavailable: intOrString(maxUnavailable),
         unhealthyPodEvictionPolicy: 'AlwaysAllow',
         selector: { matchLabels: labels.selector },
       },

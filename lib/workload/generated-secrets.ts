@@ -117,7 +117,7 @@ export class GeneratedSecrets extends Construct {
       // to update a changed user name in a Secret while keeping its password
       ...(renamed.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['get'], names: renamed }] : []),
     ]);
-    const configMap = emitVersionedFiles(this, 'ConfigMap', { name, labels: labels.all }, () => ({ data }));
+    const configMap = emitVersionedFiles(this, 'ConfigMap', { name, labels: labels.all }, { data });
     const { programs = new SharedPrograms(this, 'secrets') } = props;
     const main = mainProgram(props);
     const files = { ...secretPrograms(), [main]: script(PROGRAMS, main) };

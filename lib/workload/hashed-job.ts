@@ -1,8 +1,8 @@
 import type { ApiObject, ApiObjectMetadata } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { digest } from '../core';
-import { Fields, emit } from '../manifest';
+import { Fields, Kube, emit } from '../manifest';
 import { patchedExemptions } from './exemptions';
 
 /**
@@ -13,5 +13,5 @@ export function emitNamedByTemplate(scope: Construct, id: string, metadata: ApiO
   props: () => Fields<k8s.KubeJobProps>): ApiObject {
   const afterPatches = (job: any): any =>
     job.metadata.name === metadata.name ? { ...job, metadata: { ...job.metadata, name: `${metadata.name}-${digest(job.spec)}` } } : job;
-  return emit(scope, id, k8s.KubeJob, { metadata, props, exemptions: patchedExemptions, afterPatches });
+  return emit(scope, id, Kube.Job, { metadata, props, exemptions: patchedExemptions, afterPatches });
 }

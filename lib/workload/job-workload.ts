@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { Labels, exemptionAnnotations } from '../core';
-import { Fields, Names, emit } from '../manifest';
+import { Fields, Kube, Names, emit } from '../manifest';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
 import type { PodTemplate } from '../pod';
 import { Connector } from './connector';
@@ -75,7 +75,7 @@ export class JobWorkload extends Construct {
     if (repeat === undefined) {
       return emitNamedByTemplate(this, 'Resource', metadata, () => ({ spec: this.spec() }));
     }
-    return emit(this, 'Resource', k8s.KubeCronJob, {
+    return emit(this, 'Resource', Kube.CronJob, {
       metadata,
       props: (): Fields<k8s.KubeCronJobProps> => ({ spec: { ...repeat, jobTemplate: { metadata: { labels: labels.all }, spec: this.spec() } } }),
       exemptions: patchedExemptions,

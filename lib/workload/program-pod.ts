@@ -1,8 +1,8 @@
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import type { Exemption, Labels } from '../core';
+import { quantity } from '../core';
 import { ContainerOptions, ContainerPort, HelperOptions, HostSpread, PodOptions, PodTemplate } from '../pod';
 import type { ResolvedAccount } from './account';
 import { callsApiServer } from './exemptions';
@@ -56,7 +56,7 @@ export function createPodTemplate(scope: Construct, props: ProgramPodProps, spre
   pod.addContainer(props.container);
   props.helpers?.forEach((helper) => pod.addHelper(helper));
   if (!props.ownTmp) {
-    pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: k8s.Quantity.fromString('64Mi') } }, { volume: 'tmp', path: '/tmp' });
+    pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: quantity('64Mi') } }, { volume: 'tmp', path: '/tmp' });
   }
   return pod;
 }

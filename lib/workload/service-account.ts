@@ -1,8 +1,8 @@
 import { ApiObject, Chart } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Labels, exemptionAnnotations } from '../core';
-import { emit } from '../manifest';
+import { Kube, emit } from '../manifest';
 
 /** One rule of a Role or a ClusterRole. */
 export interface Permission {
@@ -24,7 +24,7 @@ const BROAD_RIGHTS = [...[49, 155, 156, 157, 158].map((id) => `CKV_K8S_${id}`), 
 export function emitServiceAccount(scope: Construct, name: string, labels: Labels, permissions: Permission[] = [],
   annotations: { [key: string]: string } = {}): ApiObject {
   const metadata = { name, labels: labels.all };
-  const account = emit(scope, 'ServiceAccount', k8s.KubeServiceAccount, {
+  const account = emit(scope, 'ServiceAccount', Kube.ServiceAccount, {
     metadata: { ...metadata, annotations: { ...reasonsOf(permissions), ...annotations } },
     props: { automountServiceAccountToken: false }, fields: ['automountServiceAccountToken'],
   });
@@ -38,8 +38,8 @@ export function emitRights(scope: Construct, name: string, labels: Labels, permi
   const subject = { kind: 'ServiceAccount', name: accountName };
   if (own.length > 0) {
     const metadata = { name, labels: labels.all, annotations: reasonsOf(own) };
-    emit(scope, 'Role', k8s.KubeRole, { metadata, props: { rules: rulesOf(own) }, fields: ['rules'] });
-    emit(scope, 'RoleBinding', k8s.KubeRoleBinding, {
+    emit(scope, 'Role', Kube.Role, { metadata, props: { rules: rulesOf(own) }, fields: ['rules'] });
+    emit(scope, 'RoleBinding', Kube.RoleBinding, {
       metadata,
       props: { roleRef: { apiGroup: RBAC, kind: 'Role', name }, subjects: [subject] },
       fields: ['roleRef', 'subjects'],
@@ -51,8 +51,8 @@ export function emitRights(scope: Construct, name: string, labels: Labels, permi
     // unique, because neither part can contain a colon
     const wideName = `${namespace}:${name}`;
     const metadata = { name: wideName, labels: labels.all, annotations: reasonsOf(wide) };
-    emit(scope, 'ClusterRole', k8s.KubeClusterRole, { metadata, props: { rules: rulesOf(wide) }, fields: ['rules'] });
-    emit(scope, 'ClusterRoleBinding', k8s.KubeClusterRoleBinding, {
+    emit(scope, 'ClusterRole', Kube.ClusterRole, { metadata, props: { rules: rulesOf(wide) }, fields: ['rules'] });
+    emit(scope, 'ClusterRoleBinding', Kube.ClusterRoleBinding, {
       metadata,
       props: { roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: wideName }, subjects: [{ ...subject, namespace }] },
       fields: ['roleRef', 'subjects'],

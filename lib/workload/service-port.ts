@@ -1,9 +1,9 @@
 import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, Labels } from '../core';
-import { emit } from '../manifest';
+import { Check, Labels, intOrString } from '../core';
+import { Kube, emit } from '../manifest';
 import { Connection, NetworkPolicy, serviceEntries } from '../network';
 import { AppProtocol, ContainerPort, ResolvedPort } from '../pod';
 
@@ -46,7 +46,7 @@ interface ServiceIdentity {
 /** Creates a Service, by default of type ClusterIP. `spec` has additional fields. */
 export function emitPodService(scope: Construct, facts: ServiceIdentity, ports: ServicePort[], spec: k8s.ServiceSpec = {}): ApiObject {
   const { id = 'Service', name, labels, annotations } = facts;
-  return emit(scope, id, k8s.KubeService, {
+  return emit(scope, id, Kube.Service, {
     metadata: { name, labels: labels.all, annotations },
     props: {
       spec: {
@@ -55,15 +55,10 @@ export function emitPodService(scope: Construct, facts: ServiceIdentity, ports: 
         selector: labels.selector,
         ...spec,
         ports: ports.map(({ name: called, port, target, protocol = 'TCP', appProtocol }) =>
-          ({ name: called, port, targetPort: targetPort(target), protocol, appProtocol })),
+          ({ name: called, port, targetPort: intOrString(target), protocol, appProtocol })),
       },
     },
   });
-}
-
-/** A name can resolve to a different number in each pod. */
-export function targetPort(target: string | number): k8s.IntOrString {
-  return typeof target === 'number' ? k8s.IntOrString.fromNumber(target) : k8s.IntOrString.fromString(target);
 }
 
 /** A port of a Service, as the target of connections. */

@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, exemptionAnnotations, quote, sizeQuantity } from '../core';
-import { Names, emit } from '../manifest';
+import { Check, exemptionAnnotations, intOrString, quote, sizeQuantity } from '../core';
+import { Kube, Names, emit } from '../manifest';
 import { ConnectOptions, IConnectable, NetworkPolicy, OpenPort, ResolvedTarget } from '../network';
 import type { ContainerPort, PodTemplate } from '../pod';
 import { AccessMode, KEEP_CLAIM, fromSnapshot, snapshotSuffix } from '../storage';
@@ -13,7 +13,6 @@ import { patchedExemptions, workloadExemptions } from './exemptions';
 import { headlessName, memberHosts, memberNames } from './member-names';
 import { ClaimRetention, MemberClaim, Retention } from './member-storage';
 import { ProgramPodProps, emitAccount, createPodTemplate } from './program-pod';
-import { targetPort } from './service-port';
 
 /** Whether the members of a StatefulSet are started and scaled down in parallel or in order. */
 export enum PodManagementPolicy {
@@ -96,7 +95,7 @@ export class StatefulWorkload extends Construct {
     claims.forEach(({ name: volume, path }) => this.pod.addClaim(volume, path));
     this.serviceAccount = emitAccount(this, props);
     this.headlessService = this.emitHeadlessService();
-    this.statefulSet = emit(this, 'Resource', k8s.KubeStatefulSet, {
+    this.statefulSet = emit(this, 'Resource', Kube.StatefulSet, {
       metadata: {
         name,
         labels: labels.all,
@@ -156,7 +155,7 @@ export class StatefulWorkload extends Construct {
       Names.of(this).claim(this, { kind: 'core/PersistentVolumeClaim', name, creator: 'the StatefulSet creates' });
       return;
     }
-    emit(this, `Claim-${name}`, k8s.KubePersistentVolumeClaim, {
+    emit(this, `Claim-${name}`, Kube.PersistentVolumeClaim, {
       metadata: { name, labels: labels.all, annotations: KEEP_CLAIM },
       props: { spec: { ...this.claimTemplate(claim).spec, dataSource: fromSnapshot(`${restoreFrom}${snapshotSuffix(claim.name, ordinal)}`) } },
     });
@@ -165,7 +164,7 @@ export class StatefulWorkload extends Construct {
   private emitHeadlessService(): ApiObject {
     const { labels, container, adopted, helpers = [] } = this.props;
     const ports: ContainerPort[] = [container, ...helpers].flatMap((one) => one.ports ?? []);
-    return emit(this, 'HeadlessService', k8s.KubeService, {
+    return emit(this, 'HeadlessService', Kube.Service, {
       metadata: { name: this.governing, labels: labels.all, annotations: adoptedAnnotation(adopted !== undefined, 'spec.clusterIP') },
       props: {
         spec: {
@@ -175,7 +174,7 @@ export class StatefulWorkload extends Construct {
           ipFamilyPolicy: 'PreferDualStack',
           selector: labels.selector,
           ports: ports.length > 0 ? ports.map(({ name, port, protocol = 'TCP' }) =>
-            ({ name, port, targetPort: targetPort(adopted === undefined ? name : port), protocol })) : undefined,
+            ({ name, port, targetPort: intOrString(adopted === undefined ? name : port), protocol })) : undefined,
         },
       },
     });

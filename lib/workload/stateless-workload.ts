@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Exemption, exemptionAnnotations } from '../core';
-import { Names, emit } from '../manifest';
+import { Exemption, exemptionAnnotations, intOrString } from '../core';
+import { Kube, Names, emit } from '../manifest';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
 import type { PodTemplate } from '../pod';
 import { adoptedAnnotation } from './adoption';
@@ -11,7 +11,6 @@ import { emitDisruptionBudget } from './disruption-budget';
 import { patchedExemptions, workloadExemptions } from './exemptions';
 import { ProgramPodProps, emitAccount, createPodTemplate } from './program-pod';
 import { ROLLING, ResolvedRollout } from './rollout';
-import { targetPort as intOrString } from './service-port';
 import { withinQuota } from './surge';
 import { setOrdered } from './workload';
 
@@ -44,7 +43,7 @@ export class StatelessWorkload extends Construct {
     this.pod = createPodTemplate(scope, props, true);
     Names.of(this).select(this, labels.selector, isAdopted);
     this.serviceAccount = emitAccount(this, props);
-    this.deployment = emit(this, 'Resource', k8s.KubeDeployment, {
+    this.deployment = emit(this, 'Resource', Kube.Deployment, {
       metadata: {
         name,
         labels: labels.all,

@@ -1,12 +1,21 @@
 import { ApiObject, JsonPatch } from 'cdk8s';
 import { k8s } from 'cdk8s-plus-28';
-import { emit } from '../../lib/manifest';
+import { Kube, emit } from '../../lib/manifest';
 import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 
 /** A Service with these props. */
 function aService(spec: any) {
   return emit(aChart(), 'Service', k8s.KubeService, { metadata: { name: 'api' }, props: () => ({ spec }) });
 }
+
+test.each(Object.entries(Kube))('%s has the group and version of its generated class', (kind, { GVK }) => {
+  expect(GVK).toEqual(((k8s as any)[`Kube${kind}V2`] ?? (k8s as any)[`Kube${kind}`]).GVK);
+});
+
+test('quantities and ports of the generated classes are unwrapped', () => {
+  const spec = { port: k8s.IntOrString.fromNumber(80), size: k8s.Quantity.fromString('1Gi'), other: { value: 'a' } };
+  expect(aService(spec).toJson().spec).toEqual({ port: 80, size: '1Gi', other: { value: 'a' } });
+});
 
 describe('fields that the generated classes don\'t know', () => {
   test('are rendered at any depth', () => {

@@ -41,6 +41,17 @@ test('names and paths are quoted as js-yaml quotes them', () => {
   fc.assert(fc.property(name, (value) => new YamlWriter().write({ [value]: value }) === toYaml({ [value]: value })), { numRuns: 1000 });
 });
 
+test.each([
+  ['sentences', /^(ab|no|[dexEY]\d|\$\(|\/)[a1 :,;'()=$@#.-]{0,6}$/],
+  ['quantities and addresses', /^\d{1,3}([msKMiB]{0,2}|(\.\d){1,3}(\/\d)?)$/],
+  ['files', /^([a #:'\n]|---|\.\.\.|[ -~]){0,8}\n$/],
+])('%s are written as js-yaml writes them', (_, form) => {
+  fc.assert(fc.property(fc.stringMatching(form), (value) => {
+    const object = { value, nested: [value, { [value.replace(/\n/g, '')]: value }] };
+    expect(new YamlWriter().write(object)).toBe(toYaml(object));
+  }), { numRuns: 1000 });
+});
+
 test('multi-line and long keys are read back', () => {
   const object = { spec: { 'a\nb\n': { c: ['d\ne'], ['f'.repeat(2000)]: { g: 1 } } } };
   expect(load(new YamlWriter().write(object))).toEqual(object);

@@ -1,5 +1,6 @@
 import { Durability, Parameters, ServerTls } from '..';
-import { toYaml } from '../../manifest';
+import { memoize } from '../../core';
+import { YamlWriter } from '../../manifest';
 import type { InitdbOption } from './initdb';
 import { splitParameters } from './tuning';
 
@@ -97,7 +98,7 @@ function synchronous({ durability, members }: PatroniConfigOptions): { [key: str
 
 /** Returns patroni.yml. It has no passwords, and no values that differ between members. */
 export function patroniConfig(options: PatroniConfigOptions): string {
-  return `${toYaml({ scope: options.name })}${yaml({ ...localConfig(options), bootstrap: bootstrapConfig(options) })}`;
+  return `${yaml({ scope: options.name })}${yaml({ ...localConfig(options), bootstrap: bootstrapConfig(options) })}`;
 }
 
 /** @see https://patroni.readthedocs.io/en/latest/replica_bootstrap.html */
@@ -133,15 +134,9 @@ function sharedParameters({ derived, declared }: PatroniConfigOptions): Paramete
  */
 export const RESERVED_CONNECTIONS = { reserved_connections: '3', superuser_reserved_connections: '6' };
 
-/** Cache of rendered YAML: rendering is slow, and databases often have the same settings. */
-const YAML_CACHE = new Map<string, string>();
-
-function yaml(content: object): string {
-  const key = JSON.stringify(content);
-  const text = YAML_CACHE.get(key) ?? toYaml(content);
-  YAML_CACHE.set(key, text);
-  return text;
-}
+/** Cached, because databases often have the same settings. */
+const yamlOfJson = memoize((json) => new YamlWriter().write(JSON.parse(json)));
+const yaml = (content: object): string => yamlOfJson(JSON.stringify(content));
 
 /**
  * Returns the settings whose change restarts the members. Those that depend on the number of members are changed without a restart.

@@ -244,6 +244,7 @@ export class Program {
       scope, name, labels,
       image: attempt(() => this.check.image('image', props.image)).isValid ? props.image : PLACEHOLDER.image,
       env: this.configuration.ifValid?.env ?? [],
+      files: [this.configuration.ifValid, ...this.sharedConfigurations.ifValid ?? []].flatMap((configuration) => configuration?.files ?? []),
       mounts: this.volumes.mounts.bind(this.volumes),
       envFrom: this.envFrom.ifValid,
       ofImage: { workingDir: props.workingDir, capabilities: this.security.isValid ? props.security?.capabilities : undefined },

@@ -26,6 +26,10 @@ export interface MountedFile {
   readonly items: k8s.KeyToPath[];
   /** Whether it is a single file, and not a directory. */
   readonly isFile: boolean;
+  /** Of a local directory: the digest of its files. */
+  readonly content?: string;
+  /** Whether another container of the pod has a different directory at this path. */
+  readonly isPathTaken?: boolean;
   /** The keys without a mode whose local files are executable. */
   readonly executableKeys?: string[];
   /** Whether the Secret or its keys may be missing. */
@@ -41,6 +45,8 @@ interface ConfigMapOptions {
   readonly id?: string;
   /** Whether its name has no digest. */
   readonly hasFixedName?: boolean;
+  /** The files of the pod's previous containers. */
+  readonly otherFiles?: MountedFile[];
 }
 
 /** Paths that give a unique ConfigMap key without a digest. */
@@ -142,7 +148,10 @@ export class Configuration {
       return { key: dataKey, path: file.path ?? dataKey, mode };
     });
     const executableKeys = items.filter((_, i) => files[i].isExecutable && (executable ?? mode) === undefined).map((item) => item.key);
-    this.files.push({ path, configMap, items, executableKeys, isFile: files[0].path === undefined });
+    const isFile = files[0].path === undefined;
+    const own = isFile ? undefined : digest([files, mode, executableKeys]);
+    const first = this.options.otherFiles?.find((other) => other.path === path && other.content !== undefined);
+    this.files.push({ path, configMap, items, executableKeys, isFile, content: own, isPathTaken: first !== undefined && first.content !== own });
   }
 }
 

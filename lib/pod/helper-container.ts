@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Configuration, EnvFrom, FileSource, PlainText, Variable, renderEnvFrom } from '../config';
+import { Configuration, EnvFrom, FileSource, MountedFile, PlainText, Variable, renderEnvFrom } from '../config';
 import { Check, Labels, checkReason, quote } from '../core';
 import { HelperOptions, checkCommand, checkWorkingDir } from './container';
 import { checkProbes } from './health';
@@ -197,6 +197,7 @@ export interface MainContainer {
   readonly labels: Labels;
   readonly image: string;
   readonly env: k8s.EnvVar[];
+  readonly files: MountedFile[];
   /** Whether the names of ConfigMaps have no digest. */
   readonly hasFixedNames?: boolean;
   readonly mounts: Volumes['mounts'];
@@ -217,9 +218,14 @@ const HELPER: ContainerKind = { kind: 'helpers', cpu: '20m', cpuLimit: '500m', m
 /** Checks the sidecars and init containers, and applies the defaults. `prefix`: of their names in error messages. */
 export function resolveHelpers(prefix: string, { sidecars, init }: Helpers, main: MainContainer, plain: PlainText): ResolvedHelper[] {
   const check = new Check(main.scope);
+  const files = [...main.files];
   const resolve = (prop: string, helpers: HelperContainer[], role: 'init' | 'sidecar'): ResolvedHelper[] => {
     check.list(prop, helpers, () => undefined);
-    return check.each([...helpers.entries()], ([i, helper]) => resolveHelper(`${prop}[${i}]`, helper, role, main, plain));
+    return check.each([...helpers.entries()], ([i, helper]) => {
+      const resolved = resolveHelper(`${prop}[${i}]`, helper, role, { ...main, files }, plain);
+      files.push(...resolved.configuration.files);
+      return resolved;
+    });
   };
   const all = check.all(() => resolve(`${prefix}sidecars`, sidecars ?? [], 'sidecar'), () => resolve(`${prefix}init`, init ?? [], 'init')).flat();
   const names = (init ?? []).map(({ name }) => name);
@@ -249,7 +255,7 @@ function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sid
     rejectSidecarProps(check, prop, helper);
   }
   checkProbes(check, plain, `${prop}.`, { startup, readiness, liveness }, resolved);
-  const configMap = { id: `Files-${name}`, name: `${main.name}-${name}-files`, labels: main.labels, hasFixedName: main.hasFixedNames };
+  const configMap = { id: `Files-${name}`, name: `${main.name}-${name}-files`, labels: main.labels, hasFixedName: main.hasFixedNames, otherFiles: main.files };
   const configuration = new Configuration(main.scope, configMap, helper, plain, `${prop}.`);
   const { env, files } = configuration;
   const mounts = [...main.mounts(`${prop}.volumes`, volumes, { name, role }), ...fileMounts(files)];

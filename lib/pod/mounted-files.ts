@@ -46,11 +46,11 @@ export function fileMounts(files: MountedFile[]): Mount[] {
   return files.map((file) => ({ volume: volumeOf(file), path: file.path, readOnly: true, ...(file.isFile ? { subPath: file.items[0].path } : {}) }));
 }
 
-function volumeOf({ path, configMap, secret, isFile, optional, items: [{ mode }] }: MountedFile): string {
+function volumeOf({ path, configMap, secret, isFile, optional, content, isPathTaken, items: [{ mode }] }: MountedFile): string {
   if (configMap === undefined) {
     // options apply to a whole volume
     return volumeName('secret', [secret!.name, mode?.toString(8), optional && 'optional'].filter(Boolean).join(' '));
   }
   // each directory needs a volume of its own for its relative paths
-  return isFile ? volumeName('config', configMap) : volumeName('folder', path);
+  return isFile ? volumeName('config', configMap) : volumeName('folder', isPathTaken ? `${path} ${content}` : path);
 }

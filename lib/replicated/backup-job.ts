@@ -86,9 +86,9 @@ class BackupJob extends Construct {
     const isDrill = type === undefined;
     const { permissions } = Account.withRights(rights)._resolve(new Check(this), this.prop);
     const configuration = new Configuration(this, { name: `${name}-files`, labels }, this.spec, cluster.plain, `${this.prop}.`);
-    const { env } = configuration;
+    const { env, files } = configuration;
     const volumes = new Volumes(this, false);
-    const helpers = resolveHelpers(`${this.prop}.`, this.spec, { scope: this, name, labels, image, env, mounts: volumes.mounts.bind(volumes) }, cluster.plain);
+    const helpers = resolveHelpers(`${this.prop}.`, this.spec, { scope: this, name, labels, image, env, files, mounts: volumes.mounts.bind(volumes) }, cluster.plain);
     const workload = new JobWorkload(this, 'Workload', {
       name, labels, user,
       account: accountWith(cluster, permissions, [access]),

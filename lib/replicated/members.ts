@@ -81,8 +81,8 @@ export class Members {
   }
 
   private helperContainers(): ResolvedHelper[] {
-    const { scope, container: { image, env = [] }, cluster: { name, labels, spec, plain } } = this;
-    return resolveHelpers('engine.', spec, { scope, name, labels, image, env, mounts: this.volumes.mounts.bind(this.volumes) }, plain);
+    const { scope, container: { image, env = [] }, configuration: { files }, cluster: { name, labels, spec, plain } } = this;
+    return resolveHelpers('engine.', spec, { scope, name, labels, image, env, files, mounts: this.volumes.mounts.bind(this.volumes) }, plain);
   }
 
   private checkVolumes(): void {

@@ -5,12 +5,10 @@ type Edit = (source: string) => string;
 
 /** Renders a database or broker with a library in which the programs with matching paths are edited. */
 function render(product: string, paths: RegExp, edit: Edit): any[] {
-  const [fs, plus] = [jest.requireActual('fs'), jest.requireActual('cdk8s-plus-28')];
+  const fs = jest.requireActual('fs');
   const readFileSync = (path: string, encoding: string) =>
     /\.(py|sh)$/.test(path) && paths.test(path) ? edit(fs.readFileSync(path, encoding)) : fs.readFileSync(path, encoding);
   jest.doMock('fs', () => ({ ...fs, readFileSync }));
-  // loading it again takes seconds
-  jest.doMock('cdk8s-plus-28', () => plus);
   let objects: any[] = [];
   jest.isolateModules(() => {
     const given = jest.requireActual('../given');

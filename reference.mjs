@@ -1,8 +1,8 @@
-// Writes the API reference as Markdown, from the jsii assembly: node reference.mjs [.jsii] [typescript|python] > API.md
+// Writes the API reference as Markdown, from the jsii assembly: node reference.mjs [.jsii|-] [typescript|python] > API.md
 import { readFileSync } from 'node:fs';
 import { LANGUAGES } from './docs/site/languages.mjs';
 
-const { types, name: module } = JSON.parse(readFileSync(process.argv[2] ?? '.jsii', 'utf8'));
+const { types, name: module } = JSON.parse(readFileSync(process.argv[2] === '-' ? 0 : process.argv[2] ?? '.jsii', 'utf8'));
 const language = LANGUAGES[process.argv[3] ?? 'typescript'];
 const EFFECTS = JSON.parse(readFileSync(new URL('docs/prop-effects.json', import.meta.url), 'utf8'));
 const CONSTRUCT = 'constructs.Construct';
@@ -42,7 +42,12 @@ function typeOf({ fqn, primitive, collection, union }) {
 
 function description({ summary, remarks, see, deprecated, custom = {} } = {}) {
   return [deprecation(deprecated), summary, remarks, custom.throws && `Throws ${custom.throws}.`, see && `See ${see}`]
-    .filter(Boolean).map(inline).join(' ');
+    .filter(Boolean).map(inlineAroundCode).join(' ');
+}
+
+/** Keeps the code blocks of a method's description, indented for its item in the list. */
+function inlineAroundCode(text) {
+  return text.split(/^(```\w+\n[\s\S]*?\n```)$/m).map((part, i) => i % 2 === 0 ? inline(part) : `\n${part}\n`.replaceAll('\n', '\n  ')).join('');
 }
 
 function inherited(type) {

@@ -25,13 +25,21 @@ function examplesOf(page: string): Example[] {
   return [...text.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((block) => ({ page, line: text.slice(0, block.index).split('\n').length, text: block[1] }));
 }
 
+/** The indented blocks in the docstrings of a source file. */
+function docstringExamplesOf(page: string): Example[] {
+  const text = readFileSync(join(ROOT, page), 'utf8');
+  return [...text.matchAll(/(?:^ +\* {5}.*\n(?: +\*\n(?= +\* {5}))?)+/gm)]
+    .map((block) => ({ page, line: text.slice(0, block.index).split('\n').length, text: block[0].replace(/^ +\* {0,5}/gm, '') }));
+}
+
 /** The exported classes and enums of a module. */
 function names(module: object): string {
   return Object.keys(module).filter((name) => /^[A-Z]/.test(name)).join(', ');
 }
 
 const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...readdirSync(join(ROOT, 'docs')).filter((page) => page.endsWith('.md')).map((page) => `docs/${page}`)];
-const examples = pages.flatMap(examplesOf);
+const sourceFiles = readdirSync(join(ROOT, 'lib'), { recursive: true }).map((file) => `lib/${file}`).filter((file) => file.endsWith('.ts'));
+const examples = [...pages.flatMap(examplesOf), ...sourceFiles.flatMap(docstringExamplesOf)];
 
 /** The anchors of a page's headings, as GitHub generates them. */
 function anchorsOf(page: string): string[] {
@@ -72,7 +80,8 @@ describe('examples of the docs', () => {
     }
   });
 
-  test.each(examples.filter(({ text }) => !text.startsWith('import')))('render objects: $page, line $line', ({ text }) => {
+  // `Include` needs a file of the user
+  test.each(examples.filter(({ text }) => !/^import|new Include\(chart, 'reports'/.test(text)))('render objects: $page, line $line', ({ text }) => {
     const chart = aChart();
     const known: { [name: string]: unknown } = { ...KNOWN, chart, orders: aDatabase(chart), api: aWebApp(chart) };
     const body = ts.transpileModule(text, { compilerOptions: { target: ts.ScriptTarget.ES2022 } }).outputText;

@@ -1,5 +1,6 @@
 // The API reference as pages of the site: one for each topic and language, with an example for the classes.
 import { execFileSync } from 'node:child_process';
+import { docstringExamples } from './examples.mjs';
 import { LANGUAGES } from './languages.mjs';
 import { ROOT, read } from './manual.mjs';
 
@@ -27,15 +28,27 @@ function topicOf({ locationInModule }) {
 
 /** The shortest example that creates the type, as Markdown. */
 function exampleOf(name, language, examples) {
-  const [example] = examples.filter(({ typescript }) => new RegExp(`\\b(new ${name}\\(|${name}\\.\\w)`).test(typescript))
+  const [example] = examples.filter(({ page, typescript }) => page.title && new RegExp(`\\b(new ${name}\\(|${name}\\.\\w)`).test(typescript))
     .sort((a, b) => a.typescript.length - b.typescript.length);
   return example ? `\nExample from [${example.page.title}](../../${example.page.path}):\n\n\`\`\`${language}\n${example[language]}\`\`\`\n\n` : '';
+}
+
+/** Returns the jsii assembly with the examples of its docstrings as code blocks in a language. Those without a translation are labelled. */
+function assemblyIn(language, examples) {
+  const blocks = docstringExamples().map(({ typescript }) => {
+    const translated = language === 'typescript' ? typescript : examples.find((example) => example.typescript === typescript)?.[language];
+    const block = translated ? `\`\`\`${language}\n${translated}\`\`\`` : `In TypeScript:\n\n\`\`\`typescript\n${typescript}\`\`\``;
+    return [typescript.replace(/^(?=.)/gm, '    ').trim(), block];
+  });
+  const withBlocks = (remarks) => blocks.reduce((text, [code, block]) => text.replace(`    ${code}`, () => code).replace(code, () => block), remarks);
+  return JSON.stringify(JSON.parse(read('.jsii')), (key, value) => key === 'remarks' ? withBlocks(value) : value);
 }
 
 export function referencePages(language, examples) {
   const types = Object.values(JSON.parse(read('.jsii')).types);
   const topics = new Map(types.map((type) => [type.name.toLowerCase(), topicOf(type)]));
-  const entries = execFileSync(process.execPath, ['reference.mjs', '.jsii', language], { cwd: ROOT, encoding: 'utf8', maxBuffer: Infinity })
+  const options = { cwd: ROOT, input: assemblyIn(language, examples), encoding: 'utf8', maxBuffer: Infinity };
+  const entries = execFileSync(process.execPath, ['reference.mjs', '-', language], options)
     .replace(/^## .*$/gm, '').replaceAll('](docs/', '](../../docs/')
     .replace(/\]\(#(\w+)\)/g, (_, anchor) => `](${topics.get(anchor)}.md#${anchor})`)
     .split(/^### /m).slice(1).map((text) => ({ name: text.match(/^\w+/)[0], text }));

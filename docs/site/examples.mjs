@@ -1,4 +1,5 @@
-// The TypeScript examples of the manual, translated to Python by jsii-rosetta. Needs `npm run build`.
+// The TypeScript examples of the manual and the docstrings, translated to Python by jsii-rosetta. Needs `npm run build`.
+import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { PAGES, ROOT, read } from './manual.mjs';
 
@@ -6,6 +7,7 @@ const require = createRequire(`${ROOT}/`);
 const { PythonVisitor, SnippetParameters, SnippetTranslator } = require('jsii-rosetta');
 
 export const EXAMPLE = /^```ts\n([\s\S]*?)^```$/gm;
+const DOCSTRING_EXAMPLE = /(?:^ +\* {5}.*\n(?: +\*\n(?= +\* {5}))?)+/gm;
 /** Whole programs, and syntax that rosetta doesn't translate: functions, classes, spreads, loops, methods of arrays and JavaScript's globals. */
 const UNTRANSLATABLE = /^import |=>|\.\.\.|^\s*(export )?(class|function|for|if) |\.(join|repeat)\(|\b(JSON|Date|process|__dirname)\b/m;
 /** What rosetta translates wrongly: untyped manifests, a list of structs as an argument, strings of several lines, and conditional expressions. */
@@ -34,9 +36,16 @@ function toPython(sources) {
     .map((body) => `${importsOf(body)}\n${body.replace(/^ {4}/gm, '').trimEnd()}\n`.trimStart());
 }
 
+/** The examples in docstrings. Their `page` is a source file, which has no title. */
+export function docstringExamples() {
+  return readdirSync(`${ROOT}/lib`, { recursive: true }).filter((file) => file.endsWith('.ts')).sort().map((file) => `lib/${file}`)
+    .flatMap((file) => (read(file).match(DOCSTRING_EXAMPLE) ?? []).map((block) => ({ page: { file }, typescript: block.replace(/^ +\* {0,5}/gm, '') })));
+}
+
 /** The examples that exist in both languages. They can use `chart`, the database `orders` and the web app `api`. */
 export function translatedExamples() {
   const examples = PAGES.flatMap((page) => [...page.text.matchAll(EXAMPLE)].map(([, typescript]) => ({ page, typescript })))
+    .concat(docstringExamples())
     .filter(({ typescript }) => !UNTRANSLATABLE.test(typescript) && !MISTRANSLATED.test(typescript));
   const python = toPython(examples.map(({ typescript }) => typescript));
   return examples.map((example, i) => ({ ...example, python: python[i] }));

@@ -128,7 +128,7 @@ const RESERVED_FOR_DERIVED_NAMES = 11;
  * A web app that stays available during rollouts, node drains and the loss of a node: a Deployment of hardened pods behind a Service. Its
  * NetworkPolicy allows only declared connections.
  *
- *     new StatelessWebApp(chart, 'api', { image: 'ghcr.io/acme/api:1.4.2', port: 8080 });
+ *     new StatelessWebApp(chart, 'web', { image: 'ghcr.io/acme/web:1.4.2', port: 8080 });
  */
 export class StatelessWebApp extends Construct implements IConnectable, IWorkload {
   /** The name of the Deployment. The Service has the same name, unless `adopt.service.name` is set. */

@@ -24,6 +24,7 @@ const SECRET_IN_HOOK = 'would be visible in the YAML: read it from a variable or
 /**
  * Scheduled VolumeSnapshots of a `PersistentFolder`, by the CronJob `<folder>-backup`.
  *
+ *     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
  *     new FolderBackup(chart, 'uploads-backup', { folder: uploads, backup: { store: BackupStore.snapshots() } });
  */
 export class FolderBackup extends Construct {

@@ -59,7 +59,7 @@ const RESERVED_FOR_VOLUME = 7;
 /**
  * Environment variables and files that several workloads share: `config: [shared]`. A change restarts only the pods that use it.
  *
- *     const shared = new AppConfig(chart, 'settings', { env: { REGION: 'eu' }, files: { '/etc/app/app.ini': FileSource.local('app.ini') } });
+ *     new AppConfig(chart, 'settings', { env: { REGION: 'eu' }, files: { '/etc/app/app.ini': FileSource.text('level = info') } });
  */
 export class AppConfig extends Construct {
   /** The ConfigMap with the files. Undefined if there are no files, or all are from Secrets. */

@@ -5,6 +5,7 @@ import { AKS, EKS, EKS_AUTO_MODE, GKE, GKE_AUTOPILOT, K3S, KIND, OPENSHIFT } fro
 /**
  * The facts of a cluster that manifests depend on. Set a profile once, before you create constructs:
  *
+ *     const app = new PatternApp();
  *     PatternDefaults.of(app).set({ cluster: ClusterProfile.openShift() });
  */
 export class ClusterProfile {

@@ -157,6 +157,7 @@ const DEFAULTS = Symbol.for('cdk8s-patterns.pattern-defaults');
 /**
  * Defaults for all pods and objects that the library creates in an app, or in a part of it. Set them before you create constructs in that scope:
  *
+ *     const app = new PatternApp();
  *     PatternDefaults.of(app).set({
  *       registryMirrors: { 'docker.io': 'registry.example.com/docker-hub' },
  *       imagePull: { secrets: ['registry'] },

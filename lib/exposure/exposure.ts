@@ -22,7 +22,11 @@ export interface ExposureProps {
 /**
  * Exposes a port outside the cluster, for ports and constructs that no `expose` prop covers:
  *
- *     new Exposure(chart, 'page', { target: events.additionalEndpoint('management'), expose: Expose.ingress({ host, controller, tls }) });
+ *     const wiki = new StatelessWebApp(chart, 'wiki', { image: 'ghcr.io/acme/wiki:1.4.2', port: 8080, ports: [Port.http('admin', 9090)] });
+ *     new Exposure(chart, 'wiki-admin', {
+ *       target: wiki.port('admin'),
+ *       expose: Expose.ingress({ host: 'admin.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
+ *     });
  *
  * It takes the same targets as `connectTo`. The NetworkPolicy of the target allows traffic from the ingress controller, the gateway or the source
  * ranges, only on that port.

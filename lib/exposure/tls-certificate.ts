@@ -40,7 +40,7 @@ const GROUP = 'cert-manager.io';
 /**
  * A Certificate of cert-manager, for several apps of one host, for the listener of a Gateway, or for pods that serve TLS:
  *
- *     const { tls } = new TlsCertificate(chart, 'shop-tls', { issuer: 'letsencrypt', dnsNames: ['shop.example.com'] });
+ *     const certificate = new TlsCertificate(chart, 'shop-tls', { issuer: 'letsencrypt', dnsNames: ['shop.example.com'] });
  *
  * @see https://cert-manager.io/docs/usage/certificate/
  */

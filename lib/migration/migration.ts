@@ -48,9 +48,8 @@ const RETRIES = 6;
  * A database or schema migration: a Job that runs once for each version, before or after the rollout of other workloads. If it fails, their old
  * version continues to serve.
  *
- *     const api = new StatelessWebApp(chart, 'api', { image: 'ghcr.io/acme/api:1.4.2', port: 8080 });
  *     const migrate = new Migration(chart, 'migrate', { image: 'ghcr.io/acme/api:1.4.2', command: ['api', 'migrate'], before: [api] });
- *     [api, migrate].forEach((one) => one.connectTo(orders));
+ *     migrate.connectTo(orders);
  *
  * As with `OneOffJob`, it runs again when its image, variables, files or connections change. `retries` defaults to 6.
  */

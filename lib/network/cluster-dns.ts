@@ -39,7 +39,7 @@ export const DNS_RESOLVERS = new ProfileFact<DnsResolver[]>('dnsResolvers', [], 
  * The DNS servers that every NetworkPolicy allows: pods labelled `kube-dns`, `coredns` or `node-local-dns`, OpenShift's DNS, and NodeLocal
  * DNSCache, and the `dnsResolvers` of the `ClusterProfile`. To allow another one in an app or a part of it:
  *
- *     ClusterDns.of(app).addResolver(Peer.pods({ app: 'unbound' }, 'dns'), [5300]);
+ *     ClusterDns.of(chart).addResolver(Peer.pods({ app: 'unbound' }, 'dns'), [5300]);
  */
 export class ClusterDns {
   /** Returns the DNS servers of a scope, which apply to all constructs in it. */

@@ -111,7 +111,8 @@ export class Connection implements IConnectable {
    * An environment variable with one entry of the binding: for programs that don't read the files, and for values that are composed of several
    * entries. The client must also call `connectTo`. A change of an entry that isn't secret restarts its pods.
    *
-   *     new StatelessWebApp(chart, 'api', { …, variables: { DATABASE_URL: orders.endpoint.variable('uri') } }).connectTo(orders);
+   *     const variables = { DATABASE_URL: orders.endpoint.variable('uri') };
+   *     new StatelessWebApp(chart, 'web', { image: 'ghcr.io/acme/web:1.4.2', port: 8080, variables }).connectTo(orders);
    */
   public variable(entry: string): Variable {
     return Variable._of((client, prop, name) => {

@@ -10,7 +10,7 @@ const BY_NAME = Symbol.for('cdk8s-patterns.egress-by-name');
  * Egress rules by host name (FQDN), which NetworkPolicies don't support. Select the network plugin for an app or a part of it, before the first
  * `connectTo`:
  *
- *     EgressByName.of(app).useCilium();
+ *     EgressByName.of(chart).useCilium();
  *
  * A connection to a host name then allows only the addresses that the name resolves to. This sets the fact `networkPlugin` of the
  * scope's `ClusterProfile`.

@@ -10,9 +10,9 @@ const NAMESPACE = 'trials';
 
 /**
  * Conformance tests for a custom engine, which the library's engines pass too. They synthesise clusters with every number of members, every
- * durability and several sizes, and check the manifests.
+ * durability and several sizes, and check the manifests. A test of your engine expects no findings:
  *
- *     expect(EngineConformance.findings(new NatsEngine())).toEqual([]);
+ *     const findings = EngineConformance.findings(BrokerEngine.rabbitmq({ version: RabbitmqVersion.V4_3 }));
  *
  * They run no cluster: discovery, durability and failover need end-to-end tests.
  */

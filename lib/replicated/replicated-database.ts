@@ -22,7 +22,7 @@ export interface ReplicatedDatabaseProps extends ReplicatedWorkloadProps {
 /**
  * A highly available database cluster with replication and automatic failover. It recovers from any failure that leaves the data intact.
  *
- *     new ReplicatedDatabase(chart, 'orders', {
+ *     new ReplicatedDatabase(chart, 'invoices', {
  *       engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }),
  *       storage: { size: Size.gibibytes(50) },
  *     });

@@ -90,7 +90,9 @@ const MIN_SIZE = Size.mebibytes(1);
  * A PersistentVolumeClaim for files that outlive the pods. If the construct is removed, the claim remains until it is deleted manually.
  *
  *     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
- *     new StatelessWebApp(chart, 'api', { …, volumes: { '/srv/uploads': Volume.claim(uploads) }, replicas: 1, rollout: Rollout.recreate() });
+ *     new StatelessWebApp(chart, 'web', {
+ *       image: 'ghcr.io/acme/web:1.4.2', port: 8080, volumes: { '/srv/uploads': Volume.claim(uploads) }, replicas: 1, rollout: Rollout.recreate(),
+ *     });
  */
 export class PersistentFolder extends Construct {
   /** The name of the claim. */

@@ -57,7 +57,7 @@ const RESERVED_FOR_JOB = 23;
  * doesn't delete it. The Job never reads an existing Secret, so an additional key needs a new `RandomSecret`.
  *
  *     const session = new RandomSecret(chart, 'session', { keys: ['signing'] });
- *     new StatelessWebApp(chart, 'api', { …, variables: { SIGNING_KEY: Variable.secret(session.secret, 'signing') } });
+ *     new Worker(chart, 'signer', { image: 'ghcr.io/acme/signer:1.4.2', variables: { SIGNING_KEY: Variable.secret(session.secret, 'signing') } });
  */
 export class RandomSecret extends Construct {
   /** The Secret, for use in variables, files and connections. */

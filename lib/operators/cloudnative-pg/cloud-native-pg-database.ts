@@ -22,7 +22,7 @@ const METRICS = { name: 'metrics', port: 9187 };
 /**
  * PostgreSQL run by the CloudNativePG operator (CNPG), with the props and the connections of a `ReplicatedDatabase`. The operator must be installed.
  *
- *     new CloudNativePgDatabase(chart, 'orders', {
+ *     new CloudNativePgDatabase(chart, 'invoices', {
  *       engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }),
  *       storage: { size: Size.gibibytes(50) },
  *     });

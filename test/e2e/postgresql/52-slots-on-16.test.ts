@@ -15,7 +15,7 @@ const SECONDS = 240;
 const manifests = (logicalSlots: PostgresLogicalSlot[]): string => synthDatabase({ version: PostgresVersion.V16, logicalSlots });
 const slot = (name: string): PostgresLogicalSlot => ({ name, database: 'orders', plugin: 'test_decoding' });
 const column = async (sql: string): Promise<string[]> => (await asSuperuser(await primaryOf(), sql, 'orders')).map(([value]) => String(value));
-const ids = (): Promise<string[]> => column('select id from ledger');
+const ids = (): Promise<string[]> => column('select id::text from ledger');
 const changes = (verb: 'get' | 'peek', name: string): Promise<string[]> =>
   column(`select substring(data from 'ledger: INSERT: id[^:]*:\\D?(\\d+)') from pg_logical_slot_${verb}_changes('${name}', null, null)`);
 
@@ -33,7 +33,7 @@ describe('logical slots of PostgreSQL 16 under constant writes', () => {
       await startManifests(manifests([slot('live')]));
       await permanentOnAllMembers('live');
     },
-    after: async () => process.env.E2E_KEEP ?? restartApp(),
+    after: () => restartApp(),
   }) : undefined;
   const scenario = (name: string, body: () => Promise<void>): void => scenarioIf(HAS_IMAGE, 'E2E_POSTGRES_16 is not set', name, body);
   const consumed = new Set<string>();

@@ -15,6 +15,7 @@ export interface TrafficWindow {
 
 /** The timeout of a request, and one second more. */
 const ANSWERED_SECONDS = 6;
+const MAX_PER_SECOND = Number(process.env.E2E_MAX_REQUESTS ?? Infinity);
 
 /**
  * A constant load of requests: half of them create an order and half read one, or all read the URL.
@@ -22,7 +23,7 @@ const ANSWERED_SECONDS = 6;
 export class Traffic {
   static async start(name: string, url: string, perSecond: number, options: { readonly readOnly?: boolean } = {}): Promise<Traffic> {
     const load = await Load.start<{ windows: TrafficWindow[] }>(name, 'http.js', {
-      env: { URL: url, PER_SECOND: String(perSecond), READ_ONLY: options.readOnly ? 'yes' : '' },
+      env: { URL: url, PER_SECOND: String(Math.min(perSecond, MAX_PER_SECOND)), READ_ONLY: options.readOnly ? 'yes' : '' },
     });
     return new Traffic(load);
   }

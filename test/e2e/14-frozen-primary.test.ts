@@ -5,7 +5,7 @@ import { Ledger, expectNoLoss, rowSummary } from './ledger';
 import { gaps, print, repeats, scenario } from './scenario';
 import { PodSignaller } from './pod-signaller';
 import { findings } from './under-load';
-import { MARGIN_SECONDS, Watchers, doubleCommits, watchSummary } from './watchers';
+import { MARGIN_SECONDS, Watchers, doubleCommits, doublePrimaries, watchSummary } from './watchers';
 
 const TIMES = repeats(3);
 const { primaryLabel, freezableProcess } = engine;
@@ -52,6 +52,8 @@ describe('a primary that is frozen and resumes later', () => {
         + `${watchSummary(seconds)}; follows ${follows.toFixed(0)} s after it resumed (expected ${CATCHES_UP.expected} s)${same ? '' : ', its container was replaced'}`);
       expectNoLoss(rows);
       expect(doubleCommits(seconds)).toEqual([]);
+      // only fencing prevents the loss of the writes that a running server accepts during a promotion
+      if (word) expect(doublePrimaries(seconds)).toEqual([]);
       // a failover after the primary resumed is too late, and a second label would send half of the new connections to a member that rejects writes
       if (primaryLabel) expect(meanwhile).toHaveLength(1);
       expect(meanwhile).not.toContain(primary.metadata.name);

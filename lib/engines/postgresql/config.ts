@@ -161,6 +161,8 @@ function localConfig(options: PatroniConfigOptions): object {
     },
     // IPv4 and IPv6
     restapi: { listen: `*:${PATRONI_PORT}` },
+    // programs/member/watchdog.py. `testing` is Patroni's driver for a named pipe. The margin leaves room for a loop that waits for the API server
+    watchdog: { mode: 'automatic', driver: 'testing', device: '/dev/shm/watchdog', safety_margin: 3 },
     postgresql: {
       listen: `*:${CLIENT_PORT}`,
       data_dir: PGDATA,

@@ -96,7 +96,7 @@ export const postgresql: EngineUnderTest = {
   reachMember: (from, host) => exec(from, ['python3', '-c',
     'import socket, sys\nfor port in (5432, 8008): socket.create_connection((sys.argv[1], port), 2).close()', host], { container: 'postgresql' }),
   primaryLabel: 'role=primary',
-  // the server continues to accept writes without Patroni, and only synchronous replication prevents their acknowledgement
+  // the server continues to accept writes without Patroni, until the watchdog stops it. The word also matches process 1
   freezableProcess: { name: "the primary's Patroni", word: 'patroni' },
   // not reduced while a member is down
   quorum: { read: (primary) => valueOf(primary, 'show synchronous_standby_names'), pattern: /^ANY 1 \(/ },

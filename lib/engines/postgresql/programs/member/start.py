@@ -28,6 +28,7 @@ import state_restore
 import supervise
 import system_passwords
 import volume_lock
+import watchdog
 from control_file import system_identifier
 from patroni_state import Store
 from renewal import Renewal
@@ -129,10 +130,12 @@ def run_patroni(programs: str, folder: str) -> int:
         for task in tasks:
             task()
 
+    guard = watchdog.start(os.path.dirname(sys.argv[0]), folder)
     # Patroni would prefer the variables to its files, also after a reload
     command = ['env', *('-u' + variable for variable in system_passwords.VARIABLES), 'patroni', runtime_config.FOLDER]
     # Patroni forwards SIGHUP to the server, which then reloads its certificate
-    return supervise.supervise(command, Path(folder, 'postmaster.pid').exists, STOP_SECONDS, IDLE_SECONDS, renewal=Renewal(), periodic=poll)
+    return supervise.supervise(command, Path(folder, 'postmaster.pid').exists, STOP_SECONDS, IDLE_SECONDS, renewal=Renewal(),
+                               ends=lambda: guard.poll() is not None, periodic=poll)
 
 
 def main():

@@ -21,7 +21,9 @@ const POLL_SECONDS = 0.5;
 
 const scale = (members: number): Promise<string> => kubectl(['scale', 'statefulset/orders', `--replicas=${members}`]);
 
-const follows = async (pod: string): Promise<boolean> => (await patroni(pod, 'GET', '/patroni')).replication_state === 'streaming';
+const isForked = async (pod: string): Promise<boolean> => Number(await valueOf(pod, "select count(*) from pg_class where relname = 'forked'")) > 0;
+/** A forked member that is ahead of the primary reports that it streams. */
+const follows = async (pod: string): Promise<boolean> => (await patroni(pod, 'GET', '/patroni')).replication_state === 'streaming' && !await isForked(pod);
 
 /** The controller's log line about the reinitialisation of a member. */
 const logged = async (since: number, about: string): Promise<string | undefined> =>
@@ -33,7 +35,8 @@ async function watched(): Promise<{ healed: number; stale: number }> {
   const began = Date.now();
   const passed = (): number => (Date.now() - began) / 1000;
   let [done, stale, last] = [false, 0, Date.now()];
-  const healed = settled(MEMBERS, REINITIALISED.budget).then(passed, () => Infinity).finally(() => { done = true; });
+  const healed = waitFor(`${BROKEN} to follow`, REINITIALISED.budget, () => follows(BROKEN))
+    .then(() => settled(MEMBERS, REINITIALISED.budget)).then(passed, () => Infinity).finally(() => { done = true; });
   while (!done) {
     const serves = (await readyEndpoints('orders-replicas')).includes(BROKEN) && !await follows(BROKEN).catch(() => false);
     if (serves) stale += (Date.now() - last) / 1000;
@@ -91,8 +94,7 @@ export async function breakMember(ledger: Ledger, label: string, fault: () => Pr
   await settled();
   const gap = await ledger.gap();
   const rows = await ledger.verify();
-  const hasForkedTable = await valueOf(BROKEN, "select count(*) from pg_class where relname = 'forked'");
-  return { healed, stale, reason, gap, rows, hasForkedTable: Number(hasForkedTable) > 0 };
+  return { healed, stale, reason, gap, rows, hasForkedTable: await isForked(BROKEN) };
 }
 
 /** Promotes the last member in isolation, and another one to a timeline with the same number. */

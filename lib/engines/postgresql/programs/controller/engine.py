@@ -120,6 +120,9 @@ class Engine(Decisions):
         self.reinitialized -= {name for name, member in self.members.items() if member and member['state'] == 'streaming'}
         leaders = [name for name, member in self.members.items() if member and member['role'] == 'leader']
         self.leader = leaders[0] if len(leaders) == 1 else None
+        for name, member in self.members.items():
+            if member and self.leader and member_history.is_ahead(before.get(name), member, self.members[self.leader]):
+                member.update(state='running', idle=True)
 
     def hosts(self):
         """Returns the hosts of the declared members, and of removed members that still have a pod."""

@@ -1,4 +1,5 @@
 """Detects lasting conditions of a member by comparing two consecutive checks."""
+from typing import Optional
 
 
 def since(before, now):
@@ -12,6 +13,14 @@ def is_idle(before, now):
     places = ('role', 'state', 'timeline', 'position', 'replayed')
     return (now['role'] == 'replica' and now['state'] not in ('streaming', 'starting') and bool(now['position'] and now['timeline'])
             and before is not None and all(before[key] == now[key] for key in places))
+
+
+def is_ahead(before: Optional[dict], now: dict, primary: dict) -> bool:
+    """Whether a standby streams, but had replayed more of the primary's timeline in the previous check than the primary has written by now.
+
+    It has a fork of that timeline. It streams from the start of its last segment, and replays nothing until the primary reaches its position."""
+    return (now['state'] == 'streaming' and before is not None and before['timeline'] == now['timeline'] == primary['timeline']
+            and before['replayed'] == now['replayed'] and (now['replayed'] or 0) > (primary['position'] or float('inf')))
 
 
 def stays_empty(before, now):

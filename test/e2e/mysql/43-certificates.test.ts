@@ -12,7 +12,13 @@ const HOSTS = [`${engine.clients.service}.${NAMESPACE}.svc`, `${engine.replicas}
 const SHOWN_SECONDS = 180;
 
 const uids = async (): Promise<string[]> => (await memberPods()).map((pod) => pod.metadata.uid);
-const doubts = (authority: string): Promise<(string | undefined)[]> => Promise.all(HOSTS.map((host) => doubt(host, authority)));
+
+/** One client at a time: five that start at once exceed their connection timeout on a busy node. */
+async function doubts(authority: string): Promise<(string | undefined)[]> {
+  const errors = [];
+  for (const host of HOSTS) errors.push(await doubt(host, authority));
+  return errors;
+}
 
 describe('server certificates from a Secret', () => {
   const ledger = underLoad({

@@ -91,10 +91,13 @@ function lastInChart(configMap: ApiObject, scope: IConstruct): ApiObject {
   const restOfChart = {};
   Dependable.implement(restOfChart, {
     get dependencyRoots(): IConstruct[] {
-      const isFirst = scope.node.findAll().find(ApiObject.isApiObject) === configMap;
-      return isFirst ? configMap.chart.node.children.filter((child) => child !== scope && !Chart.isChart(child)) : [];
+      const { chart } = configMap;
+      const own = objectsIn(scope);
+      return own[0] === configMap ? objectsIn(chart).filter((object) => object.chart === chart && !own.includes(object)) : [];
     },
   });
   configMap.node.addDependency(restOfChart);
   return configMap;
 }
+
+const objectsIn = (scope: IConstruct): ApiObject[] => scope.node.findAll().filter(ApiObject.isApiObject);

@@ -68,7 +68,7 @@ describe('full disks', () => {
     expectNoLoss(rows);
     return {
       pause: Math.max(gap.service, gap.members),
-      text: `all members stream ${healed.toFixed(0)} s after the disks were freed (expected ${CATCHES_UP.expected} s), timelines ${before.timeline} and ${after.timeline}, ${rowSummary(rows)}`,
+      text: `all members stream ${healed.toFixed(0)} s after the disks were freed (expected ${CATCHES_UP.expected} s), primary ${before.primary.metadata.name}, then ${after.primary.metadata.name}, ${rowSummary(rows)}`,
     };
   }
 

@@ -13,7 +13,7 @@ import { valueOf } from './superuser';
 async function wipe(member: string): Promise<void> {
   const pod = (await databasePods()).find(({ metadata }) => metadata.name === member)!;
   const data = await valueOf(member, 'show data_directory');
-  await exec(member, ['find', data, '-mindepth', '1', '-delete'], { container: 'postgresql' });
+  await exec(member, ['find', data, '-ignore_readdir_race', '-mindepth', '1', '-delete'], { container: 'postgresql' });
   // a remaining file distinguishes the directory from that of a new member
   await exec(member, ['touch', `${data}/left-over`], { container: 'postgresql' });
   await deleteByForce(member);

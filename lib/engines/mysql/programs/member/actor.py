@@ -25,6 +25,7 @@ from probes import ProbeServer
 from renewal import Renewal
 from scale_down import is_scaled_down
 from sql import LOGIN_SECONDS, Session, command
+from stalled_recovery import StalledRecovery
 
 # Between checks of the local server, which reuse a session, and between checks of all members, which may need a login at each.
 PAUSE_SECONDS, GROUP_CHECK_SECONDS = 0.25, 1
@@ -52,6 +53,7 @@ class Actor:
         self.last_status, self.responded_at = (None, 0), time.monotonic()
         self.scraped_at, self.counters = None, (None, 0)
         self.renewal = Renewal()
+        self.recovery = StalledRecovery(self.session.line)
 
     def reconcile(self):
         """Runs one reconcile loop. Returns the seconds until the next one."""
@@ -67,6 +69,10 @@ class Actor:
         self.collect_counters(now)
         self.reload_tls()
         if shutdown.begun() or settings.ON_TRIAL.exists() or self.is_cloning():
+            return GROUP_CHECK_SECONDS
+        if self.recovery.needs_restart(mine, now):
+            self.log('the recovery makes no progress: restarting the server')
+            shutdown.request_restart()
             return GROUP_CHECK_SECONDS
         if healing.is_online(mine):
             self.log(None)

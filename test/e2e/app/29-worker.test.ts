@@ -1,8 +1,9 @@
 import { Worker } from '../../../lib';
 import { kubectl, sleep, waitFor } from '../cluster';
+import { PodSignaller } from '../pod-signaller';
 import { print, scenario } from '../scenario';
 import { applyShop, query } from '../shop';
-import { applyWith, podsOf, program, removeExtra, running } from './additional-workloads';
+import { applyWith, program, removeExtra, running } from './additional-workloads';
 
 const HOST = 'orders-primary';
 const JOBS = 24;
@@ -52,13 +53,14 @@ describe('Worker with a job table', () => {
   });
 
   scenario('loses its current job when it is killed, which proves that the test detects lost jobs', async () => {
+    const pods = await running('packer', WORKERS);
+    // a force deletion leaves two seconds after SIGTERM, in which a job may finish
+    const signaller = await PodSignaller.prepare(pods);
     await fill();
     await begun(2);
-    await sleep(0.5);
-    const names = (await podsOf('packer')).map(({ metadata }) => metadata.name);
-    await kubectl(['delete', 'pod', ...names, '--force', '--grace-period=0']);
+    await signaller.send(pods).finally(() => signaller.remove());
     await waitFor('the rest', DONE_SECONDS, async () => await count('begun > 0') === JOBS && await count('done > 0') >= JOBS - WORKERS);
-    await sleep(3);
+    await sleep(5);
     const lost = await count('begun > done');
     print(29, `workers killed: ${lost} jobs lost`);
     expect(lost).toBeGreaterThan(0);

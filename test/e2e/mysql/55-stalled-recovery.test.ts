@@ -6,9 +6,8 @@ import { underLoad } from '../under-load';
 import { asSuperuser } from './members';
 
 const RESTARTED_SECONDS = 180;
-/** Until its server restarts, the member can't connect to a donor, and waits an hour before its next attempt. */
-const STALL = `set global group_replication_recovery_ssl_ca = '/missing', group_replication_recovery_ssl_verify_server_cert = on,
-  group_replication_recovery_reconnect_interval = 3600; stop group_replication`;
+/** The sidecar joins again. If no donor accepts the member, it waits an hour for its next attempt. */
+const REJOIN = 'set global group_replication_recovery_reconnect_interval = 3600; stop group_replication';
 
 describe('a replica whose distributed recovery hangs', () => {
   const ledger = underLoad();
@@ -17,8 +16,10 @@ describe('a replica whose distributed recovery hangs', () => {
     const { primary, members } = await settled();
     const replica = members.find((name) => name !== primary.metadata.name)!;
     const log = ['logs', replica, '-c', 'actor', `--since-time=${new Date().toISOString()}`];
-    await asSuperuser(replica, STALL);
-    await waitFor('the restart', RESTARTED_SECONDS, async () => (await kubectl(log)).includes('the recovery makes no progress'));
+    await asSuperuser(primary.metadata.name, 'revoke replication slave on *.* from `replication`');
+    await asSuperuser(replica, REJOIN);
+    await waitFor('the restart', RESTARTED_SECONDS, async () => (await kubectl(log)).includes('the recovery makes no progress'))
+      .finally(() => asSuperuser(primary.metadata.name, 'grant replication slave on *.* to `replication`'));
     await settled();
     return `${replica} is ONLINE`;
   }));

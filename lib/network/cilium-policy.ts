@@ -1,8 +1,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { EmittedKind, emit } from '../manifest';
-import { EmitPluginPolicy, EntityRule, NameRule, NodeEntity, isWildcard } from './plugin-policy';
+import { EmitPluginPolicy, EntityRule, NameRule, NodeEntity, RulePort, isWildcard } from './plugin-policy';
 import { NAMESPACE_LABEL } from './peer';
-import type { RulePort } from './policy-rule';
 
 /** The fields of the custom resource that the library sets. @see https://docs.cilium.io/en/stable/network/kubernetes/policy/#ciliumnetworkpolicy */
 interface CiliumNetworkPolicyFields {

@@ -3,7 +3,11 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import type { Labels } from '../core';
 import type { OpenPort } from './peer';
-import type { RulePort } from './policy-rule';
+
+/** A port of a rule by its number or its name. */
+export interface RulePort extends Omit<OpenPort, 'port'> {
+  readonly port: number | string;
+}
 
 /** An egress rule for a host name. */
 export interface NameRule {

@@ -5,6 +5,7 @@ import type { Direction } from '../reachability';
 import { ofClusterFamilies, renderPeer } from './cluster-addresses';
 import { pluginOf } from './network-plugin';
 import { OpenPort, Peer } from './peer';
+import type { RulePort } from './plugin-policy';
 import type { PortAliases } from './port-aliases';
 import { SERVICE_MESH } from './service-mesh';
 
@@ -24,11 +25,6 @@ export function renderRule(scope: Construct, direction: Direction, rule: PolicyR
     ({ protocol, port: intOrString(port), endPort }));
   // all ports without a range, which some plugins don't support
   return { [direction === 'ingress' ? 'from' : 'to']: renderPeer(scope, rule.peer), ports: rule.ports[0] === ALL_PORTS ? [{ protocol: 'TCP' }] : ports };
-}
-
-/** A port of a rule by its number or its name. */
-export interface RulePort extends Omit<OpenPort, 'port'> {
-  readonly port: number | string;
 }
 
 /** The ports of a rule with their aliases, and the port of the service mesh's tunnel. */

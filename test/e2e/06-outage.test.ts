@@ -6,6 +6,7 @@ import { deleteByForce } from './faults';
 import { Ledger, expectNoLoss } from './ledger';
 import { resetBackOff } from './restart-back-off';
 import { print, scenario } from './scenario';
+import { expectNoFailover } from './switchovers';
 import { PodSignaller } from './pod-signaller';
 import { deleteWithClaim } from './volumes';
 
@@ -81,7 +82,7 @@ describe('recovery from the loss of several pods, claims or the StatefulSet', ()
       await waitFor('the StatefulSet to own its pods', 60, async () =>
         (await kubectl(['get', `statefulset/${engine.cluster}`, '-o', 'jsonpath={.status.readyReplicas}'])) === String(MEMBERS));
       expect((await memberPods()).map((pod) => pod.metadata.uid)).toEqual(uids);
-      expect((await settled()).timeline).toBe(before.timeline);
+      expectNoFailover(before, await settled());
     }));
 
   scenario('recovers when the StatefulSet is deleted with its pods and applied again', () =>

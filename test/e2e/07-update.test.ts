@@ -1,8 +1,9 @@
 import { engine, restore } from './engine';
 import type { Change } from './engine-under-test';
 import { gaps, print, scenario } from './scenario';
+import { switchoverCount } from './switchovers';
 import { underLoad } from './under-load';
-import { switchoverCount, expectUpdated, update } from './update';
+import { expectUpdated, update } from './update';
 
 const { update: pause } = engine.pauses;
 
@@ -18,5 +19,5 @@ describe('rolling update of the members under constant writes', () => {
     expectUpdated(found);
   }
 
-  for (const change of engine.changes) scenario(`has at most one switchover: ${change.name}`, () => survive(change));
+  for (const change of engine.changes) scenario(`loses no row, and a database switches over at most once: ${change.name}`, () => survive(change));
 });

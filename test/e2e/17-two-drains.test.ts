@@ -3,8 +3,8 @@ import { engine, memberPods, rollout, settled } from './engine';
 import { uncordon } from './faults';
 import { expectNoLoss, rowSummary } from './ledger';
 import { gaps, print, scenario } from './scenario';
+import { countSwitchovers, switchoverCount } from './switchovers';
 import { underLoad } from './under-load';
-import { switchoverCount } from './update';
 import { spreadMembers } from './volumes';
 
 const { update: pause } = engine.pauses;
@@ -13,7 +13,7 @@ describe('drains of two nodes in a row', () => {
   const ledger = underLoad({ before: spreadMembers });
 
   // the second drain starts as soon as the first node is uncordoned: the PodDisruptionBudget has to wait for the first member
-  scenario('cause one switchover, and the PodDisruptionBudget is respected', async () => {
+  scenario('respect the PodDisruptionBudget, and a database switches over once', async () => {
     const before = await settled();
     const pods = await memberPods();
     const primaryNode = before.primary.spec.nodeName;
@@ -22,28 +22,26 @@ describe('drains of two nodes in a row', () => {
     await ledger().mark('two drains');
     const began = Date.now();
     const rejected: number[] = [];
-    for (const node of [replicaNode, primaryNode]) {
-      try {
-        rejected.push(await drain(node));
-      } finally {
-        await uncordon(node);
+    let drained = 0;
+    const switchovers = await countSwitchovers(before, async () => {
+      for (const node of [replicaNode, primaryNode]) {
+        rejected.push(await drain(node).finally(() => uncordon(node)));
       }
-    }
-    const drained = (Date.now() - began) / 1000;
-    const after = await settled();
+      drained = (Date.now() - began) / 1000;
+      return settled();
+    });
     for (const name of engine.deployments) await rollout(name);
     const seconds = (Date.now() - began) / 1000;
     await ledger().waitForWrites();
     const gap = await ledger().gap();
     const rows = await ledger().verify();
-    const switchovers = after.timeline - before.timeline;
     const replaced = (await memberPods()).filter((pod) => !pods.some((old) => old.metadata.uid === pod.metadata.uid)).length;
     print(17, `a replica's node and the primary's drained in ${drained.toFixed(0)} s, all members stream after ${seconds.toFixed(0)} s: `
       + `through the Service ${gaps([gap.service], pause)}, by member names ${gaps([gap.members], pause)}, switchovers ${switchoverCount(switchovers)}, `
       + `${replaced} members replaced, evictions rejected by the budgets: ${rejected.join(' and ')}, ${rowSummary(rows)}`);
     expectNoLoss(rows);
     expect(replaced).toBe(2);
-    expect(Number.isNaN(switchovers) || switchovers === 1).toBe(true);
+    if (engine.component === 'database') expect(switchovers).toBe(1);
     expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(pause.budget);
   });
 });

@@ -11,7 +11,7 @@ describe('outage of the API server', () => {
     const found = await withoutApiServer('API server down');
     const { gap, rows, seconds, changed, before, after } = found;
     print(18, `API server down for ${API_OUTAGE_SECONDS} s: writes through the Service ${gaps([gap.service], NO_PAUSE)}, by member names `
-      + `${gaps([gap.members], NO_PAUSE)}, ${rowSummary(rows)}; timelines ${before} and ${after}, `
+      + `${gaps([gap.members], NO_PAUSE)}, ${rowSummary(rows)}; primary ${before.primary.metadata.name}, then ${after.primary.metadata.name}, `
       + `pods replaced or restarted: ${changed.join(', ') || 'none'}; ${watchSummary(seconds)}`);
     expectNoDisruption(found);
   });

@@ -3,8 +3,9 @@ import { engine, memberPods, restore, rollout } from './engine';
 import { Ledger } from './ledger';
 import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './previous-version';
 import { gaps, print, scenario, scenarioIf } from './scenario';
+import { switchoverCount } from './switchovers';
 import { startManifests } from './start-app';
-import { expectUpdated, switchoverCount, update } from './update';
+import { expectUpdated, update } from './update';
 
 const { update: pause } = engine.pauses;
 const CONTROLLER = `${engine.cluster}-controller`;

@@ -19,8 +19,8 @@ export interface Settled {
   /** The member that accepts the load's writes: the primary of a database, or the leader of the load's stream. */
   readonly primary: KubeObject;
   readonly members: string[];
-  /** Increases with each election, also of the same member; NaN if the engine has no such counter. */
-  readonly timeline: number;
+  /** Increases with each election, also of the same member; undefined if the engine has no such counter. */
+  readonly timeline?: number;
 }
 
 /** How long writes may pause, by the fault of the primary. */

@@ -5,6 +5,7 @@ import type { Settled } from './engine-under-test';
 import { whilePartitioned } from './faults';
 import { Gap, Ledger, Rows, expectNoLoss } from './ledger';
 import { readyEndpoints } from './endpoints';
+import { expectNoFailover } from './switchovers';
 
 /** The result of `partitionReplica`. */
 export interface ReplicaPartition {
@@ -53,6 +54,5 @@ export function expectNoPause({ quorum, gap, rows, before, after }: ReplicaParti
   expectNoLoss(rows);
   expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(NO_PAUSE.budget);
   if (engine.quorum) expect(quorum).toMatch(engine.quorum.pattern);
-  expect(after.timeline).toBe(before.timeline);
-  expect(after.primary.metadata.uid).toBe(before.primary.metadata.uid);
+  expectNoFailover(before, after);
 }

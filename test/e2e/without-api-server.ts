@@ -2,8 +2,10 @@ import { API_OUTAGE_SECONDS, OUTAGE_BUDGET, NO_PAUSE } from './time-budgets';
 import { whileApiServerIsDown } from './api-server';
 import { KubeObject, kubectl, list, sleep, waitFor } from './cluster';
 import { engine, memberPods, settled } from './engine';
+import type { Settled } from './engine-under-test';
 import { Gap, Ledger, Rows, expectNoLoss } from './ledger';
 import { PodSignaller } from './pod-signaller';
+import { expectNoFailover } from './switchovers';
 import { Findings, findings } from './under-load';
 import { Watchers, doubleCommits } from './watchers';
 
@@ -11,9 +13,8 @@ import { Watchers, doubleCommits } from './watchers';
 export interface WithoutApiServer extends Findings {
   /** Pods that were replaced or restarted. */
   readonly changed: string[];
-  /** Timelines before and after. */
-  readonly before: number;
-  readonly after: number;
+  readonly before: Settled;
+  readonly after: Settled;
 }
 
 /** A pod's name, uid and restart counts. */
@@ -36,7 +37,7 @@ export async function withoutApiServer(label: string): Promise<WithoutApiServer>
     const after = await settled();
     const found = await findings(ledger, watchers);
     const changed = (await identities()).filter((pod) => !beforehand.includes(pod)).map((pod) => pod.split(' ')[0]);
-    return { ...found, changed, before: before.timeline, after: after.timeline };
+    return { ...found, changed, before, after };
   } finally {
     await Promise.all([ledger.close(), watchers.stop()]);
   }
@@ -48,7 +49,7 @@ export function expectNoDisruption({ gap, rows, seconds, changed, before, after 
   expect(doubleCommits(seconds)).toEqual([]);
   expect(seconds.length).toBeGreaterThan(API_OUTAGE_SECONDS * 0.9);
   expect(changed).toEqual([]);
-  expect(after).toBe(before);
+  expectNoFailover(before, after);
   expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(NO_PAUSE.budget);
 }
 

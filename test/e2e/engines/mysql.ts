@@ -48,7 +48,7 @@ async function settled(pods: KubeObject[]): Promise<Settled> {
   const leaders = new Set(views.flatMap((view) => view.filter(([, , role]) => role === 'PRIMARY').map(([name]) => name)));
   const primary = pods.find((pod) => leaders.size === 1 && leaders.has(nameOf(pod)));
   if (primary?.metadata.labels?.role !== 'primary') throw new Error(`primary: ${[...leaders].join(' and ') || 'none'}, or without its label`);
-  return { primary, members: pods.map(nameOf), timeline: NaN };
+  return { primary, members: pods.map(nameOf) };
 }
 
 async function switchover({ primary }: Settled, to: string): Promise<void> {

@@ -45,7 +45,7 @@ async function settled(pods: KubeObject[]): Promise<Settled> {
   const leaders = all.filter(({ name }) => name === STREAM).map(({ cluster }) => cluster.leader);
   const primary = pods.find((pod) => leaders.length === 1 && nameOf(pod) === leaders[0]);
   if (!primary) throw new Error(`leader of ${STREAM}: ${leaders.join(' and ') || 'none'}`);
-  return { primary, members: pods.map(nameOf), timeline: NaN };
+  return { primary, members: pods.map(nameOf) };
 }
 
 /** Only a replica of the stream can be its leader: other replicas are removed until the member gets one. */

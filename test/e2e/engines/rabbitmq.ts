@@ -42,7 +42,7 @@ async function settled(pods: KubeObject[]): Promise<Settled> {
   if (others.length !== pods.length - 1 || !others.every(follows)) {
     throw new Error(`leader ${leaders[0].member} at ${leaders[0].applied}; ${others.map((o) => `${o.member} ${o.state} at ${o.applied}`).join(', ')}`);
   }
-  return { primary, members: pods.map(nameOf), timeline: NaN };
+  return { primary, members: pods.map(nameOf) };
 }
 
 /** Creates an order through the web app, and waits until a worker has stored it in the database. */

@@ -5,10 +5,16 @@ import { cpSync, rmSync, writeFileSync } from 'node:fs';
 /** Node.js versions that this package supports longer than jsii does: without this, jsii prints a warning at each build. */
 const env = { JSII_SILENCE_WARNING_END_OF_LIFE_NODE_VERSION: '20', ...process.env };
 
-/** JSII5018: the prop `internal` is a reserved word in C#, which isn't a target of this package. */
-const options = ['--generate-tsconfig', 'tsconfig.jsii.json', '--silence-warnings', 'JSII5018'];
+/** Unlike jsii's default, this emits ES modules: only these can be bundled into one scope, without unused code. */
+const compilerOptions = {
+  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2020'], module: 'es2020', moduleResolution: 'node',
+  strict: true, declaration: true, noEmitOnError: true, skipLibCheck: true,
+};
+writeFileSync('tsconfig.jsii.json', JSON.stringify({ compilerOptions, include: ['lib/**/*.ts'] }));
 
-// an incremental build wouldn't write the modules again that the bundles have replaced
+/** JSII5018: the prop `internal` is a reserved word in C#, which isn't a target of this package. */
+const options = ['--tsconfig', 'tsconfig.jsii.json', '--validate-tsconfig', 'minimal', '--silence-warnings', 'JSII5018'];
+
 rmSync('build', { recursive: true, force: true });
 const { status } = spawnSync(process.execPath, ['node_modules/jsii/bin/jsii', ...options], { stdio: 'inherit', env });
 if (status !== 0) {

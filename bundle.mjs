@@ -8,8 +8,12 @@ const readPackage = (folder) => JSON.parse(readFileSync(join(folder, 'package.js
 const own = readPackage('.');
 const relativePath = (entry, path) => `./${relative(dirname(entry), path).replaceAll('\\', '/')}`;
 
-/** Node.js finds the names for `import` in the text of a CommonJS file, and misses getters that esbuild has wrapped. */
-const withPlainExports = (text) => text.replace(/^Object\.defineProperty\(exports, "(\w+)", .*\n +return ([\w.]+);\n.*$/gm, 'exports.$1 = $2;');
+/** Modules that the library loads with `require`, because most apps don't need them. */
+const ON_DEMAND = ['build/diagram/index.js', 'build/topology/index.js'];
+
+/** Error messages contain the names of classes, which esbuild may change. Its option `keepNames` also names each closure, which is slow. */
+const withClassNames = (source) =>
+  source + [...source.matchAll(/^(?:export )?class (\w+).* {$/gm)].map(([, name]) => `Object.defineProperty(${name}, "name", { value: "${name}" });\n`).join('');
 
 /** One other character, such as in a comment, doubles the size of the source in memory, and slows its parsing. */
 const inAscii = (text) => text.replace(/[\u0080-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -18,11 +22,15 @@ const inAscii = (text) => text.replace(/[\u0080-\uffff]/g, (character) => `\\u${
 const keepPaths = (entry) => ({
   name: 'keep-paths',
   setup({ onLoad, onResolve }) {
-    onLoad({ filter: /\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replace(/\b__dirname\b/g, `require("path").resolve(__dirname, "${relativePath(entry, dirname(path))}")`),
-    }));
-    onResolve({ filter: /\.\.(\/index)?$/ }, ({ path, resolveDir }) =>
-      resolve(resolveDir, path.replace(/\/index$/, '')) === resolve('build') ? { path: relativePath(entry, own.main), external: true } : undefined);
+    onLoad({ filter: /\.js$/ }, ({ path }) => path.startsWith(resolve('build')) ? {
+      contents: withClassNames(readFileSync(path, 'utf8'))
+        .replace(/\b__dirname\b/g, `require("path").resolve(__dirname, "${relativePath(entry, dirname(path))}")`),
+    } : undefined);
+    onResolve({ filter: /^\.\./ }, ({ path, resolveDir, kind }) => {
+      const file = relative('.', resolve(resolveDir, path.replace(/\/index$/, ''), 'index.js')).replaceAll('\\', '/');
+      const isSeparate = file === own.main || (kind === 'require-call' && ON_DEMAND.includes(file));
+      return isSeparate ? { path: relativePath(entry, file), external: true } : undefined;
+    });
   },
 });
 
@@ -34,8 +42,6 @@ const bundle = (entry) => build({
   target: 'node20',
   external: Object.keys(own.peerDependencies),
   plugins: [keepPaths(entry)],
-  // error messages contain the names of classes
-  keepNames: true,
   metafile: true,
   write: false,
   allowOverwrite: true,
@@ -58,11 +64,11 @@ function writeSbom(folders) {
   writeFileSync('build/sbom.cdx.json', `${JSON.stringify(sbom, null, 2)}\n`);
 }
 
-const entries = [...Object.values(own.bin ?? {}), ...Object.values(own.exports).flatMap((target) => target.default ?? [])];
+const entries = [...Object.values(own.bin ?? {}), ...Object.values(own.exports).flatMap((target) => target.default ?? []), ...ON_DEMAND];
 const results = await Promise.all([...new Set(entries)].map(bundle));
 readdirSync('build', { recursive: true }).filter((file) => file.endsWith('.js')).forEach((file) => rmSync(join('build', file)));
 for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
-  writeFileSync(path, inAscii(withPlainExports(text)), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  writeFileSync(path, inAscii(text), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
 
 const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));

@@ -1,4 +1,4 @@
-import type { Check } from '../core';
+import { Check, memoize } from '../core';
 
 /**
  * Kubernetes expands `$(NAME)` and reduces `$$` to `$` in variables, commands, arguments and the commands of probes. In props, dollars have this
@@ -38,5 +38,7 @@ export function escapeReferences(text: string): string {
 
 /** Returns the names that a value refers to as `$(NAME)`. */
 export function referencesIn(text: string): string[] {
-  return text.includes('$(') ? [...text.matchAll(TOKEN)].flatMap(([, name]) => name ?? []) : [];
+  return text.includes('$(') ? [...parseReferences(text)] : [];
 }
+
+const parseReferences = memoize((text) => [...text.matchAll(TOKEN)].flatMap(([, name]) => name ?? []));

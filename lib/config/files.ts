@@ -78,6 +78,11 @@ export function referenceTo(configMap: ApiObject, items?: k8s.KeyToPath[]): k8s.
   };
 }
 
+/** Returns the files whose names match. */
+export function pickFiles(files: Files, isWanted: (file: string) => boolean): Files {
+  return Object.fromEntries(Object.keys(files).filter(isWanted).map((file) => [file, files[file]]));
+}
+
 function withoutEmpty({ data = {}, binaryData = {} }: ConfigMapContent): ConfigMapContent {
   return Object.fromEntries(Object.entries({ data, binaryData }).filter(([, files]) => Object.keys(files).length > 0));
 }

@@ -6,7 +6,7 @@ import { Construct, Dependable } from 'constructs';
 import type { IConstruct } from 'constructs';
 import { Defaults, digest, isLabelValue } from '../core';
 import { ConditionalScope, isInTree } from '../manifest';
-import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, referenceTo } from './files';
+import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, pickFiles, referenceTo } from './files';
 import { isLibraryProgram } from './program-source';
 
 const ID = 'cdk8s-patterns-programs';
@@ -25,18 +25,19 @@ export class SharedPrograms {
 
   /** Returns the sources of a projected volume with the programs of a process. Programs that a previous process has are taken from its ConfigMap. */
   public sourcesFor(process: string, programs: Files): k8s.VolumeProjection[] {
-    const missing = { ...programs };
+    const missing = new Set(Object.keys(programs));
     const sources: k8s.VolumeProjection[] = [];
     for (const [configMap, files] of this.configMaps) {
-      const common = Object.keys(missing).filter((file) => files[file] === missing[file]).sort();
-      common.forEach((file) => delete missing[file]);
+      const common = [...missing].filter((file) => files[file] === programs[file]).sort();
+      common.forEach((file) => missing.delete(file));
       if (common.length > 0) {
         sources.push({ configMap: referenceTo(configMap, common.map((key) => ({ key, path: key }))) });
       }
     }
-    if (Object.keys(missing).length > 0) {
-      const configMap = this.configMapOf(process, missing);
-      this.configMaps.set(configMap, missing);
+    if (missing.size > 0) {
+      const files = pickFiles(programs, (file) => missing.has(file));
+      const configMap = this.configMapOf(process, files);
+      this.configMaps.set(configMap, files);
       sources.push({ configMap: referenceTo(configMap) });
     }
     return sources;
@@ -45,8 +46,9 @@ export class SharedPrograms {
   private configMapOf(process: string, data: Files): ApiObject {
     const chart = Chart.of(this.scope);
     const scope = chart.node.tryFindChild(ID) ?? new Construct(chart, ID);
-    const id = `${this.product}-${process}-${digest(data)}`;
-    const shared = scope.node.tryFindChild(id) as SharedScope | undefined ?? new SharedScope(scope, id);
+    const prefix = `${this.product}-${process}-`;
+    const shared = (scope.node.children as SharedScope[]).find(({ node, files }) => node.id.startsWith(prefix) && isSame(files, data))
+      ?? new SharedScope(scope, `${prefix}${digest(data)}`, data);
     shared.users.push(this.scope);
     return shared.node.defaultChild as ApiObject | undefined ?? lastInChart(this.emitConfigMap(shared, process, data), scope);
   }
@@ -72,14 +74,19 @@ export class SharedPrograms {
 
 /** The scope of one ConfigMap, which is rendered as long as one of its users is in the tree. */
 class SharedScope extends ConditionalScope {
-  public constructor(scope: Construct, id: string, public readonly users: Construct[] = []) {
+  public constructor(scope: Construct, id: string, public readonly files: Files, public readonly users: Construct[] = []) {
     super(scope, id, () => users.some(isInTree));
   }
 }
 
+function isSame(files: Files, others: Files): boolean {
+  const names = Object.keys(files);
+  return names.length === Object.keys(others).length && names.every((name) => files[name] === others[name]);
+}
+
 /** Separates the library's programs from the other files of a folder. */
 export function splitPrograms(files: Files): { readonly programs: Files; readonly others: Files } {
-  const where = (isProgram: boolean): Files => Object.fromEntries(Object.entries(files).filter(([, text]) => isLibraryProgram(text) === isProgram));
+  const where = (isProgram: boolean): Files => pickFiles(files, (file) => isLibraryProgram(files[file]) === isProgram);
   return { programs: where(true), others: where(false) };
 }
 

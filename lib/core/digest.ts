@@ -20,7 +20,9 @@ function sorted(_: string, value: any): unknown {
   if (typeof value === 'string' && value.length > MIN_CACHED_LENGTH) {
     return cachedHash(value);
   }
-  return typeof value !== 'object' || value === null || Array.isArray(value)
-    ? value
-    : Object.fromEntries(inOrder(Object.keys(value)).map((key) => [key, value[key]]));
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return value;
+  }
+  const keys = Object.keys(value);
+  return keys.every((key, i) => i === 0 || keys[i - 1] < key) ? value : Object.fromEntries(inOrder(keys).map((key) => [key, value[key]]));
 }

@@ -9,7 +9,7 @@ import { isIP } from 'net';
  */
 export function strictCidr(block: string): string {
   const [address, prefix] = block.split('/');
-  const width = isIP(address) === 4 ? 8 : 16;
+  const width = address.includes(':') ? 16 : 8;
   const parts = width === 8 ? address.split('.').map(Number) : hextets(address);
   const masked = parts.map((part, i) => part & -(2 ** (width - Math.min(Math.max(Number(prefix) - i * width, 0), width))));
   if (width === 16 && Number(prefix) >= 96 && isMapped(masked)) {

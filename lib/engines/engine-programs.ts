@@ -1,5 +1,6 @@
 import { backupPrograms } from '../backup';
 import { Files, scriptsIn } from '../config';
+import { memoize } from '../core';
 import { commonPrograms, secretPrograms } from '../workload';
 
 type Process = 'member' | 'controller';
@@ -11,7 +12,7 @@ export class EnginePrograms {
    * page "Engine programs" of the docs describes the hooks that they call.
    */
   public static ofMembers(): { [file: string]: string } {
-    return { ...commonPrograms(), ...programsOf('member', __dirname), ...deprecatedPrograms('member') };
+    return { ...memberPrograms(__dirname), ...deprecatedPrograms('member') };
   }
 
   /** Returns the modules for members or controllers that use a backup store, by file name: an S3 client with encryption, and the status report. */
@@ -37,9 +38,8 @@ export function programsOf(process: Process, folder: string): Files {
 }
 
 /** Returns all programs of the members of a built-in engine. `folder`: the folder of the engine. */
-export function memberPrograms(folder: string): Files {
-  return { ...commonPrograms(), ...programsOf('member', __dirname), ...programsOf('member', folder) };
-}
+export const memberPrograms = memoize((folder): Files =>
+  Object.freeze({ ...commonPrograms(), ...programsOf('member', __dirname), ...programsOf('member', folder) }));
 
 /** Returns the modules with the names of earlier releases, which custom engines may import. */
 export function deprecatedPrograms(process: Process): Files {

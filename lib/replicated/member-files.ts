@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Files, emitFiles, emitVersionedFiles, isLibraryProgram, referenceTo, splitPrograms } from '../config';
+import { Files, emitFiles, emitVersionedFiles, pickFiles, referenceTo, splitPrograms } from '../config';
 import { memoize } from '../core';
 import { EnginePrograms, EngineSpec, RESERVED_MODULES, resolveModuleConflicts } from '../engines';
 import type { Cluster } from './cluster';
@@ -15,7 +15,7 @@ export class MemberFiles {
   public constructor(scope: Construct, { name: cluster, labels, spec, programs: shared }: Cluster) {
     const { name, reloadable = [] } = spec.folder!;
     const files = resolveModuleConflicts(spec.folder!.files, EnginePrograms.ofMembers(), RESERVED_MODULES.member);
-    const fixed = pick(files, (file) => !reloadable.includes(file));
+    const fixed = pickFiles(files, (file) => !reloadable.includes(file));
     const { programs, others } = splitPrograms(fixed);
     // `ConfigMap` is the id that patches know: it holds the engine's first file, its main configuration
     const isMainReloadable = reloadable.includes(Object.keys(files).find((file) => !(file in programs))!);
@@ -26,18 +26,14 @@ export class MemberFiles {
     }
     if (reloadable.length > 0) {
       // not `<cluster>-<name>`: pods of earlier releases run their programs from that one, so an update must not change it
-      const data = pick(files, (file) => reloadable.includes(file));
+      const data = pickFiles(files, (file) => reloadable.includes(file));
       configMaps.push(emitFiles(scope, isMainReloadable ? 'ConfigMap' : 'ReloadableFiles', `${cluster}-${name}-reloadable`, labels, data));
     }
     const sources = [...configMaps.map((configMap) => ({ configMap: referenceTo(configMap) })), ...shared.sourcesFor('member', programs)];
     this.volume = { name, projected: { sources } };
     const ofHook = onlyForPreStop(spec, files, programs);
-    this.restartFor = pick(fixed, (file) => !ofHook.includes(file));
+    this.restartFor = pickFiles(fixed, (file) => !ofHook.includes(file));
   }
-}
-
-function pick(files: Files, isWanted: (file: string) => boolean): Files {
-  return Object.fromEntries(Object.entries(files).filter(([file]) => isWanted(file)));
 }
 
 /** Returns the programs that the preStop hook uses, and no container, probe or other file. */
@@ -45,14 +41,14 @@ function onlyForPreStop(spec: EngineSpec, files: Files, programs: Files): string
   const ofHook = usedBy(spec.preStop ?? [], programs);
   const commands = [spec, ...spec.sidecars ?? [], ...spec.init ?? []].flatMap(({ command = [], args = [], env = {}, startup, readiness, liveness }) =>
     [...command, ...args, ...Object.values(env), ...[startup, readiness, liveness].flatMap((probe) => probe?._strings() ?? [])]);
-  const ofOthers = usedBy([commands.join('\n'), ...Object.values(pick(files, (file) => !ofHook.has(file)))], programs);
+  const ofOthers = usedBy([commands.join('\n'), ...Object.values(pickFiles(files, (file) => !ofHook.has(file)))], programs);
   return [...ofHook].filter((file) => !ofOthers.has(file));
 }
 
 /** Returns the programs that commands or files name or import, directly or through other programs. */
 function usedBy(texts: string[], programs: Files, found = new Set<string>()): Set<string> {
   for (const text of texts) {
-    for (const file of isLibraryProgram(text) ? filesOfProgram(text) : filesNamedIn(text)) {
+    for (const file of filesNamedIn(text)) {
       if (!found.has(file) && file in programs) {
         usedBy([programs[file]], programs, found.add(file));
       }
@@ -61,8 +57,5 @@ function usedBy(texts: string[], programs: Files, found = new Set<string>()): Se
   return found;
 }
 
-function filesNamedIn(text: string): string[] {
-  return [...text.matchAll(/^ *(?:from|import) (\w+)|\b(\w+\.(?:py|sh))\b/gm)].map(([, module, named]) => named ?? `${module}.py`);
-}
-
-const filesOfProgram = memoize(filesNamedIn);
+const filesNamedIn = memoize((text): string[] =>
+  [...text.matchAll(/^ *(?:from|import) (\w+)|\b(\w+\.(?:py|sh))\b/gm)].map(([, module, named]) => named ?? `${module}.py`));

@@ -1,4 +1,6 @@
 // `npm run bench` runs all benchmarks, `npm run bench -- a` one of them. Each result is relative to a baseline of the same run.
+import { execSync } from 'child_process';
+import { join } from 'path';
 import { rows as helm } from './helm';
 import { Row, inChild, median, print } from './measure';
 import { rows as synth } from './synth';
@@ -31,4 +33,5 @@ const unknown = wanted.find((name) => BENCHMARKS[name] === undefined);
 if (unknown !== undefined) {
   throw new Error(`no benchmark is called '${unknown}': use ${Object.keys(BENCHMARKS).join(', ')}`);
 }
+execSync('npm run build', { cwd: join(__dirname, '..') });
 print((wanted.length > 0 ? wanted : Object.keys(BENCHMARKS)).flatMap((name) => BENCHMARKS[name]()));

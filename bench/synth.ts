@@ -1,6 +1,6 @@
 // (c) `cdk8s synth` of the README's example with the built package, against the bare CLI: the same command for an app without constructs.
 import { execSync } from 'child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { ModuleKind, transpile } from 'typescript';
 import { Row, median } from './measure';
@@ -13,9 +13,6 @@ const EMPTY_APP = 'import { App, Chart } from \'cdk8s\';\nconst app = new App();
 const RUNNERS = [['npx --yes tsx', 'ts'], ['node', 'js']];
 
 export function rows(): Row[] {
-  if (!existsSync(join(ROOT, 'build/index.js'))) {
-    execSync('npm run build', { cwd: ROOT });
-  }
   // inside of the checkout, 'cdk8s-patterns' resolves to the built package
   mkdirSync(join(ROOT, 'dist'), { recursive: true });
   const folder = mkdtempSync(join(ROOT, 'dist', 'bench-'));

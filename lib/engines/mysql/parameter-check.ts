@@ -27,7 +27,10 @@ export function checkParameters(check: Check, given: Parameters, all: Parameters
     check.that(NAME.test(name), `parameters: '${name}' isn't a valid parameter name: use lower-case letters, digits and '_'`);
     const reason = whyReserved(name);
     check.that(reason === undefined, `parameters: ${name} ${reason}, got ${quote(value)}: leave it out`);
-    checkParameterText(check, name, value);
+    // many older apps require an empty SQL mode
+    if (name !== 'sql_mode' || value !== '') {
+      checkParameterText(check, name, value);
+    }
     check.that(!BOTH_QUOTES.test(value), `parameters: ${name} must not have both single and double quotes, got ${quote(value)}: use one kind`);
     checkParameterValue(check, name, value, server.series);
   });
@@ -83,7 +86,9 @@ export function checkParameterValue(check: Check, name: string, value: string, s
 function ofSeries(check: Check, name: string, series: string): KnownParameter {
   const known = knownParameter(name);
   if (known === undefined) {
-    throw check.error(`parameters: MySQL has no parameter ${name} that can be set: correct the name`);
+    const current = name.replace('slave', 'replica').replace('master', 'source');
+    const wayOut = knownParameter(current) === undefined ? 'correct the name' : `use its current name ${current}`;
+    throw check.error(`parameters: MySQL has no parameter ${name} that can be set: ${wayOut}`);
   }
   check.that(known.since === undefined || known.since === series, `parameters: MySQL ${series} has no parameter ${name}, which requires ${known.since} or newer: leave it out`);
   return known;
@@ -122,6 +127,7 @@ const RESERVED: [string, string][] = [
   ['is set by the prop innodbPageSize', 'innodb_page_size'],
   ['is fixed, because it controls group membership and failover', 'group_replication_*'],
   ['is managed by the sidecar of each member', 'read_only super_read_only offline_mode skip_replica_start init_replica init_file'],
+  ['is fixed, because the sidecar and the controller depend on it', 'autocommit persisted_globals_load terminology_use_previous'],
   ['is part of the identity and the network setup of a member',
     'server_id server_id_bits server_uuid report_* port bind_address admin_address admin_port create_admin_listener_thread socket skip_networking skip_name_resolve mysqlx mysqlx_*'],
   ['is part of the file layout of a member',

@@ -39,6 +39,7 @@ export const NUMBERS = `
   div_precision_increment 0 30
   eq_range_index_dive_limit 0 4294967295
   explain_json_format_version 1 2
+  flush_time 0 31536000
   ft_max_word_len 10 84
   ft_min_word_len 1 84
   ft_query_expansion_limit 0 1000
@@ -290,6 +291,7 @@ const ENUMERATIONS = `
   binlog_checksum none|crc32
   binlog_row_image full|minimal|noblob
   binlog_row_metadata full|minimal
+  binlog_row_value_options partial_json
   completion_type no_chain|chain|release|0|1|2
   concurrent_insert never|auto|always|0|1|2
   delay_key_write on|off|all
@@ -304,7 +306,9 @@ const ENUMERATIONS = `
   internal_tmp_mem_storage_engine temptable|memory
   log_timestamps utc|system
   myisam_stats_method nulls_equal|nulls_unequal|nulls_ignored
+  session_track_gtids off|own_gtid|all_gtids
   session_track_transaction_info off|state|characteristics
+  thread_handling one-thread-per-connection
   transaction_isolation read-uncommitted|read-committed|repeatable-read|serializable
   updatable_views_with_limit yes|no|0|1
 `;
@@ -326,6 +330,8 @@ const BOOLEANS = `
   all replica_sql_verify_checksum restrict_fk_on_non_standard_key select_into_disk_sync session_track_schema session_track_state_change
   all show_create_table_verbosity show_gipk_in_create_table_and_information_schema slow_query_log sql_generate_invisible_primary_key
   all sql_require_primary_key table_encryption_privilege_check transaction_read_only windowing_use_high_precision
+  all innodb_disable_sort_file_cache innodb_file_per_table innodb_optimize_fulltext_only innodb_table_locks safe_user_create skip_show_database
+  all source_verify_checksum sysdate_is_now
   9.7 activate_mandatory_roles enable_cascade_triggers enable_secondary_engine_statistics innodb_native_foreign_keys
 `;
 
@@ -335,7 +341,14 @@ const STRINGS = `
   group_replication_recovery_compression_algorithms init_connect innodb_ft_server_stopword_table innodb_ft_user_stopword_table lc_messages lc_time_names
   log_error_suppression_list log_output mandatory_roles myisam_recover_options optimizer_switch performance_schema_instrument session_track_system_variables
   sql_mode tls_ciphersuites tls_version
+  innodb_monitor_disable innodb_monitor_enable
 `;
+
+/** Consumers of the Performance Schema, which query monitors need. They are startup options, and not system variables. */
+const CONSUMERS = [
+  ...['stages', 'statements', 'transactions', 'waits'].flatMap((kind) => ['current', 'history', 'history_long'].map((table) => `events_${kind}_${table}`)),
+  'events_statements_cpu', 'global_instrumentation', 'statements_digest', 'thread_instrumentation',
+].map((name) => `performance_schema_consumer_${name}`);
 
 /** Booleans in an option file. The server treats any other value as OFF, and only logs that. */
 const ON_OR_OFF = ['on', 'off', 'true', 'false', '1', '0'];
@@ -350,6 +363,7 @@ const KNOWN = new Map<string, KnownParameter>([
   ...rows(ENUMERATIONS).map(([name, words]): [string, KnownParameter] => [name, { words: words.split('|') }]),
   ...rows(BOOLEANS).flatMap(([series, ...names]) =>
     names.map((name): [string, KnownParameter] => [name, { words: ON_OR_OFF, since: series === ALL ? undefined : series }])),
+  ...CONSUMERS.map((name): [string, KnownParameter] => [name, { words: ON_OR_OFF }]),
   ...rows(STRINGS).flat().map((name): [string, KnownParameter] => [name, {}]),
 ]);
 

@@ -32,6 +32,7 @@ const LOCALES = words(`
 `);
 
 const LOCALE = matching('a locale of MySQL', 'en_US', LOCALES.join('|'));
+const SQL_MODE = listOf(SQL_MODES);
 
 /** Values that can only be checked against a running server, such as the SQL of `init_connect`, have no entry. */
 const SYNTAXES: { [name: string]: Syntax } = {
@@ -44,7 +45,7 @@ const SYNTAXES: { [name: string]: Syntax } = {
   log_output: listOf(['FILE', 'TABLE', 'NONE']),
   myisam_recover_options: listOf(['OFF', 'DEFAULT', 'BACKUP', 'FORCE', 'QUICK']),
   optimizer_switch: matching('a list of optimizer flags', 'index_merge=off,mrr=on', `((default|(${OPTIMIZER_FLAGS.join('|')})=(on|off|default))(,(?!$)|$))+`),
-  sql_mode: { ...listOf(SQL_MODES), expected: 'a list of current SQL modes, separated by commas without spaces' },
+  sql_mode: { ...SQL_MODE, expected: 'a list of current SQL modes, separated by commas without spaces', accepts: (value) => value === '' || SQL_MODE.accepts(value) },
   tls_version: listOf(['TLSv1.3', 'TLSv1.2']),
   transaction_read_only: matching('off, because Group Replication doesn\'t load otherwise', 'OFF', 'off|false|0'),
 };

@@ -12,6 +12,9 @@ interface Range {
 
 const LEVEL: Kind = { words: ['debug', 'info', 'notice', 'warning', 'error', 'critical', 'alert', 'emergency', 'none'] };
 export const BOOLEAN: Kind = { words: ['true', 'false'] };
+const FLAG: Kind = { words: ['on', 'off'] };
+/** Bytes for each connection. */
+const SOCKET_BUFFER: Kind = { min: 1024, max: 2 ** 24 };
 const POSITIVE: Kind = { min: 1 };
 const COUNT: Kind = { min: 0, words: ['infinity'] };
 /** The server doesn't start with 0. */
@@ -52,6 +55,17 @@ export const KNOWN: { readonly [name: string]: Kind } = {
   'cluster_exchange_limit': COUNT,
   'max_message_size': { min: 1, max: MAX_MESSAGE_SIZE },
   'frame_max': { min: 8192, max: UINT32 },
+  'initial_frame_max': { min: 8192, max: UINT32 },
+  'num_acceptors.tcp': PROCESSES,
+  'num_acceptors.ssl': PROCESSES,
+  'tcp_listen_options.backlog': { min: 1, max: 65_535 },
+  'tcp_listen_options.keepalive': BOOLEAN,
+  'tcp_listen_options.nodelay': BOOLEAN,
+  'tcp_listen_options.recbuf': SOCKET_BUFFER,
+  'tcp_listen_options.sndbuf': SOCKET_BUFFER,
+  'queue_index_embed_msgs_below': { min: 0, max: MAX_MESSAGE_SIZE },
+  'message_interceptors.incoming.set_header_timestamp.overwrite': BOOLEAN,
+  'message_interceptors.incoming.set_header_routing_node.overwrite': BOOLEAN,
   'handshake_timeout': { min: 1, max: UINT32, words: ['infinity'] },
   'net_ticktime': { min: 1, max: Math.floor(UINT32 / 1000) },
   'collect_statistics': { words: ['none', 'coarse', 'fine'] },
@@ -62,13 +76,19 @@ export const KNOWN: { readonly [name: string]: Kind } = {
   'background_gc_target_interval': { min: 1, max: UINT32 },
   'delegate_count': PROCESSES,
   'default_worker_pool_size': PROCESSES,
+  'quorum_queue.compress_mem_tables': BOOLEAN,
   'quorum_queue.commands_soft_limit': POSITIVE,
   'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration': BOOLEAN,
   'log.console.formatter': { words: ['plaintext', 'json'] },
+  'log.console.formatter.time_format': { words: ['rfc3339_space', 'rfc3339_T', 'epoch_usecs', 'epoch_secs'] },
+  'log.console.formatter.single_line': FLAG,
+  'log.console.use_colors': FLAG,
   'log.console.level': LEVEL,
   'log.connection.level': LEVEL,
   'log.channel.level': LEVEL,
   'log.queue.level': LEVEL,
+  'log.federation.level': LEVEL,
+  'log.upgrade.level': LEVEL,
   'log.default.level': LEVEL,
 };
 

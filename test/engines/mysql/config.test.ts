@@ -105,6 +105,8 @@ describe('defaults for applications', () => {
     { character_set_server: 'UTF8', collation_server: 'utf8mb3_unicode_ci' },
     { character_set_server: 'binary', collation_server: 'binary' },
     { sql_mode: 'ansi,STRICT_ALL_TABLES', tls_version: 'TLSv1.2,TLSv1.3' },
+    { sql_mode: '', innodb_file_per_table: '1', session_track_gtids: 'OWN_GTID', binlog_row_value_options: 'PARTIAL_JSON' },
+    { performance_schema_consumer_events_statements_history_long: 'ON', performance_schema_consumer_events_waits_current: 'ON', innodb_monitor_enable: 'all' },
   ])('%j is accepted', (parameters) => {
     expect(settings({}, { parameters })).toMatchObject(parameters);
   });

@@ -32,7 +32,8 @@ const change = (name: string, options: BlogOptions, has: (pod: KubeObject) => Pr
 /** Only the server can validate this parameter. */
 const REJECTED: BlogOptions = { parameters: { ft_boolean_syntax: 'invalid' } };
 
-const parameters = { max_connections: CONNECTIONS };
+/** With settings that apps and monitors need, and under which the sidecar has to work. */
+const parameters = { max_connections: CONNECTIONS, sql_mode: '', wait_timeout: '30', performance_schema_consumer_events_waits_current: 'ON' };
 const changes: Change[] = [
   change('another max_connections', { parameters }, async (pod) => await connections(pod) === CONNECTIONS),
   change('more memory', { parameters, memoryMi: MEMORY_MI }, async (pod) => memory(pod) === `${MEMORY_MI}Mi`),

@@ -13,12 +13,14 @@ import { asOwner, killServer } from './members';
 
 const PREFIX = newPrefix();
 const SOURCE = { store: backupStore(PREFIX), passphrase: STORE_SECRET, path: 'first' };
+/** With the defaults, a full-text index has neither of the words 'ab' and 'about'. */
+const FULL_TEXT = { innodb_ft_min_token_size: '2', innodb_ft_enable_stopword: 'OFF' };
 
 /** Applies the database, without the pods of the web app. */
 const deploy = ({ change, ...options }: BlogOptions): Promise<string> => apply(synth({
   members: 1,
   lowerCaseTableNames: true,
-  parameters: { default_time_zone: 'Asia/Tokyo', password_history: '3' },
+  parameters: { default_time_zone: 'Asia/Tokyo', password_history: '3', ...FULL_TEXT },
   ...options,
   change: (object) => {
     if (object.kind === 'Deployment' && object.metadata.name === 'web') object.spec.replicas = 0;
@@ -54,6 +56,7 @@ describe('backups of MySQL', () => {
     expect(first).toMatch(/^backup.success/);
     expect(await asOwner(`create table Steps (id int primary key); insert into STEPS values (1); create table ticks (id serial);
       create event tick on schedule every 1 second do insert into ticks values (); select hour(from_unixtime(0))`)).toBe('9');
+    await asOwner('create table texts (id serial, content text, fulltext (content)); insert into texts (content) values (\'ab\'), (\'about\')');
     time = new Date().toISOString();
     await asOwner('delete from steps');
   });
@@ -82,8 +85,9 @@ describe('backups of MySQL', () => {
   scenarioWithStore('restore every archived row after the member and its claim are deleted', async () => {
     const [rows, last] = (await asOwner('select count(*), max(id) from ticks')).split('\t');
     await archived();
-    const duration = await replace({ restoreFrom: SOURCE, parameters: { event_scheduler: 'OFF' } });
+    const duration = await replace({ restoreFrom: SOURCE, parameters: { event_scheduler: 'OFF', ...FULL_TEXT } });
     expect(await asOwner(`select count(*) from ticks where id <= ${last}; select id from steps`)).toBe(`${rows}\n2`);
+    expect(await asOwner('select count(*) from texts where match (content) against (\'ab about\' in boolean mode)')).toBe('2');
     print(60, `one member restored in ${duration}: 0 of ${rows} archived rows lost`);
   });
 

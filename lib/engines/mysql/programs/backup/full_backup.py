@@ -17,9 +17,13 @@ from retries import retry
 from scratch_server import ScratchServer
 
 DATA = Path('/scratch/data')
-# Those that a recipient has to share with its donor.
-OPTIONS = 'select json_object(%s)' % ', '.join("'%s', @@global.%s" % (name, name) for name in (
-    'lower_case_table_names', 'innodb_page_size', 'character_set_server', 'collation_server', 'character_set_filesystem'))
+# The settings that a recipient has to share with its donor.
+CLONE_SETTINGS = ('lower_case_table_names', 'innodb_page_size', 'character_set_server', 'collation_server', 'character_set_filesystem')
+# The binary log doesn't record these. A replay with other values would build other full-text indexes, tables and generated columns.
+REPLAY_SETTINGS = ('innodb_ft_min_token_size', 'innodb_ft_max_token_size', 'innodb_ft_enable_stopword', 'innodb_ft_server_stopword_table',
+                   'innodb_ft_user_stopword_table', 'ngram_token_size', 'innodb_default_row_format', 'innodb_file_per_table',
+                   'default_week_format', 'div_precision_increment')
+OPTIONS = 'select json_object(%s)' % ', '.join("'%s', @@global.%s" % (name, name) for name in CLONE_SETTINGS + REPLAY_SETTINGS)
 # A donor that falls behind would make flow control throttle the primary.
 MEBIBYTES_PER_SECOND = 100
 # After a complete clone, a server without a supervisor shuts down with this error.
@@ -54,7 +58,7 @@ def clone(hosts: list[str]) -> tuple[str, dict]:
     if not healing.any_online(statuses):
         raise OSError('no member with data is ONLINE')
     donor = healing.donor(statuses)
-    options = json.loads(sql.run(OPTIONS, donor, sql.LOGIN_SECONDS))
+    options = {name: value for name, value in json.loads(sql.run(OPTIONS, donor, sql.LOGIN_SECONDS)).items() if value is not None}
     shutil.rmtree(DATA, ignore_errors=True)
     server = ScratchServer(DATA, options)
     server.initialize()

@@ -30,9 +30,13 @@ except urllib.error.HTTPError as error:
   }
 }
 
+/** Polled often, so it uses curl, which starts much faster than Python. */
+const statusOf = async (pod: string): Promise<any> =>
+  JSON.parse(await exec(pod, ['curl', '-sSf', '--max-time', '30', 'http://localhost:8008/patroni'], { container: 'postgresql', seconds: 40 }));
+
 /** The state that each member reports. */
 export const clusterView = (pods: KubeObject[]): Promise<Member[]> => Promise.all(pods.map(async ({ metadata: { name } }) => {
-  const { role, state, replication_state: replication, timeline, pending_restart, ...status } = await patroni(name, 'GET', '/patroni');
+  const { role, state, replication_state: replication, timeline, pending_restart, ...status } = await statusOf(name);
   const standby = status.quorum_standby || status.sync_standby ? 'synchronous' : 'replica';
   return { name, role: role === 'primary' || role === 'master' ? 'leader' : standby, state: replication ?? state, timeline, pending_restart };
 }));

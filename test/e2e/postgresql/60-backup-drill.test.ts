@@ -11,7 +11,7 @@ import { underLoad } from '../under-load';
 import { waitForNoReason } from '../wait-reason';
 import { Location, archiveNow, backupStatus, blockedStore, enableBackups, firstBackup, reportOf, runJob, withBackup } from './backups';
 import { TOOLS, primaryOf, psql, uriOf } from './database-under-test';
-import { valueOf } from './superuser';
+import { asSuperuser, valueOf } from './superuser';
 
 const WAITING = "select count(*) from pg_ls_archive_statusdir() where name ~ 'ready'";
 const SEGMENT = /\/[0-9A-F]{24}-/;
@@ -23,6 +23,8 @@ describe('backups under constant writes', () => {
 
   scenarioWithStore('all types are taken from a replica, and pass the drill', async () => {
     print(60, `first backup: ${await firstBackup()}`);
+    // the drill checks all databases, whatever their settings
+    await asSuperuser(await primaryOf(), 'alter database template1 set default_transaction_read_only = on');
     for (const [job, type] of [['backup-diff', 'D'], ['backup-incr', 'I']]) {
       const summary = await runJob(`orders-${job}`);
       print(60, summary);

@@ -31,6 +31,8 @@ def drill(programs: str) -> str:
         age = max(0, began - float(query('select extract(epoch from at) from cdk8s_patterns.heartbeat')))
         if age > MAX_AGE_SECONDS:
             raise OSError('the restored data is %d s old: check the archiving of WAL' % age)
+        # only in this copy: a timeout or a read-only default of a database would fail the check of intact data
+        query('delete from pg_db_role_setting')
         verify(programs + '/pg_amcheck', '--all', '--install-missing', '-h', recovery.SOCKET, '-U', 'postgres')
         has_checksums = query('show data_checksums') == 'on'
     if has_checksums:

@@ -12,7 +12,7 @@ import { rejections } from './rules/rejections';
 import { hooksWithData, pruningProtection, removals } from './rules/removals';
 import { admission, rollout } from './rules/rollout';
 import { routes } from './rules/routes';
-import { disruptionBudgets, scaling } from './rules/scaling';
+import { autoscalerLimits, disruptionBudgets, scaling } from './rules/scaling';
 import { services } from './rules/services';
 import { majorVersions } from './rules/versions';
 import { volumes } from './rules/volumes';
@@ -20,7 +20,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] =
-  [rejections, volumes, majorVersions, scaling, rollout, admission, services, ignoredChanges, cloudNativePg, customResources, pruningProtection];
+  [rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources, pruningProtection];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] =
   [removals, hooksWithData, configuration, routes, networkPolicies, jobs, disruptionBudgets, duplicates, cloudNativePgNames];

@@ -7,6 +7,7 @@ import { productOf } from '../products';
 import type { Change, Update } from '../update';
 
 const SCALABLE = ['Deployment', 'StatefulSet'];
+const AUTOSCALERS = ['HorizontalPodAutoscaler', 'ScaledObject.keda.sh'];
 const field = 'spec.replicas';
 
 /** Changes of the number of pods. */
@@ -32,15 +33,47 @@ export function* scaling(change: Change, update: Update): Iterable<Finding> {
       ? finding('pods-stopped', after, `it is scaled from ${from} to 0 pods`, { field, solution: 'keep at least one pod while it has clients' })
       : finding('scaled', after, `it is scaled from ${from} to ${to}`, { field });
   }
-  yield* type === 'StatefulSet' ? removedMembers(change, update) : [];
+  yield* type === 'StatefulSet' ? [...shiftedOrdinals(change), ...removedMembers(change, update)] : [];
+}
+
+/** The scale-down that an autoscaler causes at once, because its new maximum is below its previous minimum. */
+export function* autoscalerLimits({ type, before, after }: Change, update: Update): Iterable<Finding> {
+  if (!AUTOSCALERS.includes(type)) {
+    return;
+  }
+  const [from, to] = [before.spec.minReplicas ?? before.spec.minReplicaCount, after.spec.maxReplicas ?? after.spec.maxReplicaCount];
+  const target = update.after.ofType(...SCALABLE).find((workload) => scales(before, workload) && scales(after, workload));
+  if (target === undefined || !(to < from)) {
+    return;
+  }
+  const withReplicas = (replicas: number): KubeObject => ({ ...target, spec: { ...target.spec, replicas } });
+  yield finding('scaled', target, `its autoscaler scales it from at least ${from} to at most ${to}`);
+  yield* target.kind === 'StatefulSet' ? removedMembers({ before: withReplicas(from), after: withReplicas(to) }, update) : [];
+}
+
+function scales(scaler: KubeObject, workload: KubeObject): boolean {
+  const target = scaler.spec.scaleTargetRef;
+  return namespaceOf(scaler) === namespaceOf(workload) && target?.name === workload.metadata.name && (target.kind ?? 'Deployment') === workload.kind;
 }
 
 function isAutoscaled(workload: KubeObject, objects: ObjectSet): boolean {
-  return objects.ofType('HorizontalPodAutoscaler', 'ScaledObject.keda.sh').some((scaler) => namespaceOf(scaler) === namespaceOf(workload)
-    && scaler.spec.scaleTargetRef?.name === workload.metadata.name && (scaler.spec.scaleTargetRef.kind ?? 'Deployment') === workload.kind);
+  return objects.ofType(...AUTOSCALERS).some((scaler) => scales(scaler, workload));
 }
 
-function* removedMembers({ before, after }: Change, update: Update): Iterable<Finding> {
+/** Another `ordinals.start` replaces members by members with other names, and so with other claims. */
+function* shiftedOrdinals({ before, after }: Change): Iterable<Finding> {
+  const [previous, next] = [membersOf(before), membersOf(after)];
+  const [removed, added] = [[previous, next], [next, previous]].map(([members, others]) => members.filter((member) => !others.includes(member)));
+  if (removed.length > 0 && added.length > 0) {
+    const message = `ordinals.start replaces ${listed(removed)} by ${listed(added)}`;
+    const options = { field: 'spec.ordinals', solution: 'keep ordinals.start, or add the new members first and remove the others in a second apply' };
+    yield claimNames(before).length > 0
+      ? finding('volume-replaced', after, `${message}, with other claims`, { ...options, severity: 'warning' })
+      : finding('recreated', after, message, options);
+  }
+}
+
+function* removedMembers({ before, after }: Pick<Change, 'before' | 'after'>, update: Update): Iterable<Finding> {
   const kept = new Set([...membersOf(after), ...claimNames(after, before.spec.volumeClaimTemplates)]);
   const claims = claimNames(before).filter((claim) => !kept.has(claim));
   if (claims.length > 0 && after.spec.persistentVolumeClaimRetentionPolicy.whenScaled === 'Delete') {

@@ -8,6 +8,9 @@ const images = (from: string, to: string) => change(statefulSet, `${MAIN}.image`
 const scale = (from: number, to: number, fields = {}) => edit(statefulSet, { 'spec.replicas': from, ...fields }, { 'spec.replicas': to });
 const using = (claimName: string) => mounting({ persistentVolumeClaim: { claimName } });
 const definition = kind('apiextensions.k8s.io/v1', 'CustomResourceDefinition', { spec: { versions: [{ name: 'v1beta1', storage: true }] } });
+const autoscaler = kind('autoscaling/v2', 'HorizontalPodAutoscaler', {
+  spec: { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'my-app' }, minReplicas: 3, maxReplicas: 5 },
+});
 
 /** Volumes, quorums and versions. */
 export const DATA: UpdateCase[] = [
@@ -40,7 +43,14 @@ export const DATA: UpdateCase[] = [
   ['expansion in a StorageClass', ...edit(storageClass, {}, { allowVolumeExpansion: true, reclaimPolicy: 'Delete' }), []],
   ['whenDeleted: Delete', ...edit(statefulSet, {}, { [`${RETENTION}.whenDeleted`]: 'Delete' }), ['warning retention-weakened']],
   ['a scale-down with whenScaled: Delete', ...scale(3, 2, { [`${RETENTION}.whenScaled`]: 'Delete' }), ['error claims-deleted', 'note scaled']],
-  ['higher ordinals with whenScaled: Delete', ...edit(statefulSet, { [`${RETENTION}.whenScaled`]: 'Delete' }, { 'spec.ordinals.start': 1 }), ['error claims-deleted']],
+  ['higher ordinals with whenScaled: Delete', ...edit(statefulSet, { [`${RETENTION}.whenScaled`]: 'Delete' }, { 'spec.ordinals.start': 1 }),
+    ['error claims-deleted', 'warning volume-replaced']],
+  ['higher ordinals', ...edit(statefulSet, {}, { 'spec.ordinals.start': 1 }), ['warning volume-replaced']],
+  ['higher ordinals without claims', ...edit(statefulSet, { 'spec.volumeClaimTemplates': undefined }, { 'spec.ordinals.start': 1 }), ['warning recreated']],
+  ['an autoscaler that limits etcd to one member',
+    ...edit(autoscaler, {}, { 'spec.minReplicas': 1, 'spec.maxReplicas': 1 }, statefulSet({ [`${MAIN}.image`]: 'etcd:v3.5.1' })),
+    ['error below-quorum', 'note scaled']],
+  ['an autoscaler whose maximum becomes its minimum', ...edit(autoscaler, {}, { 'spec.maxReplicas': 3 }, statefulSet()), []],
   ['etcd from 5 to 3 members', ...scale(5, 3, { [`${MAIN}.image`]: 'etcd:v3.5.1' }), ['note scaled']],
   ['etcd from 4 to 2 members', ...scale(4, 2, { [`${MAIN}.image`]: 'etcd:v3.5.1' }), ['error below-quorum', 'note scaled']],
   ['an unknown program from 3 members to 1', ...scale(3, 1), ['warning below-quorum', 'note scaled']],

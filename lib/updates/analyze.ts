@@ -19,8 +19,10 @@ import { volumes } from './rules/volumes';
 import { Change, Update, UpdateOptions, updateOf } from './update';
 
 /** The rules for one object that exists before and after the update. */
-const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] =
-  [rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources, pruningProtection];
+const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
+  rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
+  pruningProtection,
+];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] =
   [removals, hooksWithData, configuration, routes, networkPolicies, jobs, disruptionBudgets, duplicates, cloudNativePgNames];

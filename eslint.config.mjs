@@ -6,7 +6,7 @@ import tseslint from 'typescript-eslint';
 import documented from './test/lint/documented.mjs';
 
 export default tseslint.config(
-  { ignores: ['build/', 'dist/', 'packages/', '.ci/work/', 'imports/', 'docs/site/pages/', 'docs/site/.vitepress/{cache,dist}/'] },
+  { ignores: ['build/', 'dist/', 'packages/', '.ci/work/', 'imports/', 'docs/site/pages/', 'docs/site/.vitepress/{.temp,cache,dist}/'] },
   js.configs.recommended,
   ...tseslint.configs.recommended,
   stylistic.configs.customize({ indent: 2, quotes: 'single', semi: true, braceStyle: '1tbs', arrowParens: true }),

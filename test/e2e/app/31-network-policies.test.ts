@@ -16,7 +16,7 @@ const listen = (...ports: number[]): string[] => ['node', '-e',
 /** A Deployment that isn't created by the library, and complies with Pod Security. */
 function foreignObject(scope: ConstructorParameters<typeof ApiObject>[0]): ApiObject {
   return new ApiObject(scope, 'foreign', {
-    apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'foreign' },
+    apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'foreign', labels: LABELS },
     spec: {
       selector: { matchLabels: LABELS },
       template: {

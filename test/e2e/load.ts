@@ -119,10 +119,13 @@ export const LOAD_LABELS = { 'app.kubernetes.io/name': 'load' };
 const REPORTED_SECONDS = 60;
 const ANSWERED_SECONDS = 300;
 
+/** With a smaller share of a busy node, a load measures its own delays. */
+const LOAD_CPU = '150m';
+
 /** A load program that runs in its own pod. */
 export class Load<Report> {
   static async start<R>(name: string, program: string, options: PodOptions): Promise<Load<R>> {
-    await startPod(name, ['node', `/load/${program}`], { labels: LOAD_LABELS, ...options });
+    await startPod(name, ['node', `/load/${program}`], { labels: LOAD_LABELS, cpu: LOAD_CPU, ...options });
     const load = new Load<R>(name, options.namespace ?? NAMESPACE);
     await waitFor(`the program in ${name}`, 30, () => load.report());
     return load;

@@ -37,13 +37,25 @@ async function write(client, number) {
   record.acknowledged(number);
 }
 
+let search;
+
+/** One worker at a time searches the members for the primary: on a busy machine, the searches of all would make each other time out. */
+async function connect() {
+  if (search || !PRIMARY.includes(',')) {
+    await search;
+    return driver.connectTo(PRIMARY);
+  }
+  search = driver.connectTo(PRIMARY).finally(() => { search = undefined; });
+  return search;
+}
+
 async function writeContinuously(worker) {
   let client;
   let due = Date.now() + (PAUSE_MS * worker) / WORKERS;
   for (;;) {
     const number = history.next();
     try {
-      client ??= await driver.connectTo(PRIMARY);
+      client ??= await connect();
       await write(client, number);
       due = Math.max(due + PAUSE_MS, Date.now()); // the rate doesn't increase after an outage
       await sleep(due - Date.now());

@@ -64,5 +64,6 @@ export const doubleCommits = (seconds: Sample[][]): Sample[][] => seconds.filter
 export const doublePrimaries = (seconds: Sample[][]): Sample[][] => seconds.filter((seen) => several(seen.flatMap((s) => s.primaries)));
 
 /** "52 seconds observed from both sides, 0 with two members that commit, 1 with two that report to be the primary". */
-export const watchSummary = (seconds: Sample[][]): string => `${seconds.length} seconds observed from both sides, `
-  + `${doubleCommits(seconds).length} with two members that commit, ${doublePrimaries(seconds).length} with two that report to be the primary`;
+export const watchSummary = (seconds: Sample[][]): string => !engine.clients.identifiesWriter ? 'no watchers for this engine'
+  : `${seconds.length} seconds observed from both sides, `
+    + `${doubleCommits(seconds).length} with two members that commit, ${doublePrimaries(seconds).length} with two that report to be the primary`;

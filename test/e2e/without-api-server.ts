@@ -47,7 +47,10 @@ export async function withoutApiServer(label: string): Promise<WithoutApiServer>
 export function expectNoDisruption({ gap, rows, seconds, changed, before, after }: WithoutApiServer): void {
   expectNoLoss(rows);
   expect(doubleCommits(seconds)).toEqual([]);
-  expect(seconds.length).toBeGreaterThan(API_OUTAGE_SECONDS * 0.9);
+  // the other engines have no watchers
+  if (engine.clients.identifiesWriter) {
+    expect(seconds.length).toBeGreaterThan(API_OUTAGE_SECONDS * 0.9);
+  }
   expect(changed).toEqual([]);
   expectNoFailover(before, after);
   expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(NO_PAUSE.budget);

@@ -2,8 +2,9 @@ import { SizeRoundingBehavior } from 'cdk8s';
 import type { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { isIPv4 } from 'net';
-import { copyOf, findNull, isPlain } from './copy';
+import { Copier, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
+import { memoize } from './memoize';
 import { quote } from './quote';
 import { Factories, StructName, checkStruct } from './struct-check';
 import { ValidationError } from './validation-error';
@@ -97,13 +98,13 @@ export class Check {
    * name of its `struct`, also rejects unknown props at any depth, and moves deprecated props to their replacements.
    */
   public props<T>(prop: string, value: T, struct?: StructName, factories?: Factories): T {
-    const copy = this.read(prop, () => isPlain(value) ? copyOf(value) : undefined);
+    const copier = new Copier();
+    const copy = this.read(prop, () => isPlain(value) ? copier.copy(value) : undefined);
     if (copy === undefined) {
       throw this.error(`${prop} must be an object such as { name: value }, got ${quote(value)}`);
     }
     const path = prop === 'props' ? '' : prop;
-    const isNull = findNull(copy, new Set());
-    this.that(isNull === undefined, () => `${`${path}${isNull}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
+    this.that(!copier.hasNull, () => `${`${path}${findNull(copy, new Set())}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
     return struct === undefined ? copy : checkStruct(this, path, copy, struct, factories);
   }
 
@@ -177,9 +178,7 @@ export class Check {
   /** The key of a label or an annotation. */
   public qualifiedName(prop: string, value: string): void {
     this.that(value !== 'constructor', () => `${prop} can't be called 'constructor', which cdk8s mistakes for the class of the map: use another name`);
-    const [name, prefix, ...rest] = typeof value === 'string' ? value.split('/').reverse() : [''];
-    this.that(typeof value === 'string' && rest.length === 0 && name !== '' && isLabelValue(name) && (prefix === undefined || isObjectName(prefix)),
-      () => `${prop} must be a name such as 'example.com/limit', got ${quote(value)}`);
+    this.that(typeof value === 'string' && isQualifiedName(value), () => `${prop} must be a name such as 'example.com/limit', got ${quote(value)}`);
   }
 
   /** Checks the keys and values of labels. */
@@ -209,8 +208,8 @@ export class Check {
   }
 
   public integer(prop: string, value: number, min: number, max = MAX_INT32): void {
-    const range = max === MAX_INT32 && !(typeof value === 'number' && value > max) ? `of at least ${min}` : `from ${min} to ${max}`;
-    this.that(Number.isInteger(value) && value >= min && value <= max, () => `${prop} must be a whole number ${range}, got ${quote(value)}`);
+    const range = () => max === MAX_INT32 && !(typeof value === 'number' && value > max) ? `of at least ${min}` : `from ${min} to ${max}`;
+    this.that(Number.isInteger(value) && value >= min && value <= max, () => `${prop} must be a whole number ${range()}, got ${quote(value)}`);
   }
 
   /** A numeric user that isn't root. */
@@ -324,6 +323,11 @@ export function isPort(value: number): boolean {
 function isObjectName(value: unknown): boolean {
   return typeof value === 'string' && value.length <= 253 && DNS_SUBDOMAIN.test(value);
 }
+
+const isQualifiedName = memoize((value) => {
+  const [name, prefix, ...rest] = value.split('/').reverse();
+  return rest.length === 0 && name !== '' && isLabelValue(name) && (prefix === undefined || isObjectName(prefix));
+});
 
 /** Whether a value has the length and the characters that labels allow. @see https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/ */
 export function isLabelValue(value: unknown): boolean {

@@ -1,34 +1,49 @@
+import { setOwn } from './collections';
+
 /**
  * Returns a frozen deep copy of lists and plain objects, so that neither a later mutation nor a getter can put unchecked values into the output.
  * Instances of classes aren't copied.
  */
-export function copyOf<T>(value: T, copies = new Map<unknown, unknown>()): T {
-  if (!Array.isArray(value) && !isPlain(value)) {
-    return value;
-  }
-  const known = copies.get(value);
-  if (known !== undefined) {
-    return known as T;
-  }
-  const copy: any = Array.isArray(value) ? [] : {};
-  copies.set(value, copy);
-  if (Array.isArray(value)) {
-    // with an index, as a list may have holes
-    for (let i = 0; i < value.length; i++) {
-      copy.push(copyOf(value[i], copies));
+export function copyOf<T>(value: T): T {
+  return new Copier().copy(value);
+}
+
+/** Makes one such copy, and notes whether it contains `null`. */
+export class Copier {
+  public hasNull = false;
+
+  /** The objects that are being copied, each followed by its copy: an object may contain itself. */
+  private readonly parents: unknown[] = [];
+
+  public copy<T>(value: T): T {
+    if (typeof value !== 'object' || value === null) {
+      this.hasNull ||= value === null;
+      return value;
     }
-  } else {
-    for (const key of Object.keys(value as object)) {
-      const item = copyOf((value as any)[key], copies);
-      if (key === '__proto__') {
-        // an assignment would set the prototype
-        Object.defineProperty(copy, key, { value: item, enumerable: true });
-      } else {
-        copy[key] = item;
+    const isList = Array.isArray(value);
+    if (!isList && !isPlain(value)) {
+      return value;
+    }
+    const at = this.parents.indexOf(value);
+    if (at >= 0) {
+      return this.parents[at + 1] as T;
+    }
+    const copy: any = isList ? [] : {};
+    this.parents.push(value, copy);
+    if (isList) {
+      // with an index, as a list may have holes
+      for (let i = 0; i < value.length; i++) {
+        copy.push(this.copy(value[i]));
+      }
+    } else {
+      for (const key of Object.keys(value)) {
+        setOwn(copy, key, this.copy((value as any)[key]));
       }
     }
+    this.parents.pop();
+    this.parents.pop();
+    return Object.freeze(copy);
   }
-  return Object.freeze(copy);
 }
 
 /** Whether a value is a plain object, such as a struct or a map. */

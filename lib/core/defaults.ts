@@ -1,4 +1,5 @@
 import type { IConstruct } from 'constructs';
+import { flatMap, pickBy } from './collections';
 
 const SCOPE_DEFAULTS = Symbol.for('cdk8s-patterns.defaults');
 const INSTANCE = Symbol.for('cdk8s-patterns.defaults.instance');
@@ -77,7 +78,7 @@ export class Defaults {
 
   /** Returns the inherited fields of the groups. Later groups take precedence. */
   public each<T extends object>(...groups: string[]): T {
-    return Object.assign({}, ...groups.flatMap((group) => this.inherited.map((one) => one.groups[group]).reverse()));
+    return Object.assign({}, ...flatMap(groups, (group) => this.inherited.map((one) => one.groups[group]).reverse()));
   }
 
   /** Returns the nearest scope that sets a field. */
@@ -112,5 +113,5 @@ export class Defaults {
 
 /** A field that is `undefined` must not override a default. */
 function withoutUndefined<T extends object>(given: T): T {
-  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as T;
+  return pickBy(given as any, (_, value) => value !== undefined) as T;
 }

@@ -27,7 +27,7 @@ export interface Exemption {
 /** Returns the annotations for the exemptions, in the format of each linter. */
 export function exemptionAnnotations(exemptions: Exemption[]): { [key: string]: string } {
   const annotations: { [key: string]: string } = {};
-  const scores = exemptions.flatMap((exemption) => exemption.kubeScore ?? []);
+  const scores = exemptions.map(({ kubeScore }) => kubeScore).filter((score) => score !== undefined);
   if (scores.length > 0) {
     annotations[KUBE_SCORE] = [...new Set(scores)].join(',');
   }

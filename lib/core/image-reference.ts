@@ -1,3 +1,5 @@
+import { memoize } from './memoize';
+
 /** One part of a path: lower-case letters and digits, with single separators between them. */
 const COMPONENT = '[a-z0-9]+(?:(?:\\.|_{1,2}|-+)[a-z0-9]+)*';
 const DOMAIN_LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?';
@@ -13,6 +15,8 @@ const MAX_NAME_LENGTH = 255;
 const DEFAULT_REGISTRY = 'docker.io';
 const DEFAULT_FOLDER = 'library/';
 
+const partsOf = memoize((image) => REFERENCE.exec(image)?.groups);
+
 /** The parts of an image reference. */
 export interface ImageReference {
   readonly tag?: string;
@@ -21,7 +25,7 @@ export interface ImageReference {
 
 /** Reads `[registry[:port]/]path[:tag][@digest]`. @see https://github.com/distribution/reference */
 export function parseImage(value: string): ImageReference | undefined {
-  const parts = REFERENCE.exec(value)?.groups;
+  const parts = partsOf(value);
   return parts !== undefined && parts.name.length <= MAX_NAME_LENGTH ? { tag: parts.tag, digest: parts.digest } : undefined;
 }
 
@@ -37,7 +41,7 @@ export function isRegistryFolder(value: unknown): boolean {
 
 /** Splits an image reference into its registry and the rest. */
 function splitRegistry(image: string): { readonly registry: string; readonly inside: string } {
-  const { registry, path = '' } = REFERENCE.exec(image)?.groups ?? {};
+  const { registry, path = '' } = partsOf(image) ?? {};
   return registry === undefined
     ? { registry: DEFAULT_REGISTRY, inside: path.includes('/') ? image : `${DEFAULT_FOLDER}${image}` }
     : { registry, inside: image.slice(registry.length + 1) };

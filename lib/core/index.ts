@@ -1,5 +1,6 @@
 export * from './attempt';
 export * from './check';
+export * from './collections';
 export * from './copy';
 export * from './defaults';
 export * from './digest';

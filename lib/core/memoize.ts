@@ -9,3 +9,9 @@ export function memoize<T>(compute: (key: string) => T): (key: string) => T {
     return result;
   };
 }
+
+/** Caches the result of a function without arguments. */
+export function once<T>(compute: () => T): () => T {
+  let result: T | undefined;
+  return () => (result ??= compute());
+}

@@ -29,7 +29,12 @@ export function checkStruct(check: Check, path: string, value: any, name: string
     return changed(value, Object.entries(value).map(([key, item]) => [key, checkStruct(check, `${path}.${key}`, item, name.slice(0, -2))]));
   }
   const struct: Struct = STRUCTS[name as StructName];
-  const unknown = Object.keys(value).filter((prop) => !struct.props.includes(prop) && (value as any)[prop] !== undefined);
+  const given = Object.keys(value).filter((prop) => (value as any)[prop] !== undefined);
+  const unknown = given.filter((prop) => !struct.props.includes(prop));
+  // the common case
+  if (unknown.length === 0 && !given.some((prop) => struct.struct?.[prop] ?? struct.moved?.[prop])) {
+    return value;
+  }
   const [, checked] = check.all(
     () => check.each(unknown, (prop) => {
       throw check.error(`${path === '' ? '' : `${path}: `}unknown prop ${quote(prop)}: ${suggestion(name as StructName, prop)}`);
@@ -40,18 +45,19 @@ export function checkStruct(check: Check, path: string, value: any, name: string
 }
 
 function checkNested(check: Check, path: string, value: any, { struct = {} }: Struct): any {
-  const nested = Object.entries(struct).filter(([prop]) => value[prop] !== undefined);
-  return changed(value, check.each(nested, ([prop, name]) => [prop, checkStruct(check, inside(path, prop), value[prop], name)]));
+  const nested = Object.keys(struct).filter((prop) => value[prop] !== undefined);
+  return changed(value, check.each(nested, (prop) => [prop, checkStruct(check, inside(path, prop), value[prop], struct[prop])]));
 }
 
 const inside = (path: string, prop: string): string => path === '' ? prop : `${path}.${prop}`;
 
 /** Returns the object with the entries applied. Copies it only if a value differs. */
 function changed(value: any, entries: [string, unknown][]): any {
-  const others = Object.fromEntries(entries.filter(([key, item]) => item !== value[key]));
-  if (Object.keys(others).length === 0) {
+  const different = entries.filter(([key, item]) => item !== value[key]);
+  if (different.length === 0) {
     return value;
   }
+  const others = Object.fromEntries(different);
   return Object.freeze(Array.isArray(value) ? Object.assign([...value], others) : { ...value, ...others });
 }
 

@@ -4,21 +4,25 @@ import { isScalar } from './scalars';
  * Returns a copy with sorted keys and without `null` and `undefined`, as cdk8s renders objects. Unwraps `Quantity` and `IntOrString`.
  */
 export function tidy(value: any, isSorted = !process.env.CDK8S_DISABLE_SORT): any {
-  if (typeof value !== 'object' || value === null) {
-    return value ?? undefined;
+  return typeof value === 'object' ? tidyObject(value, isSorted) : value;
+}
+
+function tidyObject(value: any, isSorted: boolean): any {
+  if (value === null) {
+    return undefined;
   }
   if (Array.isArray(value)) {
-    return value.map((item) => tidy(item, isSorted));
+    return value.map((item) => typeof item === 'object' ? tidyObject(item, isSorted) : item);
   }
-  if (isScalar(value)) {
+  if (Object.getPrototypeOf(value) !== Object.prototype && isScalar(value)) {
     return value.value;
   }
   const copy: any = {};
   const keys = Object.keys(value);
   for (const key of isSorted ? inOrder(keys) : keys) {
-    const item = tidy(value[key], isSorted);
-    if (item !== undefined) {
-      copy[key] = item;
+    const given = value[key];
+    if (given !== undefined && given !== null) {
+      copy[key] = typeof given === 'object' ? tidyObject(given, isSorted) : given;
     }
   }
   return copy;

@@ -6,6 +6,7 @@ import { PatchList } from './patch-list';
 import { checkManifest, isClusterWide } from './manifest-check';
 import { EMITTED, Names } from './names';
 import { withAnnotations } from './object-annotations';
+import { ObjectMetadata } from './object-metadata';
 import { CHANGES } from './patch';
 import { suggestProps } from './prop-hint';
 
@@ -60,6 +61,7 @@ export function fieldsOf(object: ApiObject): any {
 class EmittedObject extends ApiObject {
   public readonly [EMITTED] = true;
   public readonly [CHANGES]: PatchList;
+  public override readonly metadata: ObjectMetadata;
 
   public constructor(
     scope: Construct, id: string, props: ApiObjectProps, private readonly fields: string[], public readonly render: () => any,
@@ -67,8 +69,12 @@ class EmittedObject extends ApiObject {
   ) {
     // cdk8s resolves the fields in this order, so the first field renders the manifest again
     let manifest: any;
-    const lazy = fields.map((field, i) => [field, Lazy.any({ produce: () => (manifest = i === 0 ? render() : manifest)[field] })]);
-    super(scope, id, Object.assign(Object.fromEntries(lazy), props));
+    const lazy: { [field: string]: unknown } = {};
+    fields.forEach((field, i) => (lazy[field] = Lazy.any({ produce: () => (manifest = i === 0 ? render() : manifest)[field] })));
+    const { apiVersion, kind, metadata = {} } = props;
+    // the metadata that cdk8s creates is replaced, so it needs only the name
+    super(scope, id, Object.assign(lazy, { apiVersion, kind, metadata: { name: metadata.name } }));
+    this.metadata = new ObjectMetadata(this, metadata);
     this[CHANGES] = new PatchList(this);
   }
 
@@ -101,7 +107,7 @@ class EmittedObject extends ApiObject {
   /** A much faster equivalent of `super.toJson()`, for objects without patches and custom resolvers. */
   private toPlainJson(): any {
     const manifest = this.render();
-    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson() };
+    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toPlainJson() };
     this.fields.filter((field) => field in manifest).forEach((field) => (json[field] = manifest[field]));
     return json;
   }

@@ -1,6 +1,7 @@
 import type { ApiObject, GroupVersionKind } from 'cdk8s';
-import { Check, memoize, quote, warnNow } from '../core';
+import { Check, quote, warnNow } from '../core';
 import { PatternApp } from './pattern-app';
+import { StringScan, kubectlJson } from './string-scan';
 import { isMisread } from './yaml';
 
 /** The supported and tested minor versions of Kubernetes. @see https://kubernetes.io/releases/ */
@@ -11,12 +12,6 @@ const MAX_ANNOTATION_BYTES = 256 * 1024;
 /** The API server's limit for the data of a ConfigMap. @see https://kubernetes.io/docs/concepts/configuration/configmap/ */
 const MAX_DATA_BYTES = 1024 * 1024;
 
-/** The longest form of a character in JSON. */
-const ESCAPE = '\\u0000';
-
-/** Results for long strings are cached, because many objects contain the same programs. */
-const MIN_CACHED_LENGTH = 1000;
-
 /** A string that can't be written, and its path in the manifest. */
 interface InvalidString {
   readonly path: string;
@@ -26,31 +21,39 @@ interface InvalidString {
 /** Checks the size limits and the strings of a final manifest, after all patches. */
 export function checkManifest(object: ApiObject, manifest: any): void {
   const check = new Check(object);
-  checkBytes(check, 'annotations', bytesOf(manifest.metadata?.annotations), MAX_ANNOTATION_BYTES, '256 KiB');
-  checkBytes(check, 'pods\' annotations', bytesOf(manifest.spec?.template?.metadata?.annotations), MAX_ANNOTATION_BYTES, '256 KiB');
-  if (manifest.kind === 'ConfigMap') {
-    checkBytes(check, 'data', bytesOf(manifest.data) + bytesOf(manifest.binaryData, 'base64'), MAX_DATA_BYTES, '1 MiB');
+  const canWrite = PatternApp._contains(object) ? isWellFormed : isReadable;
+  const strings = new StringScan(canWrite);
+  strings.add(manifest);
+  // a client-side apply stores them once more
+  strings.add(manifest.metadata?.annotations);
+  const mayBeLarge = strings.maxBytes > MAX_ANNOTATION_BYTES;
+  if (mayBeLarge) {
+    checkSizes(check, manifest);
   }
-  const canWrite: typeof isReadable = PatternApp._contains(object) ? isWellFormed : isReadable;
-  let characters = 0;
-  checkStrings(check, manifest, (text, isKey) => {
-    characters += text.length;
-    return canWrite(text, isKey);
-  });
-  if (characters * ESCAPE.length > MAX_ANNOTATION_BYTES && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
+  if (strings.hasInvalid) {
+    checkStrings(check, manifest, canWrite);
+  }
+  if (mayBeLarge && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
     warnNow(object, `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
       + 'use server-side apply (kubectl apply --server-side, ServerSideApply=true in Argo CD)');
   }
 }
 
-/** The size of an object's annotations after a client-side apply. kubectl escapes the characters of HTML in JSON. */
+function checkSizes(check: Check, manifest: any): void {
+  checkBytes(check, 'annotations', bytesOf(manifest.metadata?.annotations), MAX_ANNOTATION_BYTES, '256 KiB');
+  checkBytes(check, 'pods\' annotations', bytesOf(manifest.spec?.template?.metadata?.annotations), MAX_ANNOTATION_BYTES, '256 KiB');
+  if (manifest.kind === 'ConfigMap') {
+    checkBytes(check, 'data', bytesOf(manifest.data) + bytesOf(manifest.binaryData, 'base64'), MAX_DATA_BYTES, '1 MiB');
+  }
+}
+
+/** The size of an object's annotations after a client-side apply. */
 function clientSideBytes(manifest: any): number {
-  const json = JSON.stringify(manifest).replace(/[<>&\u2028\u2029]/g, ESCAPE);
-  return bytesOf({ ...manifest.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': `${json}\n` });
+  return bytesOf({ ...manifest.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': `${kubectlJson(manifest)}\n` });
 }
 
 function bytesOf(texts: { [key: string]: string } = {}, encoding: BufferEncoding = 'utf8'): number {
-  return Object.entries(texts).reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + Buffer.byteLength(String(value), encoding), 0);
+  return Object.keys(texts).reduce((sum, key) => sum + Buffer.byteLength(key) + Buffer.byteLength(String(texts[key]), encoding), 0);
 }
 
 function checkBytes(check: Check, what: string, bytes: number, most: number, shown: string): void {
@@ -91,10 +94,8 @@ function isWellFormed(text: string): boolean {
 }
 
 function isReadable(text: string, isKey: boolean): boolean {
-  return text.length >= MIN_CACHED_LENGTH ? isLongTextReadable(text) : isWellFormed(text) && !isMisread(text, isKey);
+  return isWellFormed(text) && !isMisread(text, isKey);
 }
-
-const isLongTextReadable = memoize((text) => isWellFormed(text) && !isMisread(text, false));
 
 /** The cluster-scoped kinds that an app is likely to contain. */
 const CLUSTER_WIDE = [

@@ -1,4 +1,4 @@
-import { ApiObject, Chart } from 'cdk8s';
+import { ApiObject, App, Chart } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
 import { isClusterWide } from './manifest-check';
 import { isPatched } from './patch';
@@ -56,7 +56,7 @@ export const EMITTED = Symbol.for('cdk8s-patterns.emitted');
  */
 export class Names {
   public static of(scope: IConstruct): Names {
-    const root: any = scope.node.root;
+    const root: any = App.of(scope);
     return (root[NAMES] ??= new Names(root));
   }
 
@@ -82,12 +82,12 @@ export class Names {
 
   /** Reserves the name of an object that is created for a construct at run time. */
   public claim(owner: Construct, claim: Claim): void {
-    this.claims.push({ ...claim, owner });
+    this.claims.push({ owner, ...claim });
   }
 
   /** Records that a construct refers to an object that it doesn't create. */
   public refer(owner: Construct, reference: Reference): void {
-    this.references.push({ ...reference, owner });
+    this.references.push({ owner, ...reference });
   }
 
   /** Records that a construct needs an existing object exclusively. */

@@ -1,6 +1,6 @@
 import type { ApiObjectMetadata } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
-import { quote, warn } from '../core';
+import { nearest, quote, warn } from '../core';
 
 /** The annotations that a user gave a construct. */
 interface ObjectAnnotations {
@@ -20,7 +20,7 @@ export function annotateObjects(construct: IConstruct, { annotations, workloadAn
 
 /** Adds the annotations of its construct to the metadata of an object. The object's own annotations take precedence. */
 export function withAnnotations(scope: Construct, kind: string, metadata: ApiObjectMetadata): ApiObjectMetadata {
-  const owner = scope.node.scopes.filter((one) => ANNOTATIONS.has(one)).at(-1);
+  const owner = nearest(scope, (one) => ANNOTATIONS.has(one));
   if (owner === undefined) {
     return metadata;
   }

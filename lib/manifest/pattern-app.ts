@@ -24,7 +24,7 @@ export class PatternApp extends App {
    * @internal
    */
   public static _contains(scope: IConstruct): boolean {
-    return PATTERN_APP in scope.node.root;
+    return PATTERN_APP in App.of(scope);
   }
 
   private readonly hasConstructMetadata: boolean;

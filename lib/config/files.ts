@@ -2,7 +2,7 @@ import { ApiObject } from 'cdk8s';
 import type { ApiObjectMetadata } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Labels, digest } from '../core';
+import { Labels, digest, pickBy } from '../core';
 import { Kube, emit, fieldsOf, isUnmodified } from '../manifest';
 
 /** The contents of files, by their names. */
@@ -80,9 +80,9 @@ export function referenceTo(configMap: ApiObject, items?: k8s.KeyToPath[]): k8s.
 
 /** Returns the files whose names match. */
 export function pickFiles(files: Files, isWanted: (file: string) => boolean): Files {
-  return Object.fromEntries(Object.keys(files).filter(isWanted).map((file) => [file, files[file]]));
+  return pickBy(files, isWanted);
 }
 
 function withoutEmpty({ data = {}, binaryData = {} }: ConfigMapContent): ConfigMapContent {
-  return Object.fromEntries(Object.entries({ data, binaryData }).filter(([, files]) => Object.keys(files).length > 0));
+  return pickBy({ data, binaryData }, (_, files) => Object.keys(files).length > 0);
 }

@@ -41,6 +41,8 @@ const LOGINS = [
   /\b(?:mysql\w*|mariadb[\w-]*)\b(?:\\\n|[^|;&\n])*?\s-p['"]?([^\s'"]+)/,
   /\b(?:(?:redis|valkey)-cli\b(?:\\\n|[^|;&\n])*?\s-a|sshpass\s+-p|mongo(?:sh)?\b(?:\\\n|[^|;&\n])*?\s-p)\s*['"]?([^\s'"-][^\s'"]*)/,
 ];
+/** One pass, with which most strings are skipped. */
+const ANY_CREDENTIALS = new RegExp([PASSWORD_IN_URL, CREDENTIALS, PRIVATE_KEY, TOKEN, ...LOGINS].map(({ source }) => source).join('|'));
 /** An option whose value is the next argument. */
 const OPTION = /^--?([A-Za-z][\w.-]*)$/;
 /** Configuration files. In source code, `name=value` rarely assigns a literal secret. */
@@ -146,10 +148,13 @@ export class PlainText {
 
   /** An entry for a name in a comment, a heading or a translation isn't needed, but earlier releases required it. */
   private markUsed(text: string): void {
-    [...this.unused].filter((name) => HINT.test(name) && text.includes(name)).forEach((name) => this.unused.delete(name));
+    this.unused.forEach((name) => HINT.test(name) && text.includes(name) && this.unused.delete(name));
   }
 
   private credentials(what: string, name: string, text: string): void {
+    if (!ANY_CREDENTIALS.test(text)) {
+      return;
+    }
     const [, password] = PASSWORD_IN_URL.exec(text) ?? [];
     this.check.that(password === undefined || HARMLESS.test(password) || this.isExempt(name), `${what} has a password in it, which ${this.wayOut}`);
     this.check.that(![CREDENTIALS, PRIVATE_KEY, TOKEN].some((pattern) => pattern.test(text)) || this.isExempt(name), `${what} has credentials in it, which ${this.wayOut}`);

@@ -1,6 +1,6 @@
 import { backupPrograms } from '../backup';
 import { Files, scriptsIn } from '../config';
-import { memoize } from '../core';
+import { memoize, once } from '../core';
 import { commonPrograms, secretPrograms } from '../workload';
 
 type Process = 'member' | 'controller';
@@ -12,7 +12,7 @@ export class EnginePrograms {
    * page "Engine programs" of the docs describes the hooks that they call.
    */
   public static ofMembers(): { [file: string]: string } {
-    return { ...memberPrograms(__dirname), ...deprecatedPrograms('member') };
+    return { ...programsOfAllMembers() };
   }
 
   /** Returns the modules for members or controllers that use a backup store, by file name: an S3 client with encryption, and the status report. */
@@ -25,12 +25,17 @@ export class EnginePrograms {
    *
    * @internal
    */
-  public static _ofControllers(): { [file: string]: string } {
-    return { ...secretPrograms(), ...programsOf('controller', __dirname) };
+  public static _ofControllers(): Files {
+    return programsOfAllControllers();
   }
 
   private constructor() {}
 }
+
+/** Returns the programs that the members of any engine can use. */
+export const programsOfAllMembers = once((): Files => ({ ...memberPrograms(__dirname), ...deprecatedPrograms('member') }));
+
+const programsOfAllControllers = once((): Files => ({ ...secretPrograms(), ...programsOf('controller', __dirname) }));
 
 /** Returns the programs of a process from `<folder>/programs`, by file name: those in its own folder, and those in `shared`. */
 export function programsOf(process: Process, folder: string): Files {

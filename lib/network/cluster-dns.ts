@@ -1,6 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, ProfileFact, copyOf, intOrString, quote } from '../core';
+import { Check, ProfileFact, copyOf, flatMap, intOrString, quote } from '../core';
 import { ofClusterFamilies } from './cluster-addresses';
 import { NAMESPACE_LABEL, NODE_RANGES, OpenPort, Peer } from './peer';
 
@@ -56,7 +56,7 @@ export class ClusterDns {
    * @internal
    */
   public static _rules(scope: Construct): k8s.NetworkPolicyEgressRule[] {
-    const added = scope.node.scopes.flatMap((node: any) => (node[RESOLVERS] as ClusterDns | undefined)?.resolvers ?? []);
+    const added = flatMap(scope.node.scopes, (node: any) => (node[RESOLVERS] as ClusterDns | undefined)?.resolvers);
     return [
       {
         to: [{
@@ -103,7 +103,7 @@ function checkResolver(check: Check, what: string, { peer, ports = [DNS_PORT], o
 }
 
 function udpAndTcp(ports: number[]): k8s.NetworkPolicyPort[] {
-  return ports.flatMap((port) => ['UDP', 'TCP'].map((protocol) => ({ protocol, port: intOrString(port) })));
+  return flatMap(ports, (port) => ['UDP', 'TCP'].map((protocol) => ({ protocol, port: intOrString(port) })));
 }
 
 /** Removes duplicates and sorts, so that the order of the calls doesn't change the manifest. */

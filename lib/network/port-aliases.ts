@@ -1,4 +1,4 @@
-import type { Check } from '../core';
+import { Check, flatMap } from '../core';
 import type { OpenPort } from './peer';
 
 /** A container port. */
@@ -20,11 +20,11 @@ export class PortAliases {
   }
 
   public namesOf(ports: OpenPort[]): NamedPort[] {
-    return ports.flatMap(({ port, protocol = 'TCP' }) => this.named.filter((one) => one.port === port && (one.protocol ?? 'TCP') === protocol));
+    return flatMap(ports, ({ port, protocol = 'TCP' }) => this.named.filter((one) => one.port === port && (one.protocol ?? 'TCP') === protocol));
   }
 
   public previousOf(ports: OpenPort[]): OpenPort[] {
-    return ports.flatMap(({ port, protocol }) =>
+    return flatMap(ports, ({ port, protocol }) =>
       this.previous.filter(({ current }) => current === port).map(({ previous }) => ({ port: previous, protocol })));
   }
 }

@@ -2,8 +2,8 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Files, emitFiles, emitVersionedFiles, pickFiles, referenceTo, splitPrograms } from '../config';
-import { memoize } from '../core';
-import { EnginePrograms, EngineSpec, RESERVED_MODULES, resolveModuleConflicts } from '../engines';
+import { flatMap, memoize } from '../core';
+import { EngineSpec, RESERVED_MODULES, programsOfAllMembers, resolveModuleConflicts } from '../engines';
 import type { Cluster } from './cluster';
 
 /** The folder of an engine as one volume: the library's programs and the files that members read at their start are immutable, the rest isn't. */
@@ -14,7 +14,7 @@ export class MemberFiles {
 
   public constructor(scope: Construct, { name: cluster, labels, spec, programs: shared }: Cluster) {
     const { name, reloadable = [] } = spec.folder!;
-    const files = resolveModuleConflicts(spec.folder!.files, EnginePrograms.ofMembers(), RESERVED_MODULES.member);
+    const files = resolveModuleConflicts(spec.folder!.files, programsOfAllMembers(), RESERVED_MODULES.member);
     const fixed = pickFiles(files, (file) => !reloadable.includes(file));
     const { programs, others } = splitPrograms(fixed);
     // `ConfigMap` is the id that patches know: it holds the engine's first file, its main configuration
@@ -39,9 +39,10 @@ export class MemberFiles {
 /** Returns the programs that the preStop hook uses, and no container, probe or other file. */
 function onlyForPreStop(spec: EngineSpec, files: Files, programs: Files): string[] {
   const ofHook = usedBy(spec.preStop ?? [], programs);
-  const commands = [spec, ...spec.sidecars ?? [], ...spec.init ?? []].flatMap(({ command = [], args = [], env = {}, startup, readiness, liveness }) =>
-    [...command, ...args, ...Object.values(env), ...[startup, readiness, liveness].flatMap((probe) => probe?._strings() ?? [])]);
-  const ofOthers = usedBy([commands.join('\n'), ...Object.values(pickFiles(files, (file) => !ofHook.has(file)))], programs);
+  const containers = [spec, ...spec.sidecars ?? [], ...spec.init ?? []];
+  const commands = flatMap(containers, ({ command = [], args = [], env = {}, startup, readiness, liveness }) =>
+    [...command, ...args, ...Object.values(env), ...flatMap([startup, readiness, liveness], (probe) => probe?._strings())]);
+  const ofOthers = usedBy([commands.join('\n'), ...Object.keys(files).filter((file) => !ofHook.has(file)).map((file) => files[file])], programs);
   return [...ofHook].filter((file) => !ofOthers.has(file));
 }
 

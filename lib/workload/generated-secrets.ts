@@ -3,8 +3,8 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { join } from 'path';
-import { SharedPrograms, emitVersionedFiles, referenceTo, script } from '../config';
-import { Exemption, Labels, exemptionAnnotations } from '../core';
+import { Files, SharedPrograms, emitVersionedFiles, referenceTo, script } from '../config';
+import { Exemption, Labels, exemptionAnnotations, once } from '../core';
 import { Names } from '../manifest';
 import { NetworkPolicy } from '../network';
 import { ContainerKind, HostSpread, PodOptions, PodTemplate, ResolvedResources, resolveSecurity } from '../pod';
@@ -82,13 +82,13 @@ export const MIN_TOOL_MEMORY = Size.mebibytes(32);
 const PROGRAMS = join(__dirname, 'programs');
 
 /** Returns the programs that generate Secrets. Controllers also use them, to recreate a Secret. */
-export function secretPrograms(): { [file: string]: string } {
-  return { ...commonPrograms(), ...Object.fromEntries(['derived_keys.py', 'generated_secrets.py'].map((file) => [file, script(PROGRAMS, file)])) };
-}
+export const secretPrograms = once((): Files => ({ ...commonPrograms(), ...programsCalled('derived_keys.py', 'generated_secrets.py') }));
 
 /** The modules that all Python programs import. */
-export function commonPrograms(): { [file: string]: string } {
-  return Object.fromEntries(['http_client.py', 'kube_api.py', 'log_once.py', 'retries.py'].map((file) => [file, script(PROGRAMS, file)]));
+export const commonPrograms = once(() => programsCalled('http_client.py', 'kube_api.py', 'log_once.py', 'retries.py'));
+
+function programsCalled(...files: string[]): Files {
+  return Object.fromEntries(files.map((file) => [file, script(PROGRAMS, file)]));
 }
 
 function mainProgram({ secrets }: GeneratedSecretsProps): string {

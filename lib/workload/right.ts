@@ -65,14 +65,14 @@ export function permission(check: Check, prop: string, given: Right): Permission
   const isBroad = reason !== undefined;
   const known = isBroad ? [...VERBS, ...BROAD_VERBS] : VERBS;
   check.that(typeof resource === 'string' && (isBroad ? ANY_RESOURCE : RESOURCE).test(resource),
-    `${prop}.resource must be a kind in the plural such as 'configmaps', got ${quote(resource)}: name each kind${resource === '*' ? ', or give a reason' : ''}`);
+    () => `${prop}.resource must be a kind in the plural such as 'configmaps', got ${quote(resource)}: name each kind${resource === '*' ? ', or give a reason' : ''}`);
   check.that(isBroad || !ESCALATING.includes(resource),
     `${prop}.resource is '${resource}', which allows privilege escalation: give a reason`);
   if (apiGroup !== '' && !(isBroad && apiGroup === '*')) {
     check.objectName(`${prop}.apiGroup`, apiGroup);
   }
   check.given(`${prop}.verbs`, verbs, 'list the allowed verbs');
-  check.list(`${prop}.verbs`, verbs, (_, verb) => check.that(known.includes(verb), `${prop}.verbs must be some of ${known.join(', ')}, got ${quote(verb)}: name each${BROAD_VERBS.includes(verb) ? ', or give a reason' : ''}`));
+  check.list(`${prop}.verbs`, verbs, (_, verb) => check.that(known.includes(verb), () => `${prop}.verbs must be some of ${known.join(', ')}, got ${quote(verb)}: name each${BROAD_VERBS.includes(verb) ? ', or give a reason' : ''}`));
   check.that(verbs.length > 0, `${prop}.verbs is empty: list the allowed verbs`);
   if (names !== undefined) {
     check.list(`${prop}.names`, names, (item, name) => check.objectName(item, name));

@@ -65,6 +65,6 @@ function rulesOf(permissions: Permission[]): k8s.PolicyRule[] {
 }
 
 function reasonsOf(permissions: Permission[]): { [key: string]: string } {
-  const reason = [...new Set(permissions.flatMap((one) => one.reason ?? []))].join('; ');
+  const reason = [...new Set(permissions.map((one) => one.reason).filter((one) => one !== undefined))].join('; ');
   return reason === '' ? {} : exemptionAnnotations(BROAD_RIGHTS.map((checkov) => ({ checkov, reason })));
 }

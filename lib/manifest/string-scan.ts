@@ -10,7 +10,7 @@ const MIN_CACHED_LENGTH = 1000;
 /** Matches every string that `isMisread` accepts or that has a surrogate, and few others. */
 const UNUSUAL = /^(?:[-+\t<]|0[oOXB]|[\d_.]+[eE])|[^\0-~]/;
 
-/** One fast pass over a manifest, which tells whether it needs the exact checks of its size and its strings. Most manifests need neither. */
+/** One fast pass over a manifest, which determines whether it needs the exact checks of its size and its strings. Most manifests need neither. */
 export class StringScan {
   /** An upper bound of its size in `kubectlJson`. */
   public maxBytes = 0;

@@ -8,7 +8,7 @@ const key = fc.constantFrom('a', 'b', 'Z', '10', '9', 'example.com/team');
 const value = fc.constantFrom<any>('x', 'y', '', 'x', 'y', undefined, Lazy.any({ produce: () => 'lazy' }), { resolve: () => 'token' });
 const map = fc.dictionary(key, value, { maxKeys: 3, noNullPrototype: true });
 const metadata = fc.record({
-  name: fc.constant('api'), namespace: fc.constantFrom('other', undefined), labels: map, annotations: map, finalizers: fc.constant(['example.com/keep']),
+  name: fc.constant('api'), namespace: fc.constantFrom('other', undefined), labels: map, annotations: map, finalizers: fc.constant<string[]>(['example.com/keep']),
 }, { requiredKeys: ['name'], noNullPrototype: true });
 const chartProps = fc.record({ namespace: fc.constant('shop'), labels: map }, { requiredKeys: [], noNullPrototype: true });
 const change = fc.oneof(

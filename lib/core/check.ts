@@ -2,7 +2,7 @@ import { SizeRoundingBehavior } from 'cdk8s';
 import type { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { isIPv4 } from 'net';
-import { Copier, findNull, isPlain } from './copy';
+import { Copying, copyWith, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
 import { memoize } from './memoize';
 import { quote } from './quote';
@@ -16,6 +16,7 @@ const DNS_LABEL = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 const DNS_SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 /** A name for shells, or a setting with dots as Elasticsearch and Spring read them: `discovery.type`. */
 const VARIABLE = /^[A-Za-z_]\w*(\.[\w-]+)*$/;
+const DATA_KEY = /^(?!\.$|\.\.)[-._a-zA-Z0-9]{1,253}$/;
 /** The smallest unit is a millicore: Kubernetes rounds finer values. */
 const CPU = /^(\d+(\.\d{1,3})?|\d+m)$/;
 /** In cores: far more than any node has, and still exact in the API server. */
@@ -98,13 +99,15 @@ export class Check {
    * name of its `struct`, also rejects unknown props at any depth, and moves deprecated props to their replacements.
    */
   public props<T>(prop: string, value: T, struct?: StructName, factories?: Factories): T {
-    const copier = new Copier();
-    const copy = this.read(prop, () => isPlain(value) ? copier.copy(value) : undefined);
+    const state: Copying = { parents: [], hasNull: false };
+    const copy = this.read(prop, state, value);
     if (copy === undefined) {
       throw this.error(`${prop} must be an object such as { name: value }, got ${quote(value)}`);
     }
     const path = prop === 'props' ? '' : prop;
-    this.that(!copier.hasNull, () => `${`${path}${findNull(copy, new Set())}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
+    if (state.hasNull) {
+      throw this.error(`${`${path}${findNull(copy, new Set())}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
+    }
     return struct === undefined ? copy : checkStruct(this, path, copy, struct, factories);
   }
 
@@ -283,8 +286,7 @@ export class Check {
 
   /** A key of a ConfigMap or a Secret. */
   public dataKey(prop: string, value: string): void {
-    this.that(typeof value === 'string' && value.length <= 253 && /^[-._a-zA-Z0-9]+$/.test(value) && !/^\.\.?$|^\.\./.test(value),
-      () => `${prop} must be a key of letters, digits, '-', '_' and '.', got ${quote(value)}`);
+    this.that(typeof value === 'string' && DATA_KEY.test(value), () => `${prop} must be a key of letters, digits, '-', '_' and '.', got ${quote(value)}`);
   }
 
   /** A path without empty, relative or encoded segments. */
@@ -297,10 +299,10 @@ export class Check {
     this.that(!AMBIGUOUS_PATH.test(value), () => `${prop} must be a path without '//', '/./', '/../' and '%2F', got ${quote(value)}`);
   }
 
-  /** A getter may throw. */
-  private read<T>(prop: string, read: () => T): T {
+  /** Copies a plain object. A getter may throw. */
+  private read<T>(prop: string, state: Copying, value: T): T | undefined {
     try {
-      return read();
+      return isPlain(value) ? copyWith(state, value) : undefined;
     } catch (error) {
       throw this.error(`${prop} can't be read: ${quote(error)}`);
     }

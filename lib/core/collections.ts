@@ -1,8 +1,13 @@
+const NONE: readonly never[] = [];
+
 /** Like `items.flatMap()`, which is slow in Node.js 20. For code that runs for every object. */
-export function flatMap<T, R>(items: readonly T[], produce: (item: T) => readonly R[] | undefined): R[] {
+export function flatMap<T, R>(items: readonly T[], produce: (item: T, index: number) => readonly R[] | undefined): R[] {
   const all: R[] = [];
-  for (const item of items) {
-    produce(item)?.forEach((one) => all.push(one));
+  for (let i = 0; i < items.length; i++) {
+    const produced = produce(items[i], i) ?? NONE;
+    for (let k = 0; k < produced.length; k++) {
+      all.push(produced[k]);
+    }
   }
   return all;
 }

@@ -5,45 +5,46 @@ import { setOwn } from './collections';
  * Instances of classes aren't copied.
  */
 export function copyOf<T>(value: T): T {
-  return new Copier().copy(value);
+  return copyWith({ parents: [], hasNull: false }, value);
 }
 
-/** Makes one such copy, and notes whether it contains `null`. */
-export class Copier {
-  public hasNull = false;
-
+/** The state of one such copy. */
+export interface Copying {
   /** The objects that are being copied, each followed by its copy: an object may contain itself. */
-  private readonly parents: unknown[] = [];
+  readonly parents: unknown[];
+  hasNull: boolean;
+}
 
-  public copy<T>(value: T): T {
-    if (typeof value !== 'object' || value === null) {
-      this.hasNull ||= value === null;
-      return value;
-    }
-    const isList = Array.isArray(value);
-    if (!isList && !isPlain(value)) {
-      return value;
-    }
-    const at = this.parents.indexOf(value);
-    if (at >= 0) {
-      return this.parents[at + 1] as T;
-    }
-    const copy: any = isList ? [] : {};
-    this.parents.push(value, copy);
-    if (isList) {
-      // with an index, as a list may have holes
-      for (let i = 0; i < value.length; i++) {
-        copy.push(this.copy(value[i]));
-      }
-    } else {
-      for (const key of Object.keys(value)) {
-        setOwn(copy, key, this.copy((value as any)[key]));
-      }
-    }
-    this.parents.pop();
-    this.parents.pop();
-    return Object.freeze(copy);
+/** Like `copyOf`, and notes whether the value contains `null`. */
+export function copyWith<T>(state: Copying, value: T): T {
+  if (typeof value !== 'object' || value === null) {
+    state.hasNull ||= value === null;
+    return value;
   }
+  const isList = Array.isArray(value);
+  if (!isList && !isPlain(value)) {
+    return value;
+  }
+  const { parents } = state;
+  const at = parents.indexOf(value);
+  if (at >= 0) {
+    return parents[at + 1] as T;
+  }
+  const copy: any = isList ? [] : {};
+  parents.push(value, copy);
+  if (isList) {
+    // with an index, as a list may have holes
+    for (let i = 0; i < value.length; i++) {
+      copy.push(copyWith(state, value[i]));
+    }
+  } else {
+    for (const key of Object.keys(value)) {
+      setOwn(copy, key, copyWith(state, (value as any)[key]));
+    }
+  }
+  parents.pop();
+  parents.pop();
+  return Object.freeze(copy);
 }
 
 /** Whether a value is a plain object, such as a struct or a map. */

@@ -1,5 +1,5 @@
 import type { IConstruct } from 'constructs';
-import { flatMap, pickBy } from './collections';
+import { flatMap, setOwn } from './collections';
 
 const SCOPE_DEFAULTS = Symbol.for('cdk8s-patterns.defaults');
 const INSTANCE = Symbol.for('cdk8s-patterns.defaults.instance');
@@ -78,6 +78,9 @@ export class Defaults {
 
   /** Returns the inherited fields of the groups. Later groups take precedence. */
   public each<T extends object>(...groups: string[]): T {
+    if (this.inherited.length === 0) {
+      return {} as T;
+    }
     return Object.assign({}, ...flatMap(groups, (group) => this.inherited.map((one) => one.groups[group]).reverse()));
   }
 
@@ -91,8 +94,8 @@ export class Defaults {
    * Later `groups` take precedence. The caller may still modify the result.
    */
   public resolve<T extends object>(prefix: string, given: Partial<T>, library: T, ...groups: string[]): T {
-    const inherited = this.inherited.length > 0 ? withoutUndefined(this.each<T>(...groups)) : {};
-    const values: any = { ...library, ...inherited, ...withoutUndefined(given) };
+    const inherited = this.inherited.length > 0 ? addDefined({}, this.each<T>(...groups)) : {};
+    const values: any = addDefined(Object.assign({}, library, inherited), given);
     this.origins.push(() => Object.keys(values).filter((field) => values[field] !== undefined).map((field) => ({
       prop: `${prefix}${field}`,
       value: values[field],
@@ -111,7 +114,12 @@ export class Defaults {
   }
 }
 
-/** A field that is `undefined` must not override a default. */
-function withoutUndefined<T extends object>(given: T): T {
-  return pickBy(given as any, (_, value) => value !== undefined) as T;
+/** Like `Object.assign`, but a field that is `undefined` must not override a default. */
+function addDefined(values: object, given: any): object {
+  for (const field of Object.keys(given)) {
+    if (given[field] !== undefined) {
+      setOwn(values, field, given[field]);
+    }
+  }
+  return values;
 }

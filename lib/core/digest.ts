@@ -1,4 +1,5 @@
-import { createHash } from 'crypto';
+import { createHash, hash } from 'crypto';
+import { setOwn } from './collections';
 import { memoize } from './memoize';
 import { inOrder } from './tidy';
 
@@ -9,20 +10,41 @@ export const CONTENT = 'cdk8s-patterns/config';
  * Returns a short hash of the content, independent of the order of keys. It starts with a letter with which no YAML parser reads it as a number.
  */
 export function digest(content: unknown): string {
-  return `d${createHash('sha256').update(JSON.stringify(content, sorted)).digest('hex').slice(0, 9)}`;
+  return `d${sha256(JSON.stringify(canonical(content))).slice(0, 9)}`;
+}
+
+/** `hash` is several times faster for short strings, and exists since Node.js 20.12. */
+function sha256(text: string): string {
+  return hash?.('sha256', text) ?? createHash('sha256').update(text).digest('hex');
 }
 
 /** Longer strings are hashed by themselves, and only once, because many objects contain the same programs. */
 const MIN_CACHED_LENGTH = 1000;
-const cachedHash = memoize((text) => createHash('sha256').update(text).digest('hex'));
+const cachedHash = memoize(sha256);
 
-function sorted(_: string, value: any): unknown {
-  if (typeof value === 'string' && value.length > MIN_CACHED_LENGTH) {
-    return cachedHash(value);
+/** Sorts the keys of objects, and replaces long strings by their hashes. */
+function canonical(given: any): unknown {
+  const value = typeof given === 'object' && typeof given?.toJSON === 'function' ? given.toJSON() : given;
+  if (typeof value === 'string') {
+    return value.length > MIN_CACHED_LENGTH ? cachedHash(value) : value;
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (typeof value !== 'object' || value === null) {
     return value;
   }
+  if (Array.isArray(value)) {
+    const items = value.map(canonical);
+    return items.every((item, i) => item === value[i]) ? value : items;
+  }
   const keys = Object.keys(value);
-  return keys.every((key, i) => i === 0 || keys[i - 1] < key) ? value : Object.fromEntries(inOrder(keys).map((key) => [key, value[key]]));
+  const isSorted = keys.every((key, i) => i === 0 || keys[i - 1] < key);
+  // most objects need no copy
+  let copy: object | undefined = isSorted ? undefined : {};
+  inOrder(keys).forEach((key) => {
+    const item = value[key];
+    const replaced = canonical(item);
+    if (copy !== undefined || replaced !== item) {
+      setOwn(copy ??= { ...value }, key, replaced);
+    }
+  });
+  return copy ?? value;
 }

@@ -3,6 +3,8 @@ import { quote } from './quote';
 
 const KUBE_SCORE = 'kube-score/ignore';
 const CHECKOV = 'checkov.io/skip';
+/** The numbered annotations so far: a key that is built anew is slow. */
+const CHECKOV_KEYS: string[] = [];
 
 /**
  * A linter exemption: an intended finding of kube-score or checkov, with its reason. It is rendered as the annotations that these linters read.
@@ -29,11 +31,11 @@ export function exemptionAnnotations(exemptions: Exemption[]): { [key: string]: 
   const annotations: { [key: string]: string } = {};
   const scores = exemptions.map(({ kubeScore }) => kubeScore).filter((score) => score !== undefined);
   if (scores.length > 0) {
-    annotations[KUBE_SCORE] = [...new Set(scores)].join(',');
+    annotations[KUBE_SCORE] = scores.filter((score, i) => scores.indexOf(score) === i).join(',');
   }
   exemptions
     .filter((exemption) => exemption.checkov !== undefined)
-    .forEach((exemption, i) => (annotations[`${CHECKOV}${i + 1}`] = `${exemption.checkov}=${exemption.reason}`));
+    .forEach((exemption, i) => (annotations[CHECKOV_KEYS[i] ??= `${CHECKOV}${i + 1}`] = `${exemption.checkov}=${exemption.reason}`));
   return annotations;
 }
 

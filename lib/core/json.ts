@@ -3,11 +3,26 @@ import { isPlain } from './copy';
 import { quote } from './quote';
 
 /** Rejects values that `JSON.stringify` would drop or change. */
-export function checkJson(check: Check, prop: string, value: unknown, within: unknown[] = []): void {
-  const isNumber = typeof value === 'number' && Number.isFinite(value);
-  if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean' || isNumber) {
-    return;
+export function checkJson(check: Check, prop: string, value: unknown): void {
+  const invalid = findInvalid(value, []);
+  check.that(invalid === undefined,
+    () => `${prop}${invalid!.path} must be a JSON value, got ${quote(invalid!.value)}: use strings, numbers, lists and objects`);
+}
+
+/** For speed, no path is built for valid values. */
+function findInvalid(value: any, parents: unknown[]): { readonly path: string; readonly value: unknown } | undefined {
+  if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) {
+    return undefined;
   }
-  check.that((Array.isArray(value) || isPlain(value)) && !within.includes(value), () => `${prop} must be a JSON value, got ${quote(value)}: use strings, numbers, lists and objects`);
-  Object.entries(value as object).forEach(([key, item]) => checkJson(check, `${prop}.${key}`, item, [...within, value]));
+  if ((!Array.isArray(value) && !isPlain(value)) || parents.includes(value)) {
+    return { path: '', value };
+  }
+  const within = [...parents, value];
+  for (const key of Object.keys(value)) {
+    const invalid = findInvalid((value as any)[key], within);
+    if (invalid !== undefined) {
+      return { path: `.${key}${invalid.path}`, value: invalid.value };
+    }
+  }
+  return undefined;
 }

@@ -1,6 +1,7 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, isLabelValue } from './check';
+import { pickBy } from './collections';
 import { Defaults } from './defaults';
 import { checkScope } from './scope';
 import { quote } from './quote';
@@ -83,29 +84,30 @@ export class Labels {
     const props = check.props('props', given, 'LabelsProps');
     check.given('instance', props.instance, 'name the workload');
     check.given('component', props.component, 'name its role, such as \'web\'');
+    const { instance, component, product = instance, partOf = Chart.of(scope).node.id, version, extra = {} } = props;
     const labels: { [key: string]: string } = {
-      'app.kubernetes.io/name': props.product ?? props.instance,
-      'app.kubernetes.io/instance': props.instance,
-      'app.kubernetes.io/component': props.component,
-      [PART_OF]: props.partOf ?? Chart.of(scope).node.id,
+      'app.kubernetes.io/name': product,
+      'app.kubernetes.io/instance': instance,
+      'app.kubernetes.io/component': component,
+      'app.kubernetes.io/part-of': partOf,
       'app.kubernetes.io/managed-by': 'cdk8s',
     };
-    if (props.version !== undefined) {
-      check.string('version', props.version);
+    if (version !== undefined) {
+      check.string('version', version);
     }
-    if (props.version && isLabelValue(props.version)) {
-      labels['app.kubernetes.io/version'] = props.version;
+    if (version && isLabelValue(version)) {
+      labels['app.kubernetes.io/version'] = version;
     }
-    const ofChart = ['partOf defaults to the chart\'s id, and', ': give partOf'];
-    for (const [key, value] of Object.entries(labels)) {
-      const [what, wayOut = ''] = key !== PART_OF ? [`label ${key}`] : props.partOf === undefined ? ofChart : ['partOf'];
-      check.that(isLabelValue(value) && value !== '', () => `${what} must have at most 63 letters, digits, '-', '_' and '.', got ${quote(value)}${wayOut}`);
+    const invalid = Object.keys(labels).find((key) => !isLabelValue(labels[key]) || labels[key] === '');
+    if (invalid !== undefined) {
+      const ofChart = ['partOf defaults to the chart\'s id, and', ': give partOf'];
+      const [what, wayOut = ''] = invalid !== PART_OF ? [`label ${invalid}`] : props.partOf === undefined ? ofChart : ['partOf'];
+      throw check.error(`${what} must have at most 63 letters, digits, '-', '_' and '.', got ${quote(labels[invalid])}${wayOut}`);
     }
-    check.labels('extra', props.extra ?? {});
-    for (const [key, value] of Object.entries(props.extra ?? {})) {
-      check.that(!isRecommended(key), `label ${key} is reserved for the library, got ${quote(value)}: use another name`);
-    }
-    Object.assign(labels, Defaults.of(scope).resolve('metadata.labels.', props.extra ?? {}, {}, 'labels'));
+    check.labels('extra', extra);
+    const reserved = Object.keys(extra).find(isRecommended);
+    check.that(reserved === undefined, () => `label ${reserved} is reserved for the library, got ${quote(extra[reserved!])}: use another name`);
+    Object.assign(labels, Defaults.of(scope).resolve('metadata.labels.', extra, {}, 'labels'));
     this.all = Object.freeze(labels);
     const { selector } = props;
     if (selector !== undefined) {
@@ -114,8 +116,7 @@ export class Labels {
       const other = Object.keys(selector).find((key) => props.extra !== undefined && key in props.extra && props.extra[key] !== selector[key]);
       check.that(other === undefined, `label ${other} is '${props.extra?.[other!]}', and selects the pods as '${selector[other!]}': leave it out`);
     }
-    const { [PART_OF]: _, ...pod } = labels;
-    this.pod = Object.freeze({ ...pod, ...selector });
+    this.pod = Object.freeze(Object.assign(pickBy(labels, (key) => key !== PART_OF), selector));
     this.selector = selector ?? Labels._selector(props.instance, props.component);
   }
 }
@@ -128,8 +129,8 @@ export function isRecommended(label: string): boolean {
 /** Checks the keys and values of annotations. */
 export function checkAnnotations(check: Check, prop: string, annotations: { [key: string]: string }): void {
   check.map(prop, annotations);
-  for (const [key, value] of Object.entries(annotations)) {
+  for (const key of Object.keys(annotations)) {
     check.qualifiedName(`${prop}: a name`, key);
-    check.string(`${prop}: ${key}`, value);
+    check.string(`${prop}: ${key}`, annotations[key]);
   }
 }

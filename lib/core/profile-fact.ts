@@ -1,9 +1,15 @@
 import type { IConstruct } from 'constructs';
 import type { Check } from './check';
 import { Defaults } from './defaults';
+import { nearest } from './scope';
 
 /** The group and the field of the defaults that hold the facts. It is one field, so a nearer profile replaces an outer one completely. */
 export const PROFILE = 'cluster';
+
+/** Whether any fact is stated for the cluster of a construct. */
+export function hasProfileFacts(construct: IConstruct): boolean {
+  return nearest(construct, (scope) => Defaults.setOn(scope, PROFILE) !== undefined) !== undefined;
+}
 
 /** One fact of a `ClusterProfile`, and the only way to read it. The folder that uses a fact declares it. */
 export class ProfileFact<T> {
@@ -40,11 +46,11 @@ export class ProfileFact<T> {
   }
 
   private find(construct: IConstruct): { readonly scope: IConstruct; readonly value: T } | undefined {
-    let nearest: any;
+    let profile: any;
     for (let scope: IConstruct | undefined = construct; scope !== undefined; scope = scope.node.scope) {
       const fields = Defaults.setOn(scope, PROFILE);
-      nearest ??= fields?.[PROFILE];
-      const value = fields?.[this.name] ?? nearest?.[this.name];
+      profile ??= fields?.[PROFILE];
+      const value = fields?.[this.name] ?? profile?.[this.name];
       if (value !== undefined) {
         return { scope, value };
       }

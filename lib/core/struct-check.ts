@@ -1,5 +1,6 @@
 import type { Check } from './check';
 import { isPlain } from './copy';
+import { memoize } from './memoize';
 import { quote } from './quote';
 import { STRUCTS, Struct } from './structs';
 
@@ -20,23 +21,28 @@ const MAX_DIFFERENCE = 0.4;
  */
 export function checkStruct(check: Check, path: string, value: any, name: string, factories: Factories = {}): any {
   if (Array.isArray(value)) {
-    return changed(value, Object.entries(value).map(([i, item]) => [i, checkStruct(check, `${path}[${i}]`, item, name)]));
+    const indexes = Object.keys(value);
+    return changed(value, indexes, indexes.map((i) => checkStruct(check, `${path}[${i}]`, value[Number(i)], name)));
   }
   if (!isPlain(value)) {
     return value;
   }
   if (name.endsWith('{}')) {
-    return changed(value, Object.entries(value).map(([key, item]) => [key, checkStruct(check, `${path}.${key}`, item, name.slice(0, -2))]));
+    const keys = Object.keys(value);
+    return changed(value, keys, keys.map((key) => checkStruct(check, `${path}.${key}`, (value as any)[key], name.slice(0, -2))));
   }
   const struct: Struct = STRUCTS[name as StructName];
   const given = Object.keys(value).filter((prop) => (value as any)[prop] !== undefined);
-  const unknown = given.filter((prop) => !struct.props.includes(prop));
-  // the common case
-  if (unknown.length === 0 && !given.some((prop) => struct.struct?.[prop] ?? struct.moved?.[prop])) {
+  const roles = rolesOf(name);
+  // the common cases
+  if (given.every((prop) => roles.get(prop) === 'value')) {
     return value;
   }
+  if (given.every((prop) => roles.has(prop) && roles.get(prop) !== 'moved')) {
+    return checkNested(check, path, value, struct);
+  }
   const [, checked] = check.all(
-    () => check.each(unknown, (prop) => {
+    () => check.each(given.filter((prop) => !roles.has(prop)), (prop) => {
       throw check.error(`${path === '' ? '' : `${path}: `}unknown prop ${quote(prop)}: ${suggestion(name as StructName, prop)}`);
     }),
     () => checkNested(check, path, replaceDeprecated(check, path, value, struct, factories), struct),
@@ -44,20 +50,25 @@ export function checkStruct(check: Check, path: string, value: any, name: string
   return checked;
 }
 
+/** For each prop of a struct, whether it is deprecated, another struct, or neither. */
+const rolesOf = memoize((name): Map<string, 'moved' | 'struct' | 'value'> => {
+  const { props, struct = {}, moved = {} }: Struct = STRUCTS[name as StructName];
+  return new Map(props.map((prop) => [prop, prop in moved ? 'moved' : prop in struct ? 'struct' : 'value']));
+});
+
 function checkNested(check: Check, path: string, value: any, { struct = {} }: Struct): any {
   const nested = Object.keys(struct).filter((prop) => value[prop] !== undefined);
-  return changed(value, check.each(nested, (prop) => [prop, checkStruct(check, inside(path, prop), value[prop], struct[prop])]));
+  return changed(value, nested, check.each(nested, (prop) => checkStruct(check, inside(path, prop), value[prop], struct[prop])));
 }
 
 const inside = (path: string, prop: string): string => path === '' ? prop : `${path}.${prop}`;
 
-/** Returns the object with the entries applied. Copies it only if a value differs. */
-function changed(value: any, entries: [string, unknown][]): any {
-  const different = entries.filter(([key, item]) => item !== value[key]);
-  if (different.length === 0) {
+/** Returns the object with these items for its keys. Copies it only if one differs. */
+function changed(value: any, keys: string[], items: unknown[]): any {
+  if (keys.every((key, i) => items[i] === value[key])) {
     return value;
   }
-  const others = Object.fromEntries(different);
+  const others = Object.fromEntries(keys.map((key, i) => [key, items[i]]));
   return Object.freeze(Array.isArray(value) ? Object.assign([...value], others) : { ...value, ...others });
 }
 

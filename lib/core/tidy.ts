@@ -19,10 +19,13 @@ function tidyObject(value: any, isSorted: boolean): any {
   }
   const copy: any = {};
   const keys = Object.keys(value);
-  for (const key of isSorted ? inOrder(keys) : keys) {
-    const given = value[key];
+  if (isSorted) {
+    inOrder(keys);
+  }
+  for (let i = 0; i < keys.length; i++) {
+    const given = value[keys[i]];
     if (given !== undefined && given !== null) {
-      copy[key] = typeof given === 'object' ? tidyObject(given, isSorted) : given;
+      copy[keys[i]] = typeof given === 'object' ? tidyObject(given, isSorted) : given;
     }
   }
   return copy;

@@ -41,7 +41,7 @@ export function emit<P>(scope: Construct, id: string, kind: EmittedKind<P>, opti
   Names.of(scope);
   const metadata = withAnnotations(scope, kind.GVK.kind, options.metadata);
   const { fields = ['spec'], exemptions = () => [], afterPatches = (manifest) => manifest } = options;
-  return new EmittedObject(scope, id, { metadata, ...kind.GVK }, fields, () => tidy(propsOf(options)), exemptions, afterPatches);
+  return new EmittedObject(scope, id, kind.GVK, metadata, fields, () => tidy(propsOf(options)), exemptions, afterPatches);
 }
 
 /** The number of built-in resolvers of an app. Custom resolvers can replace any value. */
@@ -64,16 +64,16 @@ class EmittedObject extends ApiObject {
   public override readonly metadata: ObjectMetadata;
 
   public constructor(
-    scope: Construct, id: string, props: ApiObjectProps, private readonly fields: string[], public readonly render: () => any,
-    private readonly exemptions: (manifest: any) => Exemption[], private readonly afterPatches: (manifest: any) => any,
+    scope: Construct, id: string, { apiVersion, kind }: GroupVersionKind, metadata: ApiObjectMetadata, private readonly fields: string[],
+    public readonly render: () => any, private readonly exemptions: (manifest: any) => Exemption[],
+    private readonly afterPatches: (manifest: any) => any,
   ) {
+    // the metadata that cdk8s creates is replaced, so it needs only the name
+    const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata: { name: metadata.name } };
     // cdk8s resolves the fields in this order, so the first field renders the manifest again
     let manifest: any;
-    const lazy: { [field: string]: unknown } = {};
-    fields.forEach((field, i) => (lazy[field] = Lazy.any({ produce: () => (manifest = i === 0 ? render() : manifest)[field] })));
-    const { apiVersion, kind, metadata = {} } = props;
-    // the metadata that cdk8s creates is replaced, so it needs only the name
-    super(scope, id, Object.assign(lazy, { apiVersion, kind, metadata: { name: metadata.name } }));
+    fields.forEach((field, i) => (props[field] = Lazy.any({ produce: () => (manifest = i === 0 ? render() : manifest)[field] })));
+    super(scope, id, props);
     this.metadata = new ObjectMetadata(this, metadata);
     this[CHANGES] = new PatchList(this);
   }
@@ -108,7 +108,11 @@ class EmittedObject extends ApiObject {
   private toPlainJson(): any {
     const manifest = this.render();
     const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toPlainJson() };
-    this.fields.filter((field) => field in manifest).forEach((field) => (json[field] = manifest[field]));
+    for (const field of this.fields) {
+      if (manifest[field] !== undefined) {
+        json[field] = manifest[field];
+      }
+    }
     return json;
   }
 }

@@ -1,7 +1,7 @@
 import type { ApiObject, GroupVersionKind } from 'cdk8s';
 import { Check, quote, warnNow } from '../core';
 import { PatternApp } from './pattern-app';
-import { StringScan, kubectlJson } from './string-scan';
+import { kubectlJson, scanStrings } from './string-scan';
 import { isMisread } from './yaml';
 
 /** The supported and tested minor versions of Kubernetes. @see https://kubernetes.io/releases/ */
@@ -20,18 +20,14 @@ interface InvalidString {
 
 /** Checks the size limits and the strings of a final manifest, after all patches. */
 export function checkManifest(object: ApiObject, manifest: any): void {
-  const check = new Check(object);
-  const canWrite = PatternApp._contains(object) ? isWellFormed : isReadable;
-  const strings = new StringScan(canWrite);
-  strings.add(manifest);
-  // a client-side apply stores them once more
-  strings.add(manifest.metadata?.annotations);
-  const mayBeLarge = strings.maxBytes > MAX_ANNOTATION_BYTES;
+  const { maxBytes, isUnusual } = scanStrings(manifest);
+  // a client-side apply stores the annotations once more
+  const mayBeLarge = 2 * maxBytes > MAX_ANNOTATION_BYTES && maxBytes + scanStrings(manifest.metadata?.annotations).maxBytes > MAX_ANNOTATION_BYTES;
   if (mayBeLarge) {
-    checkSizes(check, manifest);
+    checkSizes(new Check(object), manifest);
   }
-  if (strings.hasInvalid) {
-    checkStrings(check, manifest, canWrite);
+  if (isUnusual) {
+    checkStrings(new Check(object), manifest, PatternApp._contains(object) ? isWellFormed : isReadable);
   }
   if (mayBeLarge && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
     warnNow(object, `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `

@@ -1,6 +1,6 @@
 import { ApiObjectMetadataDefinition } from 'cdk8s';
 import type { ApiObject, ApiObjectMetadata, OwnerReference } from 'cdk8s';
-import { tidy } from '../core';
+import { inOrder } from '../core';
 
 interface Strings {
   [key: string]: string;
@@ -13,10 +13,13 @@ export class ObjectMetadata extends ApiObjectMetadataDefinition {
 
   public constructor(apiObject: ApiObject, metadata: ApiObjectMetadata) {
     const { name, chart } = apiObject;
+    const { namespace: given, annotations } = metadata;
     const labels = Object.assign({}, chart.labels, metadata.labels);
-    super(Object.assign({}, metadata, { name, namespace: metadata.namespace ?? chart.namespace, labels, apiObject }));
-    this.own = { labels, annotations: Object.assign({}, metadata.annotations) };
-    this.hasMore = HAS_UNKNOWN_METHODS || Object.keys(metadata).some((field) => !FIELDS.includes(field));
+    const own = { name, namespace: given ?? chart.namespace, labels, annotations, apiObject };
+    const hasMore = Object.keys(metadata).some((field) => !(field in own));
+    super(hasMore ? { ...metadata, ...own } : own);
+    this.own = { labels, annotations: Object.assign({}, annotations) };
+    this.hasMore = HAS_UNKNOWN_METHODS || hasMore;
   }
 
   public override addLabel(key: string, value: string): void {
@@ -46,19 +49,39 @@ export class ObjectMetadata extends ApiObjectMetadataDefinition {
 
   /** Like `toJson()`, for apps without custom resolvers. */
   public toPlainJson(): any {
-    const { name, namespace, own: { labels, annotations } } = this;
-    const values = [name, namespace ?? '', ...Object.values(labels), ...Object.values(annotations)];
+    const { name, namespace } = this;
+    const annotations = sortedStrings(this.own.annotations);
+    const labels = sortedStrings(this.own.labels);
     // a value may be a token
-    if (this.hasMore || values.some((value) => typeof value !== 'string')) {
+    if (this.hasMore || annotations === null || labels === null || typeof name !== 'string' || typeof (namespace ?? '') !== 'string') {
       return this.toJson();
     }
-    return tidy({ annotations: unlessEmpty(annotations), labels: unlessEmpty(labels), name, namespace }, true);
+    const json: any = annotations === undefined ? {} : { annotations };
+    if (labels !== undefined) {
+      json.labels = labels;
+    }
+    json.name = name;
+    if (typeof namespace === 'string') {
+      json.namespace = namespace;
+    }
+    return json;
   }
 }
 
-const unlessEmpty = (map: Strings): Strings | undefined => Object.keys(map).length > 0 ? map : undefined;
+/** Returns a sorted copy, `undefined` for an empty map, and `null` if a value isn't a string. */
+function sortedStrings(map: Strings): Strings | undefined | null {
+  let copy: Strings | undefined;
+  const keys = inOrder(Object.keys(map));
+  for (let i = 0; i < keys.length; i++) {
+    const value = map[keys[i]];
+    if (typeof value !== 'string') {
+      return null;
+    }
+    (copy ??= {})[keys[i]] = value;
+  }
+  return copy;
+}
 
-const FIELDS = ['name', 'namespace', 'labels', 'annotations'];
 const KNOWN_METHODS = [...Object.getOwnPropertyNames(ObjectMetadata.prototype), 'getLabel', 'toJson'];
 /** A later release of cdk8s may have more ways to change metadata. */
 const HAS_UNKNOWN_METHODS = Object.getOwnPropertyNames(ApiObjectMetadataDefinition.prototype).some((method) => !KNOWN_METHODS.includes(method));

@@ -19,11 +19,8 @@ interface PatchEntry {
 /** The user's patches of one object, in the order in which they were added. */
 export class PatchList {
   private readonly all: PatchEntry[] = [];
-  private readonly check: Check;
 
-  public constructor(private readonly object: Construct) {
-    this.check = new Check(object);
-  }
+  public constructor(private readonly object: Construct) {}
 
   public get count(): number {
     return this.all.length;
@@ -36,7 +33,7 @@ export class PatchList {
 
   /** Adds a JSON patch operation and returns its path. */
   public addOperation(patch: JsonPatch): string {
-    const operation = checkOperation(this.check, patch);
+    const operation = checkOperation(new Check(this.object), patch);
     this.all.push({
       what: formatOperation(operation), isTest: operation.op === 'test', exemptions: [],
       apply: (check, manifest) => applyOperation(check, manifest, operation),
@@ -72,7 +69,7 @@ export class PatchList {
   }
 
   private applied(manifest: any, changes: PatchEntry[]): any {
-    return changes.reduce((patched, change) => change.apply(this.check, patched), JSON.parse(JSON.stringify(manifest)));
+    return changes.reduce((patched, change) => change.apply(new Check(this.object), patched), JSON.parse(JSON.stringify(manifest)));
   }
 
   /** Returns `undefined` if a patch fails, because it depends on the omitted patch. */

@@ -8,35 +8,39 @@ const BYTES_PER_VALUE = 32;
 const MIN_CACHED_LENGTH = 1000;
 
 /** Matches every string that `isMisread` accepts or that has a surrogate, and few others. */
-const UNUSUAL = /^(?:[-+\t<]|0[oOXB]|[\d_.]+[eE])|[^\0-~]/;
+const UNUSUAL = /^(?:[-+]?(?:0[oOXB]|[\d_.]+[eE])|[-+]_|[\t<])|[^\0-~]/;
 
-/** One fast pass over a manifest, which determines whether it needs the exact checks of its size and its strings. Most manifests need neither. */
-export class StringScan {
+/** Whether a manifest needs the exact checks of its size and its strings. Most manifests need neither. */
+export interface StringScan {
   /** An upper bound of its size in `kubectlJson`. */
-  public maxBytes = 0;
-  public hasInvalid = false;
+  maxBytes: number;
+  /** Whether it may have a key or a value that can't be written. */
+  isUnusual: boolean;
+}
 
-  public constructor(private readonly canWrite: (text: string, isKey: boolean) => boolean) {}
+/** One fast pass over a manifest. */
+export function scanStrings(manifest: unknown): StringScan {
+  const scan = { maxBytes: 0, isUnusual: false };
+  add(scan, manifest);
+  return scan;
+}
 
-  public add(value: unknown): void {
-    this.maxBytes += BYTES_PER_VALUE;
-    if (typeof value === 'string') {
-      this.addString(value);
-    } else if (Array.isArray(value)) {
-      value.forEach((item) => this.add(item));
-    } else if (typeof value === 'object') {
-      for (const key in value) {
-        this.maxBytes += key.length * ESCAPE.length;
-        this.hasInvalid ||= isUnusual(key) && !this.canWrite(key, true);
-        this.add((value as any)[key]);
-      }
+function add(scan: StringScan, value: any): void {
+  scan.maxBytes += BYTES_PER_VALUE;
+  if (typeof value === 'string') {
+    const isLong = value.length >= MIN_CACHED_LENGTH;
+    scan.maxBytes += isLong ? exactBytes(value) : value.length * ESCAPE.length;
+    scan.isUnusual ||= isLong ? isUnusual(value) : UNUSUAL.test(value);
+  } else if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) {
+      add(scan, value[i]);
     }
-  }
-
-  private addString(text: string): void {
-    const isLong = text.length >= MIN_CACHED_LENGTH;
-    this.maxBytes += isLong ? exactBytes(text) : text.length * ESCAPE.length;
-    this.hasInvalid ||= (isLong ? isUnusual(text) : UNUSUAL.test(text)) && !this.canWrite(text, false);
+  } else if (typeof value === 'object') {
+    for (const key in value) {
+      scan.maxBytes += key.length * ESCAPE.length;
+      scan.isUnusual ||= isUnusual(key);
+      add(scan, value[key]);
+    }
   }
 }
 

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
-import { Copier, copyOf, findNull, pickBy } from '../../lib/core';
+import { copyOf, copyWith, findNull, pickBy } from '../../lib/core';
 
 test('a copy is equal, and notes exactly whether it contains null', () => {
   fc.assert(fc.property(fc.array(fc.jsonValue()), (value) => {
-    const copier = new Copier();
-    expect(JSON.stringify(copier.copy(value))).toBe(JSON.stringify(value));
-    expect(copier.hasNull).toBe(findNull(value, new Set()) !== undefined);
+    const state = { parents: [], hasNull: false };
+    expect(JSON.stringify(copyWith(state, value))).toBe(JSON.stringify(value));
+    expect(state.hasNull).toBe(findNull(value, new Set()) !== undefined);
   }), { seed: 20_263 });
 });
 

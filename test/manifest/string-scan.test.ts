@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { StringScan, kubectlJson } from '../../lib/manifest/string-scan';
+import { kubectlJson, scanStrings } from '../../lib/manifest/string-scan';
 import { isMisread } from '../../lib/manifest/yaml';
 
 fc.configureGlobal({ seed: 20_262, endOnFailure: true, numRuns: 2000 });
@@ -13,22 +13,21 @@ const short = fc.oneof(
 );
 const text = fc.oneof(short, short.map((one) => `${one}${'a'.repeat(1000)}`), short.map((one) => one.repeat(500)));
 
-function scanOf(content: unknown): StringScan {
-  const scan = new StringScan(canWrite);
-  scan.add(content);
-  return scan;
-}
-
-test('finds exactly the values and keys that can\'t be written', () => {
+test('finds every value and key that can\'t be written', () => {
   fc.assert(fc.property(text, (one) => {
-    expect(scanOf({ spec: [{ value: one }, 'valid'] }).hasInvalid).toBe(!canWrite(one, false));
-    expect(scanOf({ spec: [{ [one]: 'valid' }] }).hasInvalid).toBe(!canWrite(one, true));
+    expect(canWrite(one, false) || scanStrings({ spec: [{ value: one }, 'valid'] }).isUnusual).toBe(true);
+    expect(canWrite(one, true) || scanStrings({ spec: [{ [one]: 'valid' }] }).isUnusual).toBe(true);
   }));
+});
+
+test('the usual strings of a manifest need no exact check', () => {
+  const usual = ['sh', '-c', '--port=8080', '-1000', '64Mi', '10.0.0.0/8', '0.0.0.0/0', '/tmp', 'a:\n\t- b\n'.repeat(200), ''];
+  expect(scanStrings({ usual }).isUnusual).toBe(false);
 });
 
 test('never underestimates the size', () => {
   const { content } = fc.letrec((tie) => ({
     content: fc.oneof({ maxDepth: 3 }, text, fc.double(), fc.constantFrom(true, false, null), fc.array(tie('content')), fc.dictionary(short, tie('content'))),
   }));
-  fc.assert(fc.property(content, (value) => scanOf(value).maxBytes >= Buffer.byteLength(kubectlJson(value))));
+  fc.assert(fc.property(content, (value) => scanStrings(value).maxBytes >= Buffer.byteLength(kubectlJson(value))));
 });

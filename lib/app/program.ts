@@ -2,7 +2,7 @@ import { ApiObject, Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { AppConfig, Configuration, PlainText, renderEnvFrom } from '../config';
-import { Attempt, CONTENT, Check, Labels, attempt, digest } from '../core';
+import { Attempt, CONTENT, Check, Labels, attempt, digest, flatMap } from '../core';
 import { setPropHints } from '../manifest';
 import {
   ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle, ResolvedPort,
@@ -98,7 +98,7 @@ export class Program {
 
   /** The ports of the sidecars. */
   public get helperPorts(): ResolvedPort[] {
-    return this.helpers.get().flatMap(({ options: { ports = [] } }) => ports);
+    return flatMap(this.helpers.get(), ({ options }) => options.ports);
   }
 
   /** Returns the ports that the probes of the main container can use. */
@@ -145,12 +145,12 @@ export class Program {
       labels: this.labels,
       isAdopted: this.role.adopted !== undefined,
       podAnnotations: metadata?.podAnnotations,
-      pod: { ...this.podOptions.get(), group, supplementalGroups },
+      pod: { group, supplementalGroups, ...this.podOptions.get() },
       user,
       terminationGrace: Duration.seconds(graceSeconds),
       account: this.account.get(),
-      helpers: this.helpers.get().map(({ options }) => ({ ...options, home: homeFor(options.securityContext?.runAsUser) })),
-      changeablePorts: [...ports, ...this.helpers.get().flatMap(({ options }) => options.ports ?? [])],
+      helpers: this.helpers.get().map(({ options }) => ({ home: homeFor(options.securityContext?.runAsUser), ...options })),
+      changeablePorts: [...ports, ...this.helperPorts],
       ownTmp: volumes?.[TMP] !== undefined,
       exemptions,
       container: {
@@ -244,7 +244,7 @@ export class Program {
       scope, name, labels,
       image: attempt(() => this.check.image('image', props.image)).isValid ? props.image : PLACEHOLDER.image,
       env: this.configuration.ifValid?.env ?? [],
-      files: [this.configuration.ifValid, ...this.sharedConfigurations.ifValid ?? []].flatMap((configuration) => configuration?.files ?? []),
+      files: flatMap([this.configuration.ifValid, ...this.sharedConfigurations.ifValid ?? []], (configuration) => configuration?.files),
       mounts: this.volumes.mounts.bind(this.volumes),
       envFrom: this.envFrom.ifValid,
       ofImage: { workingDir: props.workingDir, capabilities: this.security.isValid ? props.security?.capabilities : undefined },

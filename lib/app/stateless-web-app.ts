@@ -173,13 +173,12 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     this.resolvedService = service;
 
     const own = service.ports.filter(({ name }) => !program.helperPorts.some((other) => other.name === name));
-    this.workload = new StatelessWorkload(this, 'Workload', {
-      ...program.workload(own, health),
+    this.workload = new StatelessWorkload(this, 'Workload', Object.assign(program.workload(own, health), {
       exemptions: [...health.exemptions, ...scaleExemptions(scale)],
       rollout,
       replicas: scale.replicas,
       disruptions: scale.disruptions,
-    });
+    }));
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
     this.node.defaultChild = this.deployment;

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, Labels, digest } from '../core';
+import { Check, Labels, checkUnique, digest, flatMap } from '../core';
 import { fieldsOf } from '../manifest';
 import type { AppSecret } from './app-secret';
 import { EXECUTABLE } from './file-options';
@@ -79,9 +79,9 @@ export class Configuration {
       () => this.renderVariables(check, `${prefix}variables`, variables, plain),
       () => this.addFiles(check, `${prefix}files`, files, plain),
     );
-    this.env = [...Object.entries(env).map(([variable, value]) => ({ name: variable, value })), ...rendered];
-    const twice = this.env.find(({ name: variable }, i) => this.env.findIndex((other) => other.name === variable) !== i);
-    check.that(twice === undefined, `${prefix}the variable ${twice?.name} is set twice, by env, variables or a part of a composed one: use another name`);
+    this.env = [...Object.keys(env).map((variable) => ({ name: variable, value: env[variable] })), ...rendered];
+    checkUnique(check, this.env.map((variable) => variable.name),
+      (twice) => `${prefix}the variable ${twice} is set twice, by env, variables or a part of a composed one: use another name`);
     if (this.files.some(({ configMap }) => configMap !== undefined)) {
       const { data, binaryData } = this;
       this.versioned = hasFixedName ? undefined : emitVersionedFiles(scope, id, { name, labels: labels.all }, { data, binaryData });
@@ -114,11 +114,13 @@ export class Configuration {
 
   private renderVariables(check: Check, prop: string, variables: { [name: string]: Variable }, plain: PlainText): k8s.EnvVar[] {
     check.map(prop, variables);
-    return check.each(Object.entries(variables), ([name, variable]) => {
+    const rendered = check.each(Object.keys(variables), (name) => {
+      const variable = variables[name];
       check.variableName(prop, name);
       check.instance(`${prop}: ${name}`, variable, Variable, 'a factory such as Variable.secret()');
       return variable._render(this.scope, `${prop}: ${name}`, name, plain);
-    }).flat();
+    });
+    return flatMap(rendered, (some) => some);
   }
 
   private addFiles(check: Check, prop: string, files: { [path: string]: FileSource }, plain: PlainText): void {

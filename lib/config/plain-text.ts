@@ -1,4 +1,4 @@
-import { Check, attempt, quote } from '../core';
+import { Check, attempt, memoize, quote } from '../core';
 
 /** Names of secrets: `DB_PASSWORD`, `apiToken`, `--db-password`. Only the last word counts, so `PASSWORD_FILE` doesn't match. */
 const SECRET = /(PASSWORDS?|(^|_)(PASSWD|PASS|PWD|PASSPHRASE|SECRETS?|TOKENS?|CREDENTIALS?|(API|PRIVATE|ACCESS|ACCOUNT|SECRET|ENCRYPTION|SIGNING|MASTER)_?KEYS?))$/;
@@ -41,8 +41,9 @@ const LOGINS = [
   /\b(?:mysql\w*|mariadb[\w-]*)\b(?:\\\n|[^|;&\n])*?\s-p['"]?([^\s'"]+)/,
   /\b(?:(?:redis|valkey)-cli\b(?:\\\n|[^|;&\n])*?\s-a|sshpass\s+-p|mongo(?:sh)?\b(?:\\\n|[^|;&\n])*?\s-p)\s*['"]?([^\s'"-][^\s'"]*)/,
 ];
-/** One pass, with which most strings are skipped. */
-const ANY_CREDENTIALS = new RegExp([PASSWORD_IN_URL, CREDENTIALS, PRIVATE_KEY, TOKEN, ...LOGINS].map(({ source }) => source).join('|'));
+/** One pass each, with which most strings are skipped. */
+const ANY_LOGIN = new RegExp(LOGINS.map(({ source }) => source).join('|'));
+const ANY_CREDENTIALS = new RegExp([PASSWORD_IN_URL, CREDENTIALS, PRIVATE_KEY, TOKEN, ANY_LOGIN].map(({ source }) => source).join('|'));
 /** An option whose value is the next argument. */
 const OPTION = /^--?([A-Za-z][\w.-]*)$/;
 /** Configuration files. In source code, `name=value` rarely assigns a literal secret. */
@@ -50,6 +51,9 @@ const SETTINGS = /\.(env|ini|conf|cfg|cnf|properties|ya?ml|json|toml)$/i;
 
 /** A part of every name that `SECRET` matches: strings without it are skipped. */
 const HINT = /pass|pwd|secret|token|credential|key/i;
+
+/** Captures the whole name around such a part. Only a text with the name of a secret is searched for assignments. */
+const NAME_WITH_HINT = new RegExp(`(?:${HINT.source})[\\w.-]*(?<=([\\w.-]+))`, 'gi');
 
 /** Names that look like those of secrets, and the reason why each holds none. */
 export interface NoSecrets {
@@ -98,7 +102,7 @@ export class PlainText {
   /** Checks a command line. `name`: its key in `noSecrets`. `before`: the command that precedes these arguments. */
   public command(what: string, name: string, command: string[], before: string[] = []): void {
     command.forEach((argument, i) => {
-      const [, option] = OPTION.exec(command[i - 1] ?? '') ?? [];
+      const option = i === 0 ? undefined : OPTION.exec(command[i - 1])?.[1];
       if (option !== undefined && !argument.startsWith('-') && !this.isExempt(option)) {
         this.check.that(!isSecret(option, argument), `${what}: the value of ${command[i - 1]} looks like a secret, and ${this.wayOut}`);
       }
@@ -129,12 +133,13 @@ export class PlainText {
   }
 
   private content(what: string, text: string): void {
-    const active = text.replace(COMMENT, '').replace(TRAILING_COMMENT, '$1');
+    const active = ['#', ';', '//'].some((mark) => text.includes(mark)) ? text.replace(COMMENT, '').replace(TRAILING_COMMENT, '$1') : text;
     this.markUsed(text);
     const isTranslation = TRANSLATIONS.test(what);
     this.credentials(what, what, isTranslation ? active.replace(/\b(Basic|Bearer) [A-Z]?[a-z]+\b/g, '') : active);
     // comments have examples of passwords, but a key or a token in them is real
-    this.check.that(!PRIVATE_KEY.test(text) && !TOKEN.test(text), `${what} has credentials in it, which ${this.wayOut}`);
+    this.check.that((active === text && !isTranslation) || (!PRIVATE_KEY.test(text) && !TOKEN.test(text)),
+      `${what} has credentials in it, which ${this.wayOut}`);
     if (SETTINGS.test(what)) {
       this.assignments(what, active, isTranslation);
     }
@@ -162,7 +167,7 @@ export class PlainText {
   }
 
   private assignments(what: string, text: string, isTranslation = false): void {
-    if (!HINT.test(text)) {
+    if (!HINT.test(text) || ![...text.matchAll(NAME_WITH_HINT)].some(([, name]) => isSecretName(name.replace(/^--?/, '')))) {
       return;
     }
     for (const [, given, value] of [...text.matchAll(ASSIGNMENT), ...text.matchAll(OPTION_IN_TEXT)]) {
@@ -174,8 +179,8 @@ export class PlainText {
 
   /** `text`: a command line, or a string that may contain one. */
   private logins(what: string, name: string, text: string): void {
-    const passwords = LOGINS.map((login) => login.exec(text)?.[1]).filter((password) => password !== undefined && !HARMLESS.test(password));
-    this.check.that(passwords.length === 0 || this.isExempt(name), `${what} gives a program a password, which ${this.wayOut}`);
+    const hasPassword = ANY_LOGIN.test(text) && LOGINS.some((login) => !HARMLESS.test(login.exec(text)?.[1] ?? ''));
+    this.check.that(!hasPassword || this.isExempt(name), `${what} gives a program a password, which ${this.wayOut}`);
   }
 
   private isExempt(name: string): boolean {
@@ -188,9 +193,11 @@ export class PlainText {
 const WAY_OUT = 'would be readable in the YAML: use connectTo, Variable.secret() or FileSource.secret(); if it isn\'t a secret, add it to noSecrets';
 
 function isSecret(name: string, value: string): boolean {
-  if (!HINT.test(name)) {
-    return false;
-  }
-  const words = name.replace(/([a-z\d])([A-Z])/g, '$1_$2').replace(/[-.]/g, '_').toUpperCase();
-  return SECRET.test(words.replace(SUFFIXES, '')) && !HARMLESS.test(value) && !(COUNT.test(words) && AMOUNT.test(value));
+  return HINT.test(name) && isSecretName(name) && !HARMLESS.test(value) && !(COUNT.test(wordsOf(name)) && AMOUNT.test(value));
+}
+
+const isSecretName = memoize((name) => SECRET.test(wordsOf(name).replace(SUFFIXES, '')));
+
+function wordsOf(name: string): string {
+  return name.replace(/([a-z\d])([A-Z])/g, '$1_$2').replace(/[-.]/g, '_').toUpperCase();
 }

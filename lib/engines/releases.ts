@@ -33,9 +33,9 @@ export class Releases {
     if (image !== undefined) {
       check.instance('the version of the image', image.version, this.example.constructor, `a version such as ${this.constant}`);
       this.checkSupported(check, image.version);
-      const mismatch = `the image is ${this.product} ${image.version.version}, and the version is ${quote(version)}: leave the image out, or give both the same version`;
-      check.that(this.seriesOf(image.version) === this.seriesOf({ version }), mismatch);
       if (image.version.version !== version) {
+        const mismatch = `the image is ${this.product} ${image.version.version}, and the version is ${quote(version)}: leave the image out, or give both the same version`;
+        check.that(this.seriesOf(image.version) === this.seriesOf({ version }), mismatch);
         // no error, because a constant such as `V17` stands for a newer release after an update of the library
         check.warn(mismatch);
       }

@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { Check, copyOf, quote } from '../core';
+import { Check, copyOf, memoizeByIdentity, quote } from '../core';
 import { Exposed, ExposedObjects, isHttp } from './exposed';
 import { GatewayExposure, checkRoute, emitRoute } from './gateway-exposure';
 import { GrpcRouteExposure, checkGrpcRoute, emitGrpcRoute } from './grpc-route';
@@ -14,7 +14,8 @@ export class Expose {
   /** An Ingress. @see https://kubernetes.io/docs/concepts/services-networking/ingress/ */
   public static ingress(exposure: IngressExposure): Expose {
     const given = copyOf(exposure);
-    return new Expose((scope) => checkIngress(scope, given), (scope, app) => ({ ingress: emitIngress(scope, app, given) }), () => [given]);
+    const check = memoizeByIdentity((scope: Construct) => checkIngress(scope, given));
+    return new Expose(check, (scope, app) => ({ ingress: emitIngress(scope, app, given, check(scope)) }), () => [given]);
   }
 
   /** An HTTPRoute for an existing Gateway. @see https://gateway-api.sigs.k8s.io */

@@ -72,8 +72,13 @@ export interface IngressExposure extends HttpRouting {
   readonly name?: string;
 }
 
+interface CheckedIngress {
+  readonly controller: IngressController;
+  readonly routing: Routing;
+}
+
 /** Checks the options, and applies the defaults that don't depend on the app. */
-export function checkIngress(scope: Construct, given: IngressExposure): Routing & { readonly controller: IngressController } {
+export function checkIngress(scope: Construct, given: IngressExposure): CheckedIngress {
   const check = new Check(scope);
   const options = check.props('expose', given, 'IngressExposure');
   const { host, tls, path = '/', pathType, annotations = {}, name, plainHttp, maxBodySize } = options;
@@ -96,7 +101,7 @@ export function checkIngress(scope: Construct, given: IngressExposure): Routing 
   }
   const routing = resolveRouting(check, { ...options, path, pathType: pathType ?? IngressPathType.PREFIX });
   checkFeatures(check, controller._dialect, options);
-  return { ...routing, controller };
+  return { controller, routing };
 }
 
 /** Rejects options that the controller would ignore. */
@@ -108,9 +113,8 @@ function checkFeatures(check: Check, { name, features }: IngressDialect, options
 }
 
 /** @see https://kubernetes.io/docs/concepts/services-networking/ingress/ */
-export function emitIngress(scope: Construct, app: Exposed, given: IngressExposure): ApiObject {
+export function emitIngress(scope: Construct, app: Exposed, given: IngressExposure, { controller, routing }: CheckedIngress): ApiObject {
   const check = new Check(scope);
-  const { controller, ...routing } = checkIngress(scope, given);
   const { host, path, pathType, redirectFrom } = routing;
   const { ingressClass, _classFields: { ingressClassName, annotations: classAnnotations } } = controller;
   const { name = app.name, plainHttp, maxBodySize, tls: { _source: source } } = given;
@@ -127,7 +131,7 @@ export function emitIngress(scope: Construct, app: Exposed, given: IngressExposu
   checkBackendHasTls(backend, routing.verification);
   const annotations = new Annotations(check, given.annotations);
   const { tls = tlsFields.tls, path: rewritten = routing, redirectBackend, redirectIngress, ownLoadBalancer } = controller._dialect.apply({
-    ...routing, backend, annotations, ingressClass, tls: source, plainHttp, maxBodyKibibytes: maxBodySize?.toKibibytes(),
+    backend, annotations, ingressClass, tls: source, plainHttp, maxBodyKibibytes: maxBodySize?.toKibibytes(), ...routing,
   });
   checkSharedHost(host, ingressClass, { scope, tls: source, ownLoadBalancer });
 

@@ -1,6 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, ProfileFact, copyOf, flatMap, intOrString, quote } from '../core';
+import { Check, ProfileFact, copyOf, flatMap, intOrString, memoize, quote } from '../core';
 import { ofClusterFamilies } from './cluster-addresses';
 import { NAMESPACE_LABEL, NODE_RANGES, OpenPort, Peer } from './peer';
 
@@ -9,8 +9,8 @@ const DNS_PORT = 53;
 /** The ports of the DNS pods in Gardener and OpenShift. */
 const GARDENER_PORT = 8053;
 const OPENSHIFT_PORT = 5353;
-/** Unique local addresses: the IPv6 counterpart of `NODE_RANGES`. */
-const NODE_RANGE_IPV6 = 'fc00::/7';
+/** `NODE_RANGES` and their IPv6 counterpart, the unique local addresses. */
+const NODE_CIDRS = [...NODE_RANGES, 'fc00::/7'];
 
 /** A DNS server that pods query. @see https://kubernetes.io/docs/tasks/administer-cluster/nodelocaldns/ */
 export interface DnsResolver {
@@ -57,19 +57,10 @@ export class ClusterDns {
    */
   public static _rules(scope: Construct): k8s.NetworkPolicyEgressRule[] {
     const added = flatMap(scope.node.scopes, (node: any) => (node[RESOLVERS] as ClusterDns | undefined)?.resolvers);
-    return [
-      {
-        to: [{
-          namespaceSelector: {},
-          podSelector: { matchExpressions: [{ key: 'k8s-app', operator: 'In', values: ['coredns', 'kube-dns', 'node-local-dns'] }] },
-        }],
-        ports: udpAndTcp([DNS_PORT, GARDENER_PORT]),
-      },
-      { to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'openshift-dns' } } }], ports: udpAndTcp([OPENSHIFT_PORT]) },
-      { to: ofClusterFamilies(scope, [...NODE_RANGES, NODE_RANGE_IPV6]).map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
-      ...uniqueSorted([...DNS_RESOLVERS.of(scope), ...added]
-        .map(({ peer, ports = [DNS_PORT] }) => ({ to: peer._render(), ports: udpAndTcp(ports) }))),
-    ];
+    const others = [...DNS_RESOLVERS.of(scope), ...added];
+    const standard = standardRules(ofClusterFamilies(scope, NODE_CIDRS).join());
+    return others.length === 0 ? standard
+      : [...standard, ...uniqueSorted(others.map(({ peer, ports = [DNS_PORT] }) => ({ to: peer._render(), ports: udpAndTcp(ports) })))];
   }
 
   private readonly check: Check;
@@ -94,6 +85,19 @@ export function nodeDnsPorts(scope: Construct): OpenPort[] {
   return DNS_RESOLVERS.of(scope).flatMap(({ onNode, ports = [DNS_PORT] }) => onNode ? ports : [])
     .flatMap((port): OpenPort[] => [{ port, protocol: 'UDP' }, { port }]);
 }
+
+/** The rules for the usual DNS servers. `cidrs`: the address ranges of the nodes, separated by commas. */
+const standardRules = memoize((cidrs): k8s.NetworkPolicyEgressRule[] => [
+  {
+    to: [{
+      namespaceSelector: {},
+      podSelector: { matchExpressions: [{ key: 'k8s-app', operator: 'In', values: ['coredns', 'kube-dns', 'node-local-dns'] }] },
+    }],
+    ports: udpAndTcp([DNS_PORT, GARDENER_PORT]),
+  },
+  { to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'openshift-dns' } } }], ports: udpAndTcp([OPENSHIFT_PORT]) },
+  { to: cidrs.split(',').map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
+]);
 
 function checkResolver(check: Check, what: string, { peer, ports = [DNS_PORT], onNode = false }: DnsResolver): void {
   Peer._checkStandard(check, what, peer);

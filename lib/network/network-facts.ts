@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { Check, quote } from '../core';
+import { Check, hasProfileFacts, quote } from '../core';
 import { CLUSTER_CIDRS, warnOfBlocks } from './cluster-addresses';
 import { DNS_RESOLVERS } from './cluster-dns';
 import { IP_FAMILIES } from './ip-family';
@@ -9,6 +9,9 @@ import { SERVICE_MESH } from './service-mesh';
 
 /** Records the facts that a NetworkPolicy depends on for `explain()`, and warns once for a profile if its policies have no effect. */
 export function reportNetworkFacts(policy: Construct): void {
+  if (!hasProfileFacts(policy)) {
+    return;
+  }
   const { tunnelPort, sidecar } = SERVICE_MESH.of(policy)?._resolved ?? {};
   SERVICE_MESH.note(policy, 'ports of the mesh', [tunnelPort ?? [], sidecar?.controlPlanePorts ?? []].flat());
   NETWORK_PLUGIN.note(policy, 'named ports', pluginOf(policy).namedPorts);

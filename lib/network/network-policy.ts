@@ -1,7 +1,7 @@
 import { ApiObject, Chart } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, Labels, checkScope, copyOf } from '../core';
+import { Check, Labels, checkScope, copyOf, inOrder } from '../core';
 import { Fields, Kube, emit } from '../manifest';
 import { DIRECTIONS, Direction } from '../reachability';
 import { apiServerOf } from './api-server';
@@ -238,5 +238,5 @@ export class NetworkPolicy extends Construct {
 
 /** Sorts by key, so that the order of the calls doesn't change the manifest. */
 function sorted<T>(rules: Map<string, T>): T[] {
-  return [...rules].sort(([a], [b]) => a < b ? -1 : 1).map(([, rule]) => rule);
+  return inOrder([...rules.keys()]).map((key) => rules.get(key)!);
 }

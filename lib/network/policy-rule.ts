@@ -24,7 +24,9 @@ export function renderRule(scope: Construct, direction: Direction, rule: PolicyR
   const ports = portsOf(scope, direction, rule).map(({ protocol, port, endPort }) =>
     ({ protocol, port: intOrString(port), endPort }));
   // all ports without a range, which some plugins don't support
-  return { [direction === 'ingress' ? 'from' : 'to']: renderPeer(scope, rule.peer), ports: rule.ports[0] === ALL_PORTS ? [{ protocol: 'TCP' }] : ports };
+  const open = rule.ports[0] === ALL_PORTS ? [{ protocol: 'TCP' }] : ports;
+  const peers = renderPeer(scope, rule.peer);
+  return direction === 'ingress' ? { from: peers, ports: open } : { to: peers, ports: open };
 }
 
 /** The ports of a rule with their aliases, and the port of the service mesh's tunnel. */
@@ -50,6 +52,8 @@ export function meshRules(scope: Construct, direction: Direction): PolicyRule[] 
 
 /** Removes duplicates, and sorts by number and protocol. */
 export function uniquePorts(open: OpenPort[]): (OpenPort & { readonly protocol: 'TCP' | 'UDP' })[] {
-  const given = new Map(open.map(({ port, endPort, protocol = 'TCP' }) => [`${port}/${protocol}`, { protocol, port, endPort }]));
-  return [...given.values()].sort((a, b) => a.port - b.port || (a.protocol < b.protocol ? -1 : 1));
+  const sorted = open.map(({ port, endPort, protocol = 'TCP' }) => ({ protocol, port, endPort }))
+    .sort((a, b) => a.port - b.port || Number(a.protocol === 'UDP') - Number(b.protocol === 'UDP'));
+  // the last one of a port wins
+  return sorted.filter(({ port, protocol }, i) => sorted[i + 1]?.port !== port || sorted[i + 1].protocol !== protocol);
 }

@@ -113,6 +113,9 @@ function checkPodTerm(check: Check, prop: string, { labels, namespaces = [], top
 /** Adds the user's affinities to those for zones and for the spread over nodes. */
 export function withAffinities(own: k8s.Affinity, scheduling: Scheduling): k8s.Affinity | undefined {
   const { nodeAffinity = [], podAffinity = [], podAntiAffinity = [] } = scheduling;
+  if (nodeAffinity.length + podAffinity.length + podAntiAffinity.length === 0) {
+    return unlessBlank(own);
+  }
   return unlessBlank({
     nodeAffinity: withNodeTerms(own.nodeAffinity, nodeAffinity),
     podAffinity: withPodTerms(own.podAffinity, podAffinity),

@@ -227,11 +227,11 @@ export function resolveHelpers(prefix: string, { sidecars, init }: Helpers, main
       return resolved;
     });
   };
-  const all = check.all(() => resolve(`${prefix}sidecars`, sidecars ?? [], 'sidecar'), () => resolve(`${prefix}init`, init ?? [], 'init')).flat();
+  const [first, second] = check.all(() => resolve(`${prefix}sidecars`, sidecars ?? [], 'sidecar'), () => resolve(`${prefix}init`, init ?? [], 'init'));
   const names = (init ?? []).map(({ name }) => name);
   sidecars?.forEach(({ startAfter }, i) => check.that(startAfter === undefined || names.includes(startAfter),
     () => `${prefix}sidecars[${i}].startAfter must be the name of an init container (${names.join(', ') || 'there are none'}), got ${quote(startAfter)}: use one of them, or leave it out`));
-  return all;
+  return [...first, ...second];
 }
 
 function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sidecar', main: MainContainer, plain: PlainText): ResolvedHelper {
@@ -263,10 +263,10 @@ function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sid
   check.that(twice === undefined, `${prop} has a volume and a file at ${quote(twice?.path)}: give one of them another path`);
   const options: HelperOptions = {
     role, sharesAll, name, image, command, args, writableRoot, startup, readiness, liveness, mounts, resources,
-    ...process,
     envFrom: [...sharesAll ? main.envFrom ?? [] : [], ...envFrom],
     ports: resolved.length > 0 ? resolved : undefined,
     env: sharesAll ? [...main.env.filter((own) => !env.some((other) => other.name === own.name)), ...env] : env,
+    ...process,
   };
   return { options, configuration };
 }
@@ -274,17 +274,18 @@ function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sid
 /** Checks how the process of the container is started and stopped. */
 function resolveProcess(prop: string, helper: HelperContainer, main: MainContainer, plain: PlainText): Partial<HelperOptions> {
   const check = new Check(main.scope);
-  const { imagePullPolicy, user, group, startAfter, postStart, preStopCommand } = helper;
+  const { imagePullPolicy, user, group, capabilities: added, startAfter, postStart, preStopCommand } = helper;
   const [{ preStop }] = check.all(
     () => resolveLifecycle(check, prop, { postStart, preStopCommand }, Duration.seconds(0)),
-    () => checkSecurity(check, prop, { user, group, capabilities: helper.capabilities }, true),
+    () => (user ?? group ?? added) === undefined || checkSecurity(check, prop, { user, group, capabilities: added }, true),
     () => checkWorkingDir(check, `${prop}.workingDir`, helper.workingDir),
     () => check.oneOf(`${prop}.imagePullPolicy`, imagePullPolicy, Object.values(ImagePullPolicy)),
   );
-  Object.entries({ postStart, preStopCommand }).forEach(([hook, command = []]) => plain.command(`${prop}.${hook}`, hook, command));
+  plain.command(`${prop}.postStart`, 'postStart', postStart ?? []);
+  plain.command(`${prop}.preStopCommand`, 'preStopCommand', preStopCommand ?? []);
   const inherited = helper.image === undefined ? main.ofImage : undefined;
   const { workingDir = inherited?.workingDir, capabilities = inherited?.capabilities } = helper;
-  const securityContext = { ...renderContainerSecurity({ capabilities }), runAsUser: user, runAsGroup: group };
+  const securityContext = { runAsUser: user, runAsGroup: group, ...renderContainerSecurity({ capabilities }) };
   return { workingDir, imagePullPolicy, startAfter, postStart, preStop, securityContext };
 }
 

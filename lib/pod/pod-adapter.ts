@@ -43,7 +43,10 @@ export class PodAdapter {
     }
     this.assigned = USER_IDS.of(scope) === UserIds.ASSIGNED ? this.unstatedIds() : [];
     this.assigned.forEach((id) => USER_IDS.note(scope, `security.${id}`, ASSIGNED));
-    Object.entries({ ...this.meshMetadata.labels, ...this.meshMetadata.annotations }).forEach(([key, value]) => SERVICE_MESH.note(scope, key, value));
+    if (mesh !== undefined) {
+      const { labels, annotations } = this.meshMetadata;
+      Object.entries({ ...labels, ...annotations }).forEach(([key, value]) => SERVICE_MESH.note(scope, key, value));
+    }
   }
 
   /** Drops the library's preference for separate nodes if it would add nodes. `given`: the props. */
@@ -65,9 +68,9 @@ export class PodAdapter {
     checkPodLimits(this.scope, spec!);
     this.checkMeshPorts(spec!);
     containersOf(spec).forEach((container) => this.warnOfContainer(container));
-    const [labels, annotations] = (['labels', 'annotations'] as const).map((field) =>
-      this.meshMetadata[field] ? { ...this.meshMetadata[field], ...metadata?.[field] } : metadata?.[field]);
-    return { metadata: { ...metadata, labels, annotations }, spec: this.withoutIds(spec!) };
+    const withMesh = (field: 'labels' | 'annotations') =>
+      this.meshMetadata[field] ? { ...this.meshMetadata[field], ...metadata?.[field] } : metadata?.[field];
+    return { metadata: { labels: withMesh('labels'), annotations: withMesh('annotations') }, spec: this.withoutIds(spec!) };
   }
 
   /** An ID from props or defaults is kept: the pods may have the permission for it. */

@@ -44,7 +44,7 @@ export class Volumes {
     if (source.isExclusive) {
       this.exclusiveVolume ??= `${prop}: ${path}`;
     }
-    const subPath = [source.subPath ?? [], subPaths].flat().join('/') || undefined;
+    const subPath = (source.subPath === undefined ? subPaths : [source.subPath, ...subPaths]).join('/') || undefined;
     return { volume: name, path, readOnly: readOnly ?? source.readOnly, subPath };
   }
 

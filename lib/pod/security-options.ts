@@ -62,6 +62,9 @@ export function renderContainerSecurity({ capabilities = [], seccompProfile }: S
 /** Adds `fsGroup` and `sysctls` to the `securityContext` of a pod. */
 export function withProgramSecurity(context: k8s.PodSecurityContext, { fsGroup, sysctls = {} }: Security = {}): k8s.PodSecurityContext {
   const given = Object.keys(sysctls).sort().map((name) => ({ name, value: sysctls[name] }));
+  if (fsGroup === undefined && given.length === 0) {
+    return context;
+  }
   const all = [...context.sysctls?.filter(({ name }) => !(name in sysctls)) ?? [], ...given];
   return { ...context, fsGroup: fsGroup ?? context.fsGroup, sysctls: all.length > 0 ? all : undefined };
 }

@@ -1,7 +1,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { referencesIn } from '../config';
-import { warnNow } from '../core';
+import { flatMap, warnNow } from '../core';
 
 /** Variables that the kubelet and the webhooks of cloud identities add. */
 const INJECTED = /^(KUBERNETES_(SERVICE_|PORT)\w*|JOB_COMPLETION_INDEX|AWS_((DEFAULT_)?REGION|ROLE_ARN|WEB_IDENTITY_TOKEN_FILE)|AZURE_(CLIENT_ID|TENANT_ID|FEDERATED_TOKEN_FILE|AUTHORITY_HOST))$/;
@@ -12,8 +12,8 @@ const LIKELY = /^\w*[A-Z_]\w*$/;
 
 /** Returns the names of variables that a container refers to. */
 export function referencesOf({ env = [], command = [], args = [] }: Pick<k8s.Container, 'env' | 'command' | 'args'>): string[] {
-  const texts = [...env.map(({ value }) => String(value)), ...command, ...args].filter((text) => String(text).includes('$('));
-  return [...new Set(texts.flatMap(referencesIn))].filter((name) => LIKELY.test(name) && !INJECTED.test(name));
+  const names = flatMap([...env.map(({ value }) => value), ...command, ...args], (text) => referencesIn(String(text)));
+  return names.filter((name, i) => names.indexOf(name) === i && LIKELY.test(name) && !INJECTED.test(name));
 }
 
 /** Returns the names of the variables, except for those that refer to themselves. */

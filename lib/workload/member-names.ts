@@ -3,7 +3,7 @@ import { serviceHost } from './service-port';
 
 /** Returns the pod names of the members: `<name>-0`, … */
 export function memberNames(name: string, members: number): string[] {
-  return Array.from({ length: members }, (_, i) => `${name}-${i}`);
+  return Array(members).fill(name).map((_, i) => `${name}-${i}`);
 }
 
 /** The Service that gives each member a DNS name. */
@@ -13,5 +13,6 @@ export function headlessName(name: string): string {
 
 /** Returns the DNS names of the members by ordinal, under the headless `service` in the namespace of `scope`. */
 export function memberHosts(scope: Construct, name: string, members: number, service = headlessName(name)): string[] {
-  return memberNames(name, members).map((member) => `${member}.${serviceHost(scope, service)}`);
+  const domain = serviceHost(scope, service);
+  return memberNames(name, members).map((member) => `${member}.${domain}`);
 }

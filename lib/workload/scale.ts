@@ -40,7 +40,7 @@ export function resolveScale(construct: Construct, given: Scale, resources?: Res
     `replicas (${quote(replicas)}) and autoscaling would fight over the number of pods: leave one of them out`);
   check.boolean('externalScaling', externalScaling);
   const [first, second] = Object.entries({ replicas, autoscaling, queueScaling, eventScaling, externalScaling: externalScaling || undefined })
-    .flatMap(([prop, value]) => value === undefined ? [] : [prop]);
+    .filter(([, value]) => value !== undefined).map(([prop]) => prop);
   check.that(second === undefined, `${first} and ${second} would fight over the number of pods: leave one of them out`);
   const [, byQueue, auto, byEvents] = check.all(
     () => check.integer('replicas', replicas ?? REPLICAS, 0),

@@ -23,9 +23,8 @@ const BROAD_RIGHTS = [...[49, 155, 156, 157, 158].map((id) => `CKV_K8S_${id}`), 
 /** Creates a ServiceAccount and its RBAC objects. Its token is mounted only in pods that request it. */
 export function emitServiceAccount(scope: Construct, name: string, labels: Labels, permissions: Permission[] = [],
   annotations: { [key: string]: string } = {}): ApiObject {
-  const metadata = { name, labels: labels.all };
   const account = emit(scope, 'ServiceAccount', Kube.ServiceAccount, {
-    metadata: { ...metadata, annotations: { ...reasonsOf(permissions), ...annotations } },
+    metadata: { name, labels: labels.all, annotations: Object.assign(reasonsOf(permissions), annotations) },
     props: { automountServiceAccountToken: false }, fields: ['automountServiceAccountToken'],
   });
   emitRights(scope, name, labels, permissions, name);
@@ -34,7 +33,8 @@ export function emitServiceAccount(scope: Construct, name: string, labels: Label
 
 /** Creates a Role and a RoleBinding for namespaced permissions, and a ClusterRole and a ClusterRoleBinding for cluster-wide permissions. */
 export function emitRights(scope: Construct, name: string, labels: Labels, permissions: Permission[], accountName: string): void {
-  const [wide, own] = [true, false].map((isWide) => permissions.filter(({ clusterWide = false }) => clusterWide === isWide));
+  const wide = permissions.filter(({ clusterWide }) => clusterWide);
+  const own = permissions.filter(({ clusterWide }) => !clusterWide);
   const subject = { kind: 'ServiceAccount', name: accountName };
   if (own.length > 0) {
     const metadata = { name, labels: labels.all, annotations: reasonsOf(own) };
@@ -65,6 +65,10 @@ function rulesOf(permissions: Permission[]): k8s.PolicyRule[] {
 }
 
 function reasonsOf(permissions: Permission[]): { [key: string]: string } {
-  const reason = [...new Set(permissions.map((one) => one.reason).filter((one) => one !== undefined))].join('; ');
-  return reason === '' ? {} : exemptionAnnotations(BROAD_RIGHTS.map((checkov) => ({ checkov, reason })));
+  const broad = permissions.filter((one) => one.reason !== undefined);
+  if (broad.length === 0) {
+    return {};
+  }
+  const reason = [...new Set(broad.map((one) => one.reason))].join('; ');
+  return exemptionAnnotations(BROAD_RIGHTS.map((checkov) => ({ checkov, reason })));
 }

@@ -39,7 +39,7 @@ export class StatelessWorkload extends Construct {
   public constructor(scope: Construct, id: string, private readonly props: StatelessWorkloadProps) {
     super(scope, id);
     const { name, labels, isAdopted = false, rollout = ROLLING, singleton = false } = props;
-    this.rollout = withinQuota(scope, { ...rollout, recreates: rollout.recreates || singleton }, props.replicas);
+    this.rollout = withinQuota(scope, singleton ? { ...rollout, recreates: true } : rollout, props.replicas);
     this.pod = createPodTemplate(scope, props, true);
     Names.of(this).select(this, labels.selector, isAdopted);
     this.serviceAccount = emitAccount(this, props);
@@ -47,7 +47,7 @@ export class StatelessWorkload extends Construct {
       metadata: {
         name,
         labels: labels.all,
-        annotations: { ...exemptionAnnotations(this.exemptions()), ...adoptedAnnotation(isAdopted, 'spec.selector') },
+        annotations: Object.assign(exemptionAnnotations(this.exemptions()), adoptedAnnotation(isAdopted, 'spec.selector')),
       },
       props: () => ({ spec: this.spec() }),
       exemptions: patchedExemptions,

@@ -1,5 +1,5 @@
 import { AppSecret, FileSource, PlainText } from '../../config';
-import { quote } from '../../core';
+import { flatMap, quote } from '../../core';
 import type { BindingContent, SecretEntries } from '../binding';
 import type { ConnectionContext } from './external-target';
 
@@ -56,13 +56,13 @@ export function externalBinding(context: ConnectionContext, own: Entries, option
   const authority = ca === undefined ? {} : caEntry(context, ca, plain);
   const texts = [own, entries, authority.text ?? {}];
   const secrets = [...secretEntries(context, options), ...(authority.secret === undefined ? [] : [authority.secret])];
-  checkEntries(context, [...texts, ...secrets.map(({ keys }) => keys)].flatMap((some) => Object.keys(some)));
+  checkEntries(context, flatMap([...texts, ...secrets.map(({ keys }) => keys)], (some) => Object.keys(some)));
   return { entries: Object.assign({}, ...texts), secrets };
 }
 
 function checkEntries({ check, what }: ConnectionContext, entries: string[]): void {
   for (const entry of entries) {
-    check.that(ENTRY.test(entry), `${what}: an entry must be a file name of lower-case letters, digits, '-' and '.', got ${quote(entry)}: `
+    check.that(ENTRY.test(entry), () => `${what}: an entry must be a file name of lower-case letters, digits, '-' and '.', got ${quote(entry)}: `
       + 'name it in keys or entries, as in { keys: { password: \'DB_PASSWORD\' } }');
   }
   const twice = entries.find((entry, i) => entries.indexOf(entry) !== i);

@@ -1,6 +1,6 @@
 import { isIP } from 'net';
 import type { FileSource } from '../../config';
-import { Check, StructName, copyOf } from '../../core';
+import { Check, StructName, copyOf, pickBy } from '../../core';
 import { serviceEntries } from '../binding';
 import type { Peer } from '../peer';
 import type { Target } from '../target';
@@ -81,13 +81,13 @@ export function toService<P extends ServiceConnectionProps>({ what, type, struct
         check.port(`${what}: podPort`, podPort);
       }
       const entries = { ...serviceEntries(type, host, port), ...withoutUndefined(kind.entries({ host, port })) };
-      return { ...location, ports: [{ port: podPort ?? port }], facts: externalBinding(context, entries, checked, kind.ca) };
+      return { ports: [{ port: podPort ?? port }], facts: externalBinding(context, entries, checked, kind.ca), ...location };
     },
   };
 }
 
 function withoutUndefined(entries: { [entry: string]: string | undefined }): { [entry: string]: string } {
-  return Object.fromEntries(Object.entries(entries).flatMap(([entry, text]) => text === undefined ? [] : [[entry, text]]));
+  return pickBy(entries, (_, text) => text !== undefined) as { [entry: string]: string };
 }
 
 /** Checks the name of a database, if one is given. */

@@ -48,9 +48,12 @@ export function emitBackups(parent: Construct, cluster: Cluster, ofMembers: Netw
 /** Creates the CronJob of a database whose `backup` has a snapshot store. Returns it by its suffix. */
 export function emitSnapshotBackup(scope: Construct, cluster: Cluster): { [suffix: string]: ApiObject } {
   const { name, members, metadata, imagePull, storage, snapshots: { backup } } = cluster;
+  if (backup === undefined) {
+    return {};
+  }
   const props = { name, metadata, imagePull, scheduling: toolPodOptions(cluster).scheduling, ...memberTargets(name, members, [storage.claim.name]) };
   const hasStatus = cluster.restoreFrom !== undefined;
-  return backup === undefined ? {} : { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup, hasStatus }).cronJob };
+  return { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup, hasStatus }).cronJob };
 }
 
 /** The CronJob of one type of backup, or of the drill. */

@@ -1,7 +1,8 @@
 import type { PlainText, SharedPrograms } from '../config';
-import type { ClusterSettings, Engine, EngineSpec } from '../engines';
+import type { Check } from '../core';
+import { BuiltInEngine, ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
-import type { Metrics, ToolsImage } from '../workload';
+import { Account, Metrics, Permission, Right, ToolsImage, uncheckedPermission } from '../workload';
 import type { Login } from './login';
 import type { ClusterSnapshots } from './snapshots';
 
@@ -32,4 +33,9 @@ export interface Cluster extends ClusterSettings {
 /** Returns the pod options of the controller and of the credentials Job. They hold no data, so the zones and the spread of members don't apply. */
 export function toolPodOptions({ scheduling, imagePull }: Pick<Cluster, 'scheduling' | 'imagePull'>): PodOptions {
   return { scheduling: { ...scheduling, zones: undefined, hostSpread: undefined, zoneSpread: undefined }, pull: imagePull };
+}
+
+/** Converts the rights of an engine, and checks them unless it is one of the library's. */
+export function permissionsOf(check: Check, { engine }: Cluster, prop: string, rights: Right[] = []): Permission[] {
+  return engine instanceof BuiltInEngine ? rights.map(uncheckedPermission) : Account.withRights(rights)._resolve(check, prop).permissions;
 }

@@ -6,9 +6,9 @@ import type { SecretEntries } from '../network';
 import {
   ContainerOptions, HostSpread, Mount, ResolvedHelper, Volumes, checkCommand, checkProbes, defaultGroups, mountConfigurations, resolveHelpers,
 } from '../pod';
-import { Account, ResolvedAccount, StatefulWorkload, disruptionsOf } from '../workload';
+import { ResolvedAccount, StatefulWorkload, disruptionsOf } from '../workload';
 import { accountWith, connectStores, storesOf } from './backup-config';
-import type { Cluster } from './cluster';
+import { Cluster, permissionsOf } from './cluster';
 import { MemberFiles } from './member-files';
 
 const TMP = '/tmp';
@@ -36,7 +36,7 @@ export class Members {
     this.check = new Check(scope);
     this.reserveConfigMaps();
     const stores = storesOf(cluster, 'membersUseStore');
-    this.account = accountWith(cluster, Account.withRights(spec.rights ?? [])._resolve(this.check, 'engine').permissions, stores);
+    this.account = accountWith(cluster, permissionsOf(this.check, cluster, 'engine', spec.rights), stores);
     this.configuration = new Configuration(scope, { name: `${name}-files`, labels }, spec, plain, 'engine.');
     this.volumes = new Volumes(scope, true);
     this.mounts = this.volumeMounts();

@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { resolveBackup, resolveRestore } from '../backup';
 import { Credentials, PlainText, SharedPrograms } from '../config';
 import { Check, Defaults, Labels, isLabelValue, isPlain, quote } from '../core';
-import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
+import { BuiltInEngine, ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
 import {
   CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, checkQuorumInZones, checkStorageSize, resolveStorage,
@@ -15,7 +15,7 @@ import { checkUserSupport } from './database';
 import { accountOf, checkCredentials } from './login';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
-import { checkSpec } from './spec-check';
+import { checkInputsOfSpec, checkSpec } from './spec-check';
 
 export type SettingsWithLogins = ClusterSettings & Pick<Cluster, 'logins'>;
 type Props = ReplicatedWorkloadProps & LoginProps;
@@ -46,10 +46,11 @@ export function resolveCluster(scope: Construct, id: string, given: Props, kind:
   );
   const { image, user, interpreter = PYTHON.interpreter } = bound.spec.tools ?? PYTHON;
   const cluster: Cluster = {
-    ...bound, engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources, snapshots,
+    engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources, snapshots,
     isSystemSecretGenerated: systemCredentials?.secretName === undefined,
     tools: { image, user, interpreter },
     programs: new SharedPrograms(scope, engine.product),
+    ...bound,
   };
   const zones = zonesOf(scope, scheduling.zones);
   check.all(
@@ -105,15 +106,16 @@ function bindEngine(scope: Construct, props: Props, kind: ClusterKind, settings:
   const facts = ClusterFacts._of(scope, settings, settings.logins.map((login) => accountOf(scope, login)));
   const returned = engine.bind(scope, facts);
   check.that(isPlain(returned), () => `the engine's bind() must return an object, got ${quote(returned)}: return an EngineSpec`);
-  const spec = check.props('engine', returned, 'EngineSpec');
+  const isBuiltIn = engine instanceof BuiltInEngine;
+  const spec = isBuiltIn ? returned : check.props('engine', returned, 'EngineSpec');
   const plain = new PlainText(check, spec.noSecrets ?? {});
   const systemPasswords = facts._passwords;
-  checkSpec(check, plain, spec, systemPasswords);
+  (isBuiltIn ? checkInputsOfSpec : checkSpec)(check, plain, spec, systemPasswords);
   kind.checkEngine?.(check, engine.product, spec, props);
   // a custom engine may choose its version in bind()
   const hasVersion = settings.labels.all['app.kubernetes.io/version'] === engine.version;
   const labels = hasVersion ? settings.labels : labelsOf(scope, settings.name, props, kind, engine.version);
-  return { ...settings, spec, plain, systemPasswords, labels, logins: spec.clientUri === undefined ? [] : settings.logins };
+  return Object.assign({}, settings, { spec, plain, systemPasswords, labels, logins: spec.clientUri === undefined ? [] : settings.logins });
 }
 
 function checkEngine(check: Check, engine: Engine, { exampleEngine }: ClusterKind): void {

@@ -43,6 +43,20 @@ export function checkSpec(check: Check, plain: PlainText, spec: EngineSpec, syst
   );
 }
 
+/** Like `checkSpec`, only for the fields in which the library's engines pass on unchecked props. Tests check the other fields. */
+export function checkInputsOfSpec(check: Check, plain: PlainText, spec: EngineSpec): void {
+  const { folder, controller, clientEntries, clientCa } = spec;
+  const files = folder?.files ?? {};
+  check.all(
+    () => check.image('engine.image', spec.image),
+    () => check.user('engine.user', spec.user),
+    () => checkClients(check, plain, { clientEntries, clientCa }),
+    () => Object.keys(files).forEach((file) => checkContent(check, plain, `engine.folder.files: ${file}`, files[file])),
+    () => checkConnections(check, spec),
+    () => checkJson(check, 'engine.controller.config', controller?.config),
+  );
+}
+
 function checkShutdown(check: Check, plain: PlainText, spec: EngineSpec): void {
   check.given('engine.terminationGrace', spec.terminationGrace, 'say how long a member may take to stop');
   check.integer('engine.terminationGrace in seconds', check.seconds('engine.terminationGrace', spec.terminationGrace), 1);
@@ -52,7 +66,7 @@ function checkShutdown(check: Check, plain: PlainText, spec: EngineSpec): void {
   }
 }
 
-function checkClients(check: Check, plain: PlainText, spec: EngineSpec): void {
+function checkClients(check: Check, plain: PlainText, spec: Partial<EngineSpec>): void {
   if (spec.clientUri !== undefined) {
     checkUri(check, 'engine.clientUri', spec.clientUri);
   }
@@ -175,12 +189,17 @@ function checkTools(check: Check, given: ToolsImage): void {
 export function checkFiles(check: Check, plain: PlainText, prop: string, files: { [file: string]: string }): void {
   check.given(prop, files, 'give it a file, or leave it out');
   check.map(prop, files);
-  for (const [file, text] of Object.entries(files)) {
+  const names = Object.keys(files);
+  for (const file of names) {
     check.dataKey(`${prop}: a file's name`, file);
-    if (!isLibraryProgram(text)) {
-      check.string(`${prop}: ${file}`, text);
-      plain.file(`${prop}: ${file}`, text);
-    }
+    checkContent(check, plain, `${prop}: ${file}`, files[file]);
   }
-  check.that(Object.keys(files).length > 0, `${prop} is empty: give it a file, or leave it out`);
+  check.that(names.length > 0, `${prop} is empty: give it a file, or leave it out`);
+}
+
+function checkContent(check: Check, plain: PlainText, what: string, text: string): void {
+  if (!isLibraryProgram(text)) {
+    check.string(what, text);
+    plain.file(what, text);
+  }
 }

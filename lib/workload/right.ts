@@ -88,6 +88,11 @@ export function permission(check: Check, prop: string, given: Right): Permission
   return { apiGroup, resource, verbs, names, clusterWide, reason };
 }
 
+/** Like `permission`, for the library's own rights, which its tests check. */
+export function uncheckedPermission({ resource, verbs, apiGroup = '', names, clusterWide = false, reason }: Right): Permission {
+  return { apiGroup, resource, verbs, names, clusterWide, reason };
+}
+
 interface Scope {
   readonly resource: string;
   readonly apiGroup: string;

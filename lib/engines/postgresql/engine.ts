@@ -104,9 +104,16 @@ const CONNECT_TIMEOUT_SECONDS = 3;
 const SERVICE = 'members';
 const SERVICE_FILE = 'pg_service.conf';
 const TCP_USER_TIMEOUT = Duration.seconds(5);
+const SERVICE_FILES = { [SERVICE_FILE]: `[${SERVICE}]\ntcp_user_timeout=${TCP_USER_TIMEOUT.toMilliseconds()}\n` };
 const PATRONI = { name: 'patroni', port: PATRONI_PORT };
 /** Members and the controller use both ports, clients only the first. */
 const PORTS = [{ name: PRODUCT, port: CLIENT_PORT }, PATRONI].map((port) => ({ ...port, betweenMembers: true, forController: true }));
+/** Patroni starts its REST server after the first response of the API server. */
+const STARTUP = Probe.http('/liveness', { port: PATRONI_PORT, ...STARTS_WITHIN_A_DAY });
+/** Succeeds while Patroni works, however long the server takes to start or to recover. */
+const LIVENESS = Probe.http('/liveness', { port: PATRONI_PORT });
+const USER_NAMES = systemUsers(['SUPERUSER', 'REPLICATION', 'REWIND', 'RESTAPI']);
+const PASSWORD_KEYS = passwordKeys(['SUPERUSER', 'REPLICATION', 'REWIND', 'RESTAPI']);
 /** The shutdown checkpoint may have to write all of shared_buffers. */
 const STOP_SECONDS = 120;
 /** With less, a Patroni callback beside a busy server causes an OOM kill. */
@@ -131,11 +138,11 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       userName: SUPERUSER,
       tools: { image, user },
       command: ['python3', `${CONFIG_PATH}/start.py`, folder, PGDATA, `${CONFIG_PATH}/patroni.yml`],
-      env: { ...environment(cluster, passwords.name, processMemory), ...systemUsers(['SUPERUSER', 'REPLICATION', 'REWIND', 'RESTAPI']) },
+      env: { ...environment(cluster, passwords.name, processMemory), ...USER_NAMES },
       variables: {
         PATRONI_NAME: Variable.podField(PodField.NAME),
         PATRONI_KUBERNETES_NAMESPACE: Variable.podField(PodField.NAMESPACE),
-        ...secretVariables(passwords, passwordKeys(['SUPERUSER', 'REPLICATION', 'REWIND', 'RESTAPI'])),
+        ...secretVariables(passwords, PASSWORD_KEYS),
       },
       folder: memberFolder(config),
       restartFor: JSON.stringify(restartSettings(config)),
@@ -147,10 +154,8 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       userSupport: { privileges: Object.values(DatabasePrivileges), connectionLimit: true, searchPath: true },
       // safe to open to Prometheus: GET requests change nothing, and all others require a password
       metrics: { port: PATRONI.name, alerts: alerts(cluster.members, this.lag) },
-      // Patroni starts its REST server after the first response of the API server
-      startup: Probe.http('/liveness', { port: PATRONI_PORT, ...STARTS_WITHIN_A_DAY }),
-      // succeeds while Patroni works, however long the server takes to start or to recover
-      liveness: Probe.http('/liveness', { port: PATRONI_PORT }),
+      startup: STARTUP,
+      liveness: LIVENESS,
       // the primary, or a replica within this lag of the position that the primary published in its last loop
       readiness: Probe.http(`/read-only?lag=${this.lag.toKibibytes()}kB`, { port: PATRONI_PORT }),
       preStop: ['python3', `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
@@ -241,11 +246,7 @@ function memberFolder(config: PatroniConfigOptions): MemberFolder {
   return {
     name: 'patroni',
     path: CONFIG_PATH,
-    files: {
-      ...settings,
-      [SERVICE_FILE]: `[${SERVICE}]\ntcp_user_timeout=${TCP_USER_TIMEOUT.toMilliseconds()}\n`,
-      ...memberPrograms(__dirname),
-    },
+    files: Object.assign({}, settings, SERVICE_FILES, memberPrograms(__dirname)),
     // shared settings change without a restart; `restartFor` covers the others
     reloadable: Object.keys(settings),
   };

@@ -40,12 +40,12 @@ export class PostgresImage {
   public static percona(version: PostgresVersion): PostgresImage {
     // an invalid version is reported when the image is used
     const [tag, major] = version instanceof PostgresVersion ? [RELEASES.tagOf(version), version.major] : ['', ''];
-    return new PostgresImage({
+    return new PostgresImage(Object.freeze({
       image: `docker.io/percona/percona-distribution-postgresql:${tag}`,
       user: 26,
       programs: `/usr/pgsql-${major}/bin`,
       extensions: [...PERCONA_EXTENSIONS],
-    }, { version });
+    }), { version });
   }
 
   /** A custom image with the same programs. */
@@ -67,6 +67,10 @@ export class PostgresImage {
    */
   public _check(check: Check, version: PostgresVersion): void {
     RELEASES.checkImageVersion(check, this.known, version);
+    // the options of a known image follow from its version
+    if (this.known !== undefined) {
+      return;
+    }
     const { image, user, programs, extensions = [] } = check.props('the image of PostgreSQL', this.options, 'PostgresImageOptions');
     check.image('the image of PostgreSQL', image);
     check.user('the user of the image', user);

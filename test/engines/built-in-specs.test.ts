@@ -1,0 +1,65 @@
+// The library checks only a part of the specs of its own engines. Here they get all checks, as custom engines.
+import type { Construct } from 'constructs';
+import * as fc from 'fast-check';
+import {
+  AppSecret, ClusterFacts, DatabaseEngine, Durability, Engine, EngineConformance, EngineSpec, Metrics, MysqlVersion, PostgresVersion,
+  RabbitmqProtocol, ServerTls,
+} from '../../lib';
+import { aStore } from '../backup/given';
+import { aChart, objectsOf, rabbitmq } from '../given';
+import { MYSQL } from './mysql/sample';
+import { POSTGRESQL } from './postgresql/sample';
+import { RABBITMQ } from './rabbitmq/sample';
+import { ClusterProps, EngineSample, aCluster } from './sample';
+
+beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
+afterAll(() => jest.restoreAllMocks());
+
+class AsCustomEngine extends Engine {
+  public readonly product: string;
+  public readonly version: string;
+
+  public constructor(private readonly engine: Engine) {
+    super();
+    ({ product: this.product, version: this.version } = engine);
+  }
+
+  public override get durabilities(): Durability[] {
+    return this.engine.durabilities;
+  }
+
+  public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
+    return this.engine.bind(scope, cluster);
+  }
+}
+
+const tls = ServerTls.fromSecret(AppSecret.existing('orders-tls', ['tls.crt', 'tls.key', 'ca.crt']));
+
+describe.each<[string, EngineSample, Engine]>([
+  ['PostgreSQL', POSTGRESQL, DatabaseEngine.postgresql({
+    version: PostgresVersion.V17, tls, extensions: [{ name: 'pg_cron' }], logicalSlots: [{ name: 'changes', database: 'orders' }],
+  })],
+  ['MySQL', MYSQL, DatabaseEngine.mysql({ version: MysqlVersion.V8_4, tls, parameters: { max_connections: '100' } })],
+  ['RabbitMQ', RABBITMQ, rabbitmq({ tls, tlsBetweenMembers: true, protocols: Object.values(RabbitmqProtocol) })],
+])('%s as a custom engine', (_, sample, fullest) => {
+  /** Only the controllers of custom engines have the deprecated programs. */
+  const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aChart(), props))
+    .filter(({ kind, metadata }) => kind !== 'Deployment' && !metadata.name.includes('-programs-') && kind !== 'CronJob');
+
+  test('has no findings', () => {
+    expect(EngineConformance.findings(new AsCustomEngine(sample.engine()))).toEqual([]);
+  });
+
+  test('passes all checks, and has the same objects', () => {
+    const others = fc.record<Partial<ClusterProps>>({
+      members: fc.constantFrom(1, 3, 5),
+      metrics: fc.constant(Metrics.prometheus()),
+      backup: fc.constant({ store: aStore() }),
+      restoreFrom: fc.constant({ store: aStore(), path: 'shop/earlier' }),
+    }, { requiredKeys: [] });
+    fc.assert(fc.property(fc.oneof(sample.props, fc.constant({ engine: fullest })), others, (own, more) => {
+      const props = { engine: sample.engine(), ...own, ...more };
+      expect(render({ ...props, engine: new AsCustomEngine(props.engine) })).toEqual(render(props));
+    }), { seed: 20_264, numRuns: 40, endOnFailure: true });
+  });
+});

@@ -1,6 +1,8 @@
 // Builds the package: jsii compiles it into build/ and writes its assembly, .jsii, which the reference, API.md, is made from.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
 
 /** Node.js versions that this package supports longer than jsii does: without this, jsii prints a warning at each build. */
 const env = { JSII_SILENCE_WARNING_END_OF_LIFE_NODE_VERSION: '20', ...process.env };
@@ -22,5 +24,16 @@ if (status !== 0) {
 }
 // the compiler leaves out the programs that run inside containers, which the compiled classes read
 cpSync('lib', 'build', { recursive: true, filter: (source) => !source.endsWith('.ts') && !source.includes('__pycache__') });
+writeStrippedPrograms();
 await import('./bundle.mjs');
 writeFileSync('API.md', execFileSync(process.execPath, ['reference.mjs'], { maxBuffer: Infinity }));
+
+function writeStrippedPrograms() {
+  const require = createRequire(import.meta.url);
+  require('ts-node/register');
+  const { STRIPPED_PROGRAMS, stripPrograms } = require('./lib/config/strip-comments');
+  const programs = readdirSync('build', { recursive: true }).filter((file) => /\bprograms\b.*\.(py|sh)$/.test(file));
+  for (const folder of new Set(programs.map((file) => join('build', dirname(file))))) {
+    writeFileSync(join(folder, STRIPPED_PROGRAMS), JSON.stringify(stripPrograms(folder)));
+  }
+}

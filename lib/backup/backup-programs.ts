@@ -1,6 +1,6 @@
-import { Files, scriptsIn } from '../config';
+import { Files, mergedPrograms, scriptsIn } from '../config';
 
 /** Returns the Python modules in these subfolders of `programs`, by file name. */
 export function backupPrograms(...folders: ('controller' | 'job' | 'metrics' | 'shared' | 'snapshots' | 'store')[]): Files {
-  return Object.assign({}, ...folders.map((folder) => scriptsIn(`${__dirname}/programs/${folder}`)));
+  return mergedPrograms(...folders.map((folder) => scriptsIn(`${__dirname}/programs/${folder}`)));
 }

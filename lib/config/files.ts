@@ -2,7 +2,7 @@ import { ApiObject } from 'cdk8s';
 import type { ApiObjectMetadata } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Labels, digest, pickBy } from '../core';
+import { Labels, digest } from '../core';
 import { Kube, emit, fieldsOf, isUnmodified } from '../manifest';
 
 /** The contents of files, by their names. */
@@ -18,7 +18,7 @@ interface ConfigMapContent {
 }
 
 /** Selects the ConfigMaps that are named by their content, so that unused ones can be deleted. */
-const VERSIONED = 'cdk8s-patterns/versioned';
+const VERSIONED = { 'cdk8s-patterns/versioned': 'true' };
 
 /** Pods of the previous revision and rollbacks need a ConfigMap that is no longer in the manifests: Argo CD, Flux and Helm must not prune it. */
 const NOT_PRUNED = {
@@ -35,7 +35,7 @@ export const FLUX_SUBSTITUTE = 'kustomize.toolkit.fluxcd.io/substitute';
 const SOURCES = new WeakMap<ApiObject, ApiObject>();
 
 /** Creates a ConfigMap with a fixed name. Changes reach running pods. */
-export function emitFiles(scope: Construct, id: string, name: string, labels: Labels, data: Files, binaryData: Files = {}): ApiObject {
+export function emitFiles(scope: Construct, id: string, name: string, labels: Labels, data: Files, binaryData?: Files): ApiObject {
   const props = withoutEmpty({ data, binaryData });
   return emit(scope, id, Kube.ConfigMap, { metadata: { name, labels: labels.all }, props, fields: Object.keys(props) });
 }
@@ -49,12 +49,12 @@ export function emitVersionedFiles(scope: Construct, id: string, metadata: ApiOb
   const nameOf = (files: ConfigMapContent): string => `${metadata.name}-${digest(withoutEmpty(files))}`;
   const name = nameOf(content());
   const configMap: ApiObject = emit(scope, id, Kube.ConfigMap, {
-    metadata: { name, labels: { ...metadata.labels, [VERSIONED]: 'true' }, annotations: { ...metadata.annotations, ...NOT_PRUNED } },
+    metadata: { name, labels: Object.assign({}, metadata.labels, VERSIONED), annotations: Object.assign({}, metadata.annotations, NOT_PRUNED) },
     props: () => withoutEmpty(content()),
     fields: ['data', 'binaryData'],
     // a name that a patch sets doesn't follow the content, so that ConfigMap has to remain mutable
     afterPatches: ({ apiVersion, kind, metadata: patched, ...fields }) => patched.name === name
-      ? { apiVersion, kind, metadata: { ...patched, name: keepsName(configMap) ? name : nameOf(fields) }, immutable: true, ...fields }
+      ? { apiVersion, kind, metadata: keepsName(configMap) ? patched : { ...patched, name: nameOf(fields) }, immutable: true, ...fields }
       : { apiVersion, kind, metadata: patched, ...fields },
   });
   if (ApiObject.isApiObject(source)) {
@@ -78,11 +78,22 @@ export function referenceTo(configMap: ApiObject, items?: k8s.KeyToPath[]): k8s.
   };
 }
 
-/** Returns the files whose names match. */
-export function pickFiles(files: Files, isWanted: (file: string) => boolean): Files {
-  return pickBy(files, isWanted);
+/** Whether two folders have the same files. */
+export function isSameFiles(files: Files, others: Files): boolean {
+  if (files === others) {
+    return true;
+  }
+  const names = Object.keys(files);
+  return names.length === Object.keys(others).length && names.every((name) => files[name] === others[name]);
 }
 
-function withoutEmpty({ data = {}, binaryData = {} }: ConfigMapContent): ConfigMapContent {
-  return pickBy({ data, binaryData }, (_, files) => Object.keys(files).length > 0);
+function withoutEmpty({ data, binaryData }: ConfigMapContent): ConfigMapContent {
+  const content: { data?: Files; binaryData?: Files } = {};
+  if (data !== undefined && Object.keys(data).length > 0) {
+    content.data = data;
+  }
+  if (binaryData !== undefined && Object.keys(binaryData).length > 0) {
+    content.binaryData = binaryData;
+  }
+  return content;
 }

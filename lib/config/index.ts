@@ -12,4 +12,5 @@ export * from './plain-text';
 export * from './program-source';
 export * from './sealed-secret';
 export * from './shared-programs';
+export * from './strip-comments';
 export * from './variable';

@@ -1,12 +1,12 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
-import { ApiObject, Chart } from 'cdk8s';
+import { Chart } from 'cdk8s';
+import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
-import { Construct, Dependable } from 'constructs';
-import type { IConstruct } from 'constructs';
-import { Defaults, digest, isLabelValue } from '../core';
+import { Construct, Node } from 'constructs';
+import { Defaults, digest, flatMap, isLabelValue, memoizeByIdentity, pickBy } from '../core';
 import { ConditionalScope, isInTree } from '../manifest';
-import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, pickFiles, referenceTo } from './files';
+import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, isSameFiles, referenceTo } from './files';
 import { isLibraryProgram } from './program-source';
 
 const ID = 'cdk8s-patterns-programs';
@@ -25,19 +25,12 @@ export class SharedPrograms {
 
   /** Returns the sources of a projected volume with the programs of a process. Programs that a previous process has are taken from its ConfigMap. */
   public sourcesFor(process: string, programs: Files): k8s.VolumeProjection[] {
-    const missing = new Set(Object.keys(programs));
-    const sources: k8s.VolumeProjection[] = [];
-    for (const [configMap, files] of this.configMaps) {
-      const common = [...missing].filter((file) => files[file] === programs[file]).sort();
-      common.forEach((file) => missing.delete(file));
-      if (common.length > 0) {
-        sources.push({ configMap: referenceTo(configMap, common.map((key) => ({ key, path: key }))) });
-      }
-    }
-    if (missing.size > 0) {
-      const files = pickFiles(programs, (file) => missing.has(file));
-      const configMap = this.configMapOf(process, files);
-      this.configMaps.set(configMap, files);
+    const { common, missing } = compare(programs, ...this.configMaps.values());
+    const sources = flatMap([...this.configMaps.keys()], (configMap, i) =>
+      common[i].length > 0 ? [{ configMap: referenceTo(configMap, common[i]) }] : []);
+    if (missing !== undefined) {
+      const configMap = this.configMapOf(process, missing);
+      this.configMaps.set(configMap, missing);
       sources.push({ configMap: referenceTo(configMap) });
     }
     return sources;
@@ -45,12 +38,12 @@ export class SharedPrograms {
 
   private configMapOf(process: string, data: Files): ApiObject {
     const chart = Chart.of(this.scope);
-    const scope = chart.node.tryFindChild(ID) ?? new Construct(chart, ID);
+    const scope = chart.node.tryFindChild(ID) ?? lastInChart(new Construct(chart, ID));
     const prefix = `${this.product}-${process}-`;
-    const shared = (scope.node.children as SharedScope[]).find(({ node, files }) => node.id.startsWith(prefix) && isSame(files, data))
+    const shared = (scope.node.children as SharedScope[]).find(({ node, files }) => node.id.startsWith(prefix) && isSameFiles(files, data))
       ?? new SharedScope(scope, `${prefix}${digest(data)}`, data);
     shared.users.push(this.scope);
-    return shared.node.defaultChild as ApiObject | undefined ?? lastInChart(this.emitConfigMap(shared, process, data), scope);
+    return shared.node.defaultChild as ApiObject | undefined ?? this.emitConfigMap(shared, process, data);
   }
 
   private emitConfigMap(scope: Construct, process: string, data: Files): ApiObject {
@@ -79,32 +72,35 @@ class SharedScope extends ConditionalScope {
   }
 }
 
-function isSame(files: Files, others: Files): boolean {
-  const names = Object.keys(files);
-  return names.length === Object.keys(others).length && names.every((name) => files[name] === others[name]);
-}
+/** Returns the items that each of the previous ConfigMaps contributes to the programs, and the programs that none has. */
+const compare = memoizeByIdentity((programs: Files, ...previous: Files[]): { common: k8s.KeyToPath[][]; missing?: Files } => {
+  const sourceOf = (file: string): number => previous.findIndex((files) => files[file] === programs[file]);
+  const names = Object.keys(programs).sort();
+  return {
+    common: previous.map((_, i) => names.filter((file) => sourceOf(file) === i).map((key) => ({ key, path: key }))),
+    missing: names.some((file) => sourceOf(file) < 0) ? pickBy(programs, (file) => sourceOf(file) < 0) : undefined,
+  };
+});
 
 /** Separates the library's programs from the other files of a folder. */
-export function splitPrograms(files: Files): { readonly programs: Files; readonly others: Files } {
-  const where = (isProgram: boolean): Files => pickFiles(files, (file) => isLibraryProgram(files[file]) === isProgram);
+export const splitPrograms = memoizeByIdentity((files: Files): { readonly programs: Files; readonly others: Files } => {
+  const where = (isProgram: boolean): Files => pickBy(files, (_, content) => isLibraryProgram(content) === isProgram);
   return { programs: where(true), others: where(false) };
-}
+});
 
 /**
- * Makes cdk8s write the ConfigMaps of a scope last, also after objects that are added later. Only the first one depends on the rest of the chart,
- * because dependencies are slow: the others follow it in the order of the tree.
+ * Makes cdk8s write the objects of a scope last, also after objects that are added later. cdk8s validates the tree, and then writes it in its
+ * order. A dependency on all other objects would have the same effect, but is slow.
  */
-function lastInChart(configMap: ApiObject, scope: IConstruct): ApiObject {
-  const restOfChart = {};
-  Dependable.implement(restOfChart, {
-    get dependencyRoots(): IConstruct[] {
-      const { chart } = configMap;
-      const own = objectsIn(scope);
-      return own[0] === configMap ? objectsIn(chart).filter((object) => object.chart === chart && !own.includes(object)) : [];
+function lastInChart(scope: Construct): Construct {
+  const { node } = scope;
+  node.addValidation({
+    validate: () => {
+      node.scope!.node.tryRemoveChild(node.id);
+      // a node adds its construct to the end of the children
+      new Node(scope, node.scope!, node.id);
+      return [];
     },
   });
-  configMap.node.addDependency(restOfChart);
-  return configMap;
+  return scope;
 }
-
-const objectsIn = (scope: IConstruct): ApiObject[] => scope.node.findAll().filter(ApiObject.isApiObject);

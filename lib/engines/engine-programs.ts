@@ -1,5 +1,5 @@
 import { backupPrograms } from '../backup';
-import { Files, scriptsIn } from '../config';
+import { Files, mergedPrograms, scriptsIn } from '../config';
 import { memoize, once } from '../core';
 import { commonPrograms, secretPrograms } from '../workload';
 
@@ -17,7 +17,7 @@ export class EnginePrograms {
 
   /** Returns the modules for members or controllers that use a backup store, by file name: an S3 client with encryption, and the status report. */
   public static ofBackups(): { [file: string]: string } {
-    return backupPrograms('shared', 'store');
+    return { ...backupPrograms('shared', 'store') };
   }
 
   /**
@@ -53,5 +53,5 @@ export function deprecatedPrograms(process: Process): Files {
 
 /** Returns the programs in these subfolders of `<folder>/programs`, by file name. */
 export function programsIn(folder: string, ...subfolders: string[]): Files {
-  return Object.assign({}, ...subfolders.map((name) => scriptsIn(`${folder}/programs/${name}`)));
+  return mergedPrograms(...subfolders.map((name) => scriptsIn(`${folder}/programs/${name}`)));
 }

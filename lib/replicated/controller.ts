@@ -1,15 +1,15 @@
 import { Duration } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { emitVersionedFiles, referenceTo, splitPrograms } from '../config';
-import { Check, Labels } from '../core';
+import { Files, emitVersionedFiles, mergedPrograms, referenceTo, splitPrograms } from '../config';
+import { Check, Labels, memoizeByIdentity } from '../core';
 import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_MODULES, deprecatedPrograms, resolveModuleConflicts } from '../engines';
 import { NetworkPolicy, Peer } from '../network';
 import { DATA, Probe, resolveSecurity, volumeName } from '../pod';
-import { Account, Permission, ProtectedSecret, StatelessWorkload, memberHosts, memberNames } from '../workload';
+import { Permission, ProtectedSecret, StatelessWorkload, memberHosts, memberNames } from '../workload';
 import { accountWith, connectStores, storesOf } from './backup-config';
 import { BackupMonitor } from './backup-monitor';
-import { Cluster, toolPodOptions } from './cluster';
+import { Cluster, permissionsOf, toolPodOptions } from './cluster';
 import { Login, inObjectName, isAdditionalUser } from './login';
 import type { Members } from './members';
 
@@ -19,9 +19,12 @@ const USERS = '/users';
 const SYSTEM = '/system';
 const CONNECTIONS = '/connections';
 const CONFIG_FILE = 'want.json';
+const RESERVED_FILES = [...RESERVED_MODULES.controller, CONFIG_FILE];
 const READING = ['get', 'list', 'watch'];
 /** A busy node takes seconds to start an exec probe, and a restarted controller has to observe all members again. */
 const TIMEOUT = Duration.seconds(10);
+const LIVENESS = Probe.exec(['sh', '-c', 'find /tmp/beat -mmin -3 | grep -q .'], { period: Duration.seconds(30), timeout: TIMEOUT });
+const READINESS = Probe.exec(['test', '-e', '/tmp/beat'], { timeout: TIMEOUT });
 
 /**
  * A single pod that reconciles the cluster with its props: it applies settings, creates databases and users, and runs rolling updates in the order of
@@ -76,8 +79,8 @@ export class Controller extends Construct {
         command: [...tools.interpreter, `${PATH}/controller.py`, `${PATH}/${CONFIG_FILE}`],
         env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
         ports: this.backups?.ports,
-        liveness: Probe.exec(['sh', '-c', 'find /tmp/beat -mmin -3 | grep -q .'], { period: Duration.seconds(30), timeout: TIMEOUT }),
-        readiness: Probe.exec(['test', '-e', '/tmp/beat'], { timeout: TIMEOUT }),
+        liveness: LIVENESS,
+        readiness: READINESS,
         resources: cluster.controllerResources,
       },
     });
@@ -85,19 +88,18 @@ export class Controller extends Construct {
 
   /** Creates the ConfigMaps with the programs and their configuration, and returns them as the sources of a volume. */
   private emitFiles(): k8s.VolumeProjection[] {
-    const { programs, others } = splitPrograms(this.programs());
+    const { programs, others } = this.programs();
     const data = { ...others, [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n` };
     const configMap = emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, { data });
     return [{ configMap: referenceTo(configMap) }, ...this.cluster.programs.sourcesFor('controller', programs)];
   }
 
-  private programs(): { [file: string]: string } {
-    const reserved = [...RESERVED_MODULES.controller, CONFIG_FILE];
-    const taken = Object.keys(this.spec.programs).find((file) => reserved.includes(file));
+  private programs(): ReturnType<typeof splitPrograms> {
+    const { spec: { programs }, cluster: { engine }, backups } = this;
+    const taken = Object.keys(programs).find((file) => RESERVED_FILES.includes(file));
     this.check.that(taken === undefined, `engine.controller.programs has ${taken}, which every controller has: give it another name`);
-    const deprecated = this.cluster.engine instanceof BuiltInEngine ? {} : deprecatedPrograms('controller');
-    const library = { ...EnginePrograms._ofControllers(), ...deprecated, ...this.backups?.programs };
-    return resolveModuleConflicts({ ...library, ...this.spec.programs }, library, reserved);
+    const deprecated = engine instanceof BuiltInEngine ? [] : [deprecatedPrograms('controller')];
+    return withLibrary(programs, mergedPrograms(EnginePrograms._ofControllers(), ...deprecated, ...backups ? [backups.programs] : []));
   }
 
   private config(): object {
@@ -112,7 +114,7 @@ export class Controller extends Construct {
       secrets: this.secrets.map((secret) => ({ ...secret, renewable: secret.name !== systemSecret })),
       ...this.backups && { backupStatus: this.backups.config },
     };
-    const reserved = Object.keys({ ...names, ...declared });
+    const reserved = [...Object.keys(names), ...Object.keys(declared)];
     const taken = Object.keys(spec.config ?? {}).find((key) => reserved.includes(key));
     this.check.that(taken === undefined, `engine.controller.config has ${taken}, which is reserved for the library: give it another name`);
     return { ...names, ...spec.config, ...declared };
@@ -151,7 +153,7 @@ export class Controller extends Construct {
   /** Returns the rules that all controllers need, and those of the engine. */
   private allPermissions(): Permission[] {
     const { spec, cluster, cluster: { logins, systemSecret, systemPasswords, storage: { volumeAttributesClassName } } } = this;
-    const { permissions } = Account.withRights(spec.rights ?? [])._resolve(this.check, 'engine.controller');
+    const permissions = permissionsOf(this.check, cluster, 'engine.controller', spec.rights);
     const reads = ({ verbs }: Permission) => verbs.every((verb) => READING.includes(verb));
     const secrets = [...(systemPasswords.length > 0 ? [systemSecret] : []), ...logins.map(({ secretName }) => secretName)];
     const generated = this.secrets.map(({ name }) => name);
@@ -181,6 +183,9 @@ export class Controller extends Construct {
     ];
   }
 }
+
+const withLibrary = memoizeByIdentity((own: Files, library: Files) =>
+  splitPrograms(resolveModuleConflicts({ ...library, ...own }, library, RESERVED_FILES)));
 
 function folderOf(login: Login): string {
   return `${isAdditionalUser(login) ? USERS : SECRETS}/${login.name}`;

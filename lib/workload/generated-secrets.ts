@@ -4,7 +4,7 @@ import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { join } from 'path';
 import { Files, SharedPrograms, emitVersionedFiles, referenceTo, script } from '../config';
-import { Exemption, Labels, exemptionAnnotations, once } from '../core';
+import { Exemption, Labels, exemptionAnnotations, memoize, once } from '../core';
 import { Names } from '../manifest';
 import { NetworkPolicy } from '../network';
 import { ContainerKind, HostSpread, PodOptions, PodTemplate, ResolvedResources, resolveSecurity } from '../pod';
@@ -87,6 +87,8 @@ export const secretPrograms = once((): Files => ({ ...commonPrograms(), ...progr
 /** The modules that all Python programs import. */
 export const commonPrograms = once(() => programsCalled('http_client.py', 'kube_api.py', 'log_once.py', 'retries.py'));
 
+const jobPrograms = memoize((main): Files => ({ ...secretPrograms(), ...programsCalled(main) }));
+
 function programsCalled(...files: string[]): Files {
   return Object.fromEntries(files.map((file) => [file, script(PROGRAMS, file)]));
 }
@@ -119,9 +121,7 @@ export class GeneratedSecrets extends Construct {
     ]);
     const configMap = emitVersionedFiles(this, 'ConfigMap', { name, labels: labels.all }, { data });
     const { programs = new SharedPrograms(this, 'secrets') } = props;
-    const main = mainProgram(props);
-    const files = { ...secretPrograms(), [main]: script(PROGRAMS, main) };
-    const sources = [{ configMap: referenceTo(configMap) }, ...programs.sourcesFor('credentials', files)];
+    const sources = [{ configMap: referenceTo(configMap) }, ...programs.sourcesFor('credentials', jobPrograms(mainProgram(props)))];
     this.networkPolicy = new NetworkPolicy(this, 'NetworkPolicy', { name, labels });
     this.networkPolicy._allowApiServer();
     Names.of(this).select(this, labels.selector);

@@ -96,6 +96,15 @@ describe.each([App, PatternApp])('with %p, the programs of the library', (AppCla
     expect(Object.values(last[0].metadata.annotations)[0]).toMatch(/^Programs of cdk8s-patterns \d+\.\d+\.\d+ .* Commented source: /);
   });
 
+  test('stay at the end if objects are added after a synthesis', () => {
+    const chart = aChart('shop', new AppClass());
+    aDatabase(chart);
+    chart.toJson();
+    aWebApp(chart);
+
+    expect(objectsOf(chart).slice(-3).map((object) => programsIn(object).length > 0)).toEqual([true, true, true]);
+  });
+
   test('are in each chart that needs them', () => {
     const app = new AppClass();
     ['shop', 'billing'].forEach((id) => aDatabase(aChart(id, app), {}, id));

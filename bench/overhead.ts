@@ -10,7 +10,7 @@ const JSON_LIMIT = 1.3;
 /** For web apps with props of all groups. */
 const FULLEST_LIMIT = 1.3;
 /** Number of workloads, repetitions in each run, and pairs of runs. */
-const SIZES = [[1, 20, 5], [10, 4, 5], [100, 1, 3]];
+const SIZES = [[1, 20, 15], [10, 4, 9], [100, 1, 9]];
 
 type Make = (app?: App) => App;
 
@@ -18,7 +18,7 @@ function rows(): Row[] {
   warmUp();
   return [
     ...SIZES.flatMap(([workloads, times, pairs]) => against(`workloads: ${workloads}`, (app) => ours(workloads, app), times, pairs)),
-    ...against('fullest web apps: 10', (app) => fullest(10, app), 2, 5, FULLEST_LIMIT),
+    ...against('fullest web apps: 10', (app) => fullest(10, app), 2, 9, FULLEST_LIMIT),
   ];
 }
 

@@ -7,7 +7,7 @@ import { Row, median } from './measure';
 
 const ROOT = join(__dirname, '..');
 const LIMIT = 1.1;
-const RUNS = 7;
+const RUNS = 15;
 const EMPTY_APP = 'import { App, Chart } from \'cdk8s\';\nconst app = new App();\nnew Chart(app, \'empty\');\napp.synth();\n';
 /** The command of the README, and that of a project that is compiled beforehand. */
 const RUNNERS = [['npx --yes tsx', 'ts'], ['node', 'js']];

@@ -3,7 +3,7 @@ import { quote } from './quote';
 
 const KUBE_SCORE = 'kube-score/ignore';
 const CHECKOV = 'checkov.io/skip';
-/** The numbered annotations so far: a key that is built anew is slow. */
+/** The numbered annotations so far: a key that is built each time is slow. */
 const CHECKOV_KEYS: string[] = [];
 
 /**

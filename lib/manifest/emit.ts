@@ -49,7 +49,7 @@ const BUILT_IN_RESOLVERS = new App().resolvers.length;
 
 /** Whether an object is rendered as it was created: it has no patch, and its app has no custom resolver. */
 export function isUnmodified(object: ApiObject): boolean {
-  return (object as EmittedObject)[CHANGES]?.count === 0 && App.of(object).resolvers.length === BUILT_IN_RESOLVERS;
+  return (object as EmittedObject)[CHANGES]?.count === 0 && App.of(object.chart).resolvers.length === BUILT_IN_RESOLVERS;
 }
 
 /** Returns the fields of an object of the library after its patches. Faster than `toJson`, because it may leave out the metadata and the checks. */

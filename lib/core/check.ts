@@ -52,16 +52,16 @@ export class Check {
 
   /** Runs independent checks and returns their results. Throws one error with the problems of all that failed. Calls can be nested. */
   public all<T extends unknown[]>(...steps: { [I in keyof T]: () => T[I] }): T {
-    return this.each(steps, (step) => step()) as T;
+    return this.each(steps, run) as T;
   }
 
   /** Like `all`, with the same check for each item. */
   public each<T, R>(items: readonly T[], step: (item: T) => R): R[] {
     const results: R[] = [];
     const problems: string[] = [];
-    for (const item of items) {
+    for (let i = 0; i < items.length; i++) {
       try {
-        results.push(step(item));
+        results.push(step(items[i]));
       } catch (error) {
         if (error instanceof ValidationError) {
           problems.push(...error.problems);
@@ -308,6 +308,8 @@ export class Check {
     }
   }
 }
+
+const run = (step: () => unknown): unknown => step();
 
 /** Returns NaN for a `Size` or `Duration` that wasn't created from a number. */
 function orNaN(measure: () => number): number {

@@ -6,7 +6,7 @@ import { PatchList } from './patch-list';
 import { checkManifest, isClusterWide } from './manifest-check';
 import { EMITTED, Names } from './names';
 import { withAnnotations } from './object-annotations';
-import { ObjectMetadata } from './object-metadata';
+import { renderMetadata } from './object-metadata';
 import { CHANGES } from './patch';
 import { suggestProps } from './prop-hint';
 
@@ -39,10 +39,10 @@ interface EmitOptions<P> {
  */
 export function emit<P>(scope: Construct, id: string, kind: EmittedKind<P>, options: EmitOptions<P>): ApiObject {
   Names.of(scope);
-  const metadata = withAnnotations(scope, kind.GVK.kind, options.metadata);
-  const { fields = ['spec'], exemptions = () => [], afterPatches = (manifest) => manifest } = options;
-  return new EmittedObject(scope, id, kind.GVK, metadata, fields, () => tidy(propsOf(options)), exemptions, afterPatches);
+  return new EmittedObject(scope, id, kind.GVK, options);
 }
+
+const SPEC = ['spec'];
 
 /** The number of built-in resolvers of an app. Custom resolvers can replace any value. */
 const BUILT_IN_RESOLVERS = new App().resolvers.length;
@@ -61,21 +61,21 @@ export function fieldsOf(object: ApiObject): any {
 class EmittedObject extends ApiObject {
   public readonly [EMITTED] = true;
   public readonly [CHANGES]: PatchList;
-  public override readonly metadata: ObjectMetadata;
 
-  public constructor(
-    scope: Construct, id: string, { apiVersion, kind }: GroupVersionKind, metadata: ApiObjectMetadata, private readonly fields: string[],
-    public readonly render: () => any, private readonly exemptions: (manifest: any) => Exemption[],
-    private readonly afterPatches: (manifest: any) => any,
-  ) {
-    // the metadata that cdk8s creates is replaced, so it needs only the name
-    const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata: { name: metadata.name } };
+  public constructor(scope: Construct, id: string, { apiVersion, kind }: GroupVersionKind, private readonly options: EmitOptions<any>) {
+    const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata: withAnnotations(scope, kind, options.metadata) };
     // cdk8s resolves the fields in this order, so the first field renders the manifest again
     let manifest: any;
-    fields.forEach((field, i) => (props[field] = Lazy.any({ produce: () => (manifest = i === 0 ? render() : manifest)[field] })));
+    (options.fields ?? SPEC).forEach((field, i) =>
+      (props[field] = Lazy.any({ produce: () => (manifest = i === 0 ? this.render() : manifest)[field] })));
     super(scope, id, props);
-    this.metadata = new ObjectMetadata(this, metadata);
     this[CHANGES] = new PatchList(this);
+  }
+
+  /** Returns its fields, without metadata and patches. */
+  public render(): any {
+    const { props } = this.options;
+    return tidy(typeof props === 'function' ? props() : props);
   }
 
   /** Adds JSON patches. Adding a map keeps its existing entries. */
@@ -91,7 +91,8 @@ class EmittedObject extends ApiObject {
       // cdk8s sets the chart's namespace on every object
       delete json.metadata.namespace;
     }
-    const written = this.afterPatches(isPatched ? this.patched(json) : json);
+    const patched = isPatched ? this.patched(json) : json;
+    const written = this.options.afterPatches?.(patched) ?? patched;
     checkManifest(this, written);
     return written;
   }
@@ -99,7 +100,7 @@ class EmittedObject extends ApiObject {
   private patched(json: any): any {
     const manifest = this[CHANGES].applyTo(json);
     const { apiVersion, kind, metadata, ...rest } = manifest;
-    const exemptions = [...this[CHANGES].exemptions, ...this.exemptions(manifest)];
+    const exemptions = [...this[CHANGES].exemptions, ...this.options.exemptions?.(manifest) ?? []];
     const annotations = exemptions.length > 0 ? { annotations: addExemptions(metadata?.annotations, exemptions) } : {};
     return { apiVersion, kind, metadata: { ...metadata, ...annotations }, ...rest };
   }
@@ -107,16 +108,12 @@ class EmittedObject extends ApiObject {
   /** A much faster equivalent of `super.toJson()`, for objects without patches and custom resolvers. */
   private toPlainJson(): any {
     const manifest = this.render();
-    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toPlainJson() };
-    for (const field of this.fields) {
+    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: renderMetadata(this.metadata) };
+    for (const field of this.options.fields ?? SPEC) {
       if (manifest[field] !== undefined) {
         json[field] = manifest[field];
       }
     }
     return json;
   }
-}
-
-function propsOf<P>({ props }: EmitOptions<P>): Fields<P> {
-  return typeof props === 'function' ? (props as () => Fields<P>)() : props;
 }

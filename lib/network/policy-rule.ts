@@ -52,8 +52,11 @@ export function meshRules(scope: Construct, direction: Direction): PolicyRule[] 
 
 /** Removes duplicates, and sorts by number and protocol. */
 export function uniquePorts(open: OpenPort[]): (OpenPort & { readonly protocol: 'TCP' | 'UDP' })[] {
-  const sorted = open.map(({ port, endPort, protocol = 'TCP' }) => ({ protocol, port, endPort }))
-    .sort((a, b) => a.port - b.port || Number(a.protocol === 'UDP') - Number(b.protocol === 'UDP'));
+  const all = open.map(({ port, endPort, protocol = 'TCP' }) => ({ protocol, port, endPort }));
+  if (all.length < 2) {
+    return all;
+  }
+  const sorted = all.sort((a, b) => a.port - b.port || Number(a.protocol === 'UDP') - Number(b.protocol === 'UDP'));
   // the last one of a port wins
   return sorted.filter(({ port, protocol }, i) => sorted[i + 1]?.port !== port || sorted[i + 1].protocol !== protocol);
 }

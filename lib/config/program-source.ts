@@ -8,7 +8,11 @@ const PROGRAMS = new Set<string>();
 
 /** Returns one of the library's programs without comments, docstrings and empty lines: rewording them changes no manifest. */
 export function script(folder: string, file: string): string {
-  return scriptsIn(folder)[file];
+  const program = scriptsIn(folder)[file];
+  if (program === undefined) {
+    throw new Error(`the program ${folder}/${file} is missing: install the package again, and don't bundle it`);
+  }
+  return program;
 }
 
 /** Like `script`, for all programs of a folder, by file name. A missing folder has none. */

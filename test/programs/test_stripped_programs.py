@@ -8,7 +8,11 @@ import unittest
 
 from programs import LIB
 
-STRIP = "console.log(JSON.stringify(process.argv.slice(1).map((path) => require('./lib/config/program-source').script('', path))))"
+STRIP = """
+const { basename, dirname } = require('path');
+const { script } = require('./lib/config/program-source');
+console.log(JSON.stringify(process.argv.slice(1).map((path) => script(dirname(path), basename(path)))));
+"""
 
 
 def parsed_python(source):

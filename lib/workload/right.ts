@@ -60,7 +60,8 @@ const CLUSTER_SCOPED = [
 
 /** Checks a `Right` and applies its defaults. */
 export function permission(check: Check, prop: string, given: Right): Permission {
-  const { resource, verbs, apiGroup = '', names, clusterWide = false, reason } = check.props(prop, given, 'Right');
+  const converted = uncheckedPermission(check.props(prop, given, 'Right'));
+  const { resource, verbs, apiGroup, names, clusterWide, reason } = converted;
   checkReason(check, `${prop}.reason`, reason);
   const isBroad = reason !== undefined;
   const known = isBroad ? [...VERBS, ...BROAD_VERBS] : VERBS;
@@ -85,11 +86,11 @@ export function permission(check: Check, prop: string, given: Right): Permission
   checkScope(check, prop, { resource, apiGroup, clusterWide, isBroad, writes: verbs.some((verb) => !READ_VERBS.includes(verb)) });
   check.that(isBroad || resource !== 'secrets' || apiGroup !== '' || names !== undefined || !reads,
     `${prop} lets the program read every Secret of the namespace: name those that it needs, or give a reason`);
-  return { apiGroup, resource, verbs, names, clusterWide, reason };
+  return converted;
 }
 
 /** Like `permission`, for the library's own rights, which its tests check. */
-export function uncheckedPermission({ resource, verbs, apiGroup = '', names, clusterWide = false, reason }: Right): Permission {
+export function uncheckedPermission({ resource, verbs, apiGroup = '', names, clusterWide = false, reason }: Right): Permission & { readonly clusterWide: boolean } {
   return { apiGroup, resource, verbs, names, clusterWide, reason };
 }
 

@@ -1,4 +1,7 @@
+import { Testing } from 'cdk8s';
 import * as fc from 'fast-check';
+import { attempt } from '../../lib/core';
+import { Kube, checkManifest, emit } from '../../lib/manifest';
 import { kubectlJson, scanStrings } from '../../lib/manifest/string-scan';
 import { isMisread } from '../../lib/manifest/yaml';
 
@@ -17,6 +20,15 @@ test('finds every value and key that can\'t be written', () => {
   fc.assert(fc.property(text, (one) => {
     expect(canWrite(one, false) || scanStrings({ spec: [{ value: one }, 'valid'] }).isUnusual).toBe(true);
     expect(canWrite(one, true) || scanStrings({ spec: [{ [one]: 'valid' }] }).isUnusual).toBe(true);
+  }));
+});
+
+test('with the exact check, exactly those are rejected', () => {
+  const object = emit(Testing.chart(), 'Settings', Kube.ConfigMap, { metadata: { name: 'settings' }, props: {}, fields: [] });
+  const isAccepted = (spec: unknown) => attempt(() => checkManifest(object, { spec })).isValid;
+  fc.assert(fc.property(text, (one) => {
+    expect(isAccepted([{ value: one }, 'valid'])).toBe(canWrite(one, false));
+    expect(isAccepted([{ [one]: 'valid' }])).toBe(canWrite(one, true));
   }));
 });
 

@@ -768,7 +768,7 @@ export const STRUCTS = {
     props: ['value', 'effect', 'evictAfter'],
   },
   ToolsImage: {
-    props: ['image', 'user', 'interpreter'],
+    props: ['image', 'user', 'interpreter', 'memory'],
   },
   TraefikOptions: {
     props: ['ingressClass', 'httpsEntryPoint', 'safeNaming'],

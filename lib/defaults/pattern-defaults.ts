@@ -41,6 +41,7 @@ export interface ResourceDefaults {
 
   /**
    * The containers that the library adds: controllers, Jobs that generate Secrets, and the gates of migrations. At least 32 MiB of memory.
+   * Those of MySQL keep at least 256 MiB.
    *
    * @default - 20m or 50m CPU with a limit of 500m; 64 or 96 MiB memory
    */

@@ -120,7 +120,8 @@ class BackupJob extends Construct {
     const given = new Check(this).optionalProps(prop, value);
     // PatternDefaults sizes tools for small programs, so the memory that the engine needs takes precedence
     const { memory = given.size === undefined ? this.spec.memory ?? CONTAINER.memory : undefined } = given;
-    return resolveResources(this, { ...given, memory }, CONTAINER, { prop, minMemory: MIN_TOOL_MEMORY });
+    const options = { prop, minMemory: MIN_TOOL_MEMORY, neededMemory: this.cluster.tools.memory };
+    return resolveResources(this, { ...given, memory }, CONTAINER, options);
   }
 
   private mountPrograms(pod: PodTemplate): void {

@@ -82,14 +82,14 @@ export interface ReplicatedWorkloadProps {
   /**
    * Requests and limits of the controller, if the engine has one: at least 32 MiB of memory.
    *
-   * @default - 20m CPU, at most 500m; 96 MiB memory
+   * @default - 20m CPU, at most 500m; 96 MiB memory, and 256 MiB for MySQL
    */
   readonly controllerResources?: Resources;
 
   /**
    * Requests and limits of the Job that generates the Secrets, which runs for seconds: at least 32 MiB of memory.
    *
-   * @default - 50m CPU, at most 500m; 64 MiB memory
+   * @default - 50m CPU, at most 500m; 64 MiB memory, and 256 MiB for MySQL
    */
   readonly credentialsResources?: Resources;
 

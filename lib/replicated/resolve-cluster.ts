@@ -32,10 +32,16 @@ export function resolveCluster(scope: Construct, id: string, given: Props, kind:
   const check = new Check(scope);
   const props = check.props('props', given, kind.struct);
   const { engine, metrics, metadata = {}, systemCredentials } = props;
+  let tools = PYTHON;
   const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
-    resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY });
+    resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY, neededMemory: tools.memory });
   const [bound, scheduling, imagePull, security, controllerResources, credentialsResources, snapshots] = check.all(
-    () => bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind)),
+    () => {
+      const result = bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind));
+      const { image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory } = result.spec.tools ?? PYTHON;
+      tools = { image, user, interpreter, memory };
+      return result;
+    },
     () => checkScheduling(check, 'scheduling', props.scheduling),
     () => checkPull(check, 'imagePull', props.imagePull),
     () => checkSecurity(check, 'security', props.security),
@@ -44,11 +50,10 @@ export function resolveCluster(scope: Construct, id: string, given: Props, kind:
     () => resolveSnapshots(scope, props.name ?? id, kind.component, props),
     () => metrics === undefined || check.instance('metrics', metrics, Metrics, 'Metrics.prometheus()'),
   );
-  const { image, user, interpreter = PYTHON.interpreter } = bound.spec.tools ?? PYTHON;
   const cluster: Cluster = {
     engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources, snapshots,
     isSystemSecretGenerated: systemCredentials?.secretName === undefined,
-    tools: { image, user, interpreter },
+    tools,
     programs: new SharedPrograms(scope, engine.product),
     ...bound,
   };

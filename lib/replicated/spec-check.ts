@@ -4,7 +4,7 @@ import { Check, checkExemptions, checkJson, quote } from '../core';
 import { ControllerSpec, DatabasePrivileges, EndpointSpec, EngineSpec, MemberFolder, MemberPort, UserSupport } from '../engines';
 import { Connection } from '../network';
 import { AppProtocol, checkPortName } from '../pod';
-import { ToolsImage, checkPanels } from '../workload';
+import { MIN_TOOL_MEMORY, ToolsImage, checkPanels } from '../workload';
 import { checkJdbc, checkUri } from './client-uri';
 
 /** The length of a DNS label, minus the longest cluster name and a dash. */
@@ -178,9 +178,10 @@ function checkController(check: Check, plain: PlainText, given: ControllerSpec, 
 }
 
 function checkTools(check: Check, given: ToolsImage): void {
-  const { image, user, interpreter } = check.props('engine.tools', given);
+  const { image, user, interpreter, memory = MIN_TOOL_MEMORY } = check.props('engine.tools', given);
   check.image('engine.tools.image', image);
   check.user('engine.tools.user', user);
+  check.size('engine.tools.memory', memory, MIN_TOOL_MEMORY);
   if (interpreter !== undefined) {
     check.command('engine.tools.interpreter', interpreter, 'name a program, or leave it out for python3');
   }

@@ -20,18 +20,31 @@ export interface ToolsImage {
   readonly user: number;
 
   /**
-   * The command that runs a Python file: `['python3']`, or `['mysqlsh', '--py', '-f']`. Requires Python 3.9 or newer with its standard library.
+   * The command that runs a Python file: `['python3']`, or `['mysqlsh', '--no-defaults', '--py', '-f']`. Requires Python 3.9 or newer with its
+   * standard library.
    *
    * @default ['python3']
    */
   readonly interpreter?: string[];
+
+  /**
+   * The memory that a program needs in this interpreter. It replaces smaller defaults of the controller and the Jobs, also from `PatternDefaults`.
+   *
+   * @default Size.mebibytes(32)
+   */
+  readonly memory?: Size;
 }
+
+/** Python needs 10 MiB, and about twice as much with the programs and a client. */
+export const MIN_TOOL_MEMORY = Size.mebibytes(32);
 
 /**
  * The official Python image, with a user id that images and nodes don't use. It is part of the pod template of each `Migration`: changing it would
  * run all migrations again, so it is fixed within a major version of the library.
  */
-export const PYTHON: Required<ToolsImage> = { image: 'docker.io/library/python:3.13.9-alpine3.22', user: 10001, interpreter: ['python3'] };
+export const PYTHON: Required<ToolsImage> = {
+  image: 'docker.io/library/python:3.13.9-alpine3.22', user: 10001, interpreter: ['python3'], memory: MIN_TOOL_MEMORY,
+};
 
 /** A Secret that is generated in the cluster. */
 export interface GeneratedSecret {
@@ -77,8 +90,6 @@ export interface GeneratedSecretsProps {
 export const NO_PRUNING = { 'argocd.argoproj.io/sync-options': 'Prune=false', 'argocd.argoproj.io/compare-options': 'IgnoreExtraneous' };
 /** The requests and limits of the Job. */
 export const CREDENTIALS_JOB: ContainerKind = { kind: 'tools', cpu: '50m', cpuLimit: '500m', memory: Size.mebibytes(64) };
-/** Python needs 10 MiB, and about twice as much with the programs and a client. */
-export const MIN_TOOL_MEMORY = Size.mebibytes(32);
 const PROGRAMS = join(__dirname, 'programs');
 
 /** Returns the programs that generate Secrets. Controllers also use them, to recreate a Secret. */

@@ -17,6 +17,8 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
     /: file \/etc\/static-site\/nginx\.conf was /,
   ],
 };
+/** An example that chooses its own output folders, so that none of its objects was recorded. */
+const UNRECORDED = '15708ba docs/cluster-profiles-3.ts';
 const TIMEOUT = 600_000;
 
 describe.each(RELEASES)('programs written against %s', (release) => {
@@ -38,7 +40,7 @@ describe.each(RELEASES)('programs written against %s', (release) => {
   }, TIMEOUT);
 
   test.each(programs.entryPoints)('synthesise without a breaking change: %s', (entryPoint) => {
-    expect(Object.values(released[entryPoint].manifests).flat()).not.toEqual([]);
+    expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(`${release} ${entryPoint}` === UNRECORDED);
     expect(current[entryPoint].error).toBeUndefined();
     expect(changesOf(entryPoint).filter((change) => ![...deliberate, CORRECTION].some((pattern) => pattern.test(change)))).toEqual([]);
   });

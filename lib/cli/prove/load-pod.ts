@@ -7,7 +7,8 @@ import { LEDGER } from './products';
 /** The name of the load's Pod, ConfigMap and NetworkPolicy. */
 export const LOAD = 'prove-load';
 const PROGRAMS = join(__dirname, 'programs');
-const RESOURCES = { requests: { cpu: '100m', memory: '256Mi' }, limits: { cpu: '1', memory: '256Mi' } };
+/** With room for two interpreters, which may be mysqlsh: one writes, and one reads the rows back. */
+const RESOURCES = { requests: { cpu: '100m', memory: '256Mi' }, limits: { cpu: '1', memory: '512Mi' } };
 
 /** Returns a command of load.py. It uses the Python of the controller's image, which also has the SQL client. */
 export function loadCommand(instance: Instance, action: 'write' | 'read'): string[] {

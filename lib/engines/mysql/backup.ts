@@ -7,7 +7,7 @@ import { INTERPRETER } from './image';
 import { passwordKeys } from './system-users';
 
 /** For a temporary server, mysqlsh, and the buffers of a transfer. */
-const JOB_MEMORY = Size.mebibytes(640);
+const JOB_MEMORY = Size.mebibytes(896);
 /** @see https://dev.mysql.com/doc/refman/8.4/en/replication-gtids-concepts.html */
 const GTID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}(:[a-z_]\w{0,31})?:[1-9]\d{0,18}$/i;
 

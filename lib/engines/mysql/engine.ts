@@ -12,7 +12,7 @@ import { backupProgramsOfMembers, backupSpec, checkRecoveryTarget } from './back
 import { bootstrapParameters, bootstrapSettings, checkBootstrapSettings } from './bootstrap-settings';
 import { CONFIG_PATH, DATA_PATH, RUN_PATH, myCnf } from './config';
 import { controllerSpec } from './controller';
-import { INTERPRETER, MysqlImage } from './image';
+import { INTERPRETER, MysqlImage, SHELL_MEMORY } from './image';
 import { checkParameters } from './parameter-check';
 import { RESERVED_NAMES, SYSTEM_USERS, passwordKeys } from './system-users';
 import { ALLOCATOR_ENV, checkConnectionLimits, limitOverhead, tune } from './tuning';
@@ -73,10 +73,8 @@ const STOP_SECONDS = 120;
 const MIN_MEMORY = Size.mebibytes(896);
 /** For the socket, and the init file with the time zones. */
 const RUN_SIZE = Size.mebibytes(4);
-/** For mysqlsh, and one `mysql` client for each member. */
-const ACTOR_MEMORY = Size.mebibytes(192);
 /** For mysqlsh, and the buffers of an upload. */
-const ARCHIVER_MEMORY = Size.mebibytes(256);
+const ARCHIVER_MEMORY = Size.mebibytes(384);
 
 /** @internal */
 export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
@@ -95,7 +93,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
     return {
       image,
       user,
-      tools: { image, user, interpreter: INTERPRETER },
+      tools: { image, user, interpreter: INTERPRETER, memory: SHELL_MEMORY },
       command: [...INTERPRETER, `${CONFIG_PATH}/start.py`],
       // the home directory is read-only, and mysqlsh doesn't start without a folder for its log
       env: { DOMAIN: cluster.headlessHost, MYSQLSH_USER_CONFIG_HOME: '/tmp', ...ALLOCATOR_ENV, ...cluster.restoreFrom && { RESTORE: 'true' } },
@@ -128,7 +126,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       readiness: Probe.http('/', { port: SIDECAR_PORT.port, period: Duration.seconds(3), timeout: Duration.seconds(3), failureThreshold: 10 }),
       preStop: [...INTERPRETER, `${CONFIG_PATH}/switchover.py`, cluster.headlessHost, String(HELD_SECONDS)],
       terminationGrace: Duration.seconds(HELD_SECONDS + STOP_SECONDS),
-      sidecars: [sidecar('actor', ACTOR_MEMORY, passwords.name), ...cluster.backup ? [sidecar('archiver', ARCHIVER_MEMORY)] : []],
+      sidecars: [sidecar('actor', SHELL_MEMORY, passwords.name), ...cluster.backup ? [sidecar('archiver', ARCHIVER_MEMORY)] : []],
       rights: rights(cluster, marker, passwords.name),
       userSupport: { privileges: Object.values(DatabasePrivileges), connectionLimit: true },
       clientUri: 'mysql://{username}:{password}@{host}:{port}/{database}',

@@ -1,3 +1,4 @@
+import { Size } from 'cdk8s';
 import { Check, copyOf } from '../../core';
 import { MysqlVersion, RELEASES } from './version';
 
@@ -65,6 +66,8 @@ export class MysqlImage {
  * Runs a Python program in mysqlsh, which doesn't put the program's folder on `sys.path`, and needs a writable home directory. The launcher is
  * written to `/dev/shm`, the only writable folder that every pod has.
  *
+ * `--no-defaults` is valid only as the first argument. Without it, mysqlsh connects to the socket in the image's `/etc/my.cnf` before it runs a file.
+ *
  * @see https://dev.mysql.com/doc/mysql-shell/9.7/en/mysqlsh.html
  */
 const RUNNER = `import os, runpy, sys
@@ -76,8 +79,14 @@ runpy.run_path(sys.argv[0], run_name="__main__")
 
 const SHELL = [
   'RUNNER=$(mktemp -p /dev/shm) && PROGRAM=$(printf "%s\\n" "$@") && export RUNNER PROGRAM MYSQLSH_USER_CONFIG_HOME=/dev/shm',
-  `printf '%s' '${RUNNER}' > "$RUNNER" && exec mysqlsh --py --file="$RUNNER"`,
+  `printf '%s' '${RUNNER}' > "$RUNNER" && exec mysqlsh --no-defaults --py --file="$RUNNER"`,
 ].join('\n');
 
 /** The command that runs a Python program in a MySQL image. The program and its arguments are appended. */
 export const INTERPRETER = ['sh', '-c', SHELL, 'mysqlsh'];
+
+/**
+ * The memory of a container that runs a program in mysqlsh, with a few `mysql` clients. mysqlsh loads all its plugins at each start, and its size
+ * isn't documented, so this has a wide margin.
+ */
+export const SHELL_MEMORY = Size.mebibytes(256);

@@ -18,10 +18,10 @@ function settings(props?: Partial<ReplicatedDatabaseProps>, engine?: Partial<Mys
 
 describe('settings derived from resources', () => {
   test.each([
-    { memory: Size.mebibytes(896), pool: '89M', cache: '128M', temporary: '56M' },
-    { memory: Size.gibibytes(1), pool: '179M', cache: '128M', temporary: '64M' },
-    { memory: Size.gibibytes(4), pool: '2240M', cache: '256M', temporary: '256M' },
-    { memory: Size.gibibytes(64), pool: '44710M', cache: '1024M', temporary: '1024M' },
+    { memory: Size.mebibytes(896), pool: '64M', cache: '128M', temporary: '56M' },
+    { memory: Size.gibibytes(1), pool: '89M', cache: '128M', temporary: '64M' },
+    { memory: Size.gibibytes(4), pool: '2150M', cache: '256M', temporary: '256M' },
+    { memory: Size.gibibytes(64), pool: '44620M', cache: '1024M', temporary: '1024M' },
   ])('innodb_buffer_pool_size is $pool, and other memory settings don\'t depend on the node', ({ memory, pool, cache, temporary }) => {
     expect(settings({ resources: { memory } })).toMatchObject({
       innodb_buffer_pool_size: pool, loose_group_replication_message_cache_size: cache, temptable_max_ram: temporary,
@@ -31,7 +31,7 @@ describe('settings derived from resources', () => {
   test.each([
     { storage: Size.gibibytes(1), redo: '100M', log: '16M' },
     { storage: Size.gibibytes(10), redo: '640M', log: '160M' },
-    { storage: Size.gibibytes(500), redo: '2240M', log: '1024M' },
+    { storage: Size.gibibytes(500), redo: '2150M', log: '1024M' },
   ])('a volume of $storage.amount has a redo log of $redo', ({ storage, redo, log }) => {
     const found = settings({ resources: { memory: Size.gibibytes(4) }, storage: { size: storage } });
     expect(found).toMatchObject({ innodb_redo_log_capacity: redo, max_binlog_size: log });

@@ -5,6 +5,11 @@ export interface Release {
   readonly version: string;
 }
 
+/** Whether a version is at least this series or release: `4.3`, `4.3.2`. */
+export function isReleaseAtLeast({ version }: Release, first: string): boolean {
+  return version.localeCompare(first, 'en', { numeric: true }) >= 0;
+}
+
 /** The releases that an engine of the library supports. A version is a series and one more number: `17.12`, `9.7.4`. */
 export class Releases {
   /** `product`: the name in error messages. `example`: a constant of the version class, which shows the format. */

@@ -1,6 +1,7 @@
+import { isReleaseAtLeast } from '..';
 import { Check, quote } from '../../core';
 import type { Settings } from './tuning';
-import { RabbitmqVersion, isAtLeast } from './version';
+import type { RabbitmqVersion } from './version';
 
 /** The prefix of the parameters that permit or deny a deprecated feature. */
 export const PERMIT = 'deprecated_features.permit.';
@@ -40,7 +41,7 @@ export function checkDeprecatedFeature(check: Check, parameter: string, isPermit
   check.that(!hasReached(version, removed), `parameters: ${parameter} is 'true', but RabbitMQ ${removed} removed this feature: leave it out, and use ${replacement}`);
   const phases = [denied && `denied by default from RabbitMQ ${denied}`, `removed in ${removed ?? 'a future major version, 5.0 at the earliest'}`];
   check.warn(`parameters: ${name} is deprecated (${phases.filter(Boolean).join(', ')}): use ${replacement}`);
-  if (hasReached(version, denied) && !isAtLeast(version, REVERSIBLE_SINCE)) {
+  if (hasReached(version, denied) && !isReleaseAtLeast(version, REVERSIBLE_SINCE)) {
     check.warn(`parameters: RabbitMQ ${version.version} can't permit ${name} in a cluster that has run without it: use ${REVERSIBLE_SINCE} or newer`);
   }
 }
@@ -53,5 +54,5 @@ export function deniedFeatures(parameters: Settings, version: RabbitmqVersion): 
 }
 
 function hasReached(version: RabbitmqVersion, series?: string): boolean {
-  return series !== undefined && isAtLeast(version, series);
+  return series !== undefined && isReleaseAtLeast(version, series);
 }

@@ -1,5 +1,6 @@
+import { isReleaseAtLeast } from '..';
 import type { Settings } from './tuning';
-import { RabbitmqVersion, isAtLeast } from './version';
+import type { RabbitmqVersion } from './version';
 
 /** Valid values: an integer in a range, a keyword, a size, the name of a definition, or the path of a URL. */
 export type Kind = Range | 'size' | 'name' | 'path';
@@ -116,7 +117,7 @@ export const REFUSED: [string, string][] = [
 /** Merges the user's parameters into the derived settings, under the names that this version reads. */
 export function serverSettings(derived: Settings, parameters: Settings, version: RabbitmqVersion): Settings {
   const settings = { ...derived, ...Object.fromEntries(Object.entries(parameters).map(([name, value]) => [earlierName(name), value])) };
-  const renamed = isAtLeast(version, '4.3') ? RAFT_LOG.filter((name) => `raft.${name}` in settings) : [];
+  const renamed = isReleaseAtLeast(version, '4.3') ? RAFT_LOG.filter((name) => `raft.${name}` in settings) : [];
   return { ...Object.fromEntries(renamed.map((name) => [`quorum_queue.${name}`, settings[`raft.${name}`]])), ...settings };
 }
 

@@ -29,8 +29,3 @@ export class RabbitmqVersion {
 
 /** Release series that use Khepri as their metadata store. @see https://www.rabbitmq.com/release-information */
 export const RELEASES = new Releases('RabbitMQ', ['4.2', '4.3', '4.4'], RabbitmqVersion.V4_3);
-
-/** Whether a version is at least this series or release: `4.3`, `4.3.2`. */
-export function isAtLeast({ version }: RabbitmqVersion, first: string): boolean {
-  return version.localeCompare(first, 'en', { numeric: true }) >= 0;
-}

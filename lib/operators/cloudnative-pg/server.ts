@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, millicores, quote } from '../../core';
-import { Parameters, ServerTls, checkMinimum, checkServerTls } from '../../engines';
+import { Parameters, ServerTls, checkMinimum, checkServerTls, isReleaseAtLeast } from '../../engines';
 import {
   PostgresImage, PostgresInitdb, PostgresVersion, PostgresqlEngine, PostgresqlEngineProps, RELEASES, ResolvedExtension, amountOf, checkInitdb,
   checkParameters, resolveExtensions, tune, withExtensionParameters,
@@ -24,6 +24,8 @@ export interface Server {
 
 /** The user `postgres` in the operator's images. */
 export const POSTGRES_USER = 26;
+/** The first release of each major version for which the project has built a `-standard-trixie` image. */
+const FIRST_RELEASES: { [major: string]: string } = { 16: '16.10', 17: '17.6', 18: '18.0' };
 const MIN_MEMORY = Size.mebibytes(256);
 
 /** Parameters that the operator's webhook rejects. @see https://cloudnative-pg.io/docs/devel/postgresql_conf#fixed-parameters */
@@ -47,7 +49,7 @@ export function resolveServer(scope: Construct, { engine, imageName }: CloudNati
   const { memory, memoryRequest = memory, cpuLimit } = settings.resources;
   RELEASES.checkVersion(check, 'DatabaseEngine.postgresql()', version);
   const [image, extensions] = check.all(
-    () => imageOf(check, version, imageName),
+    () => imageName === undefined ? defaultImage(check, version) : imageOf(check, version, imageName),
     () => extensionsOf(check, props, settings.logins, imageName === undefined ? standardImage(version)._extensions(version) : undefined),
     () => checkServerParameters(check, given, version, settings),
     () => checkServerTls(check, tls),
@@ -78,7 +80,14 @@ function standardImage({ version, major }: PostgresVersion): PostgresImage {
   return PostgresImage.of({ image, user: POSTGRES_USER, programs: `/usr/lib/postgresql/${major}/bin`, extensions: ['pgaudit', 'vector'] });
 }
 
-function imageOf(check: Check, version: PostgresVersion, image = standardImage(version).options.image): string {
+function defaultImage(check: Check, version: PostgresVersion): string {
+  const { image } = standardImage(version).options;
+  const first = FIRST_RELEASES[version.major];
+  check.that(isReleaseAtLeast(version, first), `there is no image ${image}: use PostgreSQL ${first} or newer, or set imageName`);
+  return image;
+}
+
+function imageOf(check: Check, version: PostgresVersion, image: string): string {
   check.that(check.image('imageName', image)?.match(/^\d+/)?.[0] === version.major,
     `imageName must have a tag that begins with the major version ${version.major}, got ${quote(image)}: CloudNativePG reads the version from it, so use one such as '${version.version}-1'`);
   return image;

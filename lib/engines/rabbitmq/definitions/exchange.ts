@@ -1,5 +1,6 @@
+import { isReleaseAtLeast } from '../..';
 import { Check, quote } from '../../../core';
-import { RabbitmqVersion, isAtLeast } from '../version';
+import type { RabbitmqVersion } from '../version';
 import { checkArguments } from './arguments';
 import { checkUpstream } from './link';
 import { checkName, checkUnreservedName } from './names';
@@ -97,7 +98,7 @@ export function exchangeConfig({ name, exchangeType = RabbitmqExchangeType.DIREC
 
 /** Returns the plugins that provide the type of an exchange. */
 export function exchangePlugins({ exchangeType = RabbitmqExchangeType.DIRECT }: RabbitmqExchange, version: RabbitmqVersion): string[] {
-  if (exchangeType === RabbitmqExchangeType.MODULUS_HASH && !isAtLeast(version, '4.3')) {
+  if (exchangeType === RabbitmqExchangeType.MODULUS_HASH && !isReleaseAtLeast(version, '4.3')) {
     return ['rabbitmq_sharding'];
   }
   const plugin = PLUGINS[exchangeType];

@@ -1,5 +1,5 @@
+import { isReleaseAtLeast } from '../..';
 import { Check, quote } from '../../../core';
-import { isAtLeast } from '../version';
 import type { Server } from './server';
 
 interface Rule {
@@ -36,7 +36,7 @@ export function checkPolicyKeys(check: Check, prop: string, definition: object, 
   for (const [key, value] of Object.entries(definition)) {
     check.that(!key.startsWith('ha-'), `${prop} has ${quote(key)}, but RabbitMQ 4.0 removed mirrored queues: leave it out, quorum queues are replicated`);
     check.that(key !== 'max-priority', `${prop} has 'max-priority', which a policy can't set: use maxPriority of a queue`);
-    const [, rule] = RULES.find(([keys, { since = '4' }]) => keys.split(' ').includes(key) && isAtLeast(version, since)) ?? [];
+    const [, rule] = RULES.find(([keys, { since = '4' }]) => keys.split(' ').includes(key) && isReleaseAtLeast(version, since)) ?? [];
     if (rule !== undefined) {
       check.that(rule.accepts(value), () => `${prop}: ${key} must be ${rule.expected}, got ${quote(value)}: correct the value`);
     } else if (!hasCustomPlugins) {

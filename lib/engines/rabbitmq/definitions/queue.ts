@@ -1,6 +1,6 @@
 import type { Duration } from 'cdk8s';
+import { isReleaseAtLeast } from '../..';
 import { Check } from '../../../core';
-import { isAtLeast } from '../version';
 import { checkUpstream } from './link';
 import { checkName, checkUnreservedName } from './names';
 import type { Server } from './server';
@@ -145,7 +145,7 @@ function checkQueueArguments(check: Check, prop: string, { queueType, maxPriorit
   }
   check.integer(`${prop}.maxPriority`, maxPriority, 1, MAX_CLASSIC_PRIORITY);
   if (queueType !== RabbitmqQueueType.CLASSIC) {
-    check.that(isAtLeast(version, '4.3'),
+    check.that(isReleaseAtLeast(version, '4.3'),
       `${prop}.maxPriority is ${maxPriority}, but quorum queues of RabbitMQ ${version.series} have only two priorities: use 4.3 or newer, or RabbitmqQueueType.CLASSIC`);
     check.that(maxPriority <= MAX_QUORUM_PRIORITY,
       `${prop}.maxPriority is ${maxPriority}, but quorum queues have priorities up to ${MAX_QUORUM_PRIORITY}: lower it, or use RabbitmqQueueType.CLASSIC`);

@@ -20,7 +20,7 @@ api_get() {
   # shellcheck disable=SC2016 # expanded by the inner shell
   timeout 5 bash -c '
     exec 3<>"/dev/tcp/$0/15672" || exit
-    login=$(printf "administrator:%s" "$(<"$2")" | base64 --wrap=0)
+    login=$(printf "administrator:%s" "$(<"$2")" | base64 | tr -d "\n")
     printf "GET /api/%s HTTP/1.0\r\nAuthorization: Basic %s\r\n\r\n" "$1" "$login" >&3
     cat <&3
   ' "$1" "$2" $PASSWORDS/administrator 2>/dev/null
@@ -42,8 +42,8 @@ command_for() {
   return 0
 }
 
-# Flushes files to disk. Otherwise they can be missing or empty after a power failure.
-flush() { sync "$@" && sync "$DATA"; }
+# Flushes files to disk. Otherwise they can be missing or empty after a power failure. Without -d, uutils flushes all file systems of the node.
+flush() { sync -d "$@" && sync -d "$DATA"; }
 
 # write_cookie SOURCE TARGET. Erlang accepts at most 255 printable ASCII characters, so any other value is replaced with its digest.
 write_cookie() {

@@ -26,7 +26,7 @@ add_stream_replicas() {
 back_up_flags() {
   if [ -s "$flags" ] && ! cmp -s "$flags" $DATA/feature-flags; then
     # also flush the other files that the server wrote at startup. It syncs quorum queues itself
-    find $DATA/server -type f -not -path '*/quorum/*' -exec sync {} +
+    find $DATA/server -type f -not -path '*/quorum/*' -exec sync -d {} +
     cp "$flags" $DATA/feature-flags.new
     flush $DATA/feature-flags.new
     mv $DATA/feature-flags.new $DATA/feature-flags

@@ -6,6 +6,7 @@ export * from './endpoint-spec';
 export * from './engine';
 export * from './engine-programs';
 export * from './engine-spec';
+export * from './interpreter';
 export * from './module-conflicts';
 export * from './releases';
 export * from './reserved-names';

@@ -34,7 +34,7 @@ class ReconcileLoop(unittest.TestCase):
                 mock.patch.object(controller, 'decide', side_effect=steps), contextlib.redirect_stdout(io.StringIO()) as printed:
             runs = controller.Controller('want.json', 'ns', hooks.Engine('ns'))
             runs.pods.statefulset = {'metadata': {}, 'status': {}}
-            runs.observe = lambda want: {}
+            runs.observe = lambda want: {'pods': {}}
             runs.act = lambda want, step, argument: self.reject(step, rejected)
             for _ in steps:
                 runs.reconcile()
@@ -154,7 +154,8 @@ class CompleteLoop(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(io.StringIO()) as printed, \
                 mock.patch.object(controller.kube_api, 'call', self.kube), mock.patch.object(engine.patroni_api, 'call', self.patroni), \
                 mock.patch.object(controller, 'StatusReport', functools.partial(controller.StatusReport, call=self.kube)), \
-                mock.patch.object(engine.Engine, 'sql', lambda *_, **__: inside):
+                mock.patch.object(engine.Engine, 'sql', lambda *_, **__: inside), \
+                mock.patch.object(engine.Engine, 'lacking_in_image', return_value=[]):
             path = os.path.join(folder, 'want.json')
             with open(path, 'w') as file:
                 json.dump(self.WANT, file)

@@ -267,6 +267,6 @@ describe('a PostgreSQL member', () => {
   });
 
   test('the start program checks the data directory before it runs Patroni', () => {
-    expect(container.command).toEqual(['python3', '/etc/patroni/start.py', '/usr/pgsql-17/bin', '/var/lib/postgresql/pgdata', '/etc/patroni/patroni.yml']);
+    expect(container.command.slice(3)).toEqual(['python3', '/etc/patroni/start.py', '/usr/pgsql-17/bin', '/var/lib/postgresql/pgdata', '/etc/patroni/patroni.yml']);
   });
 });

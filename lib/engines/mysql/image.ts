@@ -1,4 +1,5 @@
 import { Size } from 'cdk8s';
+import { requireInImage } from '..';
 import { Check, copyOf } from '../../core';
 import { MysqlVersion, RELEASES } from './version';
 
@@ -74,10 +75,17 @@ const RUNNER = `import os, runpy, sys
 os.unlink(os.environ["RUNNER"])
 sys.argv = os.environ["PROGRAM"].split("\\n")
 sys.path.insert(0, os.path.dirname(sys.argv[0]))
-runpy.run_path(sys.argv[0], run_name="__main__")
+try:
+    runpy.run_path(sys.argv[0], run_name="__main__")
+except ModuleNotFoundError as error:
+    message = "the image lacks the Python module %s in mysqlsh: use another release of it" % error.name
+    with open("/dev/termination-log", "w") as log:
+        log.write(message)
+    sys.exit(message)
 `;
 
 const SHELL = [
+  requireInImage('mysqlsh', 'command -v mysqlsh'),
   'RUNNER=$(mktemp -p /dev/shm) && PROGRAM=$(printf "%s\\n" "$@") && export RUNNER PROGRAM MYSQLSH_USER_CONFIG_HOME=/dev/shm',
   `printf '%s' '${RUNNER}' > "$RUNNER" && exec mysqlsh --no-defaults --py --file="$RUNNER"`,
 ].join('\n');

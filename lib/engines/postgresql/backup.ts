@@ -5,6 +5,7 @@ import { AppSecret, PodField, Variable, script } from '../../config';
 import { Check, quote } from '../../core';
 import { CONFIG_PATH, PRODUCT } from './config';
 import { checkIdentifier } from './identifier';
+import { INTERPRETER } from './image';
 import { passwordKeys } from './system-users';
 
 interface BackupOptions {
@@ -67,7 +68,7 @@ export function withBackups({ backup, restoreFrom }: ClusterFacts, options: Back
 
 function job(program: string, { programs, passwords }: BackupOptions): BackupJobSpec {
   return {
-    command: ['python3', `/etc/backup-job/${program}`, programs],
+    command: [...INTERPRETER, `/etc/backup-job/${program}`, programs],
     programs: { ...programsIn(__dirname, 'backup/shared', 'backup/job'), 'psql.py': script(join(__dirname, 'programs', 'shared'), 'psql.py') },
     variables: secretVariables(passwords, passwordKeys(['SUPERUSER'])),
   };

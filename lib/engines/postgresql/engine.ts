@@ -16,7 +16,7 @@ import {
 } from './config';
 import { Declared, controllerSpec } from './controller';
 import { PostgresExtension, resolveExtensions, withExtensionParameters } from './extensions';
-import { PostgresImage } from './image';
+import { INTERPRETER, PostgresImage } from './image';
 import { PostgresInitdb, checkInitdb, initdbOptions } from './initdb';
 import { PostgresLogicalSlot, resolveSlots, slotParameters } from './logical-slots';
 import { MIN_PROCESS_MEMORY, defaultProcessMemory } from './memory-limit';
@@ -136,8 +136,8 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       user,
       // for initdb and peer authentication
       userName: SUPERUSER,
-      tools: { image, user },
-      command: ['python3', `${CONFIG_PATH}/start.py`, folder, PGDATA, `${CONFIG_PATH}/patroni.yml`],
+      tools: { image, user, interpreter: INTERPRETER },
+      command: [...INTERPRETER, `${CONFIG_PATH}/start.py`, folder, PGDATA, `${CONFIG_PATH}/patroni.yml`],
       env: { ...environment(cluster, passwords.name, processMemory), ...USER_NAMES },
       variables: {
         PATRONI_NAME: Variable.podField(PodField.NAME),
@@ -158,7 +158,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       liveness: LIVENESS,
       // the primary, or a replica within this lag of the position that the primary published in its last loop
       readiness: Probe.http(`/read-only?lag=${this.lag.toKibibytes()}kB`, { port: PATRONI_PORT }),
-      preStop: ['python3', `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
+      preStop: [...INTERPRETER, `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
       terminationGrace: Duration.seconds(HELD_SECONDS + STOP_SECONDS),
       rights: rights(cluster, passwords.name),
       clientUri: `postgresql://{username}:{password}@{host}:{port}/{database}${encrypted}`,
@@ -209,7 +209,9 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       check.instance('the image of PostgreSQL', image, PostgresImage, 'PostgresImage.of() or PostgresImage.percona()');
     }
     this.image._check(check, version);
-    return resolveExtensions(check, extensions, accounts.map(({ database }) => database!), this.image._extensions(version));
+    const resolved = resolveExtensions(check, extensions, accounts.map(({ database }) => database!), this.image._extensions(version));
+    this.image._checkRelease(check, resolved.map(({ name }) => name));
+    return resolved;
   }
 
   private configOptions(check: Check, cluster: ClusterFacts, { extensions, slots, initdb }: Declared): PatroniConfigOptions {

@@ -1,5 +1,7 @@
+import { checkedInterpreter } from '..';
 import { Check, copyOf } from '../../core';
 import { checkLibraryName } from './identifier';
+import { PERCONA_EXTENSIONS, checkInPercona } from './percona';
 import { PostgresVersion, RELEASES } from './version';
 
 /** The name and the layout of a PostgreSQL image. */
@@ -27,13 +29,13 @@ const CONTRIB = `amcheck autoinc bloom btree_gin btree_gist citext cube dblink d
   pg_visibility pg_walinspect pgcrypto pgrowlocks pgstattuple plpgsql postgres_fdw refint seg sslinfo tablefunc tcn tsm_system_rows tsm_system_time
   unaccent uuid-ossp xml2`.split(/\s+/);
 const CONTRIB_OF_MAJOR: { [major: string]: string[] } = { 16: ['adminpack', 'old_snapshot'], 17: [], 18: ['pg_logicalinspect'] };
-/** @see https://github.com/percona/percona-docker */
-const PERCONA_EXTENSIONS = ['pg_cron', 'pg_repack', 'pg_stat_monitor', 'pg_tde', 'pgaudit', 'set_user', 'vector'];
+/** Popular images that have no Patroni: the official image, and those of Bitnami and CloudNativePG. */
+const WITHOUT_PATRONI = /^((docker\.io\/)?((library\/)?postgres|bitnami(legacy)?\/postgresql)|ghcr\.io\/cloudnative-pg\/postgresql)[:@]/;
 
-/** An image with PostgreSQL, Patroni 4 (`patroni`, on the path) and Python 3 (`python3`). Its entry point isn't used. */
+/** An image with PostgreSQL, Patroni 4 (`patroni`, on the path) and Python 3.9 or newer (`python3`). Its entry point isn't used. */
 export class PostgresImage {
   /**
-   * Percona's distribution: PostgreSQL, Patroni, pgBackRest and common extensions.
+   * Percona's distribution: PostgreSQL, Patroni, pgBackRest and common extensions. It has Patroni since 16.10, 17.6 and 18.1.
    *
    * @see https://docs.percona.com/postgresql/17/docker.html
    */
@@ -69,6 +71,7 @@ export class PostgresImage {
     RELEASES.checkImageVersion(check, this.known, version);
     // the options of a known image follow from its version
     if (this.known !== undefined) {
+      checkInPercona(check, 'Patroni', this.known.version);
       return;
     }
     const { image, user, programs, extensions = [] } = check.props('the image of PostgreSQL', this.options, 'PostgresImageOptions');
@@ -76,6 +79,18 @@ export class PostgresImage {
     check.user('the user of the image', user);
     check.path('the folder of PostgreSQL\'s programs', programs);
     check.list('the extensions of the image', extensions, (prop, name) => checkLibraryName(check, prop, name));
+    if (WITHOUT_PATRONI.test(image)) {
+      check.warn(`the image '${image}' has no Patroni, so no member can start: leave the image out, or build one that adds Patroni`);
+    }
+  }
+
+  /**
+   * Checks that this release of a known image has the extensions, which `_extensions` lists for its major version.
+   *
+   * @internal
+   */
+  public _checkRelease(check: Check, extensions: string[]): void {
+    check.each([...new Set(extensions)], (name) => this.known && checkInPercona(check, name, this.known.version));
   }
 
   /**
@@ -87,3 +102,6 @@ export class PostgresImage {
     return this.options.extensions && [...this.options.extensions, ...CONTRIB, ...CONTRIB_OF_MAJOR[major]];
   }
 }
+
+/** The command that runs a Python program in a PostgreSQL image. The program and its arguments are appended. */
+export const INTERPRETER = checkedInterpreter('python3', 'python3 (3.9 or newer)', 'python3 -Sc "dict[str, str]"');

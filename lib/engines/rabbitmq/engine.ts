@@ -1,7 +1,8 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, Durability, EngineSpec, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames, checkServerTls, programsOf,
+  BuiltInEngine, ClusterFacts, Durability, EngineSpec, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
+  checkedInterpreter, programsOf,
 } from '..';
 import { FileSource, PodField, Variable } from '../../config';
 import { Check, quote } from '../../core';
@@ -172,7 +173,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
     return {
       image,
       user,
-      command: ['bash', `${CONFIG_PATH}/start.sh`],
+      command: [...checkedInterpreter('bash'), `${CONFIG_PATH}/start.sh`],
       env: { ...serverEnv(cluster.headlessHost), ...erlang.env },
       variables: {
         POD_NAME: Variable.podField(PodField.NAME),

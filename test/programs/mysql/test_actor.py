@@ -347,6 +347,7 @@ class SidecarStart(unittest.TestCase):
     def test_starts_its_threads_before_the_first_reconcile_loop(self):
         parts = entered(self, mock.patch.multiple(actor, **dict.fromkeys(
             ('ProbeServer', 'Maintenance', 'password_rotation', 'signal', 'kube_api', 'os', 'sys'), mock.DEFAULT)))
+        entered(self, mock.patch.object(actor.requirements, 'lacking', return_value=[]))
         with mock.patch.object(actor.Actor, 'reconcile', side_effect=SystemExit), self.assertRaises(SystemExit):
             actor.main()
         for thread in (parts['ProbeServer'], parts['Maintenance'], parts['password_rotation'].Rotation):

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from programs import LIB
+from programs import LIB, image_check
 
 FOLDER = os.path.join(LIB, 'engines', 'rabbitmq', 'programs', 'member')
 
@@ -24,27 +24,40 @@ class StartProgram(unittest.TestCase):
             with open(os.path.join(FOLDER, name)) as program:
                 text = program.read().replace('/etc/member-system', self.member)
                 text = text.replace('/etc/member', self.member).replace('=/data', '=' + self.data)
+                text = text.replace('/dev/termination-log', self.member + '/termination-log')
                 text = text.replace('=/run/rabbitmq', '=' + folder.name).replace('=/dev/shm', '=' + folder.name)
             self.write(name, text)
         self.write('administrator', '')
         self.write('cookie', '')
         self.write('members', '0')
-        self.write('epmd', '#!/bin/sh\n')
-        os.chmod(os.path.join(self.member, 'epmd'), 0o755)
+        for name in ('epmd', 'rabbitmq-server', 'rabbitmqctl', 'rabbitmq-upgrade'):
+            self.write(name, '#!/bin/sh\n')
+            os.chmod(os.path.join(self.member, name), 0o755)
 
     def write(self, name, text):
         with open(os.path.join(self.member, name), 'w') as file:
             file.write(text)
 
-    def exit_code_after(self, line, password=''):
+    def start(self, password=''):
         environment = dict(os.environ, PATH=self.member + ':' + os.environ['PATH'], HOSTNAME='shop-1', DOMAIN='shop-headless', COOKIE='',
                            ADMINISTRATOR_PASSWORD=password)
         started = subprocess.Popen(['bash', os.path.join(self.member, 'start.sh')], stdout=subprocess.PIPE, universal_newlines=True, env=environment)
         self.addCleanup(started.stdout.close)
         self.addCleanup(started.kill)
+        return started
+
+    def exit_code_after(self, line, password=''):
+        started = self.start(password)
         self.assertEqual(line + '\n', started.stdout.readline())
         started.send_signal(signal.SIGTERM)
         return started.wait(20)
+
+    def test_names_all_missing_programs_and_leaves_the_volume_untouched(self):
+        for name in ('rabbitmq-upgrade', 'rabbitmqctl'):
+            os.unlink(os.path.join(self.member, name))
+        self.assertEqual(1, self.start().wait(20))
+        self.assertEqual(image_check.message(['rabbitmqctl', 'rabbitmq-upgrade']) + '\n', pathlib.Path(self.member, 'termination-log').read_text())
+        self.assertEqual([], os.listdir(self.data))
 
     def test_exits_on_sigterm_while_it_looks_for_a_cluster(self):
         self.assertEqual(0, self.exit_code_after('the volume is empty: looking for a member to join'))

@@ -14,6 +14,7 @@ import time
 from typing import Any, List, Optional, Tuple
 
 import hooks
+import image_check
 import kube_api
 from declaration import declared, is_valid_password
 from log_once import LogOnce
@@ -57,6 +58,7 @@ class Controller:
         self.revision: Optional[str] = None
         self.evict_after = 0.0
         self.backups: Any = None
+        self.lacking_in_image: Optional[List[str]] = None
         self.failed_step: Optional[hooks.Step] = None
         # the digest, the time of the next attempt, and the message
         self.provision_failure: Tuple[Optional[str], float, Optional[str]] = (None, 0, None)
@@ -69,7 +71,7 @@ class Controller:
         self.volumes.reconcile(want)
         problems = self.reconcile_secrets(want)
         seen = self.observe(want)
-        problems = self.system_secret.remember(problems, self.pods)
+        problems = self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
@@ -86,6 +88,14 @@ class Controller:
         if previous not in (None, self.revision):
             self.evict_after = time.monotonic() + NEW_REVISION_SECONDS
         return time.monotonic() < self.evict_after
+
+    def image_problems(self, want: dict, seen: dict) -> List[hooks.Problem]:
+        """An update replaces the controller first, so its own image shows the problem before a member stops for it."""
+        if self.lacking_in_image is None:
+            self.lacking_in_image = self.engine.lacking_in_image(want)
+        of_pods = [pod.get('image_problem') for pod in seen['pods'].values() if not pod['outdated']]
+        messages = filter(None, [image_check.message(self.lacking_in_image), *of_pods])
+        return [hooks.Problem('ImageIncomplete', message, holds_rollout=True) for message in sorted(set(messages))]
 
     def postponed_changes(self, want: dict, seen: dict) -> List[hooks.Problem]:
         """Clients that already have a new password are rejected until it is provisioned."""

@@ -1,6 +1,7 @@
 """Observes, evicts and deletes the pods of the members, for all engines."""
 import urllib.parse
 
+import image_check
 import kube_api
 from approval import APPROVED
 from objects import find
@@ -81,11 +82,13 @@ def pod_state(pod, revision):
     metadata = pod['metadata']
     conditions = {condition['type']: condition for condition in pod.get('status', {}).get('conditions', [])}
     scheduled = conditions.get('PodScheduled', {})
+    containers = [one for kind in ('initContainerStatuses', 'containerStatuses') for one in pod.get('status', {}).get(kind, [])]
     return {
         'uid': metadata.get('uid'), 'outdated': metadata['labels'].get('controller-revision-hash') != revision,
         'ready': conditions.get('Ready', {}).get('status') == 'True',
         'leaving': 'deletionTimestamp' in metadata, 'finalizers': metadata.get('finalizers', []),
-        'stuck': next(filter(None, map(start_failure, pod.get('status', {}).get('containerStatuses', []))), None),
+        'stuck': next(filter(None, map(start_failure, containers)), None),
+        'image_problem': next(filter(None, map(image_check.reported_by, containers)), None),
         'last_exit': next(filter(None, map(termination_message, pod.get('status', {}).get('containerStatuses', []))), None),
         'node': pod.get('spec', {}).get('nodeName'),
         # for reports only: the wording depends on the version of the scheduler
@@ -100,6 +103,8 @@ def termination_message(container: dict) -> str:
 
 def start_failure(container):
     """Returns why a container doesn't start, with its last termination message, or None. For reports only."""
+    if image_check.reported_by(container):
+        return 'its image is incomplete'  # the controller reports the details once for all pods
     waiting = container.get('state', {}).get('waiting', {})
     if waiting.get('reason') in (None, *STARTING):
         return None

@@ -44,6 +44,10 @@ class Engine:
     def __init__(self, namespace: str) -> None:
         self.namespace = namespace
 
+    def lacking_in_image(self, want: dict) -> List[str]:
+        """Returns what members need and the controller's image lacks, if they share it. Then no member is replaced. Called once."""
+        return []
+
     def observe(self, want: dict, pods: dict) -> dict:
         """Returns the engine's part of `seen`. `pods` is the state of the pods (pods.py).
 

@@ -9,6 +9,7 @@ import decision
 import group
 import provisioning
 import reports
+import requirements
 import sql
 from bootstrap_marker import Marker
 from declaration import hosts, provisionable
@@ -38,6 +39,9 @@ class Engine(decision.Decisions):
         # the UIDs of pods that haven't applied a changed password yet, and the names of those that rejected the last login
         self.unchanged: set[str] = set()
         self.denying: set[str] = set()
+
+    def lacking_in_image(self, want: dict) -> list[str]:
+        return requirements.lacking()
 
     def observe(self, want: dict, pods: dict) -> dict:
         self.want = want

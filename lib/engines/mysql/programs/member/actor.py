@@ -9,10 +9,12 @@ from concurrent.futures import ThreadPoolExecutor
 import accounts
 import group
 import healing
+import image_check
 import kube_api
 import metrics
 import password_rotation
 import peers
+import requirements
 import restore_request
 import roles
 import settings
@@ -254,6 +256,8 @@ def recent(sample):
 def main():
     # process 1 has no default handler for SIGTERM
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    # the kubelet starts the server only after this sidecar
+    image_check.exit_if(requirements.lacking())
     actor = Actor(os.environ['HOSTNAME'], kube_api.read('namespace'))
     ProbeServer(actor.readiness, actor.metrics).start()
     Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status)).start()

@@ -17,6 +17,7 @@ import patroni_api
 import patroni_state
 import provisioning
 import psql
+import requirements
 import settings
 import slot_copies
 import wal
@@ -75,6 +76,9 @@ class Engine(Decisions):
         self.copied, self.copy_until = [], 0.0
         self.archivers = Archivers(self.json)
         self.log = LogOnce()
+
+    def lacking_in_image(self, want: dict) -> list[str]:
+        return requirements.lacking(os.path.dirname(want['psql']), uses_backups=want['archives'] or want.get('standby') is not None)
 
     def observe(self, want, pods):
         self.want, self.leaving = want, sorted(set(pods) - set(want['members']))

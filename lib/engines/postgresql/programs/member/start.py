@@ -18,9 +18,11 @@ import shutil
 import sys
 from pathlib import Path
 
+import image_check
 import memory_limit
 import parameter_trial
 import password_rotation
+import requirements
 import role_label
 import runtime_config
 import signals
@@ -141,6 +143,8 @@ def run_patroni(programs: str, folder: str) -> int:
 def main():
     signals.catch()
     programs, folder, config = sys.argv[1:]
+    if not os.path.exists(STARTED):
+        image_check.exit_if(requirements.lacking(programs, uses_backups=Path(config).with_name('repository.py').exists()))
     volume_lock.hold(folder + LOCK)
     if os.path.exists(STARTED):
         unlabel()

@@ -9,6 +9,7 @@ The management API adds and deletes replicas of quorum queues. Streams need a CL
 import hooks
 import settings
 from approval import request
+from diagnosis import unreachable
 from scale_down import ordinal
 
 HOLD, DRAIN, SHED, LEAVE, RETURN, END = 'hold', 'drain', 'shed', 'leave', 'return', 'end'
@@ -21,8 +22,8 @@ class Decisions(hooks.Engine):
         return seen['orders'] is not None
 
     def heal(self, want, seen):
-        unreachable = [name for name in want['members'] if seen['members'].get(name) is None]
-        return 'wait', 'the management API is unavailable%s' % (': no response from %s' % ', '.join(unreachable) if unreachable else '')
+        silent = [name for name in want['members'] if seen['members'].get(name) is None]
+        return 'wait', 'the management API is unavailable' + (': ' + unreachable(silent, seen) if silent else '')
 
     def healthy(self, member):
         return member is not None and member['serves']

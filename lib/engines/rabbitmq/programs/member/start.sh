@@ -16,6 +16,7 @@ POLL_SECONDS=1
 REASON_LINES=3
 # The Erlang VM allocates memory for the whole open files limit, which is very high on some nodes.
 MAX_OPEN_FILES=65536
+PROGRAMS='rabbitmq-server rabbitmqctl rabbitmq-upgrade epmd base64 cmp find flock grep sha256sum sync timeout'
 name=$HOSTNAME
 cluster=${name%-*}
 
@@ -68,8 +69,19 @@ use_password() {
   if is_valid "$1" "$HOME/$1.next" || [ ! -e "$PASSWORDS/$1" ]; then cp "$HOME/$1.next" "$PASSWORDS/$1"; fi
 }
 
+# Ends the container before the volume is touched, with the sentence of image_check.py.
+check_image() {
+  local program lacking=
+  for program in $PROGRAMS; do command -v "$program" > /dev/null || lacking+=", $program"; done
+  [ -n "$lacking" ] || return 0
+  echo "the image lacks ${lacking#, }: use the default image, or add this to yours" | tee /dev/termination-log
+  exit 1
+}
+
 # PID 1 ignores signals without a handler, and a trap runs only after the current command, so no command here may block for long.
 trap 'exit 0' TERM INT
+
+check_image
 
 # Before any wait, during which the Secret could change.
 mkdir -p $HOME/conf.d
@@ -87,10 +99,10 @@ mkdir -p $HOME/conf.d
 # it exits. A waiting pod creates a marker, which ends the preStop hook of the old pod. The lock is world-writable, because the user ID can change.
 (umask 0; : >> $DATA/lock)
 exec 9>> $DATA/lock
-if ! flock --nonblock 9; then
+if ! flock -n 9; then
   echo 'the previous pod is still running: waiting for it to stop'
   touch $AWAITED
-  until flock --timeout $POLL_SECONDS 9; do :; done
+  until flock -n 9; do sleep $POLL_SECONDS; done
 fi
 rm -f $AWAITED
 
@@ -118,4 +130,6 @@ if [ "$limit" = unlimited ] || [ "$limit" -gt $MAX_OPEN_FILES ]; then ulimit -n 
 choose_settings
 bash /etc/member/passwords.sh &
 bash /etc/member/maintenance.sh "$flags" &
+# with this variable of the official image, the Erlang VM would become process 1, which reaps no orphans and can't be signalled from its container
+unset RUNNING_UNDER_SYSTEMD
 exec rabbitmq-server 2> >(report_boot_failure)

@@ -1,0 +1,31 @@
+import type { Check } from '../../core';
+import type { PostgresVersion } from './version';
+
+/**
+ * The first minor release whose image may have a part, and the first that is known to have it. They differ if the part joined the Dockerfile after
+ * a release was published, because Percona rebuilds only some tags.
+ */
+type Since = readonly [possibly: number, certainly: number];
+
+/** The parts that not every image has, by major version. @see https://github.com/percona/percona-docker */
+const SINCE = new Map<string, { readonly [major: string]: Since }>([
+  // pgBackRest came with it
+  ['Patroni', { 16: [9, 10], 17: [5, 6], 18: [1, 1] }],
+  ['pg_cron', { 16: [13, 14], 17: [9, 10], 18: [3, 4] }],
+  ['pg_tde', { 16: [16, Infinity] }],
+]);
+
+/** The extensions of the newest images. */
+export const PERCONA_EXTENSIONS = ['pg_cron', 'pg_repack', 'pg_stat_monitor', 'pg_tde', 'pgaudit', 'set_user', 'vector'];
+
+/** Refuses a release whose image lacks Patroni or an extension, and warns if it may lack it. */
+export function checkInPercona(check: Check, part: string, { version, major }: PostgresVersion): void {
+  const minor = Number(version.split('.')[1]);
+  const [possibly, certainly] = SINCE.get(part)?.[major] ?? [0, 0];
+  const release = certainly === Infinity ? 'a newer major version' : `${major}.${certainly} or newer`;
+  const hint = `use ${release}, or PostgresImage.of() with an image that has it`;
+  check.that(minor >= possibly, `Percona's image of PostgreSQL ${version} has no ${part}: ${hint}`);
+  if (minor < certainly) {
+    check.warn(`Percona's image of PostgreSQL ${version} may have no ${part}: ${hint}`);
+  }
+}

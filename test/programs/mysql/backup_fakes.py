@@ -13,7 +13,7 @@ class MemoryStore:
     def list(self, prefix=''):
         return sorted(key for key in self.objects if key.startswith(prefix))
 
-    def upload(self, key, content):
+    def upload(self, key, content, size=0, folder=None):
         self.objects[key] = b''.join(content)
 
     def download(self, key):

@@ -153,5 +153,9 @@ class DataDirectory(BackupTest):
         data_directory.unpack(self.repository.open(self.repository.names('backups/')[0]), data)
         self.assertEqual(kept, {str(path.relative_to(data)): path.read_bytes() for path in data.rglob('*') if path.is_file()})
 
+    def test_announces_its_exact_size(self):
+        data = self.folder({'shop/%s.ibd' % ('t' * 200): bytes(513), 'empty': b'', 'auto.cnf': b'x', 'a': bytes(512)})
+        self.assertEqual(sum(map(len, data_directory.pack(data))), data_directory.packed_size(data))
+
     def test_rejects_entries_outside_of_it(self):
         self.assertRaisesRegex(OSError, 'outside', data_directory.unpack, io.BytesIO(tarfile.TarInfo('../outside').tobuf()), self.folder() / 'data')

@@ -1,16 +1,26 @@
 """A path in an S3 bucket, for engines whose backup tool has no client of its own. All failures raise OSError."""
 import contextlib
+import itertools
 import json
-from typing import Any, BinaryIO, Iterable, Iterator, List
+import tempfile
+from typing import Any, BinaryIO, Iterable, Iterator, List, Optional, Tuple
 from xml.sax.saxutils import escape
 
 import encryption
 from byte_streams import MEBIBYTE, chunks, reader
-from s3_client import Rejected, S3Client, parse
+from s3_client import Body, Rejected, S3Client, parse
 
+# The smallest part of an upload, and the range of a download.
 PART_BYTES = 8 * MEBIBYTE
-# S3 accepts 10,000 parts. Parts double in size after each of these groups, so that a stream of unknown length fits.
-PARTS_OF_ONE_SIZE = 1000
+# A larger part is buffered in a temporary file.
+MEMORY_PART_BYTES = 32 * MEBIBYTE
+# https://docs.aws.amazon.com/AmazonS3/latest/userguide/qfacts.html
+MAX_PARTS, MAX_PART_BYTES = 10_000, 5 << 30
+# Cloudflare R2 requires parts of one size, except the last. A stream of the announced size takes at most PLANNED_PARTS,
+# so it can be a fifth longer before its parts grow: compression and encryption can add to it.
+PLANNED_PARTS, EQUAL_PARTS = 7500, 9000
+# After EQUAL_PARTS, the size doubles for each group of this many, so that other stores accept a much longer stream.
+GROWING_PARTS = 100
 CONFIG = '/etc/backup/config.json'
 OWNER = 'owner.json'
 PARTIAL_CONTENT, PRECONDITION_FAILED, EMPTY_RANGE, NOT_IMPLEMENTED = 206, 412, 416, 501
@@ -74,8 +84,12 @@ class Store:
             raise PathInUse('the path %s/%s is in use by another cluster, or by an earlier bootstrap of this one: back up to another path' % (
                 self.config['bucket'], self.prefix))
 
-    def upload(self, key: str, source: Iterable[bytes]) -> int:
-        """Stores a stream, encrypted if there is a passphrase, and returns the stored size. Stores nothing if `source` raises."""
+    def upload(self, key: str, source: Iterable[bytes], size: int = 0, folder: Optional[str] = None) -> int:
+        """Stores a stream, encrypted if there is a passphrase, and returns the stored size.
+
+        Stores nothing if `source` raises. `size` is the most that `source` is expected to yield: give it if that can be
+        more than 70 GiB. `folder` has space for one part, and defaults to the temporary folder.
+        """
         passphrases = self.passphrases()
         file = reader(encryption.encrypt(source, passphrases[0]) if passphrases else source)
         key, first = self.prefix + key, file.read(PART_BYTES)
@@ -83,20 +97,20 @@ class Store:
             self.client.request('PUT', key, body=first)
             return len(first)
         upload = {'uploadId': parse(self.client.request('POST', key, {'uploads': ''})).findtext('{*}UploadId')}
+        rest = reader(itertools.chain([first], chunks(file)))
         try:
-            return self.upload_parts(key, upload, first, file)
+            return self.upload_parts(key, upload, split(rest, size, folder))
         except BaseException:
             with contextlib.suppress(OSError):
                 self.client.request('DELETE', key, upload)
             raise
 
-    def upload_parts(self, key: str, upload: dict, part: bytes, rest: BinaryIO) -> int:
+    def upload_parts(self, key: str, upload: dict, bodies: Iterable[Tuple[Body, int]]) -> int:
         parts, size = [], 0
-        while part:
-            number, size = len(parts) + 1, size + len(part)
-            etag = self.client.request('PUT', key, {**upload, 'partNumber': number}, part).headers['ETag']
+        for number, (body, length) in enumerate(bodies, 1):
+            size += length
+            etag = self.client.request('PUT', key, {**upload, 'partNumber': number}, body).headers['ETag']
             parts.append('<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>' % (number, escape(etag)))
-            part = rest.read(PART_BYTES << (number // PARTS_OF_ONE_SIZE))
         self.client.request('POST', key, upload, ('<CompleteMultipartUpload>%s</CompleteMultipartUpload>' % ''.join(parts)).encode())
         return size
 
@@ -135,6 +149,32 @@ class Store:
         if not lines:
             raise OSError('the passphrase of the backups is empty')
         return lines
+
+
+def part_sizes(size: int) -> Iterator[int]:
+    """Yields the size of each part that a stream with this announced size may have."""
+    equal = PART_BYTES * max(1, -(-size // (PLANNED_PARTS * PART_BYTES)))
+    for index in range(MAX_PARTS):
+        yield min(equal << max(0, (index - EQUAL_PARTS) // GROWING_PARTS + 1), MAX_PART_BYTES)
+
+
+def split(file: BinaryIO, size: int, folder: Optional[str]) -> Iterator[Tuple[Body, int]]:
+    """Yields each part with its length. A part is valid until the next one is read."""
+    for limit in part_sizes(size):
+        if limit <= MEMORY_PART_BYTES:
+            part = file.read(limit)
+            if not part:
+                return
+            yield part, len(part)
+            continue
+        with tempfile.TemporaryFile(dir=folder) as buffer:
+            while buffer.write(file.read(min(MEBIBYTE, limit - buffer.tell()))):
+                pass
+            if not buffer.tell():
+                return
+            yield buffer, buffer.tell()
+    if file.read(1):
+        raise OSError('the upload doesn\'t fit into %d parts: its size was given as %d bytes' % (MAX_PARTS, size))
 
 
 def configured(prop: str, **options: Any) -> Store:

@@ -1,19 +1,27 @@
 """Signed requests to an S3 bucket. https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html"""
+import base64
 import hashlib
 import hmac
 import http.client
 import os
 import ssl
 import time
-from typing import Dict, NamedTuple, Optional
+from typing import BinaryIO, Dict, Iterator, NamedTuple, Optional, Union
 from urllib.parse import quote, urlsplit
 from xml.etree import ElementTree
 
+from byte_streams import chunks
 from retries import retry
 
 RETRY_SECONDS = 2
 # Error codes that are temporary, although their status is 4xx.
 TEMPORARY_CODES = ('RequestTimeout', 'ConditionalRequestConflict')
+# The CAs of the image: on Oracle Linux and RHEL, on Debian and Ubuntu, on Alpine, and on SUSE.
+CA_BUNDLES = ('/etc/pki/tls/cert.pem', '/etc/ssl/certs/ca-certificates.crt', '/etc/ssl/cert.pem',
+              '/etc/ssl/ca-bundle.pem')
+
+# A file is sent from its beginning, without being loaded into memory.
+Body = Union[bytes, BinaryIO]
 
 
 class Unavailable(OSError):
@@ -39,23 +47,27 @@ class S3Client:
         self.tls = url.scheme == 'https'
         self.host, self.root = (url.netloc, '/' + config['bucket']) if config.get('pathStyle') else (config['bucket'] + '.' + url.netloc, '')
 
-    def request(self, method: str, key: str, query: Optional[dict] = None, body: bytes = b'', headers: Optional[dict] = None) -> Response:
+    def request(self, method: str, key: str, query: Optional[dict] = None, body: Body = b'',
+                headers: Optional[dict] = None) -> Response:
         """Retries temporary failures. Raises Unavailable or Rejected."""
         path = quote(self.root + '/' + key if key else self.root or '/')
         encoded = '&'.join('%s=%s' % (name, quote(str(value), safe='')) for name, value in sorted((query or {}).items()))
         return retry(lambda: checked(method, path, self.send(method, path, encoded, body, headers or {})),
                      attempts=self.attempts, seconds=RETRY_SECONDS, errors=Unavailable)
 
-    def send(self, method: str, path: str, query: str, body: bytes, headers: Dict[str, str]) -> Response:
+    def send(self, method: str, path: str, query: str, body: Body, headers: Dict[str, str]) -> Response:
         keys = self.credentials()
-        headers = {**headers, 'host': self.host, 'x-amz-content-sha256': hashlib.sha256(body).hexdigest(),
+        headers = {**headers, 'host': self.host, **content_headers(method, body),
                    'x-amz-date': time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}
         if 'session-token' in keys:
             headers['x-amz-security-token'] = keys['session-token']
         headers['authorization'] = authorization(method, path, query, headers, self.config['region'], keys)
+        if body:
+            # not signed, because proxies may change it. Without it, the body would be sent in chunks, which S3 rejects.
+            headers['content-length'] = str(len(body) if isinstance(body, bytes) else body.seek(0, os.SEEK_END))
         connection = self.connect()
         try:
-            connection.request(method, path + ('?' + query if query else ''), body or None, headers)
+            connection.request(method, path + ('?' + query if query else ''), pieces(body) if body else None, headers)
             response = connection.getresponse()
             return Response(response.status, response.headers, response.read())
         except (OSError, http.client.HTTPException) as error:
@@ -66,9 +78,7 @@ class S3Client:
     def connect(self) -> http.client.HTTPConnection:
         if not self.tls:
             return http.client.HTTPConnection(self.host, timeout=self.timeout)
-        context = ssl.create_default_context(cafile=self.config.get('caFile'))
-        # Python 3.13 requires extensions that many private CAs lack
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        context = tls_context(self.config.get('caFile'))
         return http.client.HTTPSConnection(self.host, timeout=self.timeout, context=context)
 
     def credentials(self) -> Dict[str, str]:
@@ -80,6 +90,43 @@ class S3Client:
                 with open(path) as file:
                     keys[name] = ''.join(file.read().split())
         return keys
+
+
+def tls_context(ca_file: Optional[str]) -> ssl.SSLContext:
+    """Trusts only `ca_file`, or else the CAs of the image."""
+    try:
+        context = ssl.create_default_context(cafile=ca_file)
+    except OSError as error:
+        raise OSError('can\'t load the CA of the store from %s: %s' % (ca_file, error)) from None
+    if not ca_file and not context.cert_store_stats()['x509']:
+        # a bundled OpenSSL, such as that of mysqlsh, looks for them where the machine that built it had them
+        for bundle in filter(os.path.isfile, CA_BUNDLES):
+            context.load_verify_locations(bundle)
+            break
+    # Python 3.13 requires extensions that many private CAs lack
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
+
+
+def pieces(body: Body) -> Iterator[bytes]:
+    if isinstance(body, bytes):
+        yield body
+    else:
+        body.seek(0)
+        yield from chunks(body)
+
+
+def content_headers(method: str, body: Body) -> Dict[str, str]:
+    """A bucket with Object Lock rejects every upload without Content-MD5, although the signature has a SHA-256."""
+    # hashlib.md5() fails in FIPS mode, and doesn't accept this argument in Python 3.8
+    sha256, md5 = hashlib.sha256(), hashlib.new('md5', usedforsecurity=False)  # novermin
+    for piece in pieces(body):
+        sha256.update(piece)
+        md5.update(piece)
+    headers = {'x-amz-content-sha256': sha256.hexdigest()}
+    if body or method == 'PUT':
+        headers['content-md5'] = base64.b64encode(md5.digest()).decode()
+    return headers
 
 
 def authorization(method: str, path: str, query: str, headers: Dict[str, str], region: str, keys: Dict[str, str]) -> str:

@@ -9,21 +9,32 @@ from byte_streams import chunks
 
 # The identity of a server, and files that it creates again.
 SKIPPED = ('auto.cnf', '*.pem', '#innodb_temp', '#clone', 'relay.*', 'relay-*')
+END = bytes(2 * tarfile.BLOCKSIZE)
 
 
-def pack(data: Path) -> Iterator[bytes]:
+def entries(data: Path) -> Iterator[tarfile.TarInfo]:
     for path in sorted(data.rglob('*')):
         name = path.relative_to(data)
         if any(map(Path(name.parts[0]).match, SKIPPED)) and name.suffix != '.ibd':
             continue
         entry = tarfile.TarInfo(str(name))
         entry.type, entry.mode, entry.size = (tarfile.DIRTYPE, 0o750, 0) if path.is_dir() else (tarfile.REGTYPE, 0o640, path.stat().st_size)
+        yield entry
+
+
+def pack(data: Path) -> Iterator[bytes]:
+    for entry in entries(data):
         yield entry.tobuf()
         if entry.isfile():
-            with open(path, 'rb') as file:
+            with open(data / entry.name, 'rb') as file:
                 yield from chunks(file)
             yield bytes(-entry.size % tarfile.BLOCKSIZE)
-    yield bytes(2 * tarfile.BLOCKSIZE)
+    yield END
+
+
+def packed_size(data: Path) -> int:
+    """Returns the length of the stream that `pack` yields."""
+    return len(END) + sum(len(entry.tobuf()) + entry.size + -entry.size % tarfile.BLOCKSIZE for entry in entries(data))
 
 
 def unpack(source: BinaryIO, data: Path) -> None:

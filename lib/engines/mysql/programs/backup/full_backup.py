@@ -44,7 +44,8 @@ def back_up() -> str:
         for channel in server.rows('select channel_name from mysql.slave_master_info'):
             server.rows('reset replica all for channel ' + sql.quoted(channel))
     size = repository.add(BACKUPS + time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(finished)), data_directory.pack(DATA),
-                          {'gtids': executed, 'finished': finished, 'options': options})
+                          {'gtids': executed, 'finished': finished, 'options': options},
+                          data_directory.packed_size(DATA), str(DATA.parent))
     backups = repository.backups()
     expired = retention.expired({backup['name']: backup['finished'] for backup in backups},
                                 config['backup'].get('retentionDays'), config['backup']['retentionCount'])

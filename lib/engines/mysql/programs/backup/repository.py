@@ -10,7 +10,7 @@ import gzip
 import json
 import secrets
 import zlib
-from typing import BinaryIO, Iterable, Iterator, cast
+from typing import BinaryIO, Iterable, Iterator, Optional, cast
 
 import gtids
 import kube_api
@@ -53,12 +53,16 @@ class Repository:
         """Returns the full backups, the oldest first."""
         return [self.describe(name) for name in self.names(BACKUPS)]
 
-    def add(self, name: str, content: Iterable[bytes], description: dict) -> int:
-        """Returns the stored size. A random suffix keeps two writers, such as an old and a new primary, from mixing their objects."""
+    def add(self, name: str, content: Iterable[bytes], description: dict, size: int = 0,
+            folder: Optional[str] = None) -> int:
+        """Returns the stored size. A random suffix keeps two writers, such as an old and a new primary, from mixing their objects.
+
+        `size` and `folder` are those of `Store.upload`.
+        """
         name += '-' + secrets.token_hex(4)
-        size = self.store.upload(name + '.gz', compressed(content))
+        stored = self.store.upload(name + '.gz', compressed(content), size, folder)
         self.store.put_json(name + '.json', description)
-        return size
+        return stored
 
     def open(self, name: str) -> BinaryIO:
         return cast(BinaryIO, gzip.GzipFile(fileobj=reader(self.store.download(name + '.gz')), mode='rb'))

@@ -6,7 +6,7 @@ import { Connection } from '../network';
 import { Account, ResolvedAccount } from '../workload';
 import type { BackupLocation } from './backup-facts';
 import { BackupStore } from './backup-store';
-import { StoreAddress, awsDomain } from './store-address';
+import { StoreAddress, stsHosts } from './store-address';
 import type { ObjectStoreProps } from './store-props';
 
 /** The mount path of the configuration and the keys, in all pods that use a store. */
@@ -29,6 +29,16 @@ interface StorePath {
 }
 
 const KEYS: { [type: string]: string[] } = { s3: ['access-key-id', 'secret-access-key'], gcs: ['key.json'], azure: ['account-key'] };
+const IDENTITY_ANNOTATIONS: { [type: string]: string } = {
+  s3: 'eks.amazonaws.com/role-arn',
+  gcs: 'iam.gke.io/gcp-service-account',
+  azure: 'azure.workload.identity/client-id',
+};
+/** The token services of Azure's national clouds, by the domain of their storage. */
+const AZURE_LOGINS = Object.entries({
+  '.core.chinacloudapi.cn': 'login.chinacloudapi.cn',
+  '.core.usgovcloudapi.net': 'login.microsoftonline.us',
+});
 /** Needs no quoting in URLs, INI files and commands. */
 const PATH = /^\w[\w.-]*(\/\w[\w.-]*)*$/;
 /** Prefix and path together leave half of the 1024 bytes of an object's key to the engine. */
@@ -42,7 +52,7 @@ export function resolveAccess(scope: Construct, prop: string, { store, path, pas
   check.instance(at, store, BackupStore, 'a factory such as BackupStore.s3()');
   const { props, props: { prefix, credentials, ca }, address } = store._objectStore(check, at);
   const [identity, connection, ...sources] = check.all(
-    () => identityOf(check, at, props),
+    () => identityOf(check, at, props, address),
     () => connectionTo(check, at, props, address),
     () => project(scope, `${at}.credentials`, credentials, KEYS[address.type], folder),
     () => project(scope, `${at}.ca`, ca, ['ca.crt'], folder),
@@ -87,7 +97,9 @@ function project(scope: Construct, prop: string, secret: AppSecret | undefined, 
   return [{ secret: { name: secret.name, items: keys.map((key) => ({ key, path: `${folder}/${key}` })), optional: true } }];
 }
 
-function identityOf(check: Check, prop: string, { account, credentials }: ObjectStoreProps): ResolvedAccount | undefined {
+function identityOf(
+  check: Check, prop: string, { account, credentials }: ObjectStoreProps, { type }: StoreAddress,
+): ResolvedAccount | undefined {
   check.that((account === undefined) !== (credentials === undefined),
     `${prop} needs either credentials or an account, got ${account === undefined ? 'neither' : 'both'}: give one of them`);
   if (account === undefined) {
@@ -97,7 +109,18 @@ function identityOf(check: Check, prop: string, { account, credentials }: Object
   const identity = account._resolve(check, `${prop}.account`);
   check.that(identity.existingName === undefined && identity.permissions.length === 0,
     `${prop}.account must be only a cloud identity, got an existing ServiceAccount or rights: use one such as Account.aws(), without rights`);
+  const types = storeTypesOf(identity);
+  if (types.length > 0 && !types.includes(type)) {
+    check.warn(`${prop}.account is an identity for BackupStore.${types[0]}(), and gives no access to `
+      + `BackupStore.${type}(): use an identity of the store's cloud, or credentials`);
+  }
   return identity;
+}
+
+/** Returns the types of the stores in the clouds of an identity. EKS Pod Identity has an agent, and no annotation. */
+function storeTypesOf({ annotations, agents }: ResolvedAccount): string[] {
+  const types = Object.keys(IDENTITY_ANNOTATIONS).filter((type) => IDENTITY_ANNOTATIONS[type] in annotations);
+  return types.length === 0 && agents !== undefined ? ['s3'] : types;
 }
 
 function connectionTo(check: Check, prop: string, { cidrs, pods, podPort, ca }: ObjectStoreProps, address: StoreAddress): Connection {
@@ -111,12 +134,15 @@ function connectionTo(check: Check, prop: string, { cidrs, pods, podPort, ca }: 
 }
 
 /** Returns the hosts at which pods exchange a key or the token of their identity for access to the store. */
-function tokenHosts({ type, region }: StoreAddress, identity?: ResolvedAccount): string[] {
+function tokenHosts({ type, region, host }: StoreAddress, identity?: ResolvedAccount): string[] {
   if (identity === undefined) {
     return type === 'gcs' ? ['oauth2.googleapis.com'] : [];
   }
   if (identity.agents !== undefined || type === 'gcs') {
     return [];
   }
-  return type === 's3' ? ['sts.amazonaws.com', `sts.${awsDomain(region!)}`] : ['login.microsoftonline.com'];
+  if (type === 's3') {
+    return stsHosts(region!);
+  }
+  return [AZURE_LOGINS.find(([domain]) => host.endsWith(domain))?.[1] ?? 'login.microsoftonline.com'];
 }

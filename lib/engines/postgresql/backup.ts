@@ -24,6 +24,11 @@ export function checkBackups(check: Check, { backup, restoreFrom }: ClusterFacts
   for (const [prop, facts] of Object.entries({ backup, restoreFrom })) {
     check.that(facts?.location.type !== BackupStoreType.AZURE || facts.location.credentialsFolder !== undefined,
       `${prop}.store: PostgreSQL's backups don't support Azure Workload Identity: give credentials instead of an account`);
+    const location = facts?.location;
+    if (location?.type === BackupStoreType.S3 && !location.pathStyle && location.bucket.includes('.')) {
+      check.warn(`${prop}.store: pgBackRest refuses the bucket ${quote(location.bucket)} in a host name, because it `
+        + 'has a dot: leave pathStyle out');
+    }
   }
   const { targetType, target = '' } = restoreFrom ?? {};
   check.that(targetType !== RecoveryTargetType.TRANSACTION || /^[1-9]\d{0,18}$/.test(target),

@@ -26,6 +26,14 @@ describe('backups of PostgreSQL', () => {
     expect(template({ backup: { store }, restoreFrom: { ...source, standby: true } })).toEqual(template({ backup: { store, path: 'new' }, restoreFrom: source }));
   });
 
+  test('warn of a bucket with a dot in a host name', () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation();
+    const bucket = { bucket: 'acme.backups', region: 'eu-central-1', credentials, cidrs: ['192.0.2.0/24'] };
+    [undefined, false].forEach((pathStyle) => files({ backup: { store: BackupStore.s3({ ...bucket, pathStyle }) } }));
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('pgBackRest refuses the bucket \'acme.backups\'')]]);
+    warn.mockRestore();
+  });
+
   test.each<[string, Props]>([
     ['archive_command is set by backup', { backup: { store }, engine: postgresql({ archive_command: 'true' }) }],
     ['must be a transaction ID of PostgreSQL', { restoreFrom: { ...source, target: RecoveryTarget.transaction('0x10') } }],

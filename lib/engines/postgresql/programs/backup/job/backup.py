@@ -11,7 +11,7 @@ import backup_certificate
 import backup_job
 import psql
 import retention
-from repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_name
+from repository import CONFIG, DATA, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
 
 TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
 # An arbitrary key of an advisory lock.
@@ -77,10 +77,15 @@ def host_options(hosts: list[str]) -> list[str]:
 
 
 def expire(repository: Repository, backups: list[dict], rules: dict) -> None:
-    """pgBackRest retains by count or by days, not by both, so both are converted to a count."""
-    full = {backup['label']: backup['timestamp']['stop'] for backup in backups if backup['type'] == 'full'}
-    kept = len(full) - len(retention.expired(full, rules.get('retentionDays'), rules['retentionCount']))
-    repository.run('expire', '--repo1-retention-full=%d' % kept)
+    """pgBackRest retains by count or by days, not by both, so both are converted to a count.
+
+    A backup with invalid page checksums doesn't count: a full backup expires only if intact ones satisfy the rules.
+    """
+    full = [backup for backup in backups if backup['type'] == 'full']
+    intact = {backup['label']: backup['timestamp']['stop'] for backup in full if not is_flagged(backup)}
+    kept = [backup for backup in full if backup['label'] not in retention.expired(
+        {**intact, backup['label']: backup['timestamp']['stop']}, rules.get('retentionDays'), rules['retentionCount'])]
+    repository.run('expire', '--repo1-retention-full=%d' % len(kept), *accepting(kept[0]))
 
 
 def back_up(programs: str) -> str:
@@ -99,7 +104,7 @@ def back_up(programs: str) -> str:
                        *(['--backup-standby=y'] if replicas else []), *host_options(sources))
         backups = repository.info()['backup']
         last = backups[-1]
-        if last.get('error'):
+        if is_flagged(last):
             raise OSError('the backup %s has pages with invalid checksums: no older backup was deleted' % last['label'])
         expire(repository, backups, config()['backup'])
     return '%s from %s: %.0f MiB of data, %.1f MiB stored, %d s' % (

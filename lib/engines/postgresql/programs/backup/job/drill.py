@@ -1,4 +1,4 @@
-"""Restores the newest backup, replays the whole archive, and verifies the result. The argument is the directory of PostgreSQL's programs."""
+"""Restores the newest intact backup, replays the whole archive, and verifies the result. The argument is the directory of PostgreSQL's programs."""
 import subprocess
 import sys
 import time
@@ -6,7 +6,7 @@ import time
 import backup_job
 import recovery
 from backup import find_primary
-from repository import Repository, config, stanza_name
+from repository import Repository, config, is_flagged, stanza_name
 
 FOLDER = '/scratch/pgdata'
 # The heartbeat and archive_timeout take a minute each.
@@ -19,13 +19,23 @@ def verify(*command: str) -> None:
         raise OSError('the restored data fails the verification: ' + ' '.join((done.stderr + done.stdout).split()))
 
 
+def choose_backup(backups: list[dict]) -> tuple[dict, str]:
+    """Returns the backup that a restore would start with, and a note for the summary if that isn't the newest."""
+    intact = [backup for backup in backups if not is_flagged(backup)]
+    if not intact:
+        raise OSError('all backups have pages with invalid checksums: repair the data, and take a full backup')
+    newest = backups[-1]
+    return intact[-1], '; skipped %s, which has invalid page checksums' % newest['label'] if is_flagged(newest) else ''
+
+
 def drill(programs: str) -> str:
     # the backups of another cluster at the same path would prove nothing
     _, cluster = find_primary(programs + '/psql', config()['hosts'])
     repository = Repository('backup', stanza_name(cluster['system'], cluster['restore']))
     repository.check_owner()
-    began, label = time.time(), repository.info()['backup'][-1]['label']
-    recovery.restore_files(repository, FOLDER, '--set=' + label)
+    began = time.time()
+    backup, note = choose_backup(repository.info()['backup'])
+    recovery.restore_files(repository, FOLDER, backup)
     with recovery.recovered(repository, programs, FOLDER, {}) as query:
         seconds = time.time() - began
         age = max(0, began - float(query('select extract(epoch from at) from cdk8s_patterns.heartbeat')))
@@ -37,7 +47,7 @@ def drill(programs: str) -> str:
         has_checksums = query('show data_checksums') == 'on'
     if has_checksums:
         verify(programs + '/pg_checksums', '--check', FOLDER)
-    return 'restored %s in %d s, with a heartbeat from %d s before the drill' % (label, seconds, age)
+    return 'restored %s in %d s, with a heartbeat from %d s before the drill%s' % (backup['label'], seconds, age, note)
 
 
 if __name__ == '__main__':

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Callable, Iterator
 
 import psql
-from repository import Repository
+from repository import Repository, accepting
 
 SOCKET = '/tmp'
 # The copy must have no effects outside: no clients, no archiving, and no workers, which run subscriptions and jobs.
@@ -21,15 +21,22 @@ SETTINGS = {
 }
 # Replay needs these as on the source.
 INHERITED = ('shared_preload_libraries', 'max_prepared_transactions', 'max_replication_slots', 'min_wal_size', 'max_wal_size')
+# PostgreSQL's messages for a target that the WAL after a backup doesn't have.
+NOT_REACHED = 'recovery ended before configured recovery target|recovery stop point is before consistent recovery point'
 
 Query = Callable[[str], str]
 
 
-def restore_files(repository: Repository, folder: str, *options: str) -> None:
+class Unreachable(OSError):
+    """The archive doesn't lead from this backup to the target, so another attempt would fail too."""
+
+
+def restore_files(repository: Repository, folder: str, backup: dict, *options: str) -> None:
     """`folder` is scratch space. The source's ALTER SYSTEM settings are discarded, with the recovery settings that pgBackRest adds to them."""
     shutil.rmtree(folder, ignore_errors=True)
     os.mkdir(folder, 0o700)
-    repository.run('restore', '--pg1-path=' + folder, '--process-max=2', *options)
+    repository.run('restore', '--pg1-path=' + folder, '--process-max=2', '--set=' + backup['label'],
+                   *accepting(backup), *options)
     Path(folder, 'postgresql.auto.conf').write_text('')
 
 
@@ -52,8 +59,10 @@ def recovered(repository: Repository, programs: str, folder: str, target: dict[s
     try:
         while server_status(folder) != 'ready':
             if server.poll() is not None:
-                print(log.read_text(errors='replace'), flush=True)
-                raise OSError('the recovery failed: ' + '; '.join(re.findall(r'(?:FATAL|PANIC):  (.*)', log.read_text(errors='replace'))[:2]))
+                text = log.read_text(errors='replace')
+                print(text, flush=True)
+                reason = '; '.join(re.findall(r'(?:FATAL|PANIC):  (.*)', text)[:2])
+                raise (Unreachable if re.search(NOT_REACHED, reason) else OSError)('the recovery failed: ' + reason)
             time.sleep(0.5)
         if not target:
             check_complete(last_archived, last_history(folder).read_text(), int(query('select bytes_per_wal_segment from pg_control_init()')))
@@ -73,8 +82,8 @@ def check_complete(last_archived: str, history: str, segment_size: int) -> None:
     high, low = (int(part, 16) for part in position.split('/'))
     ended = '%08X%08X%08X' % (int(timeline), high, low // segment_size)
     if ended < last_archived:
-        raise OSError('the WAL archive has a gap: the recovery ended at %s, and the archive continues to %s: take a new backup, or restore to a '
-                      'time before the gap' % (ended, last_archived))
+        raise Unreachable('the WAL archive has a gap: the recovery ended at %s, and the archive continues to %s: '
+                          'take a new backup, or restore to a time before the gap' % (ended, last_archived))
 
 
 def server_status(folder: str) -> str:

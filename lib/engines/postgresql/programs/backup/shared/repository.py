@@ -1,24 +1,64 @@
 """Runs pgBackRest on a path of an object store. Keys are read at each use, so they rotate without a restart."""
+import functools
 import hashlib
 import json
 import os
 import re
 import subprocess
 from pathlib import Path
+from typing import Any, Optional
 
 CONFIG = Path('/etc/backup/config.json')
 DATA = '/var/lib/postgresql/pgdata'
 # A file in the data directory with a random value for each restore. It distinguishes a clone from its source, which has the same system identifier.
 RESTORE_ID = 'restore-id'
+# The folder of the files that `ca_file` writes.
+BUNDLES = '/tmp'
 OPTIONS = {
     'log-level-file': 'off', 'log-level-console': 'off', 'log-level-stderr': 'warn', 'lock-path': '/tmp/pgbackrest', 'spool-path': '/tmp/pgbackrest',
     'compress-type': 'zst', 'repo1-bundle': 'y', 'archive-mode-check': 'n', 'io-timeout': '30',
     'pg1-path': DATA, 'pg1-socket-path': '/run/postgresql', 'pg1-user': 'postgres',
 }
+# The releases of pgBackRest that introduced these options.
+STS_HOST_SINCE, CHECKSUM_PAGE_ERROR_SINCE = (2, 59), (2, 60)
+# The same for endpoints without TLS, EKS Pod Identity, and buckets with dots.
+MORE_STORES_SINCE = (2, 58)
+# The domains of the AWS partitions other than the commercial one, by the prefix of their regions (store-address.ts).
+AWS_PARTITIONS = {
+    'cn-': 'amazonaws.com.cn', 'us-gov-': 'amazonaws.com', 'eusc-': 'amazonaws.eu', 'us-iso-': 'c2s.ic.gov',
+    'us-isob-': 'sc2s.sgov.gov', 'eu-isoe-': 'cloud.adc-e.uk', 'us-isof-': 'csp.hci.ic.gov',
+}
+AWS_REGION = r'[a-z]+(-[a-z]+)+-\d+'
 
 
 def config() -> dict:
     return json.loads(CONFIG.read_bytes())
+
+
+@functools.lru_cache()
+def version() -> tuple[int, int]:
+    """Returns the major and minor version of the image's pgBackRest."""
+    output = subprocess.run(['pgbackrest', 'version'], capture_output=True, encoding='utf-8', errors='replace').stdout
+    found = re.search(r'pgBackRest (\d+)\.(\d+)', output)
+    if not found:
+        raise OSError('pgbackrest doesn\'t report its version')
+    return int(found[1]), int(found[2])
+
+
+def require(since: tuple[int, int], feature: str) -> None:
+    if version() < since:
+        raise OSError('%s needs pgBackRest %d.%d, and the image has %d.%d: use a newer image'
+                      % (feature, *since, *version()))
+
+
+def is_flagged(backup: dict) -> bool:
+    """Whether a backup has pages with invalid checksums, also in a file that it shares with an earlier backup."""
+    return bool(backup.get('error'))
+
+
+def accepting(backup: dict) -> list[str]:
+    """Returns the options with which `restore` and `expire` accept this backup, even if it is flagged."""
+    return ['--no-checksum-page-error'] if is_flagged(backup) and version() >= CHECKSUM_PAGE_ERROR_SINCE else []
 
 
 def stanza_name(system: str, restore_id: str) -> str:
@@ -48,8 +88,12 @@ class Repository:
             raise OSError(error_message(done))
         return done.stdout
 
+    def query(self, *arguments: str) -> Any:
+        """pgBackRest warns of an unknown PGBACKREST_ variable in its output, before it applies the log levels."""
+        return json.loads(re.sub(r'(?m)^.*P00 +WARN: environment .*\n', '', self.run(*arguments, '--output=json')))
+
     def stanzas(self) -> list[str]:
-        return sorted(set(json.loads(self.run('repo-ls', '--output=json', 'archive'))) - {'.'})
+        return sorted(set(self.query('repo-ls', 'archive')) - {'.'})
 
     def check_owner(self) -> None:
         stanzas = self.stanzas()
@@ -67,7 +111,7 @@ class Repository:
 
     def info(self) -> dict:
         """Returns the backups, the oldest first, and the range of the archive. Raises OSError if there is no backup."""
-        [info] = json.loads(self.run('info', '--output=json'))
+        [info] = self.query('info')
         if not info['backup']:
             reason = info['repo'][0]['status']['message'].splitlines()[0]
             raise OSError('no backup can be read at %s (%s): check the path and the passphrase' % (self.location['path'], reason))
@@ -81,8 +125,7 @@ def error_message(done: subprocess.CompletedProcess) -> str:
 
 
 def store_options(location: dict) -> dict:
-    options = {'type': location['type'], 'path': '/' + location['path'], 'storage-port': str(location['port']),
-               'storage-ca-file': location.get('caFile')}
+    options = {'type': location['type'], 'path': '/' + location['path'], 'storage-ca-file': ca_file(location)}
     if 'passphraseFile' in location:
         # pgBackRest can't change a passphrase, so of several lines the oldest one counts
         passphrase = Path(location['passphraseFile']).read_text(encoding='utf-8').strip('\r\n').split('\n')[-1]
@@ -90,20 +133,62 @@ def store_options(location: dict) -> dict:
     return {**options, **{'%s-%s' % (location['type'], name): value for name, value in provider_options(location).items()}}
 
 
+def ca_file(location: dict) -> Optional[str]:
+    """pgBackRest verifies STS and Google's token service with the store's CA file, so it needs the image's CAs."""
+    has_keys = 'credentialsFolder' in location
+    calls_token_service = {'gcs': has_keys, 's3': not has_keys and not has_pod_identity()}.get(location['type'])
+    if 'caFile' not in location or not calls_token_service:
+        return location.get('caFile')
+    import ssl  # slow to load, and this program runs for each WAL file
+    files = filter(None, (location['caFile'], ssl.get_default_verify_paths().cafile))
+    content = b'\n'.join(Path(file).read_bytes() for file in files)
+    bundle = Path(BUNDLES, 'store-ca-%s.pem' % hashlib.sha256(content).hexdigest()[:16])
+    if not bundle.exists():
+        new = bundle.with_suffix('.%d' % os.getpid())
+        new.write_bytes(content)
+        new.replace(bundle)
+    return str(bundle)
+
+
+def endpoint(location: dict, host: str) -> str:
+    """Includes the port, because pgBackRest ignores `storage-port` for Google Cloud Storage."""
+    if not location['tls']:
+        require(MORE_STORES_SINCE, 'an endpoint without TLS')
+    return '%s%s:%d' % ('' if location['tls'] else 'http://', '[%s]' % host if ':' in host else host, location['port'])
+
+
 def provider_options(location: dict) -> dict:
     folder, host = location.get('credentialsFolder'), location['host']
-    scheme = '' if location['tls'] else 'http://'
 
     def key(name: str) -> str:
         return Path(folder, name).read_text().strip()
 
     if location['type'] == 'gcs':
-        return {'bucket': location['bucket'], 'endpoint': scheme + host, **({'key': folder + '/key.json'} if folder else {'key-type': 'auto'})}
+        return {'bucket': location['bucket'], 'endpoint': endpoint(location, host),
+                **({'key': folder + '/key.json'} if folder else {'key-type': 'auto'})}
     if location['type'] == 'azure':
         domain = host.removeprefix(location['storageAccount'] + '.')
-        return {'account': location['storageAccount'], 'container': location['bucket'], 'key': key('account-key'), 'endpoint': scheme + domain,
-                'uri-style': 'path' if domain == host else 'host'}
-    identity = {'key-type': 'pod-id' if 'AWS_CONTAINER_CREDENTIALS_FULL_URI' in os.environ else 'web-id'}
-    return {'bucket': location['bucket'], 'endpoint': scheme + host, 'region': location['region'],
-            'uri-style': 'path' if location['pathStyle'] else 'host',
-            **({'key': key('access-key-id'), 'key-secret': key('secret-access-key')} if folder else identity)}
+        return {'account': location['storageAccount'], 'container': location['bucket'], 'key': key('account-key'),
+                'endpoint': endpoint(location, domain), 'uri-style': 'path' if domain == host else 'host'}
+    if '.' in location['bucket']:
+        require(MORE_STORES_SINCE, 'a bucket with a dot in its name')
+    keys = {'key': key('access-key-id'), 'key-secret': key('secret-access-key')} if folder else None
+    return {'bucket': location['bucket'], 'endpoint': endpoint(location, host), 'region': location['region'],
+            'uri-style': 'path' if location['pathStyle'] else 'host', **(keys or aws_identity(location['region']))}
+
+
+def has_pod_identity() -> bool:
+    return 'AWS_CONTAINER_CREDENTIALS_FULL_URI' in os.environ
+
+
+def aws_identity(region: str) -> dict:
+    """Without `sts-host`, pgBackRest calls the global STS, which serves only the commercial partition."""
+    if has_pod_identity():
+        require(MORE_STORES_SINCE, 'EKS Pod Identity')
+        return {'key-type': 'pod-id'}
+    domain = next((domain for prefix, domain in AWS_PARTITIONS.items() if region.startswith(prefix)), None)
+    if domain:
+        require(STS_HOST_SINCE, 'IRSA in the region ' + region)
+    if not re.fullmatch(AWS_REGION, region) or version() < STS_HOST_SINCE:
+        return {'key-type': 'web-id'}
+    return {'key-type': 'web-id', 'sts-host': 'sts.%s.%s' % (region, domain or 'amazonaws.com')}

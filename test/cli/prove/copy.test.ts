@@ -1,5 +1,5 @@
 import { Chart } from 'cdk8s';
-import { Account, AppSecret, Credentials, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ServerTls } from '../../../lib';
+import { Account, BackupStore, AppSecret, Credentials, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ServerTls } from '../../../lib';
 import { containersOf, podTemplateOf } from '../../../lib/objects';
 import { aStore } from '../../backup/given';
 import { aBroker, aChart, aDatabase, aWebApp, objectsOf, postgresql, rabbitmq } from '../../given';
@@ -51,7 +51,8 @@ describe.each<[string, (chart: Chart, props: object) => unknown]>([
 });
 
 describe('the copy', () => {
-  const store = aStore({ credentials: undefined, account: Account.gcp('precious@my-project.iam.gserviceaccount.com') });
+  const account = Account.gcp('precious@my-project.iam.gserviceaccount.com');
+  const store = BackupStore.gcs({ bucket: 'backups', cidrs: ['203.0.113.0/24'], account });
 
   test.each<[string, object]>([
     ['cloud identity', { backup: { store } }],

@@ -1,7 +1,7 @@
 import { isReady } from '../../lib/cli/prove/members';
 import { CommandResult, RunOptions, run } from '../../lib/cli/prove/process';
 import { Condition, Waiting } from '../../lib/cli/prove/waiting';
-import { IMAGES } from './engines/images';
+import { IMAGES, POSTGRES_VERSION } from './engines/images';
 
 export { isReady, run };
 export type { CommandResult, RunOptions };
@@ -52,11 +52,11 @@ export async function kubectl(args: string[], options: RunOptions = {}): Promise
   return result.stdout;
 }
 
-/** The image of PostgreSQL 17 on the nodes. It replaces each minor release that a manifest names, also those of earlier versions of the library. */
-const POSTGRES = IMAGES.postgresql;
+/** All minor releases of the PostgreSQL under test, also those of earlier versions of the library. One image replaces them. */
+const POSTGRES = new RegExp(`docker\\.io/percona/percona-distribution-postgresql:${POSTGRES_VERSION.major}\\.\\d+`, 'g');
 
 export const apply = (yaml: string, ...args: string[]): Promise<string> =>
-  kubectl(['apply', '-f', '-', ...args], { input: yaml.replace(/docker\.io\/percona\/percona-distribution-postgresql:17\.\d+/g, POSTGRES) });
+  kubectl(['apply', '-f', '-', ...args], { input: yaml.replace(POSTGRES, IMAGES.postgresql) });
 
 /** Runs a command in a container. */
 export const exec = (pod: string, command: string[], options: RunOptions & { container?: string; namespace?: string } = {}): Promise<string> =>

@@ -1,13 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { blocksOf } from '../markdown';
 import { NAMESPACE, run } from './cluster';
 
 /** Returns the `sh` blocks below a second-level heading of a page in docs. */
 export function documentedCommands(page: string, heading: string): string[] {
-  const sections = readFileSync(join(__dirname, '../../docs', page), 'utf8').split(/^## /m);
-  const section = sections.find((text) => text.toLowerCase().startsWith(`${heading.toLowerCase()}\n`)) ?? '';
-  return [...section.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block]) => block);
+  return blocksOf(`docs/${page}`, heading, 'sh');
 }
 
 /** Runs blocks as one script in a folder with `files`, with kubectl in the app's namespace. Returns the output, or throws at the first failure. */

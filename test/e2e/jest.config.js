@@ -7,9 +7,10 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 // the scenarios for every engine, those of the engine, and those of apps, which use the shop with PostgreSQL
 const FOLDERS = ['.', ENGINE, ...(ENGINE === 'postgresql' ? ['app'] : [])];
 // the scenarios in these folders deploy their own apps
-const OWN_APPS = ['updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'traefik'];
+const OWN_APPS = ['updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'traefik', 'readme'];
 // they, `mutation` and `operations` run only when they are named on the command line
-const APART = ['mutation', 'operations', ...OWN_APPS].find((folder) => process.argv.slice(2).some((argument) => argument.includes(folder)));
+const ARGUMENTS = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
+const APART = ['mutation', 'operations', ...OWN_APPS].find((folder) => ARGUMENTS.some((argument) => argument.includes(folder)));
 const FILES = APART ? [`${APART}/*`] : process.env.E2E === 'smoke' ? SMOKE.map((n) => `${n}-*`) : ['*'];
 
 // over websockets, kubectl may discard the first output of a command ("Unknown stream id 1, discarding message")
@@ -21,7 +22,7 @@ module.exports = {
   testMatch: FOLDERS.flatMap((folder) => FILES.map((name) => `<rootDir>/${folder === '.' ? '' : `${folder}/`}${name}.test.ts`)),
   // `npm run typecheck` checks the types
   transform: { '^.+\\.ts$': ['ts-jest', { tsconfig: { ...compilerOptions, isolatedModules: true } }] },
-  globalSetup: APART === 'updates' ? '<rootDir>/updates/set-up.ts' : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/set-up.ts',
+  globalSetup: ['updates', 'readme'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/set-up.ts',
   globalTeardown: '<rootDir>/tear-down.ts',
   // the files share one app
   maxWorkers: 1,

@@ -31,6 +31,8 @@ export interface PodOptions {
   readonly user?: number;
   /** The Secret with credentials to mount. */
   readonly credentials?: string;
+  /** The claim to mount at /claim. */
+  readonly claim?: string;
   readonly image?: string;
   /** CPU request. */
   readonly cpu?: string;
@@ -62,7 +64,7 @@ function affinity({ node, notOnNode }: PodOptions): object | undefined {
 }
 
 function manifest(name: string, command: string[], options: PodOptions): object {
-  const { namespace = NAMESPACE, env = {}, labels = {}, credentials, image = LOAD_IMAGE, user = USER } = options;
+  const { namespace = NAMESPACE, env = {}, labels = {}, credentials, claim, image = LOAD_IMAGE, user = USER } = options;
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -85,11 +87,13 @@ function manifest(name: string, command: string[], options: PodOptions): object 
         volumeMounts: [
           { name: 'programs', mountPath: '/load', readOnly: true },
           ...(credentials ? [{ name: 'credentials', mountPath: '/credentials', readOnly: true }] : []),
+          ...(claim ? [{ name: 'claim', mountPath: '/claim', readOnly: true }] : []),
         ],
       }],
       volumes: [
         { name: 'programs', configMap: { name: CONFIG_MAP } },
         ...(credentials ? [{ name: 'credentials', secret: { secretName: credentials } }] : []),
+        ...(claim ? [{ name: 'claim', persistentVolumeClaim: { claimName: claim } }] : []),
       ],
     },
   };

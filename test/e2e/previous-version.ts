@@ -8,7 +8,9 @@ import { KubeObject, NAMESPACE, list } from './cluster';
 const ROOT = join(__dirname, '../..');
 const MOST_BYTES = 64 * 1024 * 1024;
 /** The first release had only PostgreSQL. */
-const RELEASES = (process.env.E2E_ENGINE ?? 'postgresql') === 'postgresql' ? ['d211080', '447f567'] : ['447f567'];
+const RELEASES = (process.env.E2E_ENGINE ?? 'postgresql') === 'postgresql' ? ['d211080', '447f567', '15708ba'] : ['447f567', '15708ba'];
+/** These releases can't start on the official image of MySQL: they need one whose mysqlsh works without `--no-defaults`. */
+const MYSQL_IMAGE = process.env.E2E_BEFORE_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7.2';
 
 /** The git refs to upgrade from. */
 export const PREVIOUS = process.env.E2E_BEFORE?.split(',') ?? RELEASES;
@@ -21,8 +23,9 @@ export function synthPrevious(ref: string): string {
     symlinkSync(join(ROOT, 'node_modules'), join(tree, 'node_modules'));
     const app = existsSync(join(tree, 'test/e2e/engine.ts')) ? 'require("./test/e2e/engine").engine' : 'require("./test/e2e/shop-under-test")';
     const synth = ['-r', 'ts-node/register', '-e', `process.stdout.write(${app}.synth({}))`];
+    const env = { ...process.env, E2E_MYSQL_IMAGE: MYSQL_IMAGE };
     // the first release knows no other namespace
-    return execFileSync('node', synth, { cwd: tree, encoding: 'utf8', maxBuffer: MOST_BYTES })
+    return execFileSync('node', synth, { cwd: tree, env, encoding: 'utf8', maxBuffer: MOST_BYTES })
       .replace(/namespace: shop$/gm, `namespace: ${NAMESPACE}`).replace(/\.shop\.svc/g, `.${NAMESPACE}.svc`);
   } finally {
     rmSync(tree, { recursive: true, force: true });

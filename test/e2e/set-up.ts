@@ -2,6 +2,7 @@ import { start } from './start-app';
 import { createNamespaces, find, kubectl, printDiagnostics } from './cluster';
 import { engine } from './engine';
 import { POWER_CLASS } from './power-failure';
+import { pullImages } from './pull-images';
 import { SHARED_CLASS } from './volumes';
 
 /** Starts the app once for all files. With E2E_KEEP, an existing one is reused. */
@@ -10,7 +11,10 @@ export default async function setUp(): Promise<void> {
   if (await find(`storageclass/${POWER_CLASS}`)) process.env.E2E_CAN_CUT_POWER = 'yes';
   if (await find(`storageclass/${SHARED_CLASS}`)) process.env.E2E_HAS_SHARED_CLASS = 'yes';
   const kept = process.env.E2E_KEEP && await find(`statefulset/${engine.cluster}`);
-  if (!kept) await createNamespaces();
+  if (!kept) {
+    await createNamespaces();
+    await pullImages(engine.synth({}));
+  }
   try {
     const seconds = await start();
     if (!kept) process.env.E2E_UP_SECONDS = String(seconds);

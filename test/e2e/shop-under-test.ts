@@ -1,9 +1,10 @@
 import { App, Size } from 'cdk8s';
 import { Shop } from '../../apps/shop/shop';
-import { Database, Durability, HostSpread, ImagePullPolicy, Peer, PostgresVersion, StorageClass } from '../../lib';
+import { Database, Durability, HostSpread, ImagePullPolicy, Peer, StorageClass } from '../../lib';
 import { transformManifests } from './transform';
 import { NAMESPACE } from './cluster';
 import type { AppOptions } from './engine-under-test';
+import { POSTGRES_VERSION } from './engines/images';
 import { LOAD_LABELS } from './load';
 
 /**
@@ -19,8 +20,6 @@ export interface ShopOptions extends AppOptions {
   readonly durability?: Durability;
   /** Whether members need nodes of their own. */
   readonly hostSpread?: HostSpread;
-  /** Major version of the database. */
-  readonly postgres?: '17' | '18';
   /** Adds constructs to the shop. */
   readonly extra?: (shop: Shop) => void;
 }
@@ -46,7 +45,7 @@ export function synth(options: ShopOptions): string {
     storageClass: options.storageClass === undefined ? undefined : StorageClass.existing(options.storageClass),
     memory: Size.mebibytes(options.memoryMi ?? 1024),
     parameters: options.parameters,
-    postgres: options.postgres === '18' ? PostgresVersion.V18 : PostgresVersion.V17,
+    postgres: POSTGRES_VERSION,
   });
   shop.orders.networkPolicy.allowFrom(LOAD, [5432]);
   shop.api.networkPolicy.allowFrom(LOAD, [8080]);

@@ -1,6 +1,25 @@
-/** The images of the engines on the nodes of a test cluster. */
+import { MysqlImage, MysqlVersion, PostgresImage, PostgresVersion, RabbitmqImage, RabbitmqVersion } from '../../../lib';
+
+const { E2E_ENGINE = 'postgresql', E2E_SERIES, E2E_POSTGRES_IMAGE, E2E_MYSQL_IMAGE, E2E_RABBITMQ_IMAGE } = process.env;
+
+/** The constant of a version class that E2E_SERIES names, if this is the engine under test: `V8_4` for `8.4`. */
+function versionOf<Version>(engine: string, constants: object, fallback: Version): Version {
+  if (engine !== E2E_ENGINE || !E2E_SERIES) return fallback;
+  const found = (constants as Record<string, Version>)[`V${E2E_SERIES.replace('.', '_')}`];
+  if (found === undefined) throw new Error(`E2E_SERIES must be a supported series of ${engine}, got '${E2E_SERIES}'`);
+  return found;
+}
+
+export const POSTGRES_VERSION = versionOf('postgresql', PostgresVersion, PostgresVersion.V17);
+export const MYSQL_VERSION = versionOf('mysql', MysqlVersion, MysqlVersion.V9_7);
+export const RABBITMQ_VERSION = versionOf('rabbitmq', RabbitmqVersion, RabbitmqVersion.V4_3);
+
+export const MYSQL_IMAGE = E2E_MYSQL_IMAGE ? MysqlImage.of({ image: E2E_MYSQL_IMAGE }) : MysqlImage.official(MYSQL_VERSION);
+export const RABBITMQ_IMAGE = E2E_RABBITMQ_IMAGE ? RabbitmqImage.of({ image: E2E_RABBITMQ_IMAGE }) : RabbitmqImage.official(RABBITMQ_VERSION);
+
+/** The images of the engines: those that users get by default, unless a variable names another. */
 export const IMAGES: Record<string, string> = {
-  postgresql: process.env.E2E_POSTGRES_IMAGE ?? 'docker.io/percona/percona-distribution-postgresql:17.12',
-  mysql: process.env.E2E_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7',
-  rabbitmq: process.env.E2E_RABBITMQ_IMAGE ?? 'docker.io/library/rabbitmq:4.3-management',
+  postgresql: E2E_POSTGRES_IMAGE ?? PostgresImage.percona(POSTGRES_VERSION).options.image,
+  mysql: MYSQL_IMAGE.options.image,
+  rabbitmq: RABBITMQ_IMAGE.options.image,
 };

@@ -1,6 +1,6 @@
 import { exec, find, sleep, waitFor } from '../cluster';
+import { IMAGES } from '../engines/images';
 import { LOAD_LABELS, startPod, stopPod } from '../load';
-import { IMAGE } from './blog-under-test';
 import { asOwner } from './members';
 
 const POD = 'e2e-binlog';
@@ -13,7 +13,7 @@ const READ = `PATH=$PATH:/usr/libexec/mysqlsh MYSQL_PWD=$(cat /credentials/passw
 export class BinlogConsumer {
   static async start(credentials: string, table: string): Promise<BinlogConsumer> {
     await waitFor(`the Secret ${credentials}`, 120, () => find(`secret/${credentials}`));
-    await startPod(POD, ['sleep', 'infinity'], { image: IMAGE.options.image, labels: LOAD_LABELS, credentials });
+    await startPod(POD, ['sleep', 'infinity'], { image: IMAGES.mysql, labels: LOAD_LABELS, credentials });
     return new BinlogConsumer(table, await asOwner("select replace(@@gtid_executed, '\\n', '')"));
   }
 

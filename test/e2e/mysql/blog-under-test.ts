@@ -1,12 +1,10 @@
 import { App, Size } from 'cdk8s';
 import { Blog } from '../../../apps/blog/blog';
-import {
-  AppSecret, Database, DatabaseEngine, HostSpread, MysqlImage, MysqlVersion, Peer, ReplicatedDatabaseProps, ServerTls, StorageClass,
-} from '../../../lib';
+import { AppSecret, Database, DatabaseEngine, HostSpread, Peer, ReplicatedDatabaseProps, ServerTls, StorageClass } from '../../../lib';
 import { transformManifests } from '../transform';
 import { NAMESPACE } from '../cluster';
 import type { AppOptions } from '../engine-under-test';
-import { IMAGES } from '../engines/images';
+import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
 import { LOAD_LABELS } from '../load';
 
 /** Options of the blog. */
@@ -21,8 +19,6 @@ export interface BlogOptions extends AppOptions, Pick<ReplicatedDatabaseProps, '
 
 /** The image of the blog, which has a MySQL client. */
 export const BLOG_IMAGE = 'ghcr.io/cdk8s-patterns/blog:1.0.0';
-/** The image on the nodes of a test cluster. */
-export const IMAGE = MysqlImage.of({ image: IMAGES.mysql });
 
 /** The manifests of the blog, and of its database. */
 export function synth(options: BlogOptions): string {
@@ -34,7 +30,7 @@ export function synth(options: BlogOptions): string {
     members,
     databases,
     database: {
-      engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7, image: IMAGE, parameters, lowerCaseTableNames, tls: certificates }),
+      engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters, lowerCaseTableNames, tls: certificates }),
       backup,
       restoreFrom,
     },

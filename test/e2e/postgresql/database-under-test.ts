@@ -1,7 +1,8 @@
 import { App, Chart, Size } from 'cdk8s';
-import { DatabaseEngine, HostSpread, Peer, PostgresVersion, PostgresqlEngineProps, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
+import { DatabaseEngine, HostSpread, Peer, PostgresqlEngineProps, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
 import { decoded, entries } from '../accounts';
 import { NAMESPACE, exec, get, list } from '../cluster';
+import { POSTGRES_VERSION } from '../engines/images';
 import { LOAD_LABELS, startPod } from '../load';
 
 /** A client pod with the programs of the members' image. */
@@ -11,7 +12,7 @@ export const TOOLS = 'e2e-tools';
 export function synthDatabase(engine: Partial<PostgresqlEngineProps>, props: Partial<ReplicatedDatabaseProps> = {}, name = 'orders'): string {
   const app = new App();
   new ReplicatedDatabase(new Chart(app, 'shop', { namespace: NAMESPACE }), name, {
-    engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, ...engine }),
+    engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, ...engine }),
     databases: [{ name: 'orders' }],
     storage: { size: Size.gibibytes(10) },
     resources: { memory: Size.gibibytes(1) },

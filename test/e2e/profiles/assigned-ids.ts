@@ -1,9 +1,7 @@
 import { Size } from 'cdk8s';
-import {
-  BrokerEngine, ClusterProfile, DatabaseEngine, MessageBroker, MysqlImage, MysqlVersion, OneOffJob, PostgresVersion, RabbitmqImage, RabbitmqVersion,
-  ReplicatedDatabase, StaticSite,
-} from '../../../lib';
+import { BrokerEngine, ClusterProfile, DatabaseEngine, MessageBroker, OneOffJob, ReplicatedDatabase, StaticSite } from '../../../lib';
 import { NAMESPACE } from '../cluster';
+import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
 import { LOAD_IMAGE } from '../load';
 import { backupStore } from '../object-store';
 import { manifestsFor } from './manifests';
@@ -54,10 +52,8 @@ export const site = (profile: ClusterProfile): string =>
 export const engines = (prefix: string | undefined, withClient = false): string => manifestsFor(ClusterProfile.openShift(), (chart) => {
   const props = (name: string, members: number) =>
     ({ members, storage: { size: Size.gibibytes(10) }, backup: prefix === undefined ? undefined : { store: backupStore(), path: `${prefix}/${name}` } });
-  const mysql = MysqlImage.of({ image: process.env.E2E_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7' });
-  const rabbitmq = RabbitmqImage.of({ image: process.env.E2E_RABBITMQ_IMAGE ?? 'docker.io/library/rabbitmq:4.3-management' });
-  const orders = new ReplicatedDatabase(chart, 'orders', { ...props('orders', 3), engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }) });
-  new ReplicatedDatabase(chart, 'blog', { ...props('blog', 1), engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7, image: mysql }) });
-  new MessageBroker(chart, 'events', { ...props('events', 1), engine: BrokerEngine.rabbitmq({ version: RabbitmqVersion.V4_3, image: rabbitmq }) });
+  const orders = new ReplicatedDatabase(chart, 'orders', { ...props('orders', 3), engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }) });
+  new ReplicatedDatabase(chart, 'blog', { ...props('blog', 1), engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE }) });
+  new MessageBroker(chart, 'events', { ...props('events', 1), engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE }) });
   if (withClient) new OneOffJob(chart, 'write', { image: LOAD_IMAGE, command: ['node', '-e', WRITE] }).connectTo(orders);
 });

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';
-import { AppSecret, BackupStore, Credentials, DatabaseEngine, PostgresVersion, ReplicatedDatabase } from '../../../lib';
+import { AppSecret, BackupStore, Credentials, DatabaseEngine, ReplicatedDatabase } from '../../../lib';
 import { FORMATS, Report } from '../../../lib/cli/prove/report';
 import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../cluster';
 import { engine } from '../engine';
-import { IMAGES } from '../engines/images';
+import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 import { CLIENT } from '../load';
 import { print, scenario, scenarioIf } from '../scenario';
 import { ROLLOUT_SECONDS } from '../time-budgets';
@@ -31,7 +31,7 @@ function singleMember(): string {
   const credentials = AppSecret.existing('keys', ['access-key-id', 'secret-access-key']);
   const store = BackupStore.s3({ endpoint: 'https://store.invalid', bucket: 'backups', region: 'r', cidrs: ['203.0.113.0/24'], credentials });
   new ReplicatedDatabase(chart, 'orders', {
-    engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }),
+    engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),
     members: 1,
     storage: { size: Size.gibibytes(10) },
     systemCredentials: Credentials.fromSecret('mine'),

@@ -1,18 +1,16 @@
 import { App, Chart, Size } from 'cdk8s';
 import { Pipeline } from '../../../apps/pipeline/pipeline';
 import {
-  BrokerEngine, HostSpread, MessageBroker, MessageBrokerProps, Peer, RabbitmqEngineProps, RabbitmqImage, RabbitmqVersion, StorageClass,
+  BrokerEngine, HostSpread, MessageBroker, MessageBrokerProps, Peer, RabbitmqEngineProps, StorageClass,
 } from '../../../lib';
 import { transformManifests } from '../transform';
 import { NAMESPACE } from '../cluster';
 import type { AppOptions } from '../engine-under-test';
 import { LOAD_LABELS } from '../load';
-import { IMAGES } from '../engines/images';
+import { RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
 
 /** The image of the pipeline, which has a RabbitMQ client. */
 export const PIPELINE_IMAGE = 'ghcr.io/cdk8s-patterns/pipeline:1.0.0';
-/** The image on the nodes of a test cluster. */
-const IMAGE = RabbitmqImage.of({ image: IMAGES.rabbitmq });
 
 const CPU = '100m';
 const MEMORY_MI = 640;
@@ -24,7 +22,8 @@ export function synth({ members, memoryMi = MEMORY_MI, storageClass, change }: A
     namespace: NAMESPACE,
     members,
     databaseMembers: 1,
-    image: IMAGE,
+    rabbitmq: RABBITMQ_VERSION,
+    image: RABBITMQ_IMAGE,
     // little, for test clusters that are shared
     resources: { memory: Size.mebibytes(memoryMi), cpu: CPU },
     databaseResources: { cpu: CPU },
@@ -41,7 +40,7 @@ export function synth({ members, memoryMi = MEMORY_MI, storageClass, change }: A
 export function synthBroker(engine: Partial<RabbitmqEngineProps>, props: Partial<MessageBrokerProps> = {}, name = 'events'): string {
   const app = new App();
   const broker = new MessageBroker(new Chart(app, 'pipeline', { namespace: NAMESPACE }), name, {
-    engine: BrokerEngine.rabbitmq({ version: RabbitmqVersion.V4_3, image: IMAGE, ...engine }),
+    engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE, ...engine }),
     storage: { size: Size.gibibytes(10) },
     resources: { memory: Size.mebibytes(MEMORY_MI), cpu: CPU },
     scheduling: { hostSpread: HostSpread.PREFERRED },

@@ -1,15 +1,15 @@
 import { App, Chart, Size } from 'cdk8s';
-import { BackupStore, DatabaseEngine, Engine, HostSpread, MysqlImage, MysqlVersion, PostgresVersion, ReplicatedDatabase, StorageClass } from '../../../lib';
+import { BackupStore, DatabaseEngine, Engine, HostSpread, ReplicatedDatabase, StorageClass } from '../../../lib';
 import { NAMESPACE, apply, kubectl, list, waitFor } from '../cluster';
 import { MEMBERS, engine, memberPods, settled, switchOver } from '../engine';
-import { IMAGES } from '../engines/images';
+import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
 import { print, scenarioIf } from '../scenario';
 import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, backUp, runSection } from './jobs';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
 
 const ENGINES: Record<string, Engine | undefined> = {
-  postgresql: DatabaseEngine.postgresql({ version: PostgresVersion.V17 }),
-  mysql: DatabaseEngine.mysql({ version: MysqlVersion.V9_7, image: MysqlImage.of({ image: IMAGES.mysql }) }),
+  postgresql: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),
+  mysql: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE }),
 };
 const databaseEngine = ENGINES[engine.clients.driver];
 const isPossible = HAS_SNAPSHOTS && databaseEngine !== undefined;

@@ -24,7 +24,7 @@ const patch = (name: string, value: object): Promise<string> => kubectl(['patch'
 const uids = async (): Promise<string[]> => (await databasePods()).map((pod) => pod.metadata.uid);
 
 /** Replaces a member's data by that of another cluster, while Patroni is paused, and stops its container. */
-const OF_ANOTHER_CLUSTER = ['/usr/pgsql-17/bin/pg_ctl stop -D $D -m fast', 'rm -rf $D', '/usr/pgsql-17/bin/initdb -D $D -U postgres --locale=C.UTF-8',
+const OF_ANOTHER_CLUSTER = ['/usr/pgsql-*/bin/pg_ctl stop -D $D -m fast', 'rm -rf $D', '/usr/pgsql-*/bin/initdb -D $D -U postgres --locale=C.UTF-8',
   'kill 1'].join(' > /dev/null && ').replace(/\$D/g, '/var/lib/postgresql/pgdata');
 
 describe('problems that users of other operators and charts reported', () => {

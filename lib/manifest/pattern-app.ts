@@ -6,7 +6,7 @@ import type { IConstruct } from 'constructs';
 import { quote } from '../core';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
-import { YamlWriter } from './yaml-writer';
+import { YamlWriter, hasYamlType } from './yaml-writer';
 
 const PATTERN_APP = Symbol.for('cdk8s-patterns.app');
 
@@ -39,11 +39,15 @@ export class PatternApp extends App {
   public override synth(): void {
     const charts = this.render();
     const writer = new YamlWriter();
+    const escape = isHelmTemplates(this.outdir) ? escapeForHelm : undefined;
+    // all before the first is written, so that an error leaves the previous output as it is
+    const files = [...outputFiles(this.yamlOutputType, charts)]
+      .map(([name, manifests]) => [name, textOf(writer, manifests, escape)]);
     mkdirSync(this.outdir, { recursive: true });
-    for (const [name, manifests] of outputFiles(this.yamlOutputType, charts)) {
+    for (const [name, text] of files) {
       const file = join(this.outdir, `${name}${this.outputFileExtension}`);
       mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, textOf(writer, manifests, isHelmTemplates(this.outdir) ? escapeForHelm : undefined));
+      writeFileSync(file, text);
     }
     if (this.hasConstructMetadata) {
       writeFileSync(join(this.outdir, 'construct-metadata.json'), JSON.stringify({ version: '1.0.0', resources: pathsOf(charts) }));
@@ -62,7 +66,8 @@ export class PatternApp extends App {
       throw new Error(`Validation failed with the following errors:\n  ${errors.join('\n  ')}`);
     }
     const charts = this.node.findAll().filter(Chart.isChart);
-    const manifests = new Map(charts.map((chart) => [chart, chart.toJson()]));
+    // an object whose `toJson` returns nothing is an empty document in the output of an `App`
+    const manifests = new Map(charts.map((chart) => [chart, chart.toJson().filter((one) => one !== undefined)]));
     // `toJson` makes charts depend on each other if their constructs do, so their order is known only now
     return (charts.length > 1 ? this.charts : charts).map((chart) => ({ chart, manifests: manifests.get(chart)! }));
   }
@@ -84,17 +89,34 @@ const UNPAIRED_SURROGATE = /\p{Cs}/u;
 /** The start of an escaped surrogate in YAML. */
 const ESCAPED = '\\uD';
 
-/** Returns the YAML of one object. Rejects unpaired surrogates, for which only the objects of this library were checked before. */
+/** Returns the YAML of one object. Rejects values that can't be written, also in objects of the user. */
 function written(writer: YamlWriter, document: any): string {
-  const text = writer.write(document);
-  if (text.includes(ESCAPED) && hasUnpairedSurrogate(document)) {
-    throw new Error(`[${document.metadata?.name ?? ''}] the ${document.kind} contains an unpaired surrogate, which UTF-8 cannot encode, got ${quote(document)}: leave it out`);
+  let text: string;
+  try {
+    text = writer.write(document);
+  } catch (error) {
+    checkWritable(document);
+    throw error;
+  }
+  if (text.includes(ESCAPED)) {
+    checkWritable(document);
   }
   return text;
 }
 
-function hasUnpairedSurrogate(value: unknown): boolean {
-  return typeof value === 'string'
-    ? UNPAIRED_SURROGATE.test(value)
-    : typeof value === 'object' && value !== null && Object.entries(value).some(([key, item]) => hasUnpairedSurrogate(key) || hasUnpairedSurrogate(item));
+function checkWritable(document: any, value: unknown = document, path = ''): void {
+  const reject = (what: string, hint: string): never => {
+    throw new Error(`[${document.metadata?.name ?? ''}] the ${document.kind} contains ${what}, `
+      + `got ${quote(value)} at ${path}: ${hint}`);
+  };
+  if (typeof value === 'string' && UNPAIRED_SURROGATE.test(value)) {
+    reject('an unpaired surrogate, which UTF-8 cannot encode', 'leave it out');
+  } else if (!hasYamlType(value)) {
+    reject('a value that JSON has no type for', 'use a string, a number, a boolean, a list or a plain object');
+  } else if (typeof value === 'object' && value !== null) {
+    for (const [key, item] of Object.entries(value)) {
+      checkWritable(document, key, path || '/');
+      checkWritable(document, item ?? null, `${path}/${key}`);
+    }
+  }
 }

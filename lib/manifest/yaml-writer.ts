@@ -1,3 +1,4 @@
+import { types } from 'util';
 import { memoize } from '../core';
 import { toYaml } from './yaml';
 
@@ -15,7 +16,8 @@ const NOT_LITERAL = /[^\n -~]/;
 
 /**
  * Writes many objects as `toYaml` writes each of them, in a fraction of the time. `toYaml` decides how an unusual string is quoted, once for
- * each string, because objects share most of them. No value may be undefined: cdk8s removes these.
+ * each string, because objects share most of them. As in cdk8s, `undefined` is written as `null`: cdk8s turns each
+ * `null` in a list into `undefined`.
  */
 export class YamlWriter {
   private readonly stringOf = memoize(stringOf);
@@ -36,7 +38,7 @@ export class YamlWriter {
     const isList = Array.isArray(content);
     let text = '';
     for (const key of isList ? content.keys() : Object.keys(content)) {
-      const value = (content as any)[key];
+      const value = jsonOf((content as any)[key]);
       text += text === '' ? '' : `\n${indent}`;
       text += typeof key === 'number' ? '-' : indented(this.keyOf(key), indent);
       text += isBlock(value) ? (isList ? ' ' : `\n${inner}`) + this.block(value, inner) : ` ${this.scalar(value, indent)}`;
@@ -48,9 +50,24 @@ export class YamlWriter {
     if (typeof value === 'string') {
       return isFile(value) ? indented(`|\n${value.slice(0, -1)}`, `${indent}  `) : indented(this.stringOf(value), indent);
     }
-    // `true`, `80`, `null`, `[]` and `{}` are the same in JSON
-    return typeof value !== 'number' || (Number.isSafeInteger(value) && !Object.is(value, -0)) ? JSON.stringify(value) : scalarOf(value);
+    if (typeof value === 'number') {
+      return Number.isSafeInteger(value) ? String(value) : scalarOf(value);
+    }
+    if (!hasYamlType(value)) {
+      throw new TypeError(`YAML has no type for ${Object.prototype.toString.call(value)}`);
+    }
+    // `null`, `[]` and `{}` are the same in JSON
+    return typeof value === 'object' ? JSON.stringify(value) : String(value);
   }
+}
+
+/** Whether a value can be written, apart from its items. Functions, symbols, Maps and Sets can't. */
+export function hasYamlType(value: unknown): boolean {
+  return typeof value !== 'function' && typeof value !== 'symbol' && !types.isMap(value) && !types.isSet(value);
+}
+
+function jsonOf(value: any): unknown {
+  return (typeof value === 'object' && typeof value?.toJSON === 'function' ? value.toJSON() : value) ?? null;
 }
 
 function stringOf(text: string): string {

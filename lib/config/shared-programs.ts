@@ -3,13 +3,13 @@ import { join } from 'path';
 import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
-import { Construct, Node } from 'constructs';
+import type { Construct } from 'constructs';
 import { Defaults, digest, flatMap, isLabelValue, memoizeByIdentity, pickBy } from '../core';
 import { ConditionalScope, isInTree } from '../manifest';
 import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, isSameFiles, referenceTo } from './files';
 import { isLibraryProgram } from './program-source';
+import { scopeOfPrograms } from './programs-scope';
 
-const ID = 'cdk8s-patterns-programs';
 const { version: VERSION } = JSON.parse(readFileSync(join(__dirname, '../../package.json'), 'utf8'));
 /** Before all sync waves that users are likely to give to a database. */
 const FIRST_WAVE = { 'argocd.argoproj.io/sync-wave': '-1000' };
@@ -37,8 +37,7 @@ export class SharedPrograms {
   }
 
   private configMapOf(process: string, data: Files): ApiObject {
-    const chart = Chart.of(this.scope);
-    const scope = chart.node.tryFindChild(ID) ?? lastInChart(new Construct(chart, ID));
+    const scope = scopeOfPrograms(Chart.of(this.scope));
     const prefix = `${this.product}-${process}-`;
     const shared = (scope.node.children as SharedScope[]).find(({ node, files }) => node.id.startsWith(prefix) && isSameFiles(files, data))
       ?? new SharedScope(scope, `${prefix}${digest(data)}`, data);
@@ -87,20 +86,3 @@ export const splitPrograms = memoizeByIdentity((files: Files): { readonly progra
   const where = (isProgram: boolean): Files => pickBy(files, (_, content) => isLibraryProgram(content) === isProgram);
   return { programs: where(true), others: where(false) };
 });
-
-/**
- * Makes cdk8s write the objects of a scope last, also after objects that are added later. cdk8s validates the tree, and then writes it in its
- * order. A dependency on all other objects would have the same effect, but is slow.
- */
-function lastInChart(scope: Construct): Construct {
-  const { node } = scope;
-  node.addValidation({
-    validate: () => {
-      node.scope!.node.tryRemoveChild(node.id);
-      // a node adds its construct to the end of the children
-      new Node(scope, node.scope!, node.id);
-      return [];
-    },
-  });
-  return scope;
-}

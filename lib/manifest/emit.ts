@@ -2,11 +2,11 @@ import { ApiObject, App, Lazy } from 'cdk8s';
 import type { ApiObjectMetadata, ApiObjectProps, GroupVersionKind, JsonPatch } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Exemption, addExemptions, tidy } from '../core';
+import { lateAnnotationsOf } from './late-annotations';
 import { PatchList } from './patch-list';
 import { checkManifest, isClusterWide } from './manifest-check';
 import { EMITTED, Names } from './names';
 import { withAnnotations } from './object-annotations';
-import { renderMetadata } from './object-metadata';
 import { CHANGES } from './patch';
 import { suggestProps } from './prop-hint';
 
@@ -84,20 +84,28 @@ class EmittedObject extends ApiObject {
   }
 
   public override toJson(): any {
-    const isPatched = this[CHANGES].count > 0;
     const isClusterScoped = isClusterWide(this);
     const json = isUnmodified(this) && !isClusterScoped ? this.toPlainJson() : super.toJson();
     if (isClusterScoped) {
       // cdk8s sets the chart's namespace on every object
       delete json.metadata.namespace;
     }
-    const patched = isPatched ? this.patched(json) : json;
+    let patched = this.patched(json);
+    const late = lateAnnotationsOf(this, patched);
+    if (late !== undefined) {
+      // before the patches, which can change or remove these annotations like all others
+      const metadata = tidy({ ...json.metadata, annotations: { ...json.metadata.annotations, ...late } }, true);
+      patched = this.patched({ ...json, metadata });
+    }
     const written = this.options.afterPatches?.(patched) ?? patched;
     checkManifest(this, written);
     return written;
   }
 
   private patched(json: any): any {
+    if (this[CHANGES].count === 0) {
+      return json;
+    }
     const manifest = this[CHANGES].applyTo(json);
     const { apiVersion, kind, metadata, ...rest } = manifest;
     const exemptions = [...this[CHANGES].exemptions, ...this.options.exemptions?.(manifest) ?? []];
@@ -108,7 +116,7 @@ class EmittedObject extends ApiObject {
   /** A much faster equivalent of `super.toJson()`, for objects without patches and custom resolvers. */
   private toPlainJson(): any {
     const manifest = this.render();
-    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: renderMetadata(this.metadata) };
+    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson() };
     for (const field of this.options.fields ?? SPEC) {
       if (manifest[field] !== undefined) {
         json[field] = manifest[field];

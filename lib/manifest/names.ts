@@ -3,6 +3,7 @@ import type { Construct, IConstruct } from 'constructs';
 import { isClusterWide } from './manifest-check';
 import { isPatched } from './patch';
 import { ENDPOINTS, derivedNamesOf } from './derived-names';
+import { throwErrors } from './validation';
 
 const NAMES = Symbol.for('cdk8s-patterns.names');
 
@@ -64,20 +65,10 @@ export class Names {
   private readonly references: Owned<Reference>[] = [];
   private readonly selections: Owned<Selection>[] = [];
   private readonly held: Owned<ExclusiveUse>[] = [];
-  /** The constructs that have a validation which reports their entry of `errors`. */
-  private readonly reporting = new Set<IConstruct>();
   private errors = new Map<IConstruct, string[]>();
 
   private constructor(private readonly root: IConstruct) {
-    // the root is validated first, so all errors are known when the other constructs are validated
-    root.node.addValidation({
-      validate: () => {
-        this.errors = new Map();
-        this.checkAll();
-        this.errors.forEach((_, construct) => this.addReporter(construct));
-        return [];
-      },
-    });
+    root.node.addValidation({ validate: () => this.validate() });
   }
 
   /** Reserves the name of an object that is created for a construct at run time. */
@@ -100,8 +91,19 @@ export class Names {
     this.selections.push({ labels, isAdopted, owner });
   }
 
-  private checkAll(): void {
+  /** Throws, because cdk8s would report returned errors with the path of the app instead of that of their construct. */
+  private validate(): string[] {
     const nodes = this.root.node.findAll();
+    this.errors = new Map();
+    this.checkAll(nodes);
+    if (this.errors.size > 0) {
+      const others = nodes.filter((one) => one !== this.root);
+      throwErrors(others, (one) => [...one.node.validate(), ...this.errors.get(one) ?? []]);
+    }
+    return [];
+  }
+
+  private checkAll(nodes: IConstruct[]): void {
     const inTree = new Set<IConstruct>(nodes);
     const taken = this.collectClaims(inTree);
     const objects = nodes.filter((node): node is ApiObject => ApiObject.isApiObject(node));
@@ -120,7 +122,7 @@ export class Names {
     this.checkExclusiveUse(inTree);
     const selections = this.selections.filter(({ owner }) => inTree.has(owner));
     const isAnyAdopted = selections.some(({ isAdopted }) => isAdopted);
-    objects.filter((object) => hasPods(object) && (isAnyAdopted || isForeign(object))).forEach((object) => this.checkSelectors(object, selections));
+    objects.filter((object) => hasPods(object) && (isAnyAdopted || isPatched(object))).forEach((object) => this.checkSelectors(object, selections));
   }
 
   private collectClaims(inTree: Set<IConstruct>): Map<string, Owned<Claim>> {
@@ -198,27 +200,30 @@ export class Names {
   private report(construct: IConstruct, error: string): void {
     this.errors.set(construct, [...(this.errors.get(construct) ?? []), error]);
   }
-
-  private addReporter(construct: IConstruct): void {
-    if (!this.reporting.has(construct)) {
-      this.reporting.add(construct);
-      construct.node.addValidation({ validate: () => this.errors.get(construct) ?? [] });
-    }
-  }
 }
 
 function hasPods({ kind }: ApiObject): boolean {
   return ['Pod', 'Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'ReplicationController', 'Rollout', 'Job', 'CronJob'].includes(kind);
 }
 
-/** Whether the user created or patched an object. */
-function isForeign(object: ApiObject): boolean {
-  return !(EMITTED in object) || isPatched(object);
-}
-
 /** Returns the final name and namespace. Renders the object only if a patch may have changed them. */
 function identity(object: ApiObject): { readonly name: string; readonly namespace?: string } {
-  return isPatched(object) ? object.toJson().metadata ?? {} : { name: object.name, namespace: object.metadata.namespace };
+  // a CustomResourceDefinition is slow to render, and its name follows from its spec
+  const metadata = isPatched(object) && object.kind !== 'CustomResourceDefinition' ? metadataOf(object) : undefined;
+  // an object with `generateName` has no name
+  return metadata?.name === undefined ? { name: object.name, namespace: object.metadata.namespace } : metadata;
+}
+
+function metadataOf(object: ApiObject): any {
+  try {
+    return object.toJson()?.metadata;
+  } catch (error) {
+    if (EMITTED in object) {
+      throw error;
+    }
+    // a lazy value of the user may need a later validation. If not, the error recurs when the object is written
+    return undefined;
+  }
 }
 
 function title(kind: string): string {

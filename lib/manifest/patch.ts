@@ -97,9 +97,7 @@ function shorten(text: string): string {
   return text.length <= MAX_QUOTED_LENGTH ? text : `${text.slice(0, MAX_QUOTED_LENGTH)}…`;
 }
 
-/**
- * Whether an object may have patches. For objects of the user, this reads a private field of cdk8s, and returns true if that field is missing.
- */
+/** Whether an object may have patches. cdk8s doesn't report the patches of other objects than those of the library. */
 export function isPatched(object: ApiObject): boolean {
-  return (CHANGES in object ? (object as any)[CHANGES].count : (object as any).patches?.length) !== 0;
+  return !(CHANGES in object) || (object as Patched)[CHANGES].count > 0;
 }

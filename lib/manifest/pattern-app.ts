@@ -6,6 +6,7 @@ import type { IConstruct } from 'constructs';
 import { quote } from '../core';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
+import { throwErrors } from './validation';
 import { YamlWriter, hasYamlType } from './yaml-writer';
 
 const PATTERN_APP = Symbol.for('cdk8s-patterns.app');
@@ -61,10 +62,7 @@ export class PatternApp extends App {
 
   /** Validates the app as `App` does, and renders its charts in the order of their dependencies. */
   private render(): RenderedChart[] {
-    const errors = this.node.findAll().flatMap(({ node }) => node.validate().map((error) => `[${node.path}] ${error}`));
-    if (errors.length > 0) {
-      throw new Error(`Validation failed with the following errors:\n  ${errors.join('\n  ')}`);
-    }
+    throwErrors(this.node.findAll(), ({ node }) => node.validate());
     const charts = this.node.findAll().filter(Chart.isChart);
     // an object whose `toJson` returns nothing is an empty document in the output of an `App`
     const manifests = new Map(charts.map((chart) => [chart, chart.toJson().filter((one) => one !== undefined)]));

@@ -1,6 +1,6 @@
 import { ApiObject, Lazy } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { EMITTED } from '../manifest';
+import { annotateLate, isInTree } from '../manifest';
 import { PersistentFolder } from '../storage';
 import type { JobWorkload } from '../workload';
 import { OrderedMigration, OrderingStrategy, objectsOf } from './ordering-strategy';
@@ -31,22 +31,19 @@ export class ArgoWaves implements OrderingStrategy {
     const isOrdered = (user: IConstruct) => ordered.some((workload) => user.node.scopes.includes(workload.construct));
     construct.node.root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && node._users.some(isOrdered))
       .forEach((folder) => setWave(folder.claim, () => waveOfClaim(folder)));
-    // at synthesis, because these objects can be created after the migration
-    construct.node.addValidation({
-      validate: () => {
-        postponeIdleObjects(construct.node.root);
-        return [];
-      },
-    });
+    annotateLate(construct, (object, manifest) =>
+      isIdle(object, manifest) && manifest.metadata?.annotations?.[WAVE] === undefined && isInTree(construct)
+        ? { [WAVE]: String(lastWave(construct.node.root)) }
+        : undefined);
   }
 }
 
-/** Moves suspended CronJobs, and claims that no pod mounts yet, to the last wave, unless they already have a wave. */
-function postponeIdleObjects(root: IConstruct): void {
-  const folders = root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && !node._users.some(startsPods));
-  [...folders.map(({ claim }) => claim), ...objectsOf(root).filter((object) => EMITTED in object && object.kind === 'CronJob' && object.toJson().spec.suspend)]
-    .filter((object) => object.toJson().metadata.annotations?.[WAVE] === undefined)
-    .forEach((object) => setWave(object, () => lastWave(root)));
+/** Whether an object is a suspended CronJob, or a claim that no pod mounts yet. */
+function isIdle(object: ApiObject, manifest: any): boolean {
+  const folder = object.node.scope;
+  return folder instanceof PersistentFolder && folder.claim === object
+    ? !folder._users.some(startsPods)
+    : object.kind === 'CronJob' && Boolean(manifest.spec?.suspend);
 }
 
 function waveOfClaim(folder: PersistentFolder): number {

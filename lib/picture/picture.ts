@@ -23,7 +23,7 @@ export class Picture {
     }
     const { topologyOf, MAX_NODES } = topologies();
     new Check(scope).integer('zones', zones ?? 1, 1, MAX_NODES);
-    // validates the app, in which constructs complete their objects
+    // validates the app
     (scope.node.root as App).charts[0]?.toJson();
     const objects = scope.node.findAll().filter(ApiObject.isApiObject).map((object) => object.toJson());
     return new Picture(diagrams().diagramOf(topologyOf(objects, { zones })));

@@ -32,11 +32,3 @@ test('metadata is rendered as cdk8s renders it, whatever is added to it', () => 
     expect(ours).toBe(theirs);
   }), { numRuns: 1000 });
 });
-
-test('plain metadata is rendered without cdk8s, whose fields are the known ones', () => {
-  const object = emit(new Chart(new App(), 'shop'), 'Ours', Kube.ConfigMap, { metadata: { name: 'api', labels: { a: 'x' } }, props: {}, fields: [] });
-  const toJson = jest.spyOn(object.metadata, 'toJson');
-
-  expect(object.toJson().metadata).toEqual({ name: 'api', labels: { a: 'x' } });
-  expect(toJson).not.toHaveBeenCalled();
-});

@@ -28,6 +28,10 @@ const APPS: [string, (app: App) => unknown][] = [
   ['waves of Argo CD', ordered(Ordering.argoCd())],
   ['hooks of Helm', ordered(Ordering.helmHooks())],
   ['Kustomizations of Flux', ordered(Ordering.flux())],
+  ['separate programs', (app) => {
+    PatternDefaults.of(app).set({ separatePrograms: true });
+    aDatabase(aChart('data', app)).node.addDependency(aDatabase(aChart('shop', app), {}, 'audit'));
+  }],
   ['dependencies', (app) => {
     const [shop, data] = ['shop', 'data'].map((id) => aChart(id, app));
     const orders = aDatabase(data);
@@ -98,7 +102,7 @@ describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
     aMigration(chart, { before: [aWebApp(chart)], ordering: Ordering.argoCd() }).connectTo(aDatabase(chart));
     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(1), shared: true });
     const wave = () => objectOf(chart, 'PersistentVolumeClaim', 'uploads').metadata.annotations['argocd.argoproj.io/sync-wave'];
-    expect(wave()).toBe('1');
+    expect(wave()).toBe('2');
 
     aWebApp(chart, { volumes: { '/uploads': Volume.claim(uploads) } }, 'files');
     expect(wave()).toBeUndefined();

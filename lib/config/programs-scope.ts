@@ -1,13 +1,26 @@
-import { ApiObject } from 'cdk8s';
-import type { Chart } from 'cdk8s';
+import { ApiObject, Chart } from 'cdk8s';
 import { Construct } from 'constructs';
 import type { IConstruct } from 'constructs';
+import { Defaults } from '../core';
 import { dependOn } from '../manifest';
+import { ProgramsChart } from './programs-chart';
 
 const ID = 'cdk8s-patterns-programs';
 
+/** Returns the scope for a new ConfigMap with programs that a construct needs. */
+export function scopeOfPrograms(user: Construct): Construct {
+  const chart = Chart.of(user);
+  const { separatePrograms } = Defaults.of(user).each<{ separatePrograms?: boolean }>('separatePrograms');
+  return separatePrograms ? ProgramsChart.find(chart) ?? new ProgramsChart(chart) : endOf(chart);
+}
+
+/** Returns the children of both scopes that can have the programs of a chart. */
+export function programsOfChart(chart: Chart): IConstruct[] {
+  return [chart.node.tryFindChild(ID), ProgramsChart.find(chart)].flatMap((scope) => scope?.node.children ?? []);
+}
+
 /** Returns the scope whose objects cdk8s writes at the end of a chart, also after objects that are added later. */
-export function scopeOfPrograms(chart: Chart): Construct {
+function endOf(chart: Chart): Construct {
   return chart.node.tryFindChild(ID) ?? lastInChart(chart, new Construct(chart, ID));
 }
 

@@ -8,7 +8,7 @@ import { Defaults, digest, flatMap, isLabelValue, memoizeByIdentity, pickBy } fr
 import { ConditionalScope, isInTree } from '../manifest';
 import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, isSameFiles, referenceTo } from './files';
 import { isLibraryProgram } from './program-source';
-import { scopeOfPrograms } from './programs-scope';
+import { programsOfChart, scopeOfPrograms } from './programs-scope';
 
 const { version: VERSION } = JSON.parse(readFileSync(join(__dirname, '../../package.json'), 'utf8'));
 /** Before all sync waves that users are likely to give to a database. */
@@ -16,7 +16,8 @@ const FIRST_WAVE = { 'argocd.argoproj.io/sync-wave': '-1000' };
 
 /**
  * The library's programs for one product, in immutable ConfigMaps at the end of the chart. All databases or brokers of the chart share them.
- * Charts share none, so each can be applied and deleted by itself.
+ * Charts share none, so each can be applied and deleted by itself. With `separatePrograms`, the same ConfigMaps are in
+ * a `ProgramsChart`.
  */
 export class SharedPrograms {
   private readonly configMaps = new Map<ApiObject, Files>();
@@ -37,16 +38,16 @@ export class SharedPrograms {
   }
 
   private configMapOf(process: string, data: Files): ApiObject {
-    const scope = scopeOfPrograms(Chart.of(this.scope));
     const prefix = `${this.product}-${process}-`;
-    const shared = (scope.node.children as SharedScope[]).find(({ node, files }) => node.id.startsWith(prefix) && isSameFiles(files, data))
-      ?? new SharedScope(scope, `${prefix}${digest(data)}`, data);
+    const shared = (programsOfChart(Chart.of(this.scope)) as SharedScope[])
+      .find(({ node, files }) => node.id.startsWith(prefix) && isSameFiles(files, data))
+      ?? new SharedScope(scopeOfPrograms(this.scope), `${prefix}${digest(data)}`, data);
     shared.users.push(this.scope);
     return shared.node.defaultChild as ApiObject | undefined ?? this.emitConfigMap(shared, process, data);
   }
 
   private emitConfigMap(scope: Construct, process: string, data: Files): ApiObject {
-    const { id, path } = Chart.of(scope).node;
+    const { id, path } = Chart.of(this.scope).node;
     const about = `Programs of cdk8s-patterns ${VERSION} (${this.product}, ${process}). Commented source: build/**/programs in the npm package`;
     const hasVariables = Object.values(data).some((text) => text.includes('${'));
     return emitVersionedFiles(scope, 'Resource', {

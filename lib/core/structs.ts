@@ -407,7 +407,7 @@ export const STRUCTS = {
   PatternDefaultsProps: {
     props: [
       'stage', 'registryMirrors', 'imagePull', 'pull', 'labels', 'requiredLabels', 'scheduling', 'resources', 'sizes', 'security',
-      'storageClass', 'apiServer', 'ordering', 'cluster',
+      'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster',
     ],
     struct: {
       imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults', sizes: 'Resources{}',

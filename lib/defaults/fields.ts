@@ -38,6 +38,8 @@ const READERS: { readonly [prop in CurrentProp]: Reader } = {
   resources: (check, prop, value) => byName(check, prop, 'resources', checkFields(check, prop, check.props(prop, value), KINDS)),
   sizes: (check, prop, value) => sizes(check, prop, value),
   security: (check, prop, value) => ({ security: checkFields(check, prop, checkSecurity(check, prop, value), SECURITY) }),
+  separatePrograms: (check, prop, value) =>
+    ({ separatePrograms: { separatePrograms: checked(value, () => check.boolean(prop, value)) } }),
   storageClass: (check, prop, value) => ({ storageClass: { storageClass: checked(value, () => StorageClass._check(check, prop, value)) } }),
   apiServer: (check, prop, value) => ({ apiServer: checkFields(check, prop, checkApiServer(check, prop, value), API_SERVER) }),
   ordering: (check, prop, value) => ({ ordering: { ordering: checked(value, () => Ordering._check(check, prop, value)) } }),

@@ -146,6 +146,14 @@ export interface PatternDefaultsProps {
   readonly ordering?: Ordering;
 
   /**
+   * Whether the ConfigMaps with the library's programs are written to a file of their own for each chart, such as
+   * `zz-shop-programs.k8s.yaml`. Apply it with the chart's file. A change restarts no pod.
+   *
+   * @default false
+   */
+  readonly separatePrograms?: boolean;
+
+  /**
    * The kind of cluster: OpenShift, EKS, GKE, AKS, k3s, kind, or your own facts. It replaces the profile of an enclosing scope completely.
    *
    * @default ClusterProfile.of()

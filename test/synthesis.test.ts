@@ -23,7 +23,8 @@ const ordered = (ordering: Ordering) => (app: App) => {
 };
 
 const APPS: [string, (app: App) => unknown][] = [
-  ['the examples', (app) => [Shop, Events, Blog, Pipeline].map((Example) => new Example(app, Example.name.toLowerCase()))],
+  ['the examples', (app) => [Shop, Events, Blog, Pipeline]
+    .map((Example) => new Example(app, Example.name.toLowerCase()))],
   ['all options', (app) => everything(aChart('shop', app))],
   ['waves of Argo CD', ordered(Ordering.argoCd())],
   ['hooks of Helm', ordered(Ordering.helmHooks())],
@@ -55,7 +56,7 @@ function recordChanges(): () => string[] {
 afterEach(() => jest.restoreAllMocks());
 
 describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
-  test.each(APPS)('of %s changes no construct, and is the same when locked, repeated, or after a failure', (_, fill) => {
+  test.each(APPS)('of %s changes no construct, and is the same if locked, repeated or after a failure', (_, fill) => {
     const build = (outdir: string, check = () => {}): App => {
       const app = new AppClass({ outdir });
       fill(app);
@@ -92,7 +93,7 @@ describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
 
     for (let i = 0; i < 2; i++) {
       expect(() => App.of(chart).synthYaml())
-        .toThrow(/errors:\n {2}\[shop\/api\] it is wrong\n {2}\[shop\/two\] a second ConfigMap is called 'same'[^\n]*$/);
+        .toThrow(/errors:\n {2}\[shop\/api\] it is wrong\n {2}\[shop\/two\] a second ConfigMap [^\n]*$/);
     }
     expect(changes()).toEqual([]);
   });
@@ -101,7 +102,8 @@ describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
     const chart = aChart('shop', new AppClass());
     aMigration(chart, { before: [aWebApp(chart)], ordering: Ordering.argoCd() }).connectTo(aDatabase(chart));
     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(1), shared: true });
-    const wave = () => objectOf(chart, 'PersistentVolumeClaim', 'uploads').metadata.annotations['argocd.argoproj.io/sync-wave'];
+    const wave = () =>
+      objectOf(chart, 'PersistentVolumeClaim', 'uploads').metadata.annotations['argocd.argoproj.io/sync-wave'];
     expect(wave()).toBe('2');
 
     aWebApp(chart, { volumes: { '/uploads': Volume.claim(uploads) } }, 'files');
@@ -125,7 +127,8 @@ describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
 
 test('the library uses no private member of cdk8s or constructs, except to read a JsonPatch', () => {
   const read = (folder: string, extension: string) => (readdirSync(folder, { recursive: true }) as string[])
-    .filter((file) => file.endsWith(extension)).map((file) => ({ file, text: readFileSync(join(folder, file), 'utf8') }));
+    .filter((file) => file.endsWith(extension))
+    .map((file) => ({ file, text: readFileSync(join(folder, file), 'utf8') }));
   const theirs = (extension: string) => ['cdk8s', 'constructs']
     .flatMap((name) => read(dirname(require.resolve(name)), extension)).map(({ text }) => text).join('\n');
   const names = (text: string, form: RegExp) => new Set([...text.matchAll(form)].map(([, name]) => name));

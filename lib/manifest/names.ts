@@ -122,7 +122,8 @@ export class Names {
     this.checkExclusiveUse(inTree);
     const selections = this.selections.filter(({ owner }) => inTree.has(owner));
     const isAnyAdopted = selections.some(({ isAdopted }) => isAdopted);
-    objects.filter((object) => hasPods(object) && (isAnyAdopted || isPatched(object))).forEach((object) => this.checkSelectors(object, selections));
+    objects.filter((object) => hasPods(object) && (isAnyAdopted || isPatched(object)))
+      .forEach((object) => this.checkSelectors(object, selections));
   }
 
   private collectClaims(inTree: Set<IConstruct>): Map<string, Owned<Claim>> {

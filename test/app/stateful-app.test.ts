@@ -51,9 +51,8 @@ describe('StatefulApp with only the required props', () => {
 
   test('reserves the names of its claims', () => {
     const other = new ApiObject(chart, 'Claim', { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-queue-1' } });
-    expect(app.node.root.node.findAll().flatMap(({ node }) => node.validate())).toEqual([
-      'the PersistentVolumeClaim \'data-queue-1\' is one that the StatefulSet creates for shop/queue/Workload: give it another name',
-    ]);
+    expect(() => objectsOf(app)).toThrow('[shop/Claim] the PersistentVolumeClaim \'data-queue-1\' is one that '
+      + 'the StatefulSet creates for shop/queue/Workload: give it another name');
     chart.node.tryRemoveChild(other.node.id);
   });
 });

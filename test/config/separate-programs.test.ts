@@ -39,7 +39,8 @@ const three = (link: (charts: Chart[]) => unknown): Fill => (app) => {
 const APPS: [string, Fill][] = [
   ['independent charts', three(() => {})],
   ['charts that depend on each other', three(([data, , site]) => data.addDependency(site))],
-  ['constructs that depend on another chart', three(([data, , , late]) => aWebApp(late, {}, 'admin').node.addDependency(data))],
+  ['constructs that depend on another chart',
+    three(([data, , , late]) => aWebApp(late, {}, 'admin').node.addDependency(data))],
   ['nested charts', three(([data]) => aDatabase(aChart('nested', data), {}, 'stock'))],
   ['charts that are created after the programs', (app) => {
     const first = aChart('first', app);
@@ -62,7 +63,8 @@ describe.each([PatternApp, App])('separatePrograms with %p', (AppClass) => {
 
   test.each(OUTPUT_TYPES)('writes the same objects with %s', (type) => {
     const [together, apart] = [false, true].map((isSeparate) =>
-      Object.values(filesOf(AppClass, shop, isSeparate, YamlOutputType[type])).flatMap((text) => text.split(/^---\n/m)));
+      Object.values(filesOf(AppClass, shop, isSeparate, YamlOutputType[type]))
+        .flatMap((text) => text.split(/^---\n/m)));
     expect(apart.sort()).toEqual(together.sort());
   });
 
@@ -88,7 +90,7 @@ describe('separatePrograms', () => {
     expect(texts.map((text) => text.includes('component: programs'))).toEqual([false, true]);
   });
 
-  test('leaves the id of a chart to the user who has it', () => {
+  test('takes another id if a chart has the usual one', () => {
     const app = anApp();
     aChart('zz-shop-programs', app);
     aDatabase(aChart('shop', app));

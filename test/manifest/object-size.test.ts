@@ -26,7 +26,8 @@ afterEach(() => jest.restoreAllMocks());
 describe('each object has less than 200 kB', () => {
   test.each(ENGINES)('with %s, also with backups, a restore and metrics', (_, create) => {
     const store = aStore();
-    for (const props of [{}, { backup: { store }, restoreFrom: { store, path: 'old' }, metrics: Metrics.prometheus() }]) {
+    const all = { backup: { store }, restoreFrom: { store, path: 'old' }, metrics: Metrics.prometheus() };
+    for (const props of [{}, all]) {
       const chart = aChart();
       create(chart, props);
       expect(tooLarge(chart)).toEqual([]);

@@ -85,6 +85,23 @@ export function objectsOf(scope: IConstruct): any[] {
   return objects;
 }
 
+/** The line that a warning prints. `message` starts with the path. */
+export function printed(message: string, id: string): string {
+  return `warning: ${message} (to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`;
+}
+
+/** The warnings that a step prints. */
+export function warningsOf(step: () => unknown): string[] {
+  const [lines, { warn }] = [[] as string[], console];
+  console.warn = (line) => lines.push(line);
+  try {
+    step();
+  } finally {
+    console.warn = warn;
+  }
+  return lines;
+}
+
 /** The name of an object without the digests of its content. */
 export function withoutDigest(name: string): string {
   return name.replace(/(-d[0-9a-f]{9})+$/, '');

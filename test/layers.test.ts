@@ -30,7 +30,7 @@ const LAYERS: { [folder: string]: string[] } = {
   'replicated': ['backup', 'config', 'core', 'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'manifest', 'network', 'pod', 'workload'],
   'operators': ['core', 'manifest', 'network', 'pod', 'workload'],
   'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
-  'defaults': ['core', 'exposure', 'migration', 'network', 'pod', 'storage', 'workload'],
+  'defaults': ['core', 'exposure', 'manifest', 'migration', 'network', 'pod', 'storage', 'workload'],
   // the public API
   'cli': ['.', 'capacity', 'diagram', 'objects', 'reachability', 'topology', 'updates'],
   'jest': ['cli', 'objects', 'updates'],

@@ -53,7 +53,7 @@ export class BootstrapJob extends Construct implements IWorkload {
   public constructor(scope: Construct, id: string, given: BootstrapJobProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.props('props', given, 'BootstrapJobProps');
+    const props = check.constructProps(given, 'BootstrapJobProps', new.target !== BootstrapJob);
     const [job] = check.all(
       () => resolveJob(this, id, props, 'CronJob'),
       () => check.dnsLabel('name', props.name ?? id, RESERVED_FOR_LAUNCHER),

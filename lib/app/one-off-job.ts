@@ -23,7 +23,7 @@ export class OneOffJob extends Construct implements IWorkload {
 
   public constructor(scope: Construct, id: string, given: RunOnceProps) {
     super(checkScope(scope, id), id);
-    const props = new Check(this).props('props', given, 'RunOnceProps');
+    const props = new Check(this).constructProps(given, 'RunOnceProps', new.target !== OneOffJob);
     this.workload = createJob(this, resolveJob(this, id, props, 'Job'));
     this.job = this.workload.job;
     this.node.defaultChild = this.job;

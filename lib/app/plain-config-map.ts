@@ -64,7 +64,8 @@ export class PlainConfigMap extends Construct {
   public constructor(scope: Construct, id: string, given: PlainConfigMapProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { data, name = id, labels = {}, partOf, annotations = {}, noSecrets = {} } = check.props('props', given, 'PlainConfigMapProps');
+    const { data, name = id, labels = {}, partOf, annotations = {}, noSecrets = {} } =
+      check.constructProps(given, 'PlainConfigMapProps', new.target !== PlainConfigMap);
     check.all(
       () => check.objectName('name', name),
       () => check.labels('labels', labels),

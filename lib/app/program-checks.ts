@@ -2,7 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
 import { isUnmodified } from '../manifest';
-import { MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, undefinedReferences } from '../pod';
+import { MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, warnOfReferences } from '../pod';
 import { templateOf } from '../workload';
 import type { ProgramProps } from './program-props';
 
@@ -18,11 +18,12 @@ export function checkProcessProps(check: Check, { workingDir, stdin, tty, shareP
 /** For Jobs that would run again with a lower default. */
 export function warnOfScratchRequest(check: Check, { scratch }: Volumes, { ephemeralStorageRequest }: ResolvedResources): void {
   if (ephemeralStorageRequest === undefined && scratch.toKibibytes() > MAX_SCRATCH_REQUEST.toKibibytes()) {
-    check.warn(`its pods request all of their scratch volumes (${quote(scratch)}), and stay Pending unless a node has that much: set resources.ephemeralStorageRequest`);
+    check.warn('large-scratch-request',
+      `its pods request all of their scratch volumes (${quote(scratch)}), and stay Pending unless a node has that much: set resources.ephemeralStorageRequest`);
   }
 }
 
-/** At synthesis, rejects each `$(NAME)` in the props that neither a prop, a connection nor a patch defines. */
+/** At synthesis, warns of each `$(NAME)` in the props that neither a prop, a connection nor a patch defines. */
 export function checkReferences(scope: Construct, pod: PodTemplate, object: ApiObject): void {
   scope.node.addValidation({
     validate: () => {
@@ -31,7 +32,8 @@ export function checkReferences(scope: Construct, pod: PodTemplate, object: ApiO
         return [];
       }
       const { initContainers = [], containers = [] } = templateOf(object.toJson())?.spec ?? {};
-      return [...initContainers, ...containers].flatMap((container) => undefinedReferences(scope, container, names));
+      [...initContainers, ...containers].forEach((container) => warnOfReferences(scope, container, names));
+      return [];
     },
   });
 }

@@ -32,7 +32,10 @@ export enum Overlap {
 
 /** Props of a `ScheduledJob`. */
 export interface ScheduledJobProps extends RunOnceProps {
-  /** The cron schedule: minute, hour, day of the month, month and day of the week, as in `30 2 * * *`. */
+  /**
+   * The cron schedule: minute, hour, day of the month, month and day of the week, as in `30 2 * * *`, or a macro such
+   * as `@daily`.
+   */
   readonly schedule: string;
 
   /**
@@ -120,7 +123,7 @@ export class ScheduledJob extends Construct implements IWorkload {
   public constructor(scope: Construct, id: string, given: ScheduledJobProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.props('props', given, 'ScheduledJobProps');
+    const props = check.constructProps(given, 'ScheduledJobProps', new.target !== ScheduledJob);
     const [job, repeat] = check.all(() => resolveJob(this, id, props, 'CronJob'), () => resolveCronSettings(check, props));
     check.that(job.program.exclusiveVolume === undefined || props.concurrencyPolicy !== ConcurrencyPolicy.ALLOW,
       `${job.program.exclusiveVolume} can be mounted on only one node at a time, but runs may be concurrent: make it shared, or give another concurrencyPolicy`);

@@ -56,7 +56,7 @@ export class StatefulApp extends Construct implements IConnectable {
   public constructor(scope: Construct, id: string, given: StatefulAppProps) {
     super(checkScope(scope, id), id);
     const check = this.check = new Check(this);
-    const props = check.props('props', given, 'StatefulAppProps');
+    const props = check.constructProps(given, 'StatefulAppProps', new.target !== StatefulApp);
     const { adopt: adopted } = props;
     const mainPorts = attempt(() => resolvePorts(check, 'ports', props.ports ?? []));
     const preStopSleep = mainPorts.ifValid?.some(({ internal }) => !internal) ? PRE_STOP_SLEEP : NO_SLEEP;

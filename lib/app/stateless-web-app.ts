@@ -140,8 +140,20 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   /** The headless Service, whose DNS name resolves to the addresses of the pods, if there is one. */
   public readonly headlessService?: ApiObject;
   /** The ServiceAccount of the pods. Undefined with `Account.existing()`. */
-  public readonly serviceAccount: ApiObject;
+  public readonly ownServiceAccount?: ApiObject;
   /** The PodDisruptionBudget. Undefined for a single pod in `Stage.DEVELOPMENT`. */
+  public readonly podDisruptionBudget?: ApiObject;
+  /**
+   * The ServiceAccount of the pods. Despite its type, it is undefined with `Account.existing()`.
+   *
+   * @deprecated use `ownServiceAccount`, which is optional
+   */
+  public readonly serviceAccount: ApiObject;
+  /**
+   * The PodDisruptionBudget. Despite its type, it is undefined for a single pod in `Stage.DEVELOPMENT`.
+   *
+   * @deprecated use `podDisruptionBudget`, which is optional
+   */
   public readonly disruptionBudget: ApiObject;
   /** The NetworkPolicy of the pods, for ingress and egress. */
   public readonly networkPolicy: NetworkPolicy;
@@ -163,7 +175,8 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
   public constructor(scope: Construct, id: string, given: StatelessWebAppProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.props('props', given, 'StatelessWebAppProps', { health: Health.of, rollout: Rollout.rolling });
+    const props = check.constructProps(given, 'StatelessWebAppProps', new.target !== StatelessWebApp,
+      { health: Health.of, rollout: Rollout.rolling });
     const program = new Program(this, id, props, {
       component: 'web', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: PRE_STOP_SLEEP, adopted: props.adopt, container: this._container,
     });
@@ -182,6 +195,8 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
     this.node.defaultChild = this.deployment;
+    this.ownServiceAccount = this.workload.serviceAccount;
+    this.podDisruptionBudget = this.workload.disruptionBudget;
     this.serviceAccount = this.workload.serviceAccount!;
     this.disruptionBudget = this.workload.disruptionBudget!;
     this.networkPolicy = this.workload.networkPolicy;
@@ -199,7 +214,7 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports: service.ports, networkPolicy: this.networkPolicy });
     this.endpoint = this.connection(service.target, service.port, service.appProtocol, this.name);
     if (props.replicas === 0) {
-      warn(this, 'it has no pods (replicas: 0), so it serves no requests until it is scaled up');
+      warn(this, 'zero-replicas', 'it has no pods (replicas: 0), so it serves no requests until it is scaled up');
     }
   }
 

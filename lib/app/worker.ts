@@ -143,7 +143,7 @@ export class Worker extends Construct implements IWorkload {
   public constructor(scope: Construct, id: string, given: WorkerProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.props('props', given, 'WorkerProps');
+    const props = check.constructProps(given, 'WorkerProps', new.target !== Worker);
     const program = new Program(this, id, props, {
       component: 'worker', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), adopted: props.adopt,
     });
@@ -172,7 +172,7 @@ export class Worker extends Construct implements IWorkload {
     emitVerticalScaling(this, this.deployment, program.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: program.labels, ports: listening, networkPolicy: this.networkPolicy });
     if (props.replicas === 0) {
-      warn(this, 'it has no pods (replicas: 0), so it does no work until it is scaled up');
+      warn(this, 'zero-replicas', 'it has no pods (replicas: 0), so it does no work until it is scaled up');
     }
   }
 

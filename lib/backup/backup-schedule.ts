@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import type { Check } from '../core';
-import { checkSchedule, checkTimeZone, warnOfClockChanges } from '../workload';
+import { checkSchedule, checkTimeZone, cronFieldsOf, intervalOf, warnOfClockChanges } from '../workload';
 
 /** The retention policy. A backup is deleted only when neither `days` nor `count` requires it. */
 export interface BackupRetention {
@@ -87,7 +87,12 @@ export function resolveSchedule(check: Check, prop: string, given: BackupSchedul
 
 /** Returns an upper bound of the seconds between two runs of a schedule, by its coarsest restricted field. */
 export function longestInterval(schedule: string): number {
-  const [, hour, day, month, weekday] = schedule.split(' ');
+  const interval = intervalOf(schedule);
+  if (interval !== undefined) {
+    // with the same hour to spare as other schedules
+    return interval + Duration.hours(1).toSeconds();
+  }
+  const [, hour, day, month, weekday] = cronFieldsOf(schedule).map((field) => field === '?' ? '*' : field);
   // a month can lack the days from the 29th on
   const daysOfMonth = /29|30|31/.test(day) ? 62 : 31;
   const hoursByField: [string, number][] = [[month, 366 * 24], [day, daysOfMonth * 24], [weekday, 7 * 24], [hour, 24]];

@@ -34,7 +34,7 @@ export class FolderBackup extends Construct {
   public constructor(scope: Construct, id: string, given: FolderBackupProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.props('props', given, 'FolderBackupProps');
+    const props = check.constructProps(given, 'FolderBackupProps', new.target !== FolderBackup);
     const [name, backup] = check.all(
       () => this.claimName(check, props.folder),
       () => resolveSnapshotBackup(this, props.backup, new PlainText(check, {}, SECRET_IN_HOOK)),

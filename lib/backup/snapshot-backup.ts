@@ -99,6 +99,7 @@ export function resolveSnapshotBackup(scope: Construct, given: SnapshotBackup, p
 /** Warns as long as the claims of members are created from a backup. */
 export function warnDuringRestore(check: Check, backup: string | undefined): void {
   if (backup !== undefined) {
-    check.warn(`restoreFrom creates every missing claim from the backup '${backup}', also after the restore: remove it when the members are ready`);
+    check.warn('snapshot-restore-active',
+      `restoreFrom creates every missing claim from the backup '${backup}', also after the restore: remove it when the members are ready`);
   }
 }

@@ -111,7 +111,8 @@ function identityOf(
     `${prop}.account must be only a cloud identity, got an existing ServiceAccount or rights: use one such as Account.aws(), without rights`);
   const types = storeTypesOf(identity);
   if (types.length > 0 && !types.includes(type)) {
-    check.warn(`${prop}.account is an identity for BackupStore.${types[0]}(), and gives no access to `
+    check.warn('identity-of-other-cloud',
+      `${prop}.account is an identity for BackupStore.${types[0]}(), and gives no access to `
       + `BackupStore.${type}(): use an identity of the store's cloud, or credentials`);
   }
   return identity;

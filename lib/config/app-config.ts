@@ -72,7 +72,7 @@ export class AppConfig extends Construct {
   public constructor(scope: Construct, id: string, given: AppConfigProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const props = check.props('props', given, 'AppConfigProps');
+    const props = check.constructProps(given, 'AppConfigProps', new.target !== AppConfig);
     const { name = id } = props;
     check.dnsLabel('name', name, RESERVED_FOR_VOLUME);
     checkAnnotations(check, 'annotations', props.annotations ?? {});

@@ -25,7 +25,8 @@ export function escapeCommand(check: Check, words: string[], before: string[] = 
     const isScript = word.includes('$$') && /(^|[/ ])(ba|a|da|z)?sh( \S+)* -\w*c\w*$/.test(all.slice(0, before.length + i).join(' '));
     const parts = isScript ? word.split(ESCAPED_SHELL_VARIABLE) : [word];
     if (parts.length > 1) {
-      check.warn('a shell script has $$ before a name, which Kubernetes reduces to $: write one $ for a variable, or a space after $$');
+      check.warn('double-dollar-in-script',
+        'a shell script has $$ before a name, which Kubernetes reduces to $: write one $ for a variable, or a space after $$');
     }
     return parts.map(escapeDollars).join('$$');
   });

@@ -60,7 +60,8 @@ export function checkMode(check: Check, prop: string, mode: number | undefined):
   check.that(Number.isInteger(mode) && mode > 0 && mode <= ALL_PERMISSIONS && !DECIMAL_MISTAKES.includes(mode),
     () => `${prop} must be a file mode up to 0o777, got ${quote(mode)}: write it in octal, such as 0o440`);
   if ((mode & GROUP_READ) === 0) {
-    check.warn(`${prop} is 0o${mode.toString(8)}, but Kubernetes makes the files readable for the pod's fsGroup: allow that, or copy them to a Volume.memory() in an init container`);
+    check.warn('file-mode-widened',
+      `${prop} is 0o${mode.toString(8)}, but Kubernetes makes the files readable for the pod's fsGroup: allow that, or copy them to a Volume.memory() in an init container`);
   }
 }
 

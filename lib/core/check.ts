@@ -6,9 +6,10 @@ import { Copying, copyWith, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
 import { memoize } from './memoize';
 import { quote } from './quote';
-import { Factories, StructName, checkStruct } from './struct-check';
+import { Factories, StructName, StructOptions, checkStruct } from './struct-check';
 import { ValidationError } from './validation-error';
 import { warn } from './warning';
+import type { WarningId } from './warning-ids';
 
 /** A name that becomes one part of a DNS name. @see https://kubernetes.io/docs/concepts/overview/working-with-objects/names/ */
 const DNS_LABEL = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
@@ -77,9 +78,16 @@ export class Check {
     return results;
   }
 
-  /** Prints a warning that names the construct, when the app is synthesised. */
-  public warn(message: string): void {
-    warn(this.scope as Construct, message);
+  /** Reports a warning that names the construct, when the app is synthesised. */
+  public warn(id: WarningId, message: string): void {
+    warn(this.scope as Construct, id, message);
+  }
+
+  /** Like `that`, for a likely mistake: warns unless the condition holds. */
+  public should(holds: boolean, id: WarningId, message: string): void {
+    if (!holds) {
+      this.warn(id, message);
+    }
   }
 
   /** Throws unless the condition holds. Pass `message` as a function if it is expensive to build. */
@@ -96,19 +104,21 @@ export class Check {
 
   /**
    * Checks a struct and returns a frozen copy. Rejects `null`, which is usually a failed lookup and would otherwise be ignored silently. With the
-   * name of its `struct`, also rejects unknown props at any depth, and moves deprecated props to their replacements.
+   * name of its `struct`, also warns of unknown props at any depth and removes them, and moves
+   * deprecated props to their replacements.
    */
   public props<T>(prop: string, value: T, struct?: StructName, factories?: Factories): T {
-    const state: Copying = { parents: [], hasNull: false };
-    const copy = this.read(prop, state, value);
-    if (copy === undefined) {
-      throw this.error(`${prop} must be an object such as { name: value }, got ${quote(value)}`);
-    }
-    const path = prop === 'props' ? '' : prop;
-    if (state.hasNull) {
-      throw this.error(`${`${path}${findNull(copy, new Set())}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
-    }
-    return struct === undefined ? copy : checkStruct(this, path, copy, struct, factories);
+    return this.struct(prop, value, struct, { factories });
+  }
+
+  /** Like `props`, but rejects unknown props. Only for input in which no release has accepted them. */
+  public exactProps<T>(prop: string, value: T, struct: StructName): T {
+    return this.struct(prop, value, struct, { isExact: true });
+  }
+
+  /** Like `props`, for those of a public construct. A subclass may pass additional props of its own. */
+  public constructProps<T>(value: T, struct: StructName, isSubclass: boolean, factories?: Factories): T {
+    return this.struct('props', value, struct, { factories, isSubclass });
   }
 
   /** Like `props`, for an optional struct: returns `{}` for `undefined`. */
@@ -297,6 +307,22 @@ export class Check {
 
   private unambiguousPath(prop: string, value: string): void {
     this.that(!AMBIGUOUS_PATH.test(value), () => `${prop} must be a path without '//', '/./', '/../' and '%2F', got ${quote(value)}`);
+  }
+
+  private struct<T>(prop: string, value: T, struct: StructName | undefined, options: StructOptions): T {
+    const state: Copying = { parents: [], hasNull: false };
+    const copy = this.read(prop, state, value);
+    if (copy === undefined) {
+      throw this.error(`${prop} must be an object such as { name: value }, got ${quote(value)}`);
+    }
+    const path = prop === 'props' ? '' : prop;
+    if (state.hasNull) {
+      // unknown props may have any value
+      const known = struct ? checkStruct(this, path, copy, struct, { ...options, keepsDeprecated: true }) : copy;
+      const at = findNull(known, new Set());
+      this.that(at === undefined, `${`${path}${at}`.replace(/^\./, '')} is null: give it a value, or leave it out`);
+    }
+    return struct === undefined ? copy : checkStruct(this, path, copy, struct, options);
   }
 
   /** Copies a plain object. A getter may throw. */

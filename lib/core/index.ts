@@ -16,6 +16,8 @@ export * from './quantity';
 export * from './quote';
 export * from './scalars';
 export * from './scope';
+export * from './spelling';
 export * from './struct-check';
 export * from './tidy';
 export * from './warning';
+export * from './warning-ids';

@@ -81,7 +81,7 @@ export class Labels {
 
   public constructor(scope: Construct, given: LabelsProps) {
     const check = new Check(checkScope(scope, 'Labels'));
-    const props = check.props('props', given, 'LabelsProps');
+    const props = check.constructProps(given, 'LabelsProps', new.target !== Labels);
     check.given('instance', props.instance, 'name the workload');
     check.given('component', props.component, 'name its role, such as \'web\'');
     const { instance, component, product = instance, partOf = Chart.of(scope).node.id, version, extra = {} } = props;

@@ -2,6 +2,7 @@ import type { Check } from './check';
 import { isPlain } from './copy';
 import { memoize } from './memoize';
 import { quote } from './quote';
+import { closest } from './spelling';
 import { STRUCTS, Struct } from './structs';
 
 /** A struct of the public API. */
@@ -12,24 +13,35 @@ export interface Factories {
   readonly [prop: string]: (props: any) => unknown;
 }
 
-/** The fraction of its characters by which an unknown prop may differ from the suggested prop. */
-const MAX_DIFFERENCE = 0.4;
+/** How a struct is checked. */
+export interface StructOptions {
+  readonly factories?: Factories;
+  /** Whether the struct is the props of a user's subclass, whose own props are unknown here. */
+  readonly isSubclass?: boolean;
+  /** Whether an unknown prop is an error, at any depth. */
+  readonly isExact?: boolean;
+  /** Whether deprecated props remain in their places, at any depth. */
+  readonly keepsDeprecated?: boolean;
+}
+
+/** From this length on, a name with two differences is more likely a typo than another word. */
+const LONG_NAME = 10;
 
 /**
- * Rejects unknown props at any depth, and returns the struct with deprecated props moved to their replacements. Values of a wrong type are left to
- * the checks of their props.
+ * Warns of unknown props at any depth, and returns the struct without them, and with deprecated props moved to their
+ * replacements. Values of a wrong type are left to the checks of their props.
  */
-export function checkStruct(check: Check, path: string, value: any, name: string, factories: Factories = {}): any {
+export function checkStruct(check: Check, path: string, value: any, name: string, options: StructOptions = {}): any {
   if (Array.isArray(value)) {
     const indexes = Object.keys(value);
-    return changed(value, indexes, indexes.map((i) => checkStruct(check, `${path}[${i}]`, value[Number(i)], name)));
+    return changed(value, indexes, indexes.map((i) => checkStruct(check, `${path}[${i}]`, value[Number(i)], name, options)));
   }
   if (!isPlain(value)) {
     return value;
   }
   if (name.endsWith('{}')) {
     const keys = Object.keys(value);
-    return changed(value, keys, keys.map((key) => checkStruct(check, `${path}.${key}`, (value as any)[key], name.slice(0, -2))));
+    return changed(value, keys, keys.map((key) => checkStruct(check, `${path}.${key}`, (value as any)[key], name.slice(0, -2), options)));
   }
   const struct: Struct = STRUCTS[name as StructName];
   const given = Object.keys(value).filter((prop) => (value as any)[prop] !== undefined);
@@ -39,13 +51,15 @@ export function checkStruct(check: Check, path: string, value: any, name: string
     return value;
   }
   if (given.every((prop) => roles.has(prop) && roles.get(prop) !== 'moved')) {
-    return checkNested(check, path, value, struct);
+    return checkNested(check, path, value, struct, options);
   }
+  const { factories = {}, keepsDeprecated } = options;
+  const known = Object.freeze(Object.fromEntries(Object.entries(value).filter(([prop]) => roles.has(prop))));
+  const current = () => keepsDeprecated ? known : replaceDeprecated(check, path, known, struct, factories);
   const [, checked] = check.all(
-    () => check.each(given.filter((prop) => !roles.has(prop)), (prop) => {
-      throw check.error(`${path === '' ? '' : `${path}: `}unknown prop ${quote(prop)}: ${suggestion(name as StructName, prop)}`);
-    }),
-    () => checkNested(check, path, replaceDeprecated(check, path, value, struct, factories), struct),
+    () => check.each(given.filter((prop) => !roles.has(prop)), (prop) =>
+      reportUnknown(check, path, name as StructName, prop, given, options)),
+    () => checkNested(check, path, current(), struct, options),
   );
   return checked;
 }
@@ -56,9 +70,11 @@ const rolesOf = memoize((name): Map<string, 'moved' | 'struct' | 'value'> => {
   return new Map(props.map((prop) => [prop, prop in moved ? 'moved' : prop in struct ? 'struct' : 'value']));
 });
 
-function checkNested(check: Check, path: string, value: any, { struct = {} }: Struct): any {
+function checkNested(check: Check, path: string, value: any, { struct = {} }: Struct, options: StructOptions): any {
+  const inner = { keepsDeprecated: options.keepsDeprecated, isExact: options.isExact };
   const nested = Object.keys(struct).filter((prop) => value[prop] !== undefined);
-  return changed(value, nested, check.each(nested, (prop) => checkStruct(check, inside(path, prop), value[prop], struct[prop])));
+  return changed(value, nested, check.each(nested, (prop) =>
+    checkStruct(check, inside(path, prop), value[prop], struct[prop], inner)));
 }
 
 const inside = (path: string, prop: string): string => path === '' ? prop : `${path}.${prop}`;
@@ -105,26 +121,28 @@ export function propsOf(name: StructName): string[] {
   return props.filter((prop) => moved[prop] === undefined);
 }
 
-/** Suggests the prop that the user may have meant. */
-function suggestion(name: StructName, unknown: string): string {
-  const { struct = {} }: Struct = STRUCTS[name];
-  const most = Math.max(1, Math.floor(unknown.length * MAX_DIFFERENCE));
-  const near = propsOf(name).map((prop) => ({ prop, distance: distance(prop.toLowerCase(), unknown.toLowerCase()) }))
-    .filter((one) => one.distance <= most).sort((a, b) => a.distance - b.distance);
-  const group = Object.keys(struct).find((prop) => struct[prop] in STRUCTS && propsOf(struct[prop] as StructName).includes(unknown));
-  const meant = near[0]?.prop ?? (group && `${group}.${unknown}`);
-  return meant === undefined ? `leave it out, or use one of ${propsOf(name).join(', ')}` : `did you mean ${quote(meant)}?`;
+/** Warns of an unknown prop. Of the props of a subclass, only a likely typo of a prop that isn't given is reported. */
+function reportUnknown(
+  check: Check, path: string, name: StructName, unknown: string, given: string[], { isSubclass, isExact }: StructOptions,
+): void {
+  const { required = [] }: Struct = STRUCTS[name];
+  const meant = isSubclass
+    ? closest(propsOf(name).filter((prop) => !given.includes(prop)), unknown, unknown.length < LONG_NAME ? 1 : 2)
+    : suggestion(name, unknown);
+  if (isSubclass && meant === undefined) {
+    return;
+  }
+  const wayOut = meant ? `did you mean ${quote(meant)}?` : `leave it out, or use one of ${propsOf(name).join(', ')}`;
+  const problem = `${path === '' ? '' : `${path}: `}unknown prop ${quote(unknown)}`;
+  // the error for the missing prop would hide the warning
+  const isMissing = meant !== undefined && required.includes(meant) && !given.includes(meant);
+  check.that(!isExact && !isMissing, `${problem}: ${wayOut}`);
+  check.warn('unknown-prop', `${problem} is ignored: ${wayOut}`);
 }
 
-/** The number of characters to add, to remove or to replace (Levenshtein). */
-function distance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      next.push(Math.min(row[j] + 1, next[j - 1] + 1, row[j - 1] + (a[i - 1] === b[j - 1] ? 0 : 1)));
-    }
-    row = next;
-  }
-  return row[b.length];
+/** Returns the prop that the user may have meant: one with a similar name, or with this name in a group. */
+function suggestion(name: StructName, unknown: string): string | undefined {
+  const { struct = {} }: Struct = STRUCTS[name];
+  const group = Object.keys(struct).find((prop) => struct[prop] in STRUCTS && propsOf(struct[prop] as StructName).includes(unknown));
+  return closest(propsOf(name), unknown) ?? (group && `${group}.${unknown}`);
 }

@@ -3,6 +3,7 @@
 /** The props of a struct. */
 export interface Struct {
   readonly props: readonly string[];
+  readonly required?: readonly string[];
   /** Props that are structs themselves, or lists of structs; with `{}`, maps of structs. */
   readonly struct?: { readonly [prop: string]: string };
   /** Deprecated props, and where each is today. */
@@ -12,26 +13,32 @@ export interface Struct {
 export const STRUCTS = {
   AdoptedClaim: {
     props: ['name', 'labels', 'annotations', 'accessMode'],
+    required: ['name'],
   },
   AdoptedFolder: {
     props: ['accessModes', 'volumeName'],
   },
   AdoptedPods: {
     props: ['podLabels', 'containerName'],
+    required: ['podLabels'],
   },
   AdoptedService: {
     props: ['name', 'portName', 'headless'],
+    required: ['portName'],
   },
   AdoptedStatefulSet: {
     props: ['podLabels', 'containerName', 'headlessService', 'hasAddress', 'service', 'claims'],
+    required: ['podLabels', 'headlessService'],
     struct: { claims: 'AdoptedClaim' },
   },
   AdoptedWebApp: {
     props: ['podLabels', 'containerName', 'service'],
+    required: ['podLabels'],
     struct: { service: 'AdoptedService' },
   },
   Alert: {
     props: ['name', 'expr', 'summary', 'pendingPeriod', 'lasting', 'severity'],
+    required: ['name', 'expr', 'summary'],
     moved: { lasting: 'pendingPeriod' },
   },
   AmbientMeshOptions: {
@@ -39,12 +46,14 @@ export const STRUCTS = {
   },
   ApiServer: {
     props: ['cidrs', 'ports'],
+    required: ['cidrs'],
   },
   AppConfigProps: {
     props: ['name', 'env', 'variables', 'files', 'noSecrets', 'annotations'],
   },
   Autoscaling: {
     props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'cpuUtilization', 'memoryUtilization', 'podMetrics', 'externalMetrics'],
+    required: ['maxReplicas'],
     struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules', externalMetrics: 'ExternalMetric' },
   },
   AwsAlbOptions: {
@@ -65,13 +74,16 @@ export const STRUCTS = {
   },
   AzureStoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'storageAccount', 'container'],
+    required: ['storageAccount', 'container'],
   },
   BackupFacts: {
     props: ['location', 'retentionCount', 'retentionDays'],
+    required: ['location', 'retentionCount'],
     struct: { location: 'BackupLocation' },
   },
   BackupJobSpec: {
     props: ['command', 'programs', 'image', 'user', 'env', 'variables', 'files', 'ports', 'scratch', 'memory', 'rights', 'sidecars'],
+    required: ['command'],
     struct: { rights: 'Right', sidecars: 'HelperContainer' },
   },
   BackupLocation: {
@@ -79,6 +91,7 @@ export const STRUCTS = {
       'type', 'bucket', 'path', 'endpoint', 'host', 'port', 'tls', 'pathStyle', 'region', 'storageAccount', 'credentialsFolder', 'caFile',
       'passphraseFile',
     ],
+    required: ['type', 'bucket', 'path', 'endpoint', 'host', 'port', 'tls', 'pathStyle'],
   },
   BackupRetention: {
     props: ['days', 'count'],
@@ -92,6 +105,7 @@ export const STRUCTS = {
       'storeTypes', 'backupJob', 'drillJob', 'cloudIdentity', 'differential', 'incremental', 'continuous', 'recoveryTargets', 'standby',
       'membersUseStore', 'controllerUsesStore',
     ],
+    required: ['storeTypes', 'backupJob'],
     struct: { backupJob: 'BackupJobSpec', drillJob: 'BackupJobSpec' },
   },
   BindingOptions: {
@@ -104,6 +118,7 @@ export const STRUCTS = {
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
       'failOnExitCodes', 'ignoreDisruptions', 'toolsImage',
     ],
+    required: ['image'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
@@ -112,9 +127,11 @@ export const STRUCTS = {
   },
   BrokerAccount: {
     props: ['name', 'credentials'],
+    required: ['name'],
   },
   ClientAccount: {
     props: ['username', 'secret', 'database', 'privileges', 'connectionLimit', 'searchPath'],
+    required: ['username', 'secret'],
   },
   CloudAccountOptions: {
     props: ['rights', 'mountToken', 'extraAnnotations'],
@@ -126,6 +143,7 @@ export const STRUCTS = {
       'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'hostSpread', 'zones',
       'architecture', 'imagePullPolicy', 'partOf', 'databases', 'imageName', 'operatorPods', 'pooler', 'importFrom',
     ],
+    required: ['engine', 'storage'],
     struct: {
       storage: 'MemberStorage', backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources',
       controllerResources: 'Resources', credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull',
@@ -145,6 +163,7 @@ export const STRUCTS = {
       'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'path', 'passphrase', 'differentialSchedule',
       'incrementalSchedule', 'resources', 'scratchStorage', 'drill',
     ],
+    required: ['store'],
     struct: { retention: 'BackupRetention', resources: 'Resources', scratchStorage: 'ScratchStorage', drill: 'RestoreDrill' },
   },
   ClusterProfileProps: {
@@ -169,21 +188,25 @@ export const STRUCTS = {
   },
   ControllerSpec: {
     props: ['programs', 'config', 'want', 'env', 'passwords', 'rights'],
+    required: ['programs'],
     struct: { rights: 'Right' },
     moved: { want: 'config' },
   },
   CronTriggerProps: {
     props: ['start', 'end', 'timeZone', 'desiredReplicas'],
+    required: ['start', 'end', 'desiredReplicas'],
   },
   CsiVolumeOptions: {
     props: ['volumeAttributes', 'nodePublishSecret', 'readOnly'],
   },
   Database: {
     props: ['name', 'owner', 'credentials', 'connectionLimit', 'searchPath', 'users'],
+    required: ['name'],
     struct: { users: 'DatabaseUser' },
   },
   DatabaseUser: {
     props: ['name', 'privileges', 'credentials', 'connectionLimit', 'searchPath'],
+    required: ['name', 'privileges'],
   },
   DeprecatedWebAppProps: {
     props: [
@@ -198,9 +221,11 @@ export const STRUCTS = {
   },
   DnsResolver: {
     props: ['peer', 'ports', 'onNode'],
+    required: ['peer'],
   },
   EndpointSpec: {
     props: ['suffix', 'ports', 'roleLabels'],
+    required: ['suffix', 'ports'],
   },
   EngineSpec: {
     props: [
@@ -209,6 +234,7 @@ export const STRUCTS = {
       'connections', 'rights', 'clientUri', 'clientEntries', 'clientCa', 'clientJdbc', 'userSupport', 'metrics', 'backup',
       'reservedConfigMaps', 'exemptions', 'controller', 'tools',
     ],
+    required: ['image', 'user', 'command', 'dataPath', 'ports', 'endpoints', 'terminationGrace'],
     struct: {
       folder: 'MemberFolder', volumes: 'MemberVolume', ports: 'MemberPort', endpoints: 'EndpointSpec', init: 'HelperContainer',
       sidecars: 'HelperContainer', rights: 'Right', userSupport: 'UserSupport', metrics: 'MemberMetrics', backup: 'BackupSpec',
@@ -220,25 +246,32 @@ export const STRUCTS = {
   },
   EventScaling: {
     props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda', 'triggers'],
+    required: ['maxReplicas', 'triggers'],
     struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
   },
   Exemption: {
     props: ['kubeScore', 'checkov', 'reason'],
+    required: ['reason'],
   },
   ExplainedValue: {
     props: ['path', 'prop', 'value', 'source', 'scope', 'fact'],
+    required: ['path', 'prop', 'value', 'source'],
   },
   ExposureProps: {
     props: ['target', 'expose'],
+    required: ['target', 'expose'],
   },
   ExternalConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'ports', 'cidrs', 'kind'],
+    required: ['host', 'ports'],
   },
   ExternalMetric: {
     props: ['name', 'averageValue', 'labels'],
+    required: ['name', 'averageValue'],
   },
   ExternalSecretProps: {
     props: ['store', 'keys', 'clusterStore', 'refresh'],
+    required: ['store', 'keys'],
     struct: { keys: 'RemoteKey{}' },
   },
   FileOptions: {
@@ -246,6 +279,7 @@ export const STRUCTS = {
   },
   FolderBackupProps: {
     props: ['folder', 'backup'],
+    required: ['folder', 'backup'],
     struct: { backup: 'SnapshotBackup' },
   },
   ForeignWorkloadOptions: {
@@ -256,12 +290,14 @@ export const STRUCTS = {
       'gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'timeout', 'redirectFrom', 'stripPrefix',
       'backendTls', 'host', 'path', 'pathType', 'redirectListener', 'requestHeaders', 'responseHeaders',
     ],
+    required: ['gateway', 'host'],
   },
   GcePdOptions: {
     props: ['name', 'retain', 'parameters', 'diskType', 'replicaZones'],
   },
   GcsStoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'bucket'],
+    required: ['bucket'],
   },
   GkeIngressOptions: {
     props: ['ingressClass', 'proxySubnet'],
@@ -271,6 +307,7 @@ export const STRUCTS = {
   },
   GrpcRouteExposure: {
     props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'host', 'services', 'backendTls'],
+    required: ['gateway', 'host'],
   },
   HelperContainer: {
     props: [
@@ -278,10 +315,12 @@ export const STRUCTS = {
       'liveness', 'writableRoot', 'envFrom', 'workingDir', 'imagePullPolicy', 'user', 'group', 'capabilities', 'startAfter', 'postStart',
       'preStopCommand',
     ],
+    required: ['name'],
     struct: { resources: 'Resources' },
   },
   HttpConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'tls'],
+    required: ['host'],
   },
   HttpRouting: {
     props: ['timeout', 'redirectFrom', 'stripPrefix', 'backendTls'],
@@ -297,12 +336,15 @@ export const STRUCTS = {
       'timeout', 'redirectFrom', 'stripPrefix', 'backendTls', 'host', 'controller', 'tls', 'path', 'pathType', 'plainHttp', 'maxBodySize',
       'annotations', 'name',
     ],
+    required: ['host', 'tls'],
   },
   KafkaTriggerProps: {
     props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'bootstrapServers', 'consumerGroup', 'topic', 'lagThreshold'],
+    required: ['bootstrapServers', 'consumerGroup', 'lagThreshold'],
   },
   KedaScaling: {
     props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda'],
+    required: ['maxReplicas'],
     struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
   },
   KeyOptions: {
@@ -310,6 +352,7 @@ export const STRUCTS = {
   },
   LabelsProps: {
     props: ['instance', 'component', 'product', 'partOf', 'version', 'extra', 'selector'],
+    required: ['instance', 'component'],
   },
   Lifecycle: {
     props: ['preStopSleep', 'preStopCommand', 'shutdownTimeout', 'drain', 'terminationGrace', 'postStart'],
@@ -317,23 +360,29 @@ export const STRUCTS = {
   },
   LoadBalancerExposure: {
     props: ['sourceRanges', 'ports', 'peer', 'loadBalancerClass', 'internal', 'externalTrafficPolicy', 'name', 'annotations'],
+    required: ['sourceRanges'],
   },
   MemberFolder: {
     props: ['name', 'path', 'files', 'reloadable', 'readAnew'],
+    required: ['name', 'path', 'files'],
     moved: { readAnew: 'reloadable' },
   },
   MemberMetrics: {
     props: ['port', 'path', 'alerts', 'panels'],
+    required: ['port'],
     struct: { alerts: 'Alert', panels: 'Panel' },
   },
   MemberPort: {
     props: ['name', 'port', 'endPort', 'appProtocol', 'betweenMembers', 'forController'],
+    required: ['name', 'port'],
   },
   MemberStorage: {
     props: ['size', 'storageClass', 'volumeAttributes', 'whenDeleted', 'whenScaled'],
+    required: ['size'],
   },
   MemberVolume: {
     props: ['name', 'path', 'volume'],
+    required: ['name', 'path', 'volume'],
   },
   MessageBrokerProps: {
     props: [
@@ -341,6 +390,7 @@ export const STRUCTS = {
       'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'hostSpread', 'zones',
       'architecture', 'imagePullPolicy', 'partOf', 'accounts',
     ],
+    required: ['engine', 'storage'],
     struct: {
       storage: 'MemberStorage', backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources',
       controllerResources: 'Resources', credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull',
@@ -356,6 +406,7 @@ export const STRUCTS = {
   },
   MetadataServer: {
     props: ['cidrs', 'ports'],
+    required: ['cidrs', 'ports'],
   },
   MigrationProps: {
     props: [
@@ -364,6 +415,7 @@ export const STRUCTS = {
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
       'failOnExitCodes', 'ignoreDisruptions', 'before', 'after', 'ordering', 'toolsImage',
     ],
+    required: ['image'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
@@ -372,12 +424,15 @@ export const STRUCTS = {
   },
   MysqlConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'database', 'sslMode', 'ca'],
+    required: ['host'],
   },
   MysqlEngineProps: {
     props: ['version', 'image', 'parameters', 'tls', 'lowerCaseTableNames', 'innodbPageSize'],
+    required: ['version'],
   },
   MysqlImageOptions: {
     props: ['image', 'user'],
+    required: ['image'],
   },
   NetworkPluginOptions: {
     props: ['egressByName'],
@@ -387,18 +442,22 @@ export const STRUCTS = {
   },
   NetworkPolicyProps: {
     props: ['name', 'labels'],
+    required: ['name', 'labels'],
   },
   NodeAffinity: {
     props: ['key', 'operator', 'values', 'weight'],
+    required: ['key'],
   },
   NodePortExposure: {
     props: ['peer', 'nodePort', 'externalTrafficPolicy', 'name'],
+    required: ['peer'],
   },
   ObjectStoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort'],
   },
   Panel: {
     props: ['title', 'lines', 'unit'],
+    required: ['title', 'lines'],
   },
   PatchOptions: {
     props: ['exemptions'],
@@ -407,7 +466,7 @@ export const STRUCTS = {
   PatternDefaultsProps: {
     props: [
       'stage', 'registryMirrors', 'imagePull', 'pull', 'labels', 'requiredLabels', 'scheduling', 'resources', 'sizes', 'security',
-      'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster',
+      'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
     ],
     struct: {
       imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults', sizes: 'Resources{}',
@@ -420,13 +479,16 @@ export const STRUCTS = {
   },
   PersistentFolderProps: {
     props: ['size', 'name', 'shared', 'storageClass', 'adopt', 'restoreFrom'],
+    required: ['size'],
     struct: { adopt: 'AdoptedFolder', restoreFrom: 'SnapshotSource' },
   },
   PlainConfigMapProps: {
     props: ['data', 'name', 'labels', 'partOf', 'annotations', 'noSecrets'],
+    required: ['data'],
   },
   PodAffinity: {
     props: ['labels', 'namespaces', 'topologyKey', 'weight'],
+    required: ['labels'],
   },
   PodDns: {
     props: ['hostAliases', 'ndots', 'searches', 'nameservers', 'policy', 'options', 'hostname'],
@@ -436,6 +498,7 @@ export const STRUCTS = {
   },
   PodsConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'pods', 'ports', 'servicePort', 'kind'],
+    required: ['host', 'pods', 'ports'],
   },
   PortOptions: {
     props: ['servicePort', 'internal', 'amongPods'],
@@ -443,21 +506,26 @@ export const STRUCTS = {
   },
   PostgresExtension: {
     props: ['name', 'databases', 'schema', 'version', 'preloadLibrary'],
+    required: ['name'],
   },
   PostgresImageOptions: {
     props: ['image', 'user', 'programs', 'extensions'],
+    required: ['image', 'user', 'programs'],
   },
   PostgresInitdb: {
     props: ['encoding', 'locale', 'icuLocale', 'dataChecksums', 'walSegmentSize'],
   },
   PostgresLogicalSlot: {
     props: ['name', 'database', 'plugin', 'publication', 'allTables'],
+    required: ['name', 'database'],
   },
   PostgresqlConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'database', 'sslMode', 'ca'],
+    required: ['host'],
   },
   PostgresqlEngineProps: {
     props: ['version', 'image', 'parameters', 'maximumReplicaLag', 'tls', 'extensions', 'logicalSlots', 'initdb', 'processMemoryLimit'],
+    required: ['version'],
     struct: { extensions: 'PostgresExtension', logicalSlots: 'PostgresLogicalSlot', initdb: 'PostgresInitdb' },
   },
   ProbeOptions: {
@@ -472,6 +540,7 @@ export const STRUCTS = {
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
       'tty', 'shareProcessNamespace', 'readinessGates',
     ],
+    required: ['image'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
@@ -484,53 +553,66 @@ export const STRUCTS = {
   },
   PrometheusTriggerProps: {
     props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'serverAddress', 'query', 'threshold'],
+    required: ['serverAddress', 'query', 'threshold'],
   },
   QueueScaling: {
     props: ['scaleUp', 'scaleDown', 'minReplicas', 'maxReplicas', 'interval', 'cooldown', 'keda', 'broker', 'queue', 'messagesPerPod'],
+    required: ['maxReplicas', 'broker', 'queue', 'messagesPerPod'],
     struct: { scaleUp: 'ScalingRules', scaleDown: 'ScalingRules' },
   },
   RabbitmqAccess: {
     props: ['account', 'permissions', 'tags', 'maxConnections', 'maxChannels'],
+    required: ['account'],
     struct: { permissions: 'RabbitmqPermission' },
   },
   RabbitmqBinding: {
     props: ['exchange', 'queue', 'toExchange', 'routingKey', 'arguments'],
+    required: ['exchange'],
   },
   RabbitmqEngineProps: {
     props: [
       'version', 'image', 'parameters', 'virtualHosts', 'removed', 'access', 'virtualHost', 'tls', 'tlsBetweenMembers', 'protocols',
       'plugins', 'managementPage', 'federation',
     ],
+    required: ['version'],
     struct: { virtualHosts: 'RabbitmqVirtualHost', access: 'RabbitmqAccess' },
   },
   RabbitmqExchange: {
     props: ['name', 'exchangeType', 'customType', 'arguments', 'federatedFrom'],
+    required: ['name'],
   },
   RabbitmqImageOptions: {
     props: ['image', 'user'],
+    required: ['image'],
   },
   RabbitmqPermission: {
     props: ['virtualHost', 'configure', 'write', 'read'],
+    required: ['virtualHost'],
   },
   RabbitmqPolicy: {
     props: ['name', 'pattern', 'definition', 'applyTo', 'priority'],
+    required: ['name', 'pattern', 'definition'],
   },
   RabbitmqQueue: {
     props: [
       'name', 'queueType', 'maxPriority', 'singleActiveConsumer', 'deadLetterExchange', 'deadLetterRoutingKey', 'deliveryLimit',
       'messageTtl', 'maxLength', 'federatedFrom',
     ],
+    required: ['name'],
   },
   RabbitmqShovel: {
     props: ['name', 'queue', 'source', 'toQueue', 'toExchange', 'toRoutingKey', 'destination', 'toVirtualHost'],
+    required: ['name', 'queue'],
   },
   RabbitmqUpstream: {
     props: ['name', 'broker'],
+    required: ['name', 'broker'],
   },
   RabbitmqVirtualHost: {
     props: [
       'name', 'defaultQueueType', 'queues', 'exchanges', 'bindings', 'policies', 'upstreams', 'shovels', 'maxConnections', 'maxQueues',
     ],
+    required: ['name'],
     struct: {
       queues: 'RabbitmqQueue', exchanges: 'RabbitmqExchange', bindings: 'RabbitmqBinding', policies: 'RabbitmqPolicy',
       upstreams: 'RabbitmqUpstream', shovels: 'RabbitmqShovel',
@@ -538,16 +620,20 @@ export const STRUCTS = {
   },
   RandomSecretProps: {
     props: ['keys', 'length', 'name', 'image', 'imagePullPolicy', 'resources'],
+    required: ['keys'],
     struct: { resources: 'Resources' },
   },
   RedisConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'database', 'tls', 'ca'],
+    required: ['host'],
   },
   RedisTriggerProps: {
     props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'address', 'listName', 'listLength'],
+    required: ['address', 'listName', 'listLength'],
   },
   RemoteKey: {
     props: ['key', 'property', 'version'],
+    required: ['key'],
   },
   ReplicatedDatabaseProps: {
     props: [
@@ -555,6 +641,7 @@ export const STRUCTS = {
       'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'hostSpread', 'zones',
       'architecture', 'imagePullPolicy', 'partOf', 'databases',
     ],
+    required: ['engine', 'storage'],
     struct: {
       storage: 'MemberStorage', backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources',
       controllerResources: 'Resources', credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull',
@@ -571,6 +658,7 @@ export const STRUCTS = {
       'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security', 'hostSpread', 'zones',
       'architecture', 'imagePullPolicy', 'partOf',
     ],
+    required: ['engine', 'storage'],
     struct: {
       storage: 'MemberStorage', backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources',
       controllerResources: 'Resources', credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull',
@@ -594,13 +682,16 @@ export const STRUCTS = {
   },
   RestoreFacts: {
     props: ['location', 'targetType', 'target', 'standby'],
+    required: ['location', 'targetType', 'standby'],
     struct: { location: 'BackupLocation' },
   },
   RestoreSource: {
     props: ['store', 'path', 'passphrase', 'target', 'standby'],
+    required: ['store', 'path'],
   },
   Right: {
     props: ['resource', 'verbs', 'apiGroup', 'names', 'clusterWide', 'reason'],
+    required: ['resource', 'verbs'],
   },
   RollingOptions: {
     props: ['minReady', 'progressDeadline', 'revisions', 'maxSurge', 'maxUnavailable', 'maxSurgePercent', 'maxUnavailablePercent'],
@@ -613,6 +704,7 @@ export const STRUCTS = {
   },
   RouteOptions: {
     props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name'],
+    required: ['gateway'],
   },
   RunOnceProps: {
     props: [
@@ -621,6 +713,7 @@ export const STRUCTS = {
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
       'failOnExitCodes', 'ignoreDisruptions',
     ],
+    required: ['image'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
@@ -629,9 +722,11 @@ export const STRUCTS = {
   },
   S3ConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'bucket', 'region', 'tls', 'pathStyle'],
+    required: ['host', 'bucket'],
   },
   S3StoreProps: {
     props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'bucket', 'region', 'pathStyle'],
+    required: ['bucket', 'region'],
   },
   ScalingBehavior: {
     props: ['scaleUp', 'scaleDown'],
@@ -648,6 +743,7 @@ export const STRUCTS = {
       'failOnExitCodes', 'ignoreDisruptions', 'schedule', 'timeZone', 'concurrencyPolicy', 'startingDeadline', 'suspend', 'overlap',
       'suspended', 'successfulJobsHistoryLimit', 'failedJobsHistoryLimit',
     ],
+    required: ['image', 'schedule'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata',
@@ -670,6 +766,7 @@ export const STRUCTS = {
   },
   SealedSecretProps: {
     props: ['encryptedData', 'sealedFor'],
+    required: ['encryptedData'],
   },
   SecretFileOptions: {
     props: ['mode'],
@@ -682,6 +779,7 @@ export const STRUCTS = {
   },
   ServiceConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort'],
+    required: ['host'],
   },
   ServiceOptions: {
     props: ['port', 'appProtocol', 'targetPort', 'sessionAffinityTimeout', 'stickyFor', 'headless', 'trafficDistribution', 'annotations'],
@@ -692,19 +790,23 @@ export const STRUCTS = {
   },
   SmtpConnectionProps: {
     props: ['name', 'secret', 'keys', 'entries', 'host', 'port', 'cidrs', 'pods', 'podPort', 'security'],
+    required: ['host'],
   },
   SnapshotBackup: {
     props: [
       'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'before', 'after', 'drill', 'metrics', 'resources', 'toolsImage',
     ],
+    required: ['store'],
     struct: { retention: 'BackupRetention', drill: 'SnapshotDrill', resources: 'Resources' },
   },
   SnapshotDrill: {
     props: ['command', 'image', 'schedule', 'resources', 'security', 'storageClass'],
+    required: ['command'],
     struct: { resources: 'Resources', security: 'Security' },
   },
   SnapshotSource: {
     props: ['backup'],
+    required: ['backup'],
   },
   SnapshotStoreProps: {
     props: ['snapshotClass'],
@@ -716,6 +818,7 @@ export const STRUCTS = {
       'tty', 'shareProcessNamespace', 'readinessGates', 'members', 'health', 'ports', 'podManagementPolicy', 'updateStrategy', 'quorum',
       'maxUnavailable', 'whenDeleted', 'whenScaled', 'metrics', 'backup', 'restoreFrom', 'adopt', 'verticalScaling',
     ],
+    required: ['image', 'members', 'health'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', backup: 'SnapshotBackup',
@@ -731,6 +834,7 @@ export const STRUCTS = {
       'startup', 'readiness', 'liveness', 'progressDeadline', 'port', 'ports', 'service', 'health', 'rollout', 'replicas', 'autoscaling',
       'maxUnavailable', 'expose', 'metrics', 'adopt', 'eventScaling', 'externalScaling', 'verticalScaling',
     ],
+    required: ['image', 'port'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', service: 'ServiceOptions',
@@ -749,6 +853,7 @@ export const STRUCTS = {
       'externalScaling', 'verticalScaling', 'maxUnavailable', 'rollout', 'expose', 'resources', 'security', 'scheduling', 'imagePull',
       'pull', 'metadata',
     ],
+    required: ['image'],
     struct: {
       autoscaling: 'Autoscaling', eventScaling: 'EventScaling', verticalScaling: 'VerticalScaling', resources: 'Resources',
       security: 'Security', scheduling: 'Scheduling', imagePull: 'ImagePull', pull: 'ImagePull', metadata: 'Metadata',
@@ -760,15 +865,18 @@ export const STRUCTS = {
   },
   TlsCertificateProps: {
     props: ['dnsNames', 'issuer', 'issuerKind', 'issuerGroup', 'name'],
+    required: ['dnsNames', 'issuer'],
   },
   TlsRouteExposure: {
     props: ['gateway', 'gatewayNamespace', 'listener', 'controller', 'peer', 'annotations', 'name', 'host'],
+    required: ['gateway', 'host'],
   },
   TolerationOptions: {
     props: ['value', 'effect', 'evictAfter'],
   },
   ToolsImage: {
     props: ['image', 'user', 'interpreter', 'memory'],
+    required: ['image', 'user'],
   },
   TraefikOptions: {
     props: ['ingressClass', 'httpsEntryPoint', 'safeNaming'],
@@ -789,6 +897,7 @@ export const STRUCTS = {
       'tty', 'shareProcessNamespace', 'readinessGates', 'replicas', 'autoscaling', 'queueScaling', 'singleton', 'maxUnavailable', 'ports',
       'health', 'rollout', 'metrics', 'adopt', 'eventScaling', 'externalScaling', 'verticalScaling',
     ],
+    required: ['image'],
     struct: {
       resources: 'Resources', security: 'Security', scheduling: 'Scheduling', dns: 'PodDns', imagePull: 'ImagePull', pull: 'ImagePull',
       init: 'HelperContainer', sidecars: 'HelperContainer', lifecycle: 'Lifecycle', metadata: 'Metadata', autoscaling: 'Autoscaling',

@@ -1,4 +1,4 @@
-import { Check, PROFILE, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
+import { Check, PROFILE, STRICT, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
 import { Ordering } from '../migration';
 import { checkApiServer } from '../network';
 import { PROGRAM_SECURITY, Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
@@ -25,6 +25,10 @@ const READERS: { readonly [prop in CurrentProp]: Reader } = {
   cluster: (check, prop, value) => {
     check.instance(prop, value, ClusterProfile, 'a factory such as ClusterProfile.eks() or ClusterProfile.of()');
     return { [PROFILE]: { [PROFILE]: value._resolve(check, prop) } };
+  },
+  strict: (check, prop, value) => {
+    check.boolean(prop, value);
+    return { [STRICT]: { [STRICT]: value } };
   },
   stage: (check, prop, value) => {
     check.oneOf(prop, value, Object.values(Stage));

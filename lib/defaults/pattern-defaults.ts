@@ -1,5 +1,5 @@
 import { Construct } from 'constructs';
-import { Check, Defaults, quote } from '../core';
+import { Check, Defaults, STRICT, quote } from '../core';
 import type { Ordering } from '../migration';
 import type { ApiServer } from '../network';
 import type { ImagePull, Resources, Scheduling, Security } from '../pod';
@@ -8,6 +8,7 @@ import type { ClusterProfile } from './cluster-profile';
 import { Explanation } from './explanation';
 import { groupsOf } from './fields';
 import type { Stage } from './stage';
+import { WarningReview } from './warning-review';
 
 /** Default CPU, memory and ephemeral-storage requests and limits, by kind of container. */
 export interface ResourceDefaults {
@@ -159,6 +160,14 @@ export interface PatternDefaultsProps {
    * @default ClusterProfile.of()
    */
   readonly cluster?: ClusterProfile;
+
+  /**
+   * Whether warnings are errors: the synthesis fails with all warnings of the scope that aren't acknowledged. A later
+   * release can add warnings, and so fail a strict program.
+   *
+   * @default false
+   */
+  readonly strict?: boolean;
 }
 
 const DEFAULTS = Symbol.for('cdk8s-patterns.pattern-defaults');
@@ -201,13 +210,30 @@ export class PatternDefaults {
    */
   public set(props: PatternDefaultsProps): void {
     const check = new Check(this.scope);
-    const groups = groupsOf(check, check.props('PatternDefaults', props, 'PatternDefaultsProps'));
-    const reader = Defaults.firstReaderIn(this.scope);
+    const groups = groupsOf(check, check.exactProps('PatternDefaults', props, 'PatternDefaultsProps'));
+    // strict is read at synthesis
+    const reader = groups.every((group) => STRICT in group) ? undefined : Defaults.firstReaderIn(this.scope);
     check.that(reader === undefined, () => `PatternDefaults: ${reader!.node.path} already exists without these defaults: set them before you create constructs in their scope`);
     for (const [group, fields] of groups.flatMap(Object.entries)) {
       for (const [field, value] of Object.entries(fields)) {
         check.that(Defaults.set(this.scope, group, field, value), `PatternDefaults: ${group === field ? field : `${group}.${field}`} is already set for this scope: set it once, or override it in a nested scope`);
       }
     }
+    if (groups.some((group) => STRICT in group)) {
+      WarningReview.request(this.scope);
+    }
+  }
+
+  /**
+   * Accepts a warning in this scope: it isn't printed, and is no error with `strict`. Call it at any time before the
+   * synthesis, for the construct that the warning names or for a scope around it. An acknowledgement that matches no
+   * warning is a warning itself.
+   *
+   * @param id the id at the end of the warning, such as `single-member`
+   * @param reason why the warning is acceptable here, for readers of the code
+   * @throws when no warning has this id, or the reason is empty
+   */
+  public acknowledge(id: string, reason: string): void {
+    WarningReview.request(this.scope).acknowledge(this.scope, id, reason);
   }
 }

@@ -151,7 +151,7 @@ export class ClusterFacts {
   /** Prints a warning at synthesis, and adds it to the metadata of the construct. */
   public warn(message: string): void {
     this.checkSentence('warn', message);
-    warn(this.scope, message);
+    warn(this.scope, 'custom-engine', message);
   }
 
   private checkSentence(method: string, message: string): void {

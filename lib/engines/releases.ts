@@ -42,7 +42,7 @@ export class Releases {
         const mismatch = `the image is ${this.product} ${image.version.version}, and the version is ${quote(version)}: leave the image out, or give both the same version`;
         check.that(this.seriesOf(image.version) === this.seriesOf({ version }), mismatch);
         // no error, because a constant such as `V17` stands for a newer release after an update of the library
-        check.warn(mismatch);
+        check.warn('image-version-mismatch', mismatch);
       }
     }
   }

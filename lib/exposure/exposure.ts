@@ -42,7 +42,7 @@ export class Exposure extends Construct {
   public constructor(scope: Construct, id: string, given: ExposureProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { target, expose } = check.props('props', given, 'ExposureProps');
+    const { target, expose } = check.constructProps(given, 'ExposureProps', new.target !== Exposure);
     const connection = typeof target === 'object' && target !== null ? target.endpoint : undefined;
     check.that(connection instanceof Connection, `target must be something to connect to, got ${quote(target)}: pass a construct of this library, or one of its ports`);
     check.given('expose', expose, 'use a factory such as Expose.ingress()');

@@ -28,7 +28,8 @@ export function checkExposedPath(check: Check, path: string, pathType: IngressPa
   }
   check.normalizedPath('expose: path', path);
   if (pathType === undefined && REGEX.test(path)) {
-    check.warn(`expose: path ${quote(path)} is a pattern, which an ingress controller may reject or match literally with pathType Prefix: use IngressPathType.IMPLEMENTATION_SPECIFIC`);
+    check.warn('path-is-pattern',
+      `expose: path ${quote(path)} is a pattern, which an ingress controller may reject or match literally with pathType Prefix: use IngressPathType.IMPLEMENTATION_SPECIFIC`);
     return;
   }
   check.that(!REGEX.test(path),

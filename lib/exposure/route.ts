@@ -93,7 +93,8 @@ export class Route {
     check.that(this.dialect.kinds?.includes(kind) ?? true,
       `expose: ${this.dialect.name} doesn't support ${kind}: use ${kind === 'GRPCRoute' ? 'Expose.gateway()' : 'Expose.loadBalancer()'}`);
     if (controller === undefined && isGoogle(peer!)) {
-      check.warn('expose: a Gateway of GKE responds with status 503 unless GET / succeeds or the Service has a HealthCheckPolicy: use GatewayController.gke()');
+      check.warn('load-balancer-health-check',
+        'expose: a Gateway of GKE responds with status 503 unless GET / succeeds or the Service has a HealthCheckPolicy: use GatewayController.gke()');
     }
     this.backend = new Backend(scope, app, name, kind, peer ?? controller!._peerOf(gateway, gatewayNamespace));
     checkBackendHasTls(this.backend, request.verification);

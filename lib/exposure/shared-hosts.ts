@@ -23,10 +23,12 @@ export function checkSharedHost(host: string, ingressClass: string, use: HostUse
   HOSTS.set(scope.node.root, hosts.set(key, [...others, use]));
   const issued = others.find((other) => other.tls === 'issuer' && Chart.of(other.scope).namespace === Chart.of(scope).namespace);
   if (tls === 'issuer' && issued !== undefined) {
-    warn(scope, `expose: ${issued.scope.node.path} also requests a certificate for ${host}, and the controller serves only one of them: share a TlsCertificate`);
+    warn(scope, 'host-with-two-certificates',
+      `expose: ${issued.scope.node.path} also requests a certificate for ${host}, and the controller serves only one of them: share a TlsCertificate`);
   }
   const wayOut = ownLoadBalancer ?? others[0]?.ownLoadBalancer;
   if (others.length > 0 && wayOut !== undefined) {
-    warn(scope, `expose: ${others[0].scope.node.path} also serves ${host}, but each Ingress gets a load balancer with an address of its own: ${wayOut}`);
+    warn(scope, 'host-with-two-load-balancers',
+      `expose: ${others[0].scope.node.path} also serves ${host}, but each Ingress gets a load balancer with an address of its own: ${wayOut}`);
   }
 }

@@ -57,7 +57,8 @@ export class TlsCertificate extends Construct {
   public constructor(scope: Construct, id: string, props: TlsCertificateProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { dnsNames, issuer, issuerKind: kind = 'ClusterIssuer', issuerGroup: group = GROUP, name = id } = check.props('props', props, 'TlsCertificateProps');
+    const { dnsNames, issuer, issuerKind: kind = 'ClusterIssuer', issuerGroup: group = GROUP, name = id } =
+      check.constructProps(props, 'TlsCertificateProps', new.target !== TlsCertificate);
     check.all(
       () => check.dnsLabel('name', name),
       () => checkDnsNames(check, dnsNames),

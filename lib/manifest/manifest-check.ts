@@ -30,7 +30,8 @@ export function checkManifest(object: ApiObject, manifest: any): void {
     checkStrings(new Check(object), manifest, PatternApp._contains(object) ? isWellFormed : isReadable);
   }
   if (mayBeLarge && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
-    warnNow(object, `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
+    warnNow(object, 'too-large-for-client-side-apply',
+      `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
       + 'use server-side apply (kubectl apply --server-side, ServerSideApply=true in Argo CD)');
   }
 }

@@ -28,7 +28,8 @@ export function withAnnotations(scope: Construct, kind: string, metadata: ApiObj
   const given = { ...annotations, ...WORKLOADS.includes(kind) ? workloadAnnotations : {} };
   for (const [key, value] of Object.entries(metadata.annotations ?? {})) {
     if ((given[key] ?? value) !== value) {
-      warn(owner, `the ${kind} keeps its own annotation ${key}, ${quote(value)}, instead of ${quote(given[key])}: use a patch to replace it`);
+      warn(owner, 'annotation-ignored',
+        `the ${kind} keeps its own annotation ${key}, ${quote(value)}, instead of ${quote(given[key])}: use a patch to replace it`);
     }
   }
   return { ...metadata, annotations: { ...given, ...metadata.annotations } };

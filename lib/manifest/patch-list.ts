@@ -59,9 +59,10 @@ export class PatchList {
       const others = needed.filter((other) => other !== change);
       const rest = this.attempt(manifest, others);
       if (missing !== undefined) {
-        warnNow(this.object, missing);
+        warnNow(this.object, 'patch-of-missing-field', missing);
       } else if (rest !== undefined && digest(rest) === whole) {
-        warnNow(this.object, `${change.what} changes nothing: ${this.explainNoEffect(before, change)}`);
+        warnNow(this.object, 'patch-without-effect',
+          `${change.what} changes nothing: ${this.explainNoEffect(before, change)}`);
         needed = others;
       }
     }

@@ -26,6 +26,7 @@ function propFor(object: IConstruct & { readonly kind: string }, path: string): 
 export function suggestProps(object: Construct & { readonly kind: string }, subject: string, paths: string[]): void {
   const hints = paths.map((path) => ({ path, prop: propFor(object, path) }));
   for (const { path, prop } of hints.filter(({ prop: one }, i) => one !== undefined && hints.findIndex((other) => other.prop === one) === i)) {
-    warn(object, `${subject} '${path}' bypasses ${prop}, which is validated and also updates related objects: use the prop if possible`);
+    warn(object, 'patch-bypasses-prop',
+      `${subject} '${path}' bypasses ${prop}, which is validated and also updates related objects: use the prop if possible`);
   }
 }

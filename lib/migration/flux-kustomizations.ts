@@ -19,7 +19,8 @@ export class FluxKustomizations implements OrderingStrategy {
     const { construct, before } = this.migration;
     forEachPrerequisite(job, ({ kind, name, source }) => {
       if (before.some((other) => Chart.of(other.construct) === Chart.of(source))) {
-        warnNow(construct, `it needs the ${kind} '${name}' of ${source.node.path}, which Flux applies after the migration, so the first installation never ends: `
+        warnNow(construct, 'flux-order-deadlock',
+          `it needs the ${kind} '${name}' of ${source.node.path}, which Flux applies after the migration, so the first installation never ends: `
           + 'create it in the chart of the migration, or use Ordering.gate()');
       }
     });
@@ -30,7 +31,8 @@ export class FluxKustomizations implements OrderingStrategy {
     const pods = podsOf(this.migration, target);
     const waiting = before.find((other) => pods !== undefined && Chart.of(pods.policy) === Chart.of(other.construct));
     if (waiting !== undefined) {
-      warn(construct, `connectTo('${pods!.name}'): it is in the chart of ${waiting.construct.node.path}, which Flux applies after the migration, `
+      warn(construct, 'flux-order-deadlock',
+        `connectTo('${pods!.name}'): it is in the chart of ${waiting.construct.node.path}, which Flux applies after the migration, `
         + 'so the first installation never ends: put it into a chart of its own');
     }
   }

@@ -25,7 +25,8 @@ export class HelmHooks implements OrderingStrategy {
     const { construct, before } = this.migration;
     forEachPrerequisite(workload.job, ({ kind, name, source }) => {
       if (before.length > 0 && kind === 'ConfigMap' && !source.node.scopes.includes(construct)) {
-        warnNow(construct, `Helm updates the ConfigMap '${name}' after the pre-upgrade hook, so the migration gets the content of the previous release: `
+        warnNow(construct, 'migration-with-previous-config',
+          `Helm updates the ConfigMap '${name}' after the pre-upgrade hook, so the migration gets the content of the previous release: `
           + 'set files on the migration itself, or use Ordering.gate()');
       }
     });

@@ -67,7 +67,8 @@ export class Migration extends Construct implements IWorkload {
   public constructor(scope: Construct, id: string, given: MigrationProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { before = [], after = [], ordering: own, toolsImage = PYTHON.image, ...run } = check.props('props', given, 'MigrationProps');
+    const { before = [], after = [], ordering: own, toolsImage = PYTHON.image, ...run } =
+      check.constructProps(given, 'MigrationProps', new.target !== Migration);
     const { ordering } = Defaults.of(this).resolve('', { ordering: own }, { ordering: Ordering.gate() }, 'ordering');
     const [job, successors, predecessors] = check.all(
       () => resolveJob(this, id, { retries: RETRIES, ...run }, 'Job'),
@@ -131,7 +132,8 @@ function checkOrder({ construct, check, before, after }: OrderedMigration): void
   for (const other of before) {
     RolloutOrder.of(construct).add(construct, other.construct);
     if (other.rollout?.recreates) {
-      warn(construct, `${other.construct.node.path} has no pods while the migration runs, or after it has failed: its Recreate strategy stops the old pods first`);
+      warn(construct, 'migration-with-downtime',
+        `${other.construct.node.path} has no pods while the migration runs, or after it has failed: its Recreate strategy stops the old pods first`);
     }
   }
   after.forEach((other) => RolloutOrder.of(construct).add(other.construct, construct));

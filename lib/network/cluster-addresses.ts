@@ -62,11 +62,13 @@ export function renderPeer(construct: IConstruct, peer: Peer): k8s.NetworkPolicy
 export function warnOfBlocks(construct: IConstruct, cidrs: string[]): void {
   const check = new Check(construct);
   if (cidrs.length > 0 && cidrs.every((cidr) => lacksFamily(construct, cidr))) {
-    check.warn(`a rule for ${quote(cidrs)} has no effect, because the cluster has only ${IP_FAMILIES.of(construct)} (ipFamilies): add a block of this family`);
+    check.warn('cidr-of-other-ip-family',
+      `a rule for ${quote(cidrs)} has no effect, because the cluster has only ${IP_FAMILIES.of(construct)} (ipFamilies): add a block of this family`);
   }
   const inside = cidrs.find((cidr) => CLUSTER_CIDRS.of(construct).some((own) => includes(own, cidr)));
   if (inside !== undefined && !pluginOf(construct).ipBlocksMatchPods) {
-    check.warn(`${quote(inside)} is in clusterCidrs, but an ipBlock matches neither pods nor nodes with this networkPlugin: use Peer.pods() or Peer.ciliumEntity()`);
+    check.warn('cidr-inside-cluster',
+      `${quote(inside)} is in clusterCidrs, but an ipBlock matches neither pods nor nodes with this networkPlugin: use Peer.pods() or Peer.ciliumEntity()`);
   }
 }
 

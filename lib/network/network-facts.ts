@@ -19,7 +19,8 @@ export function reportNetworkFacts(policy: Construct): void {
   DNS_RESOLVERS.note(policy, 'additional DNS egress', DNS_RESOLVERS.of(policy).flatMap(({ peer }) =>
     peer._selectsPods ? `pods in ${peer._namespace ?? 'the selected namespaces'}` : peer._cidrs));
   if (!POLICIES_ENFORCED.of(policy)) {
-    new Check(POLICIES_ENFORCED.scopeOf(policy)!).warn('this kind of cluster ignores NetworkPolicies unless they are enabled, so all pods can reach each other: '
+    new Check(POLICIES_ENFORCED.scopeOf(policy)!).warn('network-policies-not-enforced',
+      'this kind of cluster ignores NetworkPolicies unless they are enabled, so all pods can reach each other: '
       + 'enable them, and add withFacts({ networkPoliciesEnforced: true }) to the cluster profile');
   }
 }
@@ -30,7 +31,8 @@ export function checkRuleFits(policy: Construct, { peer, ports }: PolicyRule): v
   check.that(peer._entity === undefined || hasEntities || NETWORK_PLUGIN.scopeOf(policy) === undefined,
     () => `the entity ${quote(peer._entity)} needs Cilium, and the cluster has another networkPlugin: use Peer.pods() or Peer.cidrs()`);
   if (ports.length > maxPortsPerRule) {
-    check.warn(`the networkPlugin supports ${maxPortsPerRule} ports for a peer, got ${ports.length}: use fewer ports`);
+    check.warn('too-many-ports',
+      `the networkPlugin supports ${maxPortsPerRule} ports for a peer, got ${ports.length}: use fewer ports`);
   }
   warnOfBlocks(policy, peer._cidrs);
   if (peer._isInternet) {

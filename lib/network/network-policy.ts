@@ -53,7 +53,7 @@ export class NetworkPolicy extends Construct {
   public constructor(scope: Construct, id: string, props: NetworkPolicyProps) {
     super(checkScope(scope, id), id);
     this.check = new Check(this);
-    this.props = this.check.props('props', props, 'NetworkPolicyProps');
+    this.props = this.check.constructProps(props, 'NetworkPolicyProps', new.target !== NetworkPolicy);
     this.check.objectName('name', this.props.name);
     this.check.instance('labels', this.props.labels, Labels, 'new Labels()');
     const { name, labels } = this.props;

@@ -35,7 +35,8 @@ export class PodAdapter {
     this.check = new Check(scope);
     const mesh = SERVICE_MESH.of(scope)?._resolved;
     if (mesh !== undefined && needs.outsideMesh) {
-      this.check.warn('its members don\'t work behind the proxy of the serviceMesh, so they opt out of it, and get no mutual TLS: use the TLS of the engine');
+      this.check.warn('outside-service-mesh',
+        'its members don\'t work behind the proxy of the serviceMesh, so they opt out of it, and get no mutual TLS: use the TLS of the engine');
       this.meshMetadata = mesh.optOut;
     } else {
       this.mesh = mesh;
@@ -79,7 +80,7 @@ export class PodAdapter {
     const [user, group] = [/^security\.user$/, /^security\.(group|fsGroup)$/].map((name) => origins.find(({ prop }) => name.test(prop)));
     const stated = user ?? group;
     if (stated !== undefined) {
-      this.check.warn(`${stated.prop} is ${stated.value}, but ${OTHER_ID}`);
+      this.check.warn('user-id-not-assigned', `${stated.prop} is ${stated.value}, but ${OTHER_ID}`);
     }
     return user !== undefined ? [] : group !== undefined ? ['user'] : ['user', 'group'];
   }
@@ -95,10 +96,12 @@ export class PodAdapter {
 
   private warnOfContainer({ name, securityContext, readinessProbe }: k8s.Container): void {
     if (this.assigned.length > 0 && securityContext?.runAsUser !== undefined) {
-      warnNow(this.scope, `the user of the container '${name}' is ${securityContext.runAsUser}, but ${OTHER_ID}`);
+      warnNow(this.scope, 'user-id-not-assigned',
+        `the user of the container '${name}' is ${securityContext.runAsUser}, but ${OTHER_ID}`);
     }
     if (this.mesh?.answersTcpProbes && readinessProbe?.tcpSocket !== undefined) {
-      warnNow(this.scope, `the TCP readiness probe of '${name}' always succeeds, because the proxy of the serviceMesh accepts the connection: use an HTTP or exec probe`);
+      warnNow(this.scope, 'tcp-probe-in-service-mesh',
+        `the TCP readiness probe of '${name}' always succeeds, because the proxy of the serviceMesh accepts the connection: use an HTTP or exec probe`);
     }
   }
 

@@ -57,7 +57,8 @@ export function checkPodLimits(scope: Construct, pod: k8s.PodSpec): void {
       `a pod with HostSpread.REQUIRED must request ${minCpuForAntiAffinity} CPU in this cluster (podLimits), got ${requested}m: raise resources.cpu, or set scheduling.hostSpread to PREFERRED`);
   }
   if (maxTerminationGrace !== undefined && pod.terminationGracePeriodSeconds! > maxTerminationGrace.toSeconds()) {
-    warnNow(scope, `its pods may need ${pod.terminationGracePeriodSeconds} s to stop, but are killed after ${maxTerminationGrace.toSeconds()} s when a node is removed (podLimits): shorten the times of lifecycle, or run them on other nodes`);
+    warnNow(scope, 'termination-grace-too-long',
+      `its pods may need ${pod.terminationGracePeriodSeconds} s to stop, but are killed after ${maxTerminationGrace.toSeconds()} s when a node is removed (podLimits): shorten the times of lifecycle, or run them on other nodes`);
   }
 }
 

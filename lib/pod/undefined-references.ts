@@ -5,8 +5,6 @@ import { flatMap, warnNow } from '../core';
 
 /** Variables that the kubelet and the webhooks of cloud identities add. */
 const INJECTED = /^(KUBERNETES_(SERVICE_|PORT)\w*|JOB_COMPLETION_INDEX|AWS_((DEFAULT_)?REGION|ROLE_ARN|WEB_IDENTITY_TOKEN_FILE)|AZURE_(CLIENT_ID|TENANT_ID|FEDERATED_TOKEN_FILE|AUTHORITY_HOST))$/;
-/** Names that can't be meant for a shell, which runs `$(hostname)` as a command. */
-const CERTAIN = /^[A-Z_][A-Z0-9_]*$/;
 /** Names that are more likely to be variables than commands: `db_host`, `dbHost`. */
 const LIKELY = /^\w*[A-Z_]\w*$/;
 
@@ -21,14 +19,13 @@ export function definedIn(env: k8s.EnvVar[]): string[] {
   return env.filter(({ name, value }) => !referencesIn(String(value)).includes(name)).map(({ name }) => name);
 }
 
-/** Returns an error for each of the `names` that a final container refers to and doesn't define: Kubernetes would pass `$(NAME)` on as it is. */
-export function undefinedReferences(scope: Construct, container: k8s.Container, names: string[]): string[] {
+/** Warns of each of the `names` that a final container refers to and doesn't define: Kubernetes would pass `$(NAME)` on as it is. */
+export function warnOfReferences(scope: Construct, container: k8s.Container, names: string[]): void {
   const { env = [], envFrom = [] } = container;
   const defined = definedIn(env);
   const missing = referencesOf(container)
     .filter((name) => names.includes(name) && !defined.includes(name) && !envFrom.some(({ prefix = '' }) => name.startsWith(prefix)));
   const message = (name: string) => `the container '${container.name}' refers to $(${name}), and has ${defined.join(', ') || 'no variables'} `
     + `(those of the image don't count): correct the name, define it, or write $$(${name}) for the text itself`;
-  missing.filter((name) => !CERTAIN.test(name)).forEach((name) => warnNow(scope, message(name)));
-  return missing.filter((name) => CERTAIN.test(name)).map(message);
+  missing.forEach((name) => warnNow(scope, 'undefined-variable', message(name)));
 }

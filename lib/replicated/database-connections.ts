@@ -48,7 +48,8 @@ export class DatabaseConnections {
 export function warnAboutDefaultDatabase(check: Check, cluster: Pick<Cluster, 'name' | 'logins' | 'restoreFrom'>, { databases }: LoginProps): void {
   const source = cluster.restoreFrom?.facts.location.path;
   if (source !== undefined && databases === undefined && source.split('/').pop() !== cluster.name) {
-    check.warn(`it is restored from '${source}', and apps get the default database '${cluster.logins[0].name}', which may be empty: list the databases of the source in databases`);
+    check.warn('restore-without-databases',
+      `it is restored from '${source}', and apps get the default database '${cluster.logins[0].name}', which may be empty: list the databases of the source in databases`);
   }
 }
 

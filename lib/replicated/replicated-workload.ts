@@ -26,6 +26,12 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
   /** The ServiceAccount of the members. */
   public readonly serviceAccount: ApiObject;
   /** The PodDisruptionBudget: one eviction at a time. A single member in `Stage.DEVELOPMENT` has none. */
+  public readonly podDisruptionBudget?: ApiObject;
+  /**
+   * The PodDisruptionBudget. Despite its type, it is undefined for a single member in `Stage.DEVELOPMENT`.
+   *
+   * @deprecated use `podDisruptionBudget`, which is optional
+   */
   public readonly disruptionBudget: ApiObject;
   /** The NetworkPolicy of the members, for ingress and egress. */
   public readonly networkPolicy: NetworkPolicy;
@@ -49,7 +55,9 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
   /** `component`: `database` or `broker`, which the subclasses of the library pass. */
   public constructor(scope: Construct, id: string, given: ReplicatedWorkloadProps, component?: string) {
     super(checkScope(scope, id), id);
-    const cluster = resolveCluster(this, id, given, kindOf(new Check(this), component));
+    // only the classes of the library extend this one directly
+    const isSubclass = Object.getPrototypeOf(new.target) !== ReplicatedWorkload;
+    const cluster = resolveCluster(this, id, given, kindOf(new Check(this), component), isSubclass);
     const { name, labels, spec } = cluster;
     const members = new Members(this, cluster);
     const { workload, workload: { statefulSet, networkPolicy } } = members;
@@ -70,6 +78,7 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     this.node.defaultChild = statefulSet;
     this.headlessService = workload.headlessService;
     this.serviceAccount = workload.serviceAccount!;
+    this.podDisruptionBudget = workload.disruptionBudget;
     this.disruptionBudget = workload.disruptionBudget!;
     this.networkPolicy = networkPolicy;
     this.quorum = quorum(cluster.members);

@@ -28,9 +28,11 @@ const CONTROLLER: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m',
 const RESERVED_FOR_DERIVED_NAMES = 23;
 
 /** Checks the props, applies the defaults, and calls the engine. Errors of independent props are reported together. */
-export function resolveCluster(scope: Construct, id: string, given: Props, kind: ClusterKind): Cluster {
+export function resolveCluster(
+  scope: Construct, id: string, given: Props, kind: ClusterKind, isSubclass: boolean,
+): Cluster {
   const check = new Check(scope);
-  const props = check.props('props', given, kind.struct);
+  const props = check.constructProps(given, kind.struct, isSubclass);
   const { engine, metrics, metadata = {}, systemCredentials } = props;
   let tools = PYTHON;
   const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
@@ -69,7 +71,8 @@ export function resolveCluster(scope: Construct, id: string, given: Props, kind:
 
 export function warnAboutSingleMember(check: Check, props: Props): void {
   if (props.members === 1) {
-    check.warn('it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is');
+    check.warn('single-member',
+      'it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is');
   }
 }
 

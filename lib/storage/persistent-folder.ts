@@ -107,7 +107,8 @@ export class PersistentFolder extends Construct {
   public constructor(scope: Construct, id: string, given: PersistentFolderProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { size, name = id, shared = false, storageClass, adopt, restoreFrom } = check.props('props', given, 'PersistentFolderProps');
+    const { size, name = id, shared = false, storageClass, adopt, restoreFrom } =
+      check.constructProps(given, 'PersistentFolderProps', new.target !== PersistentFolder);
     check.given('size', size, 'give it one such as Size.gibibytes(10)');
     const [backup] = check.all(
       () => checkSnapshotSource(check, restoreFrom, adopt !== undefined),

@@ -87,7 +87,8 @@ function replaceAliases(check: Check, { driver, aliases = {} }: Preset<any>, giv
   const parameters = { ...given };
   for (const [alias, key] of Object.entries(aliases).filter(([name]) => name in given)) {
     check.that(!(key in given), `storage class: the parameter '${alias}' is deprecated, and '${key}' is given as well: leave out '${alias}'`);
-    check.warn(`storage class: ${driver} rejects the parameter '${alias}', so '${key}' is rendered: write that, and recreate the StorageClass if it exists`);
+    check.warn('storage-parameter-renamed',
+      `storage class: ${driver} rejects the parameter '${alias}', so '${key}' is rendered: write that, and recreate the StorageClass if it exists`);
     parameters[key] = given[alias];
     delete parameters[alias];
   }

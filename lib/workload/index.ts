@@ -5,6 +5,7 @@ export * from './autoscaling';
 export * from './cloud-identity';
 export * from './connector';
 export * from './cron-schedule';
+export * from './cron-syntax';
 export * from './dashboard';
 export * from './disruption-budget';
 export * from './event-scaling';

@@ -66,7 +66,8 @@ export class RandomSecret extends Construct {
   public constructor(scope: Construct, id: string, given: RandomSecretProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { keys, length, name = id, image = PYTHON.image, imagePullPolicy, resources } = check.props('props', given, 'RandomSecretProps');
+    const { keys, length, name = id, image = PYTHON.image, imagePullPolicy, resources } =
+      check.constructProps(given, 'RandomSecretProps', new.target !== RandomSecret);
     const [jobResources] = check.all(
       () => resolveResources(this, resources, CREDENTIALS_JOB, { minMemory: MIN_TOOL_MEMORY }),
       () => check.dnsLabel('name', name, RESERVED_FOR_JOB),

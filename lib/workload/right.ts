@@ -17,7 +17,8 @@ export interface Right {
   readonly apiGroup?: string;
 
   /**
-   * Limits the rule to objects with these names (`resourceNames`). Not for `list`, `watch`, `create` and `deletecollection`.
+   * Limits the rule to objects with these names (`resourceNames`). With `list` and `watch`, the client must select
+   * `metadata.name`. Not for `deletecollection`, nor for `create` except on a subresource or with server-side apply.
    *
    * @default - all objects of the resource
    */
@@ -41,7 +42,11 @@ export interface Right {
 
 const VERBS = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
 const BROAD_VERBS = ['*', 'approve', 'bind', 'escalate', 'impersonate', 'sign', 'use'];
-const VERBS_WITHOUT_NAMES = ['list', 'watch', 'create', 'deletecollection'];
+/** Resources whose names can have more characters than a DNS subdomain: `system:view`, `example.com/signer`. */
+const WITH_FREE_NAMES = [
+  'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings', 'certificatesigningrequests', 'signers', 'users',
+  'groups', 'uids', 'userextras', 'clustertrustbundles', 'ipaddresses',
+];
 const READ_VERBS = ['get', 'list', 'watch'];
 const RESOURCE = /^[a-z][a-z0-9]*(\/[a-z][a-z0-9]*)?$/;
 const ANY_RESOURCE = /^(\*|[a-z][a-z0-9-]*)(\/[a-z][a-z0-9]*)?$/;
@@ -76,10 +81,7 @@ export function permission(check: Check, prop: string, given: Right): Permission
   check.list(`${prop}.verbs`, verbs, (_, verb) => check.that(known.includes(verb), () => `${prop}.verbs must be some of ${known.join(', ')}, got ${quote(verb)}: name each${BROAD_VERBS.includes(verb) ? ', or give a reason' : ''}`));
   check.that(verbs.length > 0, `${prop}.verbs is empty: list the allowed verbs`);
   if (names !== undefined) {
-    check.list(`${prop}.names`, names, (item, name) => check.objectName(item, name));
-    check.that(names.length > 0, `${prop}.names is empty: name an object, or leave it out for all of the kind`);
-    const wide = verbs.find((verb) => VERBS_WITHOUT_NAMES.includes(verb));
-    check.that(wide === undefined, `${prop} restricts '${wide}' by names, which RBAC doesn't support: use a separate right without names`);
+    checkNames(check, prop, resource, verbs, names);
   }
   const reads = verbs.some((verb) => READ_VERBS.includes(verb));
   check.boolean(`${prop}.clusterWide`, clusterWide);
@@ -92,6 +94,28 @@ export function permission(check: Check, prop: string, given: Right): Permission
 /** Like `permission`, for the library's own rights, which its tests check. */
 export function uncheckedPermission({ resource, verbs, apiGroup = '', names, clusterWide = false, reason }: Right): Permission & { readonly clusterWide: boolean } {
   return { apiGroup, resource, verbs, names, clusterWide, reason };
+}
+
+/** @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#referring-to-resources */
+function checkNames(check: Check, prop: string, resource: string, verbs: string[], names: string[]): void {
+  const [kind, subresource] = resource.split('/');
+  check.list(`${prop}.names`, names, (item, name) => {
+    // the name of a proxy request includes the port
+    if (WITH_FREE_NAMES.includes(kind) || subresource === 'proxy') {
+      check.string(item, name);
+      check.that(name.trim() !== '', `${item} is empty: name an object`);
+    } else {
+      check.objectName(item, name);
+    }
+  });
+  check.that(names.length > 0, `${prop}.names is empty: name an object, or leave it out for all of the kind`);
+  // the URL of a POST has no name, except for a subresource. That of a server-side apply has one
+  const creates = verbs.includes('create') && subresource === undefined;
+  const wide = creates && !verbs.includes('patch') ? 'create' : verbs.find((verb) => verb === 'deletecollection');
+  check.that(wide === undefined,
+    `${prop} restricts '${wide}' by names, which RBAC doesn't support: use a separate right without names`);
+  check.should(!creates, 'create-with-names', `${prop} restricts 'create' by names, which allows server-side apply, `
+    + 'but no POST: use a separate right without names for that');
 }
 
 interface Scope {

@@ -112,7 +112,8 @@ export class Rollout {
       `rollout.progressDeadline must be at least ${MIN_DEADLINE_SECONDS} seconds, got ${deadline}: a new pod needs time to start`);
     check.integer('rollout.progressDeadline in seconds', deadline, MIN_DEADLINE_SECONDS);
     if (deadline < startSeconds) {
-      check.warn(`rollout.progressDeadline (${deadline} s) is shorter than the startup probe allows (${startSeconds} s), so a rollout can fail while its pods are starting: raise it, or lower failureThreshold of the startup probe`);
+      check.warn('progress-deadline-too-short',
+        `rollout.progressDeadline (${deadline} s) is shorter than the startup probe allows (${startSeconds} s), so a rollout can fail while its pods are starting: raise it, or lower failureThreshold of the startup probe`);
     }
     check.that(deadline > minReadySeconds,
       `rollout.progressDeadline must be more than minReady (${minReadySeconds} s), got ${deadline} s: no rollout could succeed, so raise it`);

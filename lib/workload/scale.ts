@@ -56,12 +56,13 @@ export function resolveScale(construct: Construct, given: Scale, resources?: Res
   const minPods = scaler?.minReplicas ?? defaults.resolve('', { replicas }, { replicas: REPLICAS }, 'replicas').replicas;
   if (minPods === 1 && (maxUnavailable ?? 1) > 1) {
     // no error, because a single pod can be evicted with any value
-    check.warn(`maxUnavailable is ${maxUnavailable}, so a node drain can evict all pods while there are at most ${maxUnavailable}: leave it out, or use more pods`);
+    check.warn('drain-evicts-all-pods',
+      `maxUnavailable is ${maxUnavailable}, so a node drain can evict all pods while there are at most ${maxUnavailable}: leave it out, or use more pods`);
   } else {
     checkSomeRemain(check, 'pods', minPods, maxUnavailable);
   }
   if (minPods === 1 && defaults.each<{ warns?: boolean }>('alone').warns) {
-    warn(construct, 'it has one pod in production: it is unavailable whenever that pod is');
+    warn(construct, 'single-pod', 'it has one pod in production: it is unavailable whenever that pod is');
   }
   const isFixed = scaler === undefined;
   return {

@@ -3,6 +3,7 @@ import { AppSecret, PlainText, useSecret } from '../config';
 import { Check, StructName, copyOf, quote } from '../core';
 import { Connection, IConnectable, ResolvedTarget } from '../network';
 import { checkSchedule, checkTimeZone } from './cron-schedule';
+import { cronFieldsOf, intervalOf } from './cron-syntax';
 import type { KedaTrigger, Parameter } from './keda';
 
 /** Options of all triggers. */
@@ -213,11 +214,17 @@ const prometheus: Settings<PrometheusTriggerProps> = (check, prop, { serverAddre
 };
 
 const cron: Settings<CronTriggerProps> = (check, prop, { start, end, timeZone = 'Etc/UTC', desiredReplicas }) => {
-  check.each(Object.entries({ start, end }), ([field, schedule]) => checkSchedule(check, `${prop}.${field}`, schedule));
-  check.that(start !== end, `${prop}.end must differ from start, got ${quote(end)}: name the end of the period`);
+  const [from, to] = check.each(Object.entries({ start, end }), ([field, schedule]) => {
+    checkSchedule(check, `${prop}.${field}`, schedule);
+    check.that(intervalOf(schedule) === undefined,
+      `${prop}.${field} must be a time, not an interval, got ${quote(schedule)}: use one such as '0 8 * * 1-5'`);
+    // KEDA names its metric after the schedules
+    return cronFieldsOf(schedule).join(' ');
+  });
+  check.that(from !== to, `${prop}.end must differ from start, got ${quote(end)}: name the end of the period`);
   checkTimeZone(check, `${prop}.timeZone`, timeZone);
   check.integer(`${prop}.desiredReplicas`, desiredReplicas, 1);
-  return { start, end, timezone: timeZone, desiredReplicas: String(desiredReplicas) };
+  return { start: from, end: to, timezone: timeZone, desiredReplicas: String(desiredReplicas) };
 };
 
 function checkAddress(check: Check, prop: string, address: string): void {

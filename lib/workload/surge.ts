@@ -12,7 +12,8 @@ export function withinQuota(scope: Construct, rollout: ResolvedRollout, replicas
   }
   ROOM_FOR_SURGE.note(scope, 'rollout.maxSurge', 0);
   if (replicas === 1) {
-    warn(scope, 'its only pod stops before the new pod starts, because roomForSurge is false: use two replicas');
+    warn(scope, 'rollout-with-downtime',
+      'its only pod stops before the new pod starts, because roomForSurge is false: use two replicas');
   }
   return { ...rollout, maxSurge: 0, maxUnavailable: rollout.maxUnavailable || 1 };
 }

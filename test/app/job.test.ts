@@ -85,9 +85,6 @@ const spool = (chart: Chart) => Volume.claim(new PersistentFolder(chart, 'spool'
 describe('jobs with invalid props', () => {
   test.each<[string, (chart: Chart) => unknown, string]>([
     ['a schedule with six fields', scheduled({ schedule: '0 30 2 * * *' }), `[shop/report] schedule ${FIVE} '0 30 2 * * *': use one such as '30 2 * * *'`],
-    ['the schedule @reboot', scheduled({ schedule: '@reboot' }), `[shop/report] schedule ${FIVE} '@reboot': use one such as '30 2 * * *'`],
-    ['a schedule for the 31st of February', scheduled({ schedule: '0 0 31 2 *' }),
-      '[shop/report] schedule names a day that none of its months has, got \'0 0 31 2 *\': it would never run, so correct the day or the month'],
     ['a schedule with minute 60', scheduled({ schedule: '60 * * * *' }),
       '[shop/report] schedule: the minute must be numbers from 0 to 59, lists, ranges and steps of them, got \'60\' in \'60 * * * *\''],
     ['a schedule with a reversed range', scheduled({ schedule: '0 17-9 * * *' }),

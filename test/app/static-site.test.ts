@@ -191,7 +191,6 @@ describe('StaticSite with invalid props', () => {
     ['an invalid Content-Security-Policy', { headers: { 'Content-Security-Policy': '\'self\'' } },
       'headers: Content-Security-Policy must be directives such as "default-src \'self\'; frame-ancestors \'none\'", got \'\'self\'\''],
     ['a duplicate header', { headers: { 'X-Id': 'a', 'x-id': 'b' } }, 'headers: x-id is given twice: leave one of them out'],
-    ['the prop port', { port: 80 } as any, 'unknown prop \'port\': leave it out, or use one of image, folder, files, singlePage, notFoundPage, cacheForever, headers, redirects, basePath, cleanUrls, contentTypes, pathHeaders, accessLog, noSecrets, sessionAffinityTimeout, name, replicas, autoscaling, eventScaling, externalScaling, verticalScaling, maxUnavailable, rollout, expose, resources, security, scheduling, imagePull, metadata'],
   ])('%s is rejected', (_, props, error) => {
     expect(() => aSite(aChart(), props)).toThrow(new Error(`[shop/site] ${error}`));
   });

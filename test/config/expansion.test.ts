@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { AppConfig, Connection, EnvFrom, Health, Patch, PodField, Variable, WorkerProps } from '../../lib';
 import { escapeDollars, escapeReferences } from '../../lib/config';
-import { aChart, aDatabase, aWorker, objectsOf } from '../given';
+import { aChart, aDatabase, aWorker, objectsOf, printed } from '../given';
 import { podOf } from '../pod/given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
@@ -61,12 +61,14 @@ describe('a reference', () => {
     [{ args: ['$(HOTS)'], envFrom: [EnvFrom.configMap('a', { prefix: 'A_' })] }, 'mailer', 'HOME'],
     [{ env: { HOTS: '$(HOTS):a' } }, 'mailer', 'HOME'],
     [{ env: { HOTS: 'a' }, sidecars: [{ name: 'proxy', image: 'proxy:1', command: ['$(HOTS)'] }] }, 'proxy', 'HOME'],
-  ])('that nothing defines is rejected: %j', (props, container, names) => {
-    expect(() => objectsOf(aWorker(aChart(), props))).toThrow(`[shop/mailer] the container '${container}' refers to $(HOTS), and has ${names} `
-      + '(those of the image don\'t count): correct the name, define it, or write $$(HOTS) for the text itself');
+  ])('that nothing defines causes a warning: %j', (props, container, names) => {
+    objectsOf(aWorker(aChart(), props));
+
+    expect(warn).toHaveBeenCalledWith(printed(`[shop/mailer] the container '${container}' refers to $(HOTS), and has ${names} `
+      + '(those of the image don\'t count): correct the name, define it, or write $$(HOTS) for the text itself', 'undefined-variable'));
   });
 
-  test('that can be a command of a shell causes only a warning', () => {
+  test('causes no warning if it is likely a command of a shell', () => {
     objectsOf(aWorker(aChart(), { args: ['$(db_host) $(hostname) $(date +%F) $((N + 1)) $$(A) $(KUBERNETES_SERVICE_HOST)'] }));
 
     expect(warn.mock.calls).toEqual([[expect.stringContaining('refers to $(db_host)')]]);

@@ -35,7 +35,6 @@ describe('errors of independent props are reported together', () => {
     ['RandomSecret', (chart, props) => new RandomSecret(chart, 'session', { keys: ['a'], ...props }),
       { name: 'A', keys: [], length: 1, image: 'python', imagePullPolicy: 'x', resources: { cpu: 'x' } }],
     ['PatternDefaults', (chart, props) => PatternDefaults.of(chart).set(props), { ...GROUPS, stage: 'x', labels: {}, ordering: 1 }],
-    ['unknown props', aWebApp, { replica: 1, enviroment: {}, resources: { cpus: '1' }, security: { usr: 1 } }],
   ])('%s', (_, create, invalid) => {
     const separately = Object.entries(invalid).map(([prop, value]) => errorsOf(create, { [prop]: value }));
     separately.forEach((errors) => expect(errors).toHaveLength(1));

@@ -1,16 +1,16 @@
 import { App } from 'cdk8s';
 import { WARNING, warn } from '../../lib/core';
-import { aChart, objectsOf } from '../given';
+import { aChart, objectsOf, printed } from '../given';
 
 describe('warnings', () => {
   const chart = aChart();
-  warn(chart, 'the milk is sour');
+  warn(chart, 'custom-engine', 'the milk is sour');
 
   test('are printed once when the app is synthesized, with the path of the construct', () => {
     const warnings = jest.spyOn(console, 'warn').mockImplementation();
     objectsOf(chart);
     App.of(chart).synthYaml();
-    expect(warnings.mock.calls).toEqual([['warning: [shop] the milk is sour']]);
+    expect(warnings.mock.calls).toEqual([[printed('[shop] the milk is sour', 'custom-engine')]]);
     warnings.mockRestore();
   });
 

@@ -1,7 +1,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import { Durability, HostSpread, PatternDefaults, PatternDefaultsProps, Rollout, Stage, Volume } from '../../lib';
 import { MemoEngine } from '../engines/memo';
-import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf } from '../given';
+import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, printed } from '../given';
 import { chartWith } from './pods';
 
 let warn: jest.SpyInstance;
@@ -107,7 +107,7 @@ describe('PatternDefaults.stage', () => {
       App.of(chart).synthYaml();
       return warn.mock.calls.flat();
     };
-    expect(warnings(Stage.PRODUCTION, { replicas: 1 })).toEqual(['warning: [shop/api] it has one pod in production: it is unavailable whenever that pod is']);
+    expect(warnings(Stage.PRODUCTION, { replicas: 1 })).toEqual([printed('[shop/api] it has one pod in production: it is unavailable whenever that pod is', 'single-pod')]);
     expect(warnings(Stage.DEVELOPMENT)).toEqual([]);
   });
 });

@@ -4,17 +4,15 @@ import {
   BrokerEngine, DatabaseEngine, ForeignWorkload, Labels, MysqlImage, MysqlVersion, Patch, RabbitmqImage, RabbitmqVersion, UpdateStrategy,
   VolumeAttributesClass,
 } from '../../lib';
+import { Attempt, attempt } from '../../lib/core';
 import { STRUCTS } from '../../lib/core/structs';
-import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf } from '../given';
+import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, warningsOf } from '../given';
 import { TestCase, TestCases } from './test-cases';
 import { DEPENDENCIES, api, methodArguments, constructs, create, propsOf } from './run-test-cases';
 
-beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
-afterAll(() => jest.restoreAllMocks());
-
 const UNKNOWN = 'nonsense';
-/** The structs that rejected the unknown prop. */
-const rejected = new Set<string>();
+/** The structs that warned of the unknown prop. */
+const reported = new Set<string>();
 const names = new WeakMap<object, string>();
 /** Test cases with an unknown prop in each struct of the public API. */
 const testCases = new TestCases(api, ({ fqn = '' }, valid) => {
@@ -44,47 +42,60 @@ const NEVER_PASSED = [
   'ObjectStoreProps', 'ProgramProps', 'ReplicatedWorkloadProps', 'RestoreFacts', 'ScalingBehavior', 'ServiceConnectionProps', 'StorageClassOptions',
 ];
 
-/** The paths at which the prop was accepted. The error may be about another problem, if there are several. */
+/** The paths at which the prop passed in silence, or had an effect. A case may be invalid for another reason. */
 function accepted(list: TestCase[], build: (value: any, path: string) => (chart: Chart) => unknown): string[] {
   return list.filter(({ path, make, hostile }) => {
     const chart = aChart();
-    try {
+    let manifests = '';
+    const lines = attempt(() => warningsOf(() => {
       build(make(), path)(chart);
-      objectsOf(chart);
-      return true;
-    } catch (error) {
-      if (String(error).includes(`unknown prop '${UNKNOWN}'`)) {
-        rejected.add(names.get(hostile as object)!);
-      }
-      return false;
+      manifests = JSON.stringify(objectsOf(chart));
+    }));
+    const isReported = chart.node.findAll().some(({ node }) => node.metadata.some(({ data }) => isReport(data)));
+    if (isReported) {
+      reported.add(names.get(hostile as object)!);
     }
+    return lines.isValid ? !lines.get().some(isReport) || manifests.includes(`"${UNKNOWN}`) : messageOf(lines).includes(UNKNOWN);
   }).map(({ path }) => path);
 }
 
+const isReport = (line: string) => line.includes(`unknown prop '${UNKNOWN}' is ignored`);
+
+function messageOf({ get }: Attempt<unknown>): string {
+  try {
+    return String(get());
+  } catch (error) {
+    return String(error);
+  }
+}
+
 describe('an unknown prop', () => {
-  test.each(constructs())('is rejected by %s at any depth', (name) => {
+  test.each(constructs())('is reported by %s at any depth', (name) => {
     const otherProps = (path: string) => ({ ...DEPENDENCIES[name], ...DEPENDENCIES[path.split(/[.=[]/).slice(0, 2).join('.')] });
     expect(accepted(testCases.on(propsOf(name), name), (props, path) => create(name, { ...otherProps(path), ...props }))).toEqual([]);
   });
 
-  test.each(methodArguments().map((call) => [call.path, call] as const))('is rejected by %s at any depth', (path, { parameter, call }) => {
+  test.each(methodArguments().map((call) => [call.path, call] as const))('is reported by %s at any depth', (path, { parameter, call }) => {
     expect(accepted(testCases.on(parameter, path), (value) => call(value, (other) => testCases.valid(other)))).toEqual([]);
   });
 
-  test('is rejected in the result of Engine.bind at any depth', () => {
+  test('is reported in the result of Engine.bind at any depth', () => {
     const spec = Object.values(api).find(({ name }) => name === 'EngineSpec')!;
     const list = testCases.props(spec).flatMap((prop) => testCases.on(prop, prop.name)
       .map((testCase) => ({ ...testCase, make: () => ({ [prop.name]: testCase.make() }) })));
     expect(accepted(list, (value) => (chart) => aBroker(chart, () => value, DEPENDENCIES[`EngineSpec.${Object.keys(value)[0]}`]))).toEqual([]);
   });
 
-  test.each(SPECIAL_SETUPS)('is rejected by %s', (name, build) => {
-    expect(() => objectsOf(build(aChart()) as Chart)).toThrow(`unknown prop '${UNKNOWN}'`);
-    rejected.add(name);
+  test.each(SPECIAL_SETUPS)('is reported by %s', (name, build) => {
+    const chart = aChart();
+    build(chart);
+
+    expect(warningsOf(() => objectsOf(chart)).filter(isReport)).toHaveLength(1);
+    reported.add(name);
   });
 
-  test('is rejected by each struct that users pass', () => {
-    expect(Object.values(api).filter(({ name, datatype }) => datatype && !rejected.has(name)).map(({ name }) => name)).toEqual(NEVER_PASSED);
+  test('is reported by each struct that users pass', () => {
+    expect(Object.values(api).filter(({ name, datatype }) => datatype && !reported.has(name)).map(({ name }) => name)).toEqual(NEVER_PASSED);
   });
 });
 

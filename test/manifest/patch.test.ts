@@ -216,7 +216,7 @@ describe('patches with mistakes', () => {
       `${deployment} the patch add '/spec/paused' changes nothing: the object already has this value, so leave it out`],
   ])('%s causes one warning', (_, render, warning) => {
     render();
-    expect(warnings.filter((line) => !line.includes(' bypasses '))).toEqual([`warning: ${warning}`]);
+    expect(warnings.filter((line) => !line.includes(' bypasses '))).toEqual([expect.stringContaining(`warning: ${warning} (to accept`)]);
   });
 
   test.each([

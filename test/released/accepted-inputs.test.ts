@@ -1,5 +1,9 @@
-import { DatabaseEngine, Expose, Health, IngressController, IngressExposure, PostgresImage, PostgresVersion, Probe, ProbeOptions, Tls } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { Size } from 'cdk8s';
+import {
+  DatabaseEngine, Expose, Health, IngressController, IngressExposure, MessageBroker, PostgresImage, PostgresVersion, Probe,
+  ProbeOptions, StaticSite, Tls,
+} from '../../lib';
+import { aChart, aDatabase, aWebApp, objectOf, objectsOf, printed, rabbitmq } from '../given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
 beforeEach(() => warn.mockClear());
@@ -19,7 +23,7 @@ describe('a likely mistake that a release accepted is rendered as in that releas
   test.each(['/api(/|$)(.*)', '/v1/.*', '/*', '/a#b'])('the Ingress path %s without a pathType', (path) => {
     expect(ingressOf({ path }).spec.rules[0].http.paths).toMatchObject([{ path, pathType: 'Prefix' }]);
     expect(warn.mock.calls).toEqual([[
-      `warning: [shop/api] expose: path '${path}' is a pattern, which an ingress controller may reject or match literally with pathType Prefix: use IngressPathType.IMPLEMENTATION_SPECIFIC`,
+      printed(`[shop/api] expose: path '${path}' is a pattern, which an ingress controller may reject or match literally with pathType Prefix: use IngressPathType.IMPLEMENTATION_SPECIFIC`, 'path-is-pattern'),
     ]]);
   });
 
@@ -28,7 +32,7 @@ describe('a likely mistake that a release accepted is rendered as in that releas
 
     expect(ingressOf({ tls, annotations }).metadata.annotations).toMatchObject(annotations);
     expect(warn.mock.calls).toEqual([[
-      'warning: [shop/api] expose: the annotation cert-manager.io/cluster-issuer contradicts tls, got \'b\': use Tls.certManager(), or Tls.fromSecret() with the Secret that cert-manager creates',
+      printed('[shop/api] expose: the annotation cert-manager.io/cluster-issuer contradicts tls, got \'b\': use Tls.certManager(), or Tls.fromSecret() with the Secret that cert-manager creates', 'issuer-annotation-conflict'),
     ]]);
   });
 
@@ -37,7 +41,32 @@ describe('a likely mistake that a release accepted is rendered as in that releas
 
     expect(objectOf(app, 'PodDisruptionBudget', 'api').spec.maxUnavailable).toBe(5);
     expect(warn).toHaveBeenCalledWith(
-      'warning: [shop/api] maxUnavailable is 5, so a node drain can evict all pods while there are at most 5: leave it out, or use more pods');
+      printed('[shop/api] maxUnavailable is 5, so a node drain can evict all pods while there are at most 5: leave it out, or use more pods', 'drain-evicts-all-pods'));
+  });
+
+  test('a $(NAME) that only a sidecar defines', () => {
+    const app = aWebApp(aChart(), { env: { URL: '$(HOST)' }, sidecars: [{ name: 'a', sharesAll: true, env: { HOST: 'a' } }] });
+
+    expect(objectOf(app, 'Deployment', 'api').spec.template.spec.containers[0].env).toContainEqual({ name: 'URL', value: '$(HOST)' });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('the container \'api\' refers to $(HOST)')]]);
+  });
+
+  test('a dead-letter exchange that no account may declare', () => {
+    const engine = rabbitmq({
+      virtualHosts: [{ name: 'v', queues: [{ name: 'q', deadLetterExchange: 'x' }] }],
+      access: [{ account: 'events', permissions: [{ virtualHost: 'v', configure: '^$', read: '.*', write: '.*' }] }],
+    });
+    objectsOf(new MessageBroker(aChart(), 'events', { engine, storage: { size: Size.gibibytes(10) } }));
+
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('no account may declare it either')]]);
+  });
+
+  test('a prop of a web app for a StaticSite', () => {
+    const props = { image: 'ghcr.io/acme/site:1', env: { TZ: 'UTC' } };
+    const site = new StaticSite(aChart(), 'site', props);
+
+    expect(objectOf(site, 'Deployment', 'site').spec.template.spec.containers[0].env).toContainEqual({ name: 'TZ', value: 'UTC' });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('unknown prop \'env\' is passed on')]]);
   });
 
   test('an image of another minor version', () => {
@@ -45,13 +74,13 @@ describe('a likely mistake that a release accepted is rendered as in that releas
 
     expect(objectOf(aDatabase(aChart(), { engine }), 'StatefulSet', 'orders').spec.template.spec.containers[0].image).toContain(':17.11');
     expect(warn).toHaveBeenCalledWith(
-      'warning: [shop/orders] the image is PostgreSQL 17.11, and the version is \'17.12\': leave the image out, or give both the same version');
+      printed('[shop/orders] the image is PostgreSQL 17.11, and the version is \'17.12\': leave the image out, or give both the same version', 'image-version-mismatch'));
   });
 
   test.each([8080, 9090])('the port %d of a probe that runs a command', (port) => {
     const render = (options: ProbeOptions) => objectsOf(aWebApp(aChart(), { health: Health.of({ liveness: Probe.exec(['check'], options) }) }));
 
     expect(render({ port })).toEqual(render({}));
-    expect(warn).toHaveBeenCalledWith(`warning: [shop/api] liveness probe runs a command, so its port ${port} has no effect: leave port out`);
+    expect(warn).toHaveBeenCalledWith(printed(`[shop/api] liveness probe runs a command, so its port ${port} has no effect: leave port out`, 'exec-probe-with-port'));
   });
 });

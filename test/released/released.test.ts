@@ -1,6 +1,5 @@
 import { analyzeUpdate } from '../../lib/updates';
 import { breakingChanges } from './breaking-changes';
-import { CORRECTION, corrected } from './corrections';
 import { Project } from './project';
 import { RELEASES, Results, readRecording } from './release';
 
@@ -30,7 +29,7 @@ describe.each(RELEASES)('programs written against %s', (release) => {
     breakingChanges(objects, current[entryPoint].manifests[file] ?? []).map((change) => `${file}: ${change}`));
 
   beforeAll(() => {
-    project = new Project(corrected(programs));
+    project = new Project(programs);
     current = project.synth();
   }, TIMEOUT);
   afterAll(() => project.remove());
@@ -42,7 +41,7 @@ describe.each(RELEASES)('programs written against %s', (release) => {
   test.each(programs.entryPoints)('synthesise without a breaking change: %s', (entryPoint) => {
     expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(`${release} ${entryPoint}` === UNRECORDED);
     expect(current[entryPoint].error).toBeUndefined();
-    expect(changesOf(entryPoint).filter((change) => ![...deliberate, CORRECTION].some((pattern) => pattern.test(change)))).toEqual([]);
+    expect(changesOf(entryPoint).filter((change) => !deliberate.some((pattern) => pattern.test(change)))).toEqual([]);
   });
 
   test('are applied over their released output without a rejected object, and without a risk for data or a quorum', () => {

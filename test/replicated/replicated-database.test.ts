@@ -1,6 +1,6 @@
 import { ApiObject, Size } from 'cdk8s';
 import { Credentials, HostSpread, ReplicatedDatabaseProps } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { aChart, aDatabase, aWebApp, objectOf, objectsOf, printed } from '../given';
 
 function statefulSetOf(props: Partial<ReplicatedDatabaseProps> = {}): any {
   return objectOf(aDatabase(aChart(), props), 'StatefulSet', 'orders');
@@ -178,7 +178,7 @@ describe('a single member', () => {
     objectsOf(database);
     objectsOf(database);
     expect(warn.mock.calls).toEqual([
-      ['warning: [shop/orders] it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is'],
+      [printed('[shop/orders] it has one member, so it isn\'t replicated: its data is lost with its volume, and it is unavailable whenever its node is', 'single-member')],
     ]);
   });
 

@@ -3,13 +3,9 @@ import {
   AppProtocol, DnsPolicy, FileSource, Health, Port, Probe, ResourceField, Rollout, ScalingTrigger, Variable, VerticalUpdateMode, Volume,
 } from '../../lib';
 import { aDatabase, aMigration, aOneOffJob } from '../given';
-import { app, testRejected, untyped } from './table';
+import { app, testRejected, testWarned, untyped } from './table';
 
 testRejected('fields of pods and workloads', [
-  ['a gRPC probe on a port with TLS', app({ health: Health.grpc(), service: { appProtocol: AppProtocol.HTTPS } }),
-    '[shop/api] readiness probe uses gRPC on port 8080, which has TLS, but the gRPC probe of Kubernetes has none: probe a port without TLS, or use Health.tcp() or Health.exec()'],
-  ['a gRPC probe of a sidecar with TLS', app({ sidecars: [{ name: 'a', ports: [Port.https('a', 81)], startup: Probe.grpc() }] }),
-    '[shop/api] startup probe uses gRPC on port 81, which has TLS, but the gRPC probe of Kubernetes has none: probe a port without TLS, or use Health.tcp() or Health.exec()'],
   ['a successThreshold for liveness', app({ health: Health.of({ liveness: Probe.tcp({ successThreshold: 2 }) }) }),
     '[shop/api] liveness probe\'s successThreshold must be 1, got 2: set it only for readiness'],
   ['a decimal mode', app({ files: { '/a': FileSource.text('', { mode: 440 }) } }),
@@ -48,4 +44,11 @@ testRejected('fields of pods and workloads', [
     '[shop/api] completions is missing: set the number of indexes, or leave indexed out'],
   ['a parallel migration', (chart) => aMigration(chart, { parallelism: 2 }, 'api'),
     '[shop/api] parallelism is 2, but a migration must not run twice at the same time: leave it out, or use OneOffJob'],
+]);
+
+testWarned('probes that need a server without TLS', 'grpc-probe-with-tls', [
+  ['a gRPC probe on a port with TLS', app({ health: Health.grpc(), service: { appProtocol: AppProtocol.HTTPS } }),
+    '[shop/api] readiness probe uses gRPC on port 8080, which has TLS, but the gRPC probe of Kubernetes has none: probe a port without TLS, or use Health.tcp() or Health.exec()'],
+  ['a gRPC probe of a sidecar with TLS', app({ sidecars: [{ name: 'a', ports: [Port.https('a', 81)], startup: Probe.grpc() }] }),
+    '[shop/api] startup probe uses gRPC on port 81, which has TLS, but the gRPC probe of Kubernetes has none: probe a port without TLS, or use Health.tcp() or Health.exec()'],
 ]);

@@ -1,7 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import { DatabaseEngine, PostgresVersion, ReplicatedDatabaseProps, ServerTls } from '../../lib';
 import { aDatabase, postgresql } from '../given';
-import { Row, database, testRejected, untyped } from './table';
+import { Row, database, testRejected, testWarned, untyped } from './table';
 
 const parameters = (given: unknown, props: Partial<ReplicatedDatabaseProps> = {}) => (chart: Chart) =>
   aDatabase(chart, { engine: postgresql(untyped(given)), ...props });
@@ -55,18 +55,21 @@ testRejected('invalid parameters and versions', [
 ]);
 
 testRejected('invalid parameter values', [
-  ['an invalid size', parameters({ wal_keep_size: 'lots' }), '[shop/orders] parameters: wal_keep_size must be a size of at least 16MB, got \'lots\': use one such as \'1GB\''],
   ['too many server processes', parameters({ max_connections: '262143' }),
     '[shop/orders] parameters: max_connections, max_wal_senders, max_worker_processes and the autovacuum workers must come to at most 262143, got 262180: the server wouldn\'t start, so lower one'],
-  ['an octal number', parameters({ work_mem: '0100' }), '[shop/orders] parameters: work_mem begins with a zero, so that PostgreSQL takes it for octal, got \'0100\': leave the zero out'],
   ['an octal number of connections', parameters({ max_connections: '0100' }), '[shop/orders] parameters: max_connections must be a whole number from 25 to 262143, got \'0100\''],
   ['reserved connections without any for apps', parameters({ max_connections: '25', superuser_reserved_connections: '25' }),
     '[shop/orders] parameters: superuser_reserved_connections (25) and reserved_connections (3) must be less than max_connections (25) together: no app could connect, so reserve fewer'],
+  ['connections that are reserved beside the library\'s own', parameters({ reserved_connections: '95' }),
+    '[shop/orders] parameters: superuser_reserved_connections (6) and reserved_connections (95) must be less than max_connections (100) together: no app could connect, so reserve fewer'],
+]);
+
+testWarned('parameters with which a member still runs', 'postgresql-invalid-parameter', [
+  ['an invalid size', parameters({ wal_keep_size: 'lots' }), '[shop/orders] parameters: wal_keep_size must be a size of at least 16MB, got \'lots\': use one such as \'1GB\''],
+  ['an octal number', parameters({ work_mem: '0100' }), '[shop/orders] parameters: work_mem begins with a zero, so that PostgreSQL takes it for octal, got \'0100\': leave the zero out'],
   ['too few WAL senders for 7 members', parameters({ max_wal_senders: '3' }, { members: 7 }), '[shop/orders] parameters: max_wal_senders must be at least 8, got 3: 7 members need 6 streams, and a base backup 2 more'],
   ['too few replication slots for 7 members', parameters({ max_replication_slots: '4' }, { members: 7 }), '[shop/orders] parameters: max_replication_slots must be at least 7, got 4: 7 members need 6 slots, and a base backup 1 more'],
   ['too many parallel workers', parameters({ max_parallel_workers: '2000' }), '[shop/orders] parameters: max_parallel_workers must be a number from 0 to 1024, got \'2000\': use a number in this range'],
-  ['connections that are reserved beside the library\'s own', parameters({ reserved_connections: '95' }),
-    '[shop/orders] parameters: superuser_reserved_connections (6) and reserved_connections (95) must be less than max_connections (100) together: no app could connect, so reserve fewer'],
   ['more buffers than memory', parameters({ shared_buffers: '2GB' }),
     '[shop/orders] parameters: shared_buffers must be less than resources.memory (1Gi), got \'2GB\': lower it, or raise resources.memory'],
   ['a typing error', parameters({ work_memm: '4MB' }),

@@ -5,7 +5,7 @@ import {
 } from '../../lib';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectsOf, rabbitmq } from '../given';
 import { aChartOn } from '../profiles/given';
-import { attributes, testRejected, untyped } from './table';
+import { attributes, testRejected, testWarned, untyped } from './table';
 
 const facts = (given: ClusterProfileProps) => () => aChartOn(given);
 const on = (cluster: ClusterProfile | ClusterProfileProps, build: (chart: Chart) => unknown) => () => build(aChartOn(cluster));
@@ -16,7 +16,6 @@ const NO_CLASS = 'the cluster has no default StorageClass, so the claim would st
 testRejected('in a cluster profile', [
   ['a name instead of a profile', (chart) => PatternDefaults.of(chart).set({ cluster: untyped('eks') }),
     '[shop] PatternDefaults.cluster must be made by a factory such as ClusterProfile.eks() or ClusterProfile.of(), got \'eks\''],
-  ['a misspelt fact', () => aChartOn(ClusterProfile.eks().withFacts(untyped({ userId: 'assigned' }))), `${PROP}: unknown prop 'userId': did you mean 'userIds'?`],
   ['no IP family', facts({ ipFamilies: [] }), `${PROP}.ipFamilies must have one or both families, each only once, got []`],
   ['a patch version', facts({ kubernetesVersion: '1.35.2' }), `${PROP}.kubernetesVersion must be a minor version such as '1.35', got '1.35.2'`],
   ['an old version', facts({ kubernetesVersion: '1.9' }),
@@ -62,3 +61,8 @@ describe('the synthesis fails', () => {
     expect(() => objectsOf(build())).toThrow(message);
   });
 });
+
+testWarned('unknown facts', 'unknown-prop', [
+  ['a misspelt fact', (chart) => PatternDefaults.of(chart).set({ cluster: ClusterProfile.eks().withFacts(untyped({ userId: 'assigned' })) }),
+    '[shop] PatternDefaults.cluster: unknown prop \'userId\' is ignored: did you mean \'userIds\'?'],
+]);

@@ -26,7 +26,8 @@ export function checkBackups(check: Check, { backup, restoreFrom }: ClusterFacts
       `${prop}.store: PostgreSQL's backups don't support Azure Workload Identity: give credentials instead of an account`);
     const location = facts?.location;
     if (location?.type === BackupStoreType.S3 && !location.pathStyle && location.bucket.includes('.')) {
-      check.warn(`${prop}.store: pgBackRest refuses the bucket ${quote(location.bucket)} in a host name, because it `
+      check.warn('bucket-with-dot',
+        `${prop}.store: pgBackRest refuses the bucket ${quote(location.bucket)} in a host name, because it `
         + 'has a dot: leave pathStyle out');
     }
   }

@@ -56,7 +56,8 @@ export function resolveSlots(check: Check, slots: PostgresLogicalSlot[], cluster
   check.list('logicalSlots', slots, (prop, slot) => checkSlot(check, prop, slot, cluster));
   checkUnique(check, slots.map(({ name }) => name), (name) => `logicalSlots: '${name}' is declared twice: remove one`);
   if (slots.length > 0 && !synchronizesSlots(version) && cluster.durability === Durability.ZERO_LOSS) {
-    check.warn('logicalSlots with PostgreSQL 16: a consumer can get ahead of the replicas, and confirms commits while no replica streams: use 17 or newer');
+    check.warn('postgresql-16-logical-slots',
+      'logicalSlots with PostgreSQL 16: a consumer can get ahead of the replicas, and confirms commits while no replica streams: use 17 or newer');
   }
   return slots.map(({ name, database, plugin = 'pgoutput', publication = name, allTables = false }) =>
     ({ name, database, plugin, ...(plugin === 'pgoutput' && { publication, allTables }), anchor: synchronizesSlots(version) ? name + ANCHOR : name }));

@@ -87,27 +87,40 @@ interface Server {
   readonly members: number;
   /** The memory of one member. */
   readonly memory: Size;
+  /** Whether members fall back to the previous value of a parameter that the server rejects. */
+  readonly hasFallback?: boolean;
 }
+
+/** Reports a problem with parameters unless the condition holds. */
+type Report = (holds: boolean, message: string) => void;
 
 /** Checks each value for the version, and then against the other values, the number of members and their memory. */
 export function checkParameters(check: Check, parameters: Parameters, server: Server): void {
   check.map('parameters', parameters);
+  // an error only if the server wouldn't run
+  const report: Report = (holds, message) =>
+    server.hasFallback ? check.should(holds, 'postgresql-invalid-parameter', message) : check.that(holds, message);
+  const valid = { ...parameters };
   for (const [name, value] of Object.entries(parameters)) {
     check.that(NAME.test(name), `parameters: '${name}' isn't a valid parameter name: use lower-case letters, digits and '_'`);
     check.that(!PATRONI.includes(name), `parameters: ${name} belongs to Patroni, got ${quote(value)}: leave it out`);
     check.that(!LIBRARY.has(name), `parameters: ${name} ${LIBRARY.get(name)}, got ${quote(value)}: leave it out`);
     checkParameterText(check, name, value);
-    checkShared(check, name, value);
-    checkParameterValue(check, name, value, server.major);
+    checkShared(check, report, name, value);
+    const problem = problemWithValue(name, value, server.major);
+    if (problem !== undefined) {
+      report(false, `parameters: ${problem}`);
+      delete valid[name];
+    }
   }
-  const numberOf = (name: string) => Number(parameters[name] ?? DEFAULTS[name]);
+  const numberOf = (name: string) => Number(valid[name] ?? DEFAULTS[name]);
   checkReserved(check, numberOf);
   checkProcesses(check, numberOf, server);
-  checkStreams(check, numberOf, server);
-  checkBuffers(check, parameters, server);
+  checkStreams(report, numberOf, server);
+  checkBuffers(report, valid, server);
 }
 
-function checkShared(check: Check, name: string, value: string): void {
+function checkShared(check: Check, report: Report, name: string, value: string): void {
   const [min, max] = NUMBERS.get(name) ?? [];
   check.that(min === undefined || (/^(0|[1-9]\d*)$/.test(value) && Number(value) >= min && Number(value) <= max),
     `parameters: ${name} must be a whole number from ${min} to ${max}, got ${quote(value)}`);
@@ -115,7 +128,7 @@ function checkShared(check: Check, name: string, value: string): void {
   check.that(values === undefined || values.includes(value), `parameters: ${name} must be ${values?.join(' or ')}, got ${quote(value)}`);
   if (name === 'wal_keep_size') {
     const kept = amountOf(value, 'MB') ?? -1;
-    check.that(kept >= MIN_KEPT_MEBIBYTES && kept <= MAX_MEBIBYTES, `parameters: wal_keep_size must be a size of at least 16MB, got ${quote(value)}: use one such as '1GB'`);
+    report(kept >= MIN_KEPT_MEBIBYTES && kept <= MAX_MEBIBYTES, `parameters: wal_keep_size must be a size of at least 16MB, got ${quote(value)}: use one such as '1GB'`);
   }
 }
 
@@ -140,15 +153,15 @@ function checkProcesses(check: Check, numberOf: NumberOf, { memory: given }: Ser
     `parameters: max_connections, max_locks_per_transaction and max_prepared_transactions take about ${mebibytes} MiB of shared memory, and a member has ${memory} MiB: lower them, or raise resources.memory`);
 }
 
-function checkBuffers(check: Check, { shared_buffers: given }: Parameters, { memory }: Server): void {
+function checkBuffers(report: Report, { shared_buffers: given }: Parameters, { memory }: Server): void {
   const [blocks, all] = [given === undefined ? 0 : amountOf(given, '8kB')!, memory.toKibibytes({ rounding: SizeRoundingBehavior.FLOOR }) / 8];
-  check.that(blocks < all, `parameters: shared_buffers must be less than resources.memory (${memory.asString()}), got ${quote(given)}: lower it, or raise resources.memory`);
+  report(blocks < all, `parameters: shared_buffers must be less than resources.memory (${memory.asString()}), got ${quote(given)}: lower it, or raise resources.memory`);
 }
 
-function checkStreams(check: Check, numberOf: NumberOf, { members }: Server): void {
+function checkStreams(report: Report, numberOf: NumberOf, { members }: Server): void {
   const others = members - 1;
   for (const [name, more, what] of [['max_wal_senders', SENDERS_PER_BASE_BACKUP, 'streams'], ['max_replication_slots', SLOTS_PER_BASE_BACKUP, 'slots']] as const) {
-    check.that(others === 0 || numberOf(name) >= others + more,
+    report(others === 0 || numberOf(name) >= others + more,
       `parameters: ${name} must be at least ${others + more}, got ${numberOf(name)}: ${members} members need ${others} ${what}, and a base backup ${more} more`);
   }
 }
@@ -169,35 +182,43 @@ export function isOn(value = 'off'): boolean {
   return ON.includes(value.toLowerCase());
 }
 
-/** Checks a value against the parameter's definition in a major version. */
-export function checkParameterValue(check: Check, name: string, value: string, major: string): void {
+/** Compares a value with the parameter's definition in a major version. */
+function problemWithValue(name: string, value: string, major: string): string | undefined {
   if (name.includes('.')) {
     // a parameter of an extension: only the server can check it
-    return;
+    return undefined;
   }
-  const { number, values } = definitionOf(check, name, major);
-  check.that(MODES.includes(name) || !OCTAL.test(value), `parameters: ${name} begins with a zero, so that PostgreSQL takes it for octal, got ${quote(value)}: leave the zero out`);
-  if (number !== undefined) {
-    const amount = amountOf(value, number.unit);
-    const unit = number.unit === '-' ? '' : ` in ${number.unit}`;
-    check.that(amount !== undefined && amount >= number.min && amount <= number.max,
-      `parameters: ${name} must be a number from ${number.min} to ${number.max}${unit}, got ${quote(value)}: use a number in this range`);
-  }
-  const isBoolean = values?.includes('on') ?? false;
-  check.that(values === undefined || [...values, ...(isBoolean ? ON_OR_OFF : [])].some((word) => word.toLowerCase() === value.toLowerCase()),
-    `parameters: ${name} must be ${values?.join(' or ')}, got ${quote(value)}: use one of these`);
-}
-
-/** Returns a parameter's definition. Patroni would drop an unknown parameter, and only log that. */
-function definitionOf(check: Check, name: string, major: string): KnownParameter {
   const known = knownParameter(name);
-  check.that(known.length > 0, `parameters: PostgreSQL has no parameter ${name}: correct the name; those of extensions have a dot, as in 'pg_stat_statements.max'`);
   const own = known.find(({ majors: [first, last] }) => Number(major) >= first && Number(major) <= last);
   if (own === undefined) {
-    const [first, last] = known[0].majors;
-    throw check.error(`parameters: PostgreSQL ${major} has no parameter ${name}, which is of ${first > Number(major) ? `${first} and newer` : `${last} and older`}: leave it out`);
+    return problemWithName(name, major, known);
   }
-  return own;
+  const { number, values } = own;
+  const got = `got ${quote(value)}`;
+  if (!MODES.includes(name) && OCTAL.test(value)) {
+    return `${name} begins with a zero, so that PostgreSQL takes it for octal, ${got}: leave the zero out`;
+  }
+  if (number !== undefined) {
+    const amount = amountOf(value, number.unit);
+    if (amount === undefined || amount < number.min || amount > number.max) {
+      const unit = number.unit === '-' ? '' : ` in ${number.unit}`;
+      return `${name} must be a number from ${number.min} to ${number.max}${unit}, ${got}: use a number in this range`;
+    }
+  }
+  const words = values && [...values, ...(values.includes('on') ? ON_OR_OFF : [])];
+  return words === undefined || words.some((word) => word.toLowerCase() === value.toLowerCase())
+    ? undefined : `${name} must be ${values!.join(' or ')}, ${got}: use one of these`;
+}
+
+/** For a parameter that a major version lacks. `known`: its definitions in other versions. */
+function problemWithName(name: string, major: string, known: KnownParameter[]): string {
+  if (known.length === 0) {
+    return `PostgreSQL has no parameter ${name}: correct the name; those of extensions have a dot, `
+      + 'as in \'pg_stat_statements.max\'';
+  }
+  const [first, last] = known[0].majors;
+  const majors = first > Number(major) ? `${first} and newer` : `${last} and older`;
+  return `PostgreSQL ${major} has no parameter ${name}, which is of ${majors}: leave it out`;
 }
 
 /** Converts a value to a unit as PostgreSQL does. Returns undefined if it isn't a number, or has an incompatible unit. */

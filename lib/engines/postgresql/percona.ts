@@ -26,6 +26,7 @@ export function checkInPercona(check: Check, part: string, { version, major }: P
   const hint = `use ${release}, or PostgresImage.of() with an image that has it`;
   check.that(minor >= possibly, `Percona's image of PostgreSQL ${version} has no ${part}: ${hint}`);
   if (minor < certainly) {
-    check.warn(`Percona's image of PostgreSQL ${version} may have no ${part}: ${hint}`);
+    check.warn('image-lacks-part',
+      `Percona's image of PostgreSQL ${version} may have no ${part}: ${hint}`);
   }
 }

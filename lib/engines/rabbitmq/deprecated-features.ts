@@ -40,9 +40,11 @@ export function checkDeprecatedFeature(check: Check, parameter: string, isPermit
   }
   check.that(!hasReached(version, removed), `parameters: ${parameter} is 'true', but RabbitMQ ${removed} removed this feature: leave it out, and use ${replacement}`);
   const phases = [denied && `denied by default from RabbitMQ ${denied}`, `removed in ${removed ?? 'a future major version, 5.0 at the earliest'}`];
-  check.warn(`parameters: ${name} is deprecated (${phases.filter(Boolean).join(', ')}): use ${replacement}`);
+  check.warn('rabbitmq-deprecated-feature',
+    `parameters: ${name} is deprecated (${phases.filter(Boolean).join(', ')}): use ${replacement}`);
   if (hasReached(version, denied) && !isReleaseAtLeast(version, REVERSIBLE_SINCE)) {
-    check.warn(`parameters: RabbitMQ ${version.version} can't permit ${name} in a cluster that has run without it: use ${REVERSIBLE_SINCE} or newer`);
+    check.warn('rabbitmq-irreversible-feature',
+      `parameters: RabbitMQ ${version.version} can't permit ${name} in a cluster that has run without it: use ${REVERSIBLE_SINCE} or newer`);
   }
 }
 

@@ -100,7 +100,8 @@ function checkLimits(check: Check, parameters: Settings, resources: MemberResour
   check.that(Number(packet) <= Number(message), `parameters: ${MQTT_PACKET} is ${packet}, above the max_message_size of ${message}: lower it, or raise that`);
   const safeBytes = memory * 2 ** 20 / MESSAGE_COPIES;
   if (Number(settings.max_message_size) > safeBytes) {
-    check.warn(`parameters: max_message_size is ${settings.max_message_size}, so one message can exhaust the ${memory} MiB of a member: `
+    check.warn('rabbitmq-message-size',
+      `parameters: max_message_size is ${settings.max_message_size}, so one message can exhaust the ${memory} MiB of a member: `
       + `lower it to ${safeBytes}, or raise resources.memory`);
   }
 }

@@ -45,7 +45,8 @@ export class AlbDialect implements IngressDialect {
 function addLoadBalancer(request: IngressRequest, { cidrs, internal, group }: AwsAlbOptions): void {
   const { backend, annotations } = request;
   if (cidrs === undefined) {
-    backend.check.warn('expose: the subnets of the ALB are unknown, so all private addresses may connect to the exposed port, including other pods: '
+    backend.check.warn('alb-subnets-unknown',
+      'expose: the subnets of the ALB are unknown, so all private addresses may connect to the exposed port, including other pods: '
       + 'set cidrs in IngressController.awsAlb()');
   }
   if (internal === undefined) {
@@ -87,12 +88,14 @@ function addListeners({ backend: { check, isH2c }, annotations, tls, plainHttp }
   const hasCertificate = annotations.has(`${PREFIX}/certificate-arn`);
   if (tls === 'none') {
     if (isH2c && !hasCertificate) {
-      check.warn('expose: an ALB forwards gRPC and HTTP/2 only from an HTTPS listener, got Tls.none(): use Tls.fromController()');
+      check.warn('grpc-without-tls',
+        'expose: an ALB forwards gRPC and HTTP/2 only from an HTTPS listener, got Tls.none(): use Tls.fromController()');
     }
     return;
   }
   if (tls !== 'controller') {
-    check.warn('expose: an ALB ignores the TLS Secret, and needs a certificate for the host in AWS Certificate Manager: use Tls.fromController()');
+    check.warn('tls-secret-ignored',
+      'expose: an ALB ignores the TLS Secret, and needs a certificate for the host in AWS Certificate Manager: use Tls.fromController()');
   }
   if (plainHttp === undefined && (hasCertificate || annotations.has(listenPorts, sslRedirect))) {
     return;

@@ -79,6 +79,7 @@ export function checkUnverified(check: Check, controller: string, verification: 
 /** Warns of session affinity that the dialect can't translate. */
 export function warnOfAffinity({ check, stickySeconds }: Backend, controller: string): void {
   if (stickySeconds !== undefined) {
-    check.warn(`expose: service.sessionAffinityTimeout has no effect on requests from ${controller}, which connects to the pods directly: configure sticky sessions there`);
+    check.warn('session-affinity-ignored',
+      `expose: service.sessionAffinityTimeout has no effect on requests from ${controller}, which connects to the pods directly: configure sticky sessions there`);
   }
 }

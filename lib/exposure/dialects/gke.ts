@@ -35,7 +35,8 @@ export const GKE_INGRESS: IngressDialect = {
     const { backend: { check, isH2c }, verification } = request;
     checkUnverified(check, NAME, verification);
     if (isH2c) {
-      check.warn('expose: an Ingress of GKE can\'t use gRPC or HTTP/2 without TLS to the pods: use Expose.gateway()');
+      check.warn('backend-protocol',
+        'expose: an Ingress of GKE can\'t use gRPC or HTTP/2 without TLS to the pods: use Expose.gateway()');
     }
     configureService(request);
     addFrontend(request);
@@ -63,7 +64,8 @@ function configureService({ backend, timeoutSeconds }: IngressRequest): void {
         return;
       }
       if (health === undefined) {
-        backend.check.warn(`expose: ${NAME} can't repeat the readiness probe, so GET / must return status 200: use an HTTP probe without headers, or Expose.gateway()`);
+        backend.check.warn('load-balancer-health-check',
+          `expose: ${NAME} can't repeat the readiness probe, so GET / must return status 200: use an HTTP probe without headers, or Expose.gateway()`);
       }
       if (Object.values(spec).some(Boolean)) {
         const { name } = backend.emit('cloud.google.com/v1', 'BackendConfig', `${backend.service}-settings`, spec);
@@ -102,7 +104,8 @@ function certificate({ backend, annotations, tls, host, ingressClass }: IngressR
     return { tls: [] };
   }
   if (ingressClass !== 'gce' || host.startsWith('*')) {
-    backend.check.warn(`expose: Google manages certificates only for the class gce and hosts without a wildcard: use Tls.fromSecret(), or the annotation ${PRE_SHARED_CERTIFICATE}`);
+    backend.check.warn('managed-certificate-unavailable',
+      `expose: Google manages certificates only for the class gce and hosts without a wildcard: use Tls.fromSecret(), or the annotation ${PRE_SHARED_CERTIFICATE}`);
     return {};
   }
   annotations.addDefault(MANAGED_CERTIFICATES, backend.emit('networking.gke.io/v1', 'ManagedCertificate', `${backend.name}-tls`, { domains: [host] }).name);

@@ -42,18 +42,21 @@ export function loadBalancerAnnotations(scope: Construct, request: LoadBalancerR
     if (internal === false) {
       annotations.addFor('internal', `${AWS}-scheme`, 'internet-facing');
     } else if (!annotations.has(`${AWS}-scheme`, `${AWS}-internal`)) {
-      check.warn('expose: AWS makes new load balancers internal by default: set internal to true, or to false for a public one');
+      check.warn('load-balancer-scheme',
+        'expose: AWS makes new load balancers internal by default: set internal to true, or to false for a public one');
     }
   }
   if (stated === LoadBalancerController.AWS_AUTO_MODE && controller === stated && needsClientIp) {
     annotations.addDefault(`${AWS}-nlb-target-type`, 'instance');
   }
   if (needsClientIp && annotations.all[`${AWS}-nlb-target-type`] === 'ip') {
-    check.warn('expose: an NLB with IP targets connects from its own addresses, which the NetworkPolicy must allow: set peer to its subnets');
+    check.warn('load-balancer-source-addresses',
+      'expose: an NLB with IP targets connects from its own addresses, which the NetworkPolicy must allow: set peer to its subnets');
   }
   const taken = tcpPorts.find((port) => INGRESS_PORTS.includes(port));
   if (controller === LoadBalancerController.SERVICE_LB && taken !== undefined) {
-    check.warn(`expose: the load balancer stays pending if the ingress controller has port ${taken} of the nodes, as in k3s: use another port of the Service, or Expose.ingress()`);
+    check.warn('load-balancer-port-conflict',
+      `expose: the load balancer stays pending if the ingress controller has port ${taken} of the nodes, as in k3s: use another port of the Service, or Expose.ingress()`);
   }
   Object.entries(annotations.added).forEach(([key, value]) => LOAD_BALANCER_CONTROLLER.note(scope, `expose.annotations.${key}`, value));
   return annotations.all;

@@ -14,7 +14,8 @@ export const OPENSHIFT_ROUTER: IngressDialect = {
   features: ['timeout', 'stripPrefix', 'plainHttp: redirect'],
   apply: ({ backend, annotations, tls, timeoutSeconds, stripPrefix, pathType }) => {
     if (pathType === IngressPathType.EXACT) {
-      backend.check.warn('expose: OpenShift creates no Route for pathType Exact: use IngressPathType.PREFIX');
+      backend.check.warn('path-type-unsupported',
+        'expose: OpenShift creates no Route for pathType Exact: use IngressPathType.PREFIX');
     }
     annotations.addDefault(TERMINATION, backend.hasTls ? 'reencrypt' : tls === 'controller' ? 'edge' : undefined);
     if (timeoutSeconds !== undefined) {

@@ -11,7 +11,8 @@ export const STANDARD_INGRESS: IngressDialect = {
     const controller = `the ingress controller '${ingressClass}'`;
     warnOfAffinity(backend, controller);
     if (backend.hasTls || backend.isH2c) {
-      backend.check.warn(`expose: the appProtocol is ${backend.appProtocol}, but ${controller} may send HTTP/1.1 without TLS to the pods: `
+      backend.check.warn('backend-protocol',
+        `expose: the appProtocol is ${backend.appProtocol}, but ${controller} may send HTTP/1.1 without TLS to the pods: `
         + 'set its annotation for the backend protocol, or use a factory such as IngressController.traefik()');
     }
     return {};
@@ -29,7 +30,8 @@ export const UNKNOWN_GATEWAY: GatewayDialect = {
   apply: (request) => {
     const { kind, backend } = request;
     if (kind === 'HTTPRoute' && backend.appProtocol === AppProtocol.GRPC) {
-      backend.check.warn('expose: not all gateways use HTTP/2 for an HTTPRoute to the appProtocol grpc: use Expose.grpcRoute(), or set controller');
+      backend.check.warn('backend-protocol',
+        'expose: not all gateways use HTTP/2 for an HTTPRoute to the appProtocol grpc: use Expose.grpcRoute(), or set controller');
     }
     applyStandard(request, UNKNOWN_GATEWAY.name, kind === 'GRPCRoute' && backend.isH2c);
   },
@@ -44,7 +46,8 @@ function applyStandard({ kind, backend, verification }: RouteRequest, controller
   const { check, appProtocol, portName } = backend;
   check.that(verification?.isVerified !== false, 'expose: a BackendTLSPolicy always verifies the certificate, got BackendTls.unverified(): use BackendTls.fromConfigMap()');
   if (backend.hasTls && verification === undefined) {
-    check.warn(`expose: a gateway connects to the pods without TLS unless it has a BackendTLSPolicy, but service.appProtocol is ${appProtocol}: `
+    check.warn('backend-tls',
+      `expose: a gateway connects to the pods without TLS unless it has a BackendTLSPolicy, but service.appProtocol is ${appProtocol}: `
       + `set backendTls, or add one for the Service '${backend.service}'`);
   }
   backend.configure({

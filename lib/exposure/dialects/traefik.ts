@@ -66,7 +66,8 @@ export class TraefikDialect implements IngressDialect {
         `expose: plainHttp is '${plainHttp}', but the annotation router.tls or router.entrypoints allows only HTTPS: leave one of them out`);
     } else if (tls !== 'none' && !isTlsOnly && !annotations.has(ENTRY_POINTS)) {
       if (annotations.has(MIDDLEWARES, EDIT_IN_PLACE)) {
-        backend.check.warn('expose: Traefik serves this Ingress without TLS too, because its annotations may need that for a redirect or an ACME challenge: set plainHttp');
+        backend.check.warn('plain-http-served',
+          'expose: Traefik serves this Ingress without TLS too, because its annotations may need that for a redirect or an ACME challenge: set plainHttp');
       } else {
         annotations.addDefault(ENTRY_POINTS, httpsEntryPoint);
       }
@@ -98,7 +99,8 @@ export class TraefikDialect implements IngressDialect {
 
   private addTransport({ backend, timeoutSeconds, verification }: IngressRequest, annotations: Annotations): void {
     if (backend.hasTls && verification === undefined && !annotations.has(TRANSPORT)) {
-      backend.check.warn('expose: Traefik verifies the certificate of a pod against its IP address, and responds with status 500 if that fails: set backendTls');
+      backend.check.warn('backend-tls',
+        'expose: Traefik verifies the certificate of a pod against its IP address, and responds with status 500 if that fails: set backendTls');
     }
     if (timeoutSeconds === undefined && verification === undefined) {
       return;
@@ -128,7 +130,8 @@ export const TRAEFIK_GATEWAY: GatewayDialect = {
   kinds: ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute'],
   apply: (request) => {
     if (request.timeoutSeconds !== undefined) {
-      request.backend.check.warn('expose: Traefik 3.7 ignores the timeout of an HTTPRoute, and waits for responses without a limit: use an Ingress to limit them');
+      request.backend.check.warn('route-timeout-ignored',
+        'expose: Traefik 3.7 ignores the timeout of an HTTPRoute, and waits for responses without a limit: use an Ingress to limit them');
     }
     standardGateway(TRAEFIK_GATEWAY.name).apply(request);
   },

@@ -5,6 +5,7 @@ import { ClusterBackup, StoreAccess, overlap } from '../../backup';
 import { Check } from '../../core';
 import { ContainerKind, ResolvedResources, renderResources, resolveResources } from '../../pod';
 import { ReplicatedDatabase, checkTogether } from '../../replicated';
+import { cronFieldsOf, intervalOf } from '../../workload';
 import { CNPG } from './cloudnative-pg';
 import { BarmanStore, PLUGIN, barmanStore } from './object-store';
 import type { Settings } from './settings';
@@ -54,14 +55,18 @@ export function emitBackups(scope: Construct, settings: Settings): BackupObjects
 function scheduleSpec({ name, backup, restoreFrom }: Settings): object {
   return {
     cluster: { name },
-    // the operator's schedules begin with the second
-    schedule: `0 ${backup!.schedule}`,
+    schedule: withSeconds(backup!.schedule),
     suspend: backup!.suspend || restoreFrom?.facts.standby === true,
     immediate: true,
     backupOwnerReference: 'self',
     method: 'plugin',
     pluginConfiguration: { name: PLUGIN },
   };
+}
+
+/** The operator's schedules begin with the second. Its parser knows `@every` too. */
+function withSeconds(schedule: string): string {
+  return intervalOf(schedule) === undefined ? ['0', ...cronFieldsOf(schedule)].join(' ') : schedule;
 }
 
 function sidecarResources(scope: Construct, backup?: ClusterBackup): ResolvedResources {

@@ -56,7 +56,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
 
   public constructor(scope: Construct, id: string, given: CloudNativePgDatabaseProps) {
     super(checkScope(scope, id), id);
-    const settings = resolveOperatorSettings(this, id, given);
+    const settings = resolveOperatorSettings(this, id, given, new.target !== CloudNativePgDatabase);
     const { name, props } = settings;
     this.settings = settings;
     const instances = this.isolateInstances();

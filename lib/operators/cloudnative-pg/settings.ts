@@ -31,9 +31,11 @@ const MAPPED: Support<CloudNativePgDatabaseProps> = {
   operatorPods: true, pooler: true, importFrom: true,
 };
 
-export function resolveOperatorSettings(scope: Construct, id: string, given: CloudNativePgDatabaseProps): Settings {
+export function resolveOperatorSettings(
+  scope: Construct, id: string, given: CloudNativePgDatabaseProps, isSubclass: boolean,
+): Settings {
   const check = new Check(scope);
-  const props = check.props('props', given, 'CloudNativePgDatabaseProps');
+  const props = check.constructProps(given, 'CloudNativePgDatabaseProps', isSubclass);
   const { metrics, metadata = {}, operatorPods = OPERATOR_PODS } = props;
   const [cluster, scheduling, imagePull, security] = check.all(
     () => resolveCluster(scope, id, props),

@@ -34,14 +34,18 @@ const RULES: [keys: string, rule: Rule][] = [
 /** Validates the keys and values of a policy. */
 export function checkPolicyKeys(check: Check, prop: string, definition: object, { version, hasCustomPlugins }: Server): void {
   for (const [key, value] of Object.entries(definition)) {
-    check.that(!key.startsWith('ha-'), `${prop} has ${quote(key)}, but RabbitMQ 4.0 removed mirrored queues: leave it out, quorum queues are replicated`);
-    check.that(key !== 'max-priority', `${prop} has 'max-priority', which a policy can't set: use maxPriority of a queue`);
+    check.should(!key.startsWith('ha-'), 'rabbitmq-invalid-definition',
+      `${prop} has ${quote(key)}, but RabbitMQ 4.0 removed mirrored queues: leave it out, quorum queues are replicated`);
+    check.should(key !== 'max-priority', 'rabbitmq-invalid-definition',
+      `${prop} has 'max-priority', which a policy can't set: use maxPriority of a queue`);
     const [, rule] = RULES.find(([keys, { since = '4' }]) => keys.split(' ').includes(key) && isReleaseAtLeast(version, since)) ?? [];
     if (rule !== undefined) {
-      check.that(rule.accepts(value), () => `${prop}: ${key} must be ${rule.expected}, got ${quote(value)}: correct the value`);
-    } else if (!hasCustomPlugins) {
-      // only a warning, because patch releases add keys
-      check.warn(`${prop} has ${quote(key)}, which isn't a known policy key of RabbitMQ ${version.series}: correct it, or the server rejects the policy`);
+      check.should(rule.accepts(value), 'rabbitmq-invalid-definition',
+        `${prop}: ${key} must be ${rule.expected}, got ${quote(value)}: correct the value`);
+    } else if (!hasCustomPlugins && !key.startsWith('ha-') && key !== 'max-priority') {
+      // patch releases add keys
+      check.warn('rabbitmq-unknown-policy-key',
+        `${prop} has ${quote(key)}, which isn't a known policy key of RabbitMQ ${version.series}: correct it, or the server rejects the policy`);
     }
   }
 }

@@ -111,7 +111,8 @@ export function checkQueue(check: Check, prop: string, queue: RabbitmqQueue, ups
   }
   if (deliveryLimit !== undefined) {
     check.integer(`${prop}.deliveryLimit`, deliveryLimit, 1);
-    check.that(queueType !== RabbitmqQueueType.CLASSIC, `${prop}.deliveryLimit is ${deliveryLimit}, but classic queues don't count deliveries: leave it out`);
+    check.should(queueType !== RabbitmqQueueType.CLASSIC, 'rabbitmq-invalid-definition',
+      `${prop}.deliveryLimit is ${deliveryLimit}, but classic queues don't count deliveries: leave it out`);
     check.that(deadLetterExchange !== undefined,
       `${prop}.deliveryLimit is ${deliveryLimit}, so messages would be dropped after that many redeliveries: set deadLetterExchange`);
   }
@@ -130,7 +131,8 @@ export function checkQueue(check: Check, prop: string, queue: RabbitmqQueue, ups
 export function checkQueueType(check: Check, prop: string, queueType: RabbitmqQueueType | undefined, { isZeroLoss }: Server): void {
   check.oneOf(prop, queueType, Object.values(RabbitmqQueueType));
   if (queueType === RabbitmqQueueType.CLASSIC && isZeroLoss) {
-    check.warn(`${prop} is CLASSIC, which isn't replicated, so confirmed messages are lost with one volume: use QUORUM, or accept it with Durability.BEST_EFFORT`);
+    check.warn('rabbitmq-classic-queue',
+      `${prop} is CLASSIC, which isn't replicated, so confirmed messages are lost with one volume: use QUORUM, or accept it with Durability.BEST_EFFORT`);
   }
 }
 

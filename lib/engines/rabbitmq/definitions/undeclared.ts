@@ -5,8 +5,8 @@ import type { AccessConfig } from './access';
 import type { RabbitmqVirtualHost } from './virtual-host';
 
 /**
- * Reports dead-letter exchanges, and queues of `queueScaling`, that aren't declared. It is an error if no account may declare them at run time, and
- * otherwise a warning. `clientHost` is the virtual host of clients.
+ * Warns of dead-letter exchanges, and queues of `queueScaling`, that aren't declared. `clientHost` is the virtual host
+ * of clients.
  */
 export function checkUndeclared(broker: Construct, virtualHosts: RabbitmqVirtualHost[], clientHost: string, access: AccessConfig): void {
   for (const { name: host, queues = [], exchanges = [], policies = [] } of virtualHosts) {
@@ -14,8 +14,9 @@ export function checkUndeclared(broker: Construct, virtualHosts: RabbitmqVirtual
       const names = declared.map((one) => one.name);
       if (!names.includes(name)) {
         const problem = `${prop} is ${quote(name)}, and the virtual host ${quote(host)} declares ${names.join(', ') || 'none'}`;
-        check.that(canDeclare(access, host, name), `${problem}: no account may declare it either, so correct the name, or declare it`);
-        check.warn(`${problem}: it exists only once a client declares it, so correct the name, or declare it`);
+        const effect = canDeclare(access, host, name)
+          ? 'it exists only once a client declares it' : 'no account may declare it either';
+        check.warn('rabbitmq-undeclared-name', `${problem}: ${effect}, so correct the name, or declare it`);
       }
     };
     const targets = [

@@ -1,0 +1,75 @@
+import type { ApiObject } from 'cdk8s';
+import type { IConstruct } from 'constructs';
+import { Check, WARNING_IDS, WarningId, Warnings, attempt, closest, quote } from '../core';
+import { EMITTED } from '../manifest';
+
+const REVIEW = Symbol.for('cdk8s-patterns.warning-review');
+
+/**
+ * Raises all warnings of an app before its constructs are validated. Some arise only in validations or while objects
+ * are rendered, which is too late to fail together with the others, or to find an acknowledgement that matches none.
+ */
+export class WarningReview {
+  /** Schedules a review of the app for its next synthesis. */
+  public static request(scope: IConstruct): WarningReview {
+    const review: WarningReview = ((scope.node.root as any)[REVIEW] ??= new WarningReview(scope.node.root));
+    review.warnings.areComplete = false;
+    return review;
+  }
+
+  private readonly warnings: Warnings;
+  /** The number of constructs at the last review. */
+  private size = 0;
+
+  private constructor(private readonly root: IConstruct) {
+    this.warnings = Warnings.of(root);
+    // the root is validated first
+    root.node.addValidation({
+      validate: () => {
+        this.run();
+        return [];
+      },
+    });
+  }
+
+  /** Accepts the warnings with an id in a scope, and reports it at synthesis if there are none. */
+  public acknowledge(scope: IConstruct, given: string, reason: string): void {
+    const check = new Check(scope);
+    const [id] = check.all(() => checkId(check, given), () => checkReason(check, reason));
+    const warnings = Warnings.of(scope);
+    check.that(warnings.acknowledge(id), `acknowledge: '${id}' is already acknowledged for this scope: remove one call`);
+    // no error by itself, because a later release may stop warning
+    const report = warnings.reporter(`acknowledge: no construct in this scope has the warning '${id}': `
+      + 'remove the call, or move it to the construct that the warning names');
+    scope.node.addValidation({ validate: () => !this.warnings.areComplete || warnings.includes(id) ? [] : report() });
+  }
+
+  private run(): void {
+    const constructs = this.root.node.findAll();
+    // cdk8s validates the app again for each chart
+    if (this.warnings.areComplete && constructs.length === this.size) {
+      return;
+    }
+    this.size = constructs.length;
+    this.warnings.areComplete = false;
+    constructs.slice(1).forEach(({ node }) => node.validate());
+    const objects = constructs.filter((construct) => EMITTED in construct) as unknown as ApiObject[];
+    // an object that can't be rendered fails the synthesis later, after the errors of the validations
+    this.warnings.areComplete = objects.map((object) => attempt(() => object.toJson())).every(({ isValid }) => isValid);
+  }
+}
+
+function checkId(check: Check, id: string): WarningId {
+  check.string('acknowledge: id', id);
+  check.that(WARNING_IDS.includes(id as WarningId), () => {
+    const meant = closest(WARNING_IDS, id);
+    return `acknowledge: id must be the id of a warning, got ${quote(id)}: `
+      + (meant === undefined ? 'copy it from the end of the warning' : `did you mean '${meant}'?`);
+  });
+  return id as WarningId;
+}
+
+function checkReason(check: Check, reason: string): void {
+  check.that(typeof reason === 'string' && reason.trim() !== '',
+    () => `acknowledge: reason must be a string that isn't empty, got ${quote(reason)}: say why it is acceptable`);
+}

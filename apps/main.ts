@@ -1,10 +1,11 @@
-import { PatternApp } from '../lib';
+import { PatternApp, PatternDefaults } from '../lib';
 import { Blog } from './blog/blog';
 import { Events } from './events/events';
 import { Pipeline } from './pipeline/pipeline';
 import { Shop } from './shop/shop';
 
 const app = new PatternApp();
+PatternDefaults.of(app).set({ strict: true });
 new Shop(app, 'shop');
 new Events(app, 'events');
 new Blog(app, 'blog');

@@ -1,5 +1,5 @@
 import { App } from 'cdk8s';
-import { PatternApp } from '../../lib';
+import { PatternApp, PatternDefaults } from '../../lib';
 import { Alertmanager } from './alertmanager/alertmanager';
 import { Authentik } from './authentik/authentik';
 import { Dex } from './dex/dex';
@@ -39,6 +39,7 @@ export const VARIANTS: Variant[] = Object.entries(FORMS).flatMap(([name, forms])
   name, form,
   make: (outdir) => {
     const app = new PatternApp({ outdir });
+    PatternDefaults.of(app).set({ strict: true });
     fill(app);
     return app;
   },

@@ -5,6 +5,7 @@ import { Notes } from './notes';
 
 /** Defaults for all stages. */
 const EVERYWHERE: PatternDefaultsProps = {
+  strict: true,
   registryMirrors: { 'docker.io': 'registry.example.com/docker-hub', 'ghcr.io': 'registry.example.com/ghcr' },
   imagePull: { secrets: ['registry'] },
   requiredLabels: ['example.com/cost-centre'],

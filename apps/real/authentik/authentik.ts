@@ -75,6 +75,10 @@ export class Authentik extends Chart {
       account: Account.withRights(OUTPOSTS),
     });
     const migrate = new Migration(this, 'migrate', { ...program, sidecars: [], init: [], command: ['ak', 'migrate'], before: [server, worker] });
+    if (props.managed) {
+      PatternDefaults.of(migrate).acknowledge('migration-with-downtime',
+        'only one pod at a time can mount the volume of the certificates');
+    }
 
     const database = this.database(props.managed);
     for (const one of [server, worker, migrate]) {

@@ -48,6 +48,10 @@ export class Grafana extends Chart {
       verticalScaling: props.single ? {} : undefined,
       ...(props.single ? this.single(found) : this.several(found)),
     });
+    if (!props.single) {
+      PatternDefaults.of(app).acknowledge('session-affinity-ignored',
+        'the affinity is for clients of the Service');
+    }
 
     if (!props.single) {
       const database = new ReplicatedDatabase(this, 'database', {

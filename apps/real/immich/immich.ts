@@ -18,6 +18,8 @@ export class Immich extends Chart {
   public constructor(scope: Construct, id: string) {
     super(scope, id, { namespace: 'immich' });
     PatternDefaults.of(this).set({ cluster: ClusterProfile.gke() });
+    PatternDefaults.of(this).acknowledge('network-policies-not-enforced',
+      'the example assumes nothing about the add-ons of the cluster');
 
     const database = new ReplicatedDatabase(this, 'database', {
       engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, extensions: ['vector', 'cube', 'earthdistance'].map((name) => ({ name })) }),
@@ -45,6 +47,8 @@ export class Immich extends Chart {
       rollout: Rollout.recreate(),
     });
     learning.connectTo(Connection.external({ host: 'huggingface.co', ports: [443] }));
+    PatternDefaults.of(learning).acknowledge('egress-to-all-public-addresses',
+      'the models come from a CDN, whose addresses change');
 
     const server = new StatelessWebApp(this, 'server', {
       image: `ghcr.io/immich-app/immich-server:${VERSION}`,

@@ -58,6 +58,11 @@ export class Keycloak extends Chart {
       }),
       expose: props.managed ? managed() : ingresses(),
     });
+    if (props.managed) {
+      PatternDefaults.of(keycloak).acknowledge('backend-tls', 'the owner of the gateway adds the BackendTLSPolicy');
+    } else {
+      PatternDefaults.of(keycloak).acknowledge('backend-protocol', 'the internal controller is set up for HTTPS');
+    }
 
     if (props.managed) {
       keycloak.connectTo(Connection.postgresql({

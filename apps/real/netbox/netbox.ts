@@ -86,6 +86,10 @@ export class Netbox extends Chart {
       metrics: Metrics.prometheus({ port: 'metrics' }),
       ...(props.managed ? this.single(media) : { autoscaling: { maxReplicas: 6, memoryUtilization: 80 }, expose: gateway() }),
     });
+    if (!props.managed) {
+      PatternDefaults.of(server).acknowledge('session-affinity-ignored',
+        'the affinity is for clients of the Service');
+    }
     const worker = new Worker(this, 'worker', {
       ...program, command: [...PYTHON, 'rqworker', 'high', 'default', 'low'], lifecycle: { shutdownTimeout: Duration.minutes(5) },
     });
@@ -93,6 +97,10 @@ export class Netbox extends Chart {
       ...program, command: [...PYTHON, 'housekeeping'], schedule: '0 3 * * *', timeZone: 'Europe/Berlin',
     });
     const migrate = new Migration(this, 'migrate', { ...program, command: [...PYTHON, 'migrate', '--no-input'], before: [server, worker] });
+    if (props.managed) {
+      PatternDefaults.of(migrate).acknowledge('migration-with-downtime',
+        'only one pod at a time can mount the media volume');
+    }
     const tidy = new Migration(this, 'tidy', { ...program, command: [...PYTHON, 'remove_stale_contenttypes', '--no-input'], after: [server, worker] });
 
     for (const one of [server, worker, housekeeping, migrate, tidy]) {

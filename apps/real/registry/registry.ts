@@ -41,6 +41,8 @@ export class Registry extends Chart {
 
   private withBucket(): StatelessWebApp {
     PatternDefaults.of(this).set({ cluster: ClusterProfile.eks(), scheduling: { priorityClass: 'platform', nodeSelector: { pool: 'platform' } } });
+    PatternDefaults.of(this).acknowledge('network-policies-not-enforced',
+      'the example assumes nothing about the add-ons of the cluster');
     const shared = { config: [this.createConfig({ REGISTRY_STORAGE: 's3' })], account: Account.aws('arn:aws:iam::123456789012:role/registry') };
     const { secret } = new TlsCertificate(this, 'registry-cert', { issuer: 'corp', dnsNames: [HOST] });
     const server = this.createServer({
@@ -55,6 +57,8 @@ export class Registry extends Chart {
     const collector = new ScheduledJob(this, 'garbage', { ...PROGRAM, ...shared, schedule: '0 1 * * *', command: ['registry', 'garbage-collect', CONFIG] });
     const bucket = Connection.s3({ name: 'images', host: 's3.eu-central-1.amazonaws.com', bucket: 'acme-images', region: 'eu-central-1' });
     [server, collector].forEach((one) => one.connectTo(bucket, { env: { REGISTRY_STORAGE_S3_BUCKET: 'bucket', REGISTRY_STORAGE_S3_REGION: 'region' } }));
+    PatternDefaults.of(this).acknowledge('egress-to-all-public-addresses',
+      'the addresses of S3 change');
     return server;
   }
 

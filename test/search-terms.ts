@@ -1,6 +1,7 @@
 /** Terms of Kubernetes and of the engines, by the prop, method or type that a search of API.md for them must find. */
 export const SEARCH_TERMS: { [member: string]: string[] } = {
   'PatternDefaultsProps.cluster': ['OpenShift', 'EKS', 'GKE', 'AKS'],
+  'PatternDefaultsProps.strict': ['warnings', 'errors'],
   'ClusterProfileProps.serviceMesh': ['Istio', 'Linkerd', 'ambient'],
   'ClusterProfileProps.userIds': ['runAsUser', 'fsGroup'],
   'ClusterProfileProps.ipFamilies': ['IPv6', 'dual-stack'],

@@ -125,9 +125,9 @@ export function propsOf(name: StructName): string[] {
 function reportUnknown(
   check: Check, path: string, name: StructName, unknown: string, given: string[], { isSubclass, isExact }: StructOptions,
 ): void {
-  const { required = [] }: Struct = STRUCTS[name];
+  const { props, required = [] }: Struct = STRUCTS[name];
   const meant = isSubclass
-    ? closest(propsOf(name).filter((prop) => !given.includes(prop)), unknown, unknown.length < LONG_NAME ? 1 : 2)
+    ? closest(props.filter((prop) => !given.includes(prop)), unknown, unknown.length < LONG_NAME ? 1 : 2)
     : suggestion(name, unknown);
   if (isSubclass && meant === undefined) {
     return;

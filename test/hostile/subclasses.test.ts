@@ -12,8 +12,10 @@ const SETUPS: { [name: string]: (chart: Chart) => object } = {
   Exposure: (chart) => ({ target: aWebApp(chart, {}, 'target') }),
   FolderBackup: (chart) => ({ folder: aFolder(chart) }),
   MessageBroker: () => ({ engine: rabbitmq() }),
+  Migration: (chart) => ({ before: [aWebApp(chart, {}, 'target')] }),
   NetworkPolicy: (chart) => ({ labels: new library.Labels(chart, { instance: 'api', component: 'web' }) }),
   ReplicatedDatabase: () => ({ engine: postgresql() }),
+  StatefulApp: () => ({ ports: [library.Port.http('http', 8080)] }),
 };
 
 function build(name: string, Class: any, more: object = {}, chart = aChart()): any {
@@ -41,13 +43,20 @@ describe.each(constructs())('a subclass of %s', (name) => {
     expect(synth(build(name, Subclass, own))).toEqual({ ...synth(build(name, Base)), unknown: [] });
   });
 
-  const optional = testCases.props(api[propsOf(name).type.fqn!])
-    .find((prop) => prop.optional && !(prop.name in (DEPENDENCIES[name] ?? {})))?.name;
+  const props = testCases.props(api[propsOf(name).type.fqn!]);
+  const prop = (props.find((one) => one.optional && !(one.name in (DEPENDENCIES[name] ?? {}))) ?? props[0]).name;
 
-  test.each(optional ? [optional] : [])('gets a warning for a typo of %s', (prop) => {
-    const typo = `${prop[1]}${prop[0]}${prop.slice(2)}`.replace(prop, `${prop}x`);
+  test(`gets a warning or an error for a typo of ${prop}`, () => {
+    const typo = `${prop.slice(0, -1)}X`;
+    let report: string;
+    try {
+      report = synth(build(name, Subclass, { [prop]: undefined, [typo]: 1 })).unknown.join();
+    } catch (error) {
+      // a required prop
+      report = String(error);
+    }
 
-    expect(synth(build(name, Subclass, { [typo]: 1 })).unknown).toEqual([expect.stringContaining(`'${typo}' is ignored: did you mean '${prop}'?`)]);
+    expect(report).toMatch(new RegExp(`unknown prop '${typo}'( is ignored)?: did you mean '${prop}'`));
   });
 });
 

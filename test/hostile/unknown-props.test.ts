@@ -1,10 +1,9 @@
-import { Size } from 'cdk8s';
+import { ApiObject, Size } from 'cdk8s';
 import type { Chart } from 'cdk8s';
 import {
   BrokerEngine, DatabaseEngine, ForeignWorkload, Labels, MysqlImage, MysqlVersion, Patch, RabbitmqImage, RabbitmqVersion, UpdateStrategy,
   VolumeAttributesClass,
 } from '../../lib';
-import { Attempt, attempt } from '../../lib/core';
 import { STRUCTS } from '../../lib/core/structs';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, warningsOf } from '../given';
 import { TestCase, TestCases } from './test-cases';
@@ -29,7 +28,9 @@ const unknown: any = { [UNKNOWN]: 1 };
 const SPECIAL_SETUPS: [string, (chart: Chart) => unknown][] = [
   ['AwsEbsAttributes', (chart) => aDatabase(chart, { storage: { size: Size.gibibytes(1), volumeAttributes: VolumeAttributesClass.awsEbs({ iops: 4000, ...unknown }) } })],
   ['EngineSpec', (chart) => aBroker(chart, () => unknown)],
-  ['ForeignWorkloadOptions', (chart) => ForeignWorkload.of(aWebApp(chart).deployment, unknown)],
+  ['ForeignWorkloadOptions', (chart) => ForeignWorkload.of(new ApiObject(chart, 'foreign', {
+    apiVersion: 'v1', kind: 'Pod', metadata: { labels: { app: 'a' } }, spec: { containers: [{ name: 'a', image: 'a:1' }] },
+  }), unknown)],
   ['LabelsProps', (chart) => new Labels(chart, { instance: 'api', component: 'web', ...unknown })],
   ['MysqlImageOptions', (chart) => aDatabase(chart, { engine: DatabaseEngine.mysql({ version: MysqlVersion.V8_4, image: MysqlImage.of({ image: 'a:1', ...unknown }) }) })],
   ['PatchOptions', (chart) => Patch.of(aWebApp(chart).deployment).merge({}, unknown)],
@@ -46,28 +47,29 @@ const NEVER_PASSED = [
 function accepted(list: TestCase[], build: (value: any, path: string) => (chart: Chart) => unknown): string[] {
   return list.filter(({ path, make, hostile }) => {
     const chart = aChart();
-    let manifests = '';
-    const lines = attempt(() => warningsOf(() => {
-      build(make(), path)(chart);
-      manifests = JSON.stringify(objectsOf(chart));
-    }));
-    const isReported = chart.node.findAll().some(({ node }) => node.metadata.some(({ data }) => isReport(data)));
-    if (isReported) {
+    let [manifests, error] = ['', ''];
+    let lines: string[] = [];
+    try {
+      lines = warningsOf(() => {
+        build(make(), path)(chart);
+        manifests = JSON.stringify(objectsOf(chart));
+      });
+    } catch (thrown) {
+      error = String(thrown);
+    }
+    const recorded = chart.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => data));
+    if ([error, ...recorded].some(isReport)) {
       reported.add(names.get(hostile as object)!);
     }
-    return lines.isValid ? !lines.get().some(isReport) || manifests.includes(`"${UNKNOWN}`) : messageOf(lines).includes(UNKNOWN);
+    if (error !== '') {
+      // PatternDefaults.set() rejects it, as in all releases
+      return error.includes(UNKNOWN) && !(isReport(error) && path.startsWith('PatternDefaults.set'));
+    }
+    return !lines.some(isReport) || manifests.includes(`"${UNKNOWN}`);
   }).map(({ path }) => path);
 }
 
-const isReport = (line: string) => line.includes(`unknown prop '${UNKNOWN}' is ignored`);
-
-function messageOf({ get }: Attempt<unknown>): string {
-  try {
-    return String(get());
-  } catch (error) {
-    return String(error);
-  }
-}
+const isReport = (line: string) => line.includes(`unknown prop '${UNKNOWN}'`);
 
 describe('an unknown prop', () => {
   test.each(constructs())('is reported by %s at any depth', (name) => {

@@ -37,6 +37,7 @@ export const SAMPLES: { [path: string]: Sample | undefined } = {
   'MysqlEngineProps.parameters': { build: mysql, values: [{ wait_timeout: '600' }] },
   'MysqlEngineProps.tls': { build: mysql, values: [TLS] },
   'PatternDefaultsProps.requiredLabels': { isOnlyChecked: true },
+  'PatternDefaultsProps.strict': { isOnlyChecked: true },
   'PostgresExtension.*': { build: (chart, props) => postgresql(chart, { extensions: [{ name: 'pgcrypto', ...props }] }) },
   'PostgresqlEngineProps.extensions': { values: [[{ name: 'pg_stat_statements' }]] },
   'PostgresqlEngineProps.parameters': { values: [{ work_mem: '8MB' }] },

@@ -2,7 +2,9 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
 import { isUnmodified } from '../manifest';
-import { MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, warnOfReferences } from '../pod';
+import {
+  MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, warnOfReferences,
+} from '../pod';
 import { templateOf } from '../workload';
 import type { ProgramProps } from './program-props';
 

@@ -34,14 +34,16 @@ const LONG_NAME = 10;
 export function checkStruct(check: Check, path: string, value: any, name: string, options: StructOptions = {}): any {
   if (Array.isArray(value)) {
     const indexes = Object.keys(value);
-    return changed(value, indexes, indexes.map((i) => checkStruct(check, `${path}[${i}]`, value[Number(i)], name, options)));
+    return changed(value, indexes, indexes.map((i) =>
+      checkStruct(check, `${path}[${i}]`, value[Number(i)], name, options)));
   }
   if (!isPlain(value)) {
     return value;
   }
   if (name.endsWith('{}')) {
     const keys = Object.keys(value);
-    return changed(value, keys, keys.map((key) => checkStruct(check, `${path}.${key}`, (value as any)[key], name.slice(0, -2), options)));
+    return changed(value, keys, keys.map((key) =>
+      checkStruct(check, `${path}.${key}`, (value as any)[key], name.slice(0, -2), options)));
   }
   const struct: Struct = STRUCTS[name as StructName];
   const given = Object.keys(value).filter((prop) => (value as any)[prop] !== undefined);
@@ -123,7 +125,8 @@ export function propsOf(name: StructName): string[] {
 
 /** Warns of an unknown prop. Of the props of a subclass, only a likely typo of a prop that isn't given is reported. */
 function reportUnknown(
-  check: Check, path: string, name: StructName, unknown: string, given: string[], { isSubclass, isExact }: StructOptions,
+  check: Check, path: string, name: StructName, unknown: string, given: string[],
+  { isSubclass, isExact }: StructOptions,
 ): void {
   const { props, required = [] }: Struct = STRUCTS[name];
   const meant = isSubclass
@@ -143,6 +146,7 @@ function reportUnknown(
 /** Returns the prop that the user may have meant: one with a similar name, or with this name in a group. */
 function suggestion(name: StructName, unknown: string): string | undefined {
   const { struct = {} }: Struct = STRUCTS[name];
-  const group = Object.keys(struct).find((prop) => struct[prop] in STRUCTS && propsOf(struct[prop] as StructName).includes(unknown));
+  const group = Object.keys(struct)
+    .find((prop) => struct[prop] in STRUCTS && propsOf(struct[prop] as StructName).includes(unknown));
   return closest(propsOf(name), unknown) ?? (group && `${group}.${unknown}`);
 }

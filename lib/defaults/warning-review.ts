@@ -37,7 +37,8 @@ export class WarningReview {
     const check = new Check(scope);
     const [id] = check.all(() => checkId(check, given), () => checkReason(check, reason));
     const warnings = Warnings.of(scope);
-    check.that(warnings.acknowledge(id), `acknowledge: '${id}' is already acknowledged for this scope: remove one call`);
+    check.that(warnings.acknowledge(id),
+      `acknowledge: '${id}' is already acknowledged for this scope: remove one call`);
     // no error by itself, because a later release may stop warning
     const report = warnings.reporter(`acknowledge: no construct in this scope has the warning '${id}': `
       + 'remove the call, or move it to the construct that the warning names');

@@ -19,7 +19,7 @@ export function definedIn(env: k8s.EnvVar[]): string[] {
   return env.filter(({ name, value }) => !referencesIn(String(value)).includes(name)).map(({ name }) => name);
 }
 
-/** Warns of each of the `names` that a final container refers to and doesn't define: Kubernetes would pass `$(NAME)` on as it is. */
+/** Warns of the `names` that a final container refers to and doesn't define: Kubernetes doesn't expand them. */
 export function warnOfReferences(scope: Construct, container: k8s.Container, names: string[]): void {
   const { env = [], envFrom = [] } = container;
   const defined = definedIn(env);

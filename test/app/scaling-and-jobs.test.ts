@@ -76,8 +76,10 @@ describe.each([
     objectsOf(chart);
   }
 
-  test('is rejected if no client can declare it', () => {
-    expect(() => synth([{ account: 'app', permissions: [{ virtualHost: '/', configure: '^tmp' }] }])).toThrow(message);
+  test('causes a warning that says if no client can declare it', () => {
+    synth([{ account: 'app', permissions: [{ virtualHost: '/', configure: '^tmp' }] }]);
+
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`${message}: no account may declare it either`)]]);
   });
 
   test('causes a warning otherwise', () => {

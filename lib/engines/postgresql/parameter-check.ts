@@ -128,7 +128,8 @@ function checkShared(check: Check, report: Report, name: string, value: string):
   check.that(values === undefined || values.includes(value), `parameters: ${name} must be ${values?.join(' or ')}, got ${quote(value)}`);
   if (name === 'wal_keep_size') {
     const kept = amountOf(value, 'MB') ?? -1;
-    report(kept >= MIN_KEPT_MEBIBYTES && kept <= MAX_MEBIBYTES, `parameters: wal_keep_size must be a size of at least 16MB, got ${quote(value)}: use one such as '1GB'`);
+    report(kept >= MIN_KEPT_MEBIBYTES && kept <= MAX_MEBIBYTES,
+      `parameters: wal_keep_size must be a size of at least 16MB, got ${quote(value)}: use one such as '1GB'`);
   }
 }
 
@@ -155,7 +156,8 @@ function checkProcesses(check: Check, numberOf: NumberOf, { memory: given }: Ser
 
 function checkBuffers(report: Report, { shared_buffers: given }: Parameters, { memory }: Server): void {
   const [blocks, all] = [given === undefined ? 0 : amountOf(given, '8kB')!, memory.toKibibytes({ rounding: SizeRoundingBehavior.FLOOR }) / 8];
-  report(blocks < all, `parameters: shared_buffers must be less than resources.memory (${memory.asString()}), got ${quote(given)}: lower it, or raise resources.memory`);
+  report(blocks < all,
+    `parameters: shared_buffers must be less than resources.memory (${memory.asString()}), got ${quote(given)}: lower it, or raise resources.memory`);
 }
 
 function checkStreams(report: Report, numberOf: NumberOf, { members }: Server): void {

@@ -1,0 +1,107 @@
+import { ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { blocksOf } from '../../markdown';
+import { find, kubectl, list, run, waitFor } from '../cluster';
+import { print } from '../scenario';
+
+const ROOT = join(__dirname, '../../..');
+const NAMESPACE = 'news';
+const [install, deploy, open] = blocksOf('README.md', 'Your first app', 'sh');
+const [code] = blocksOf('README.md', 'Your first app', 'ts');
+const [change] = blocksOf('docs/quickstart.md', 'Three members, and a failover', 'diff');
+const [scale, fail] = blocksOf('docs/quickstart.md', 'Three members, and a failover', 'sh');
+const [remove] = blocksOf('docs/quickstart.md', 'Remove the app', 'sh');
+const address = /http:\/\/localhost:\d+/.exec(open)![0];
+
+const temporary = mkdtempSync(join(tmpdir(), 'readme-'));
+const [checkout, project] = [join(temporary, 'checkout'), join(temporary, 'news')];
+const PATH = [...process.env.KUBECTL ? [dirname(process.env.KUBECTL)] : [], process.env.PATH].join(delimiter);
+// a shell of the user has none of the variables that npm sets for this test
+const variables = Object.entries({ ...process.env, PATH }).filter(([name]) => !/^npm_(package_|command|config_local_prefix)/.test(name));
+const shell = (commands: string, folder: string): string[] =>
+  ['-i', ...variables.map((pair) => pair.join('=')), 'bash', '-euo', 'pipefail', '-c', `cd "$0"\n${commands}`, folder];
+
+async function type(commands: string, folder = project): Promise<void> {
+  const { code: status, stdout, stderr } = await run('env', shell(commands, folder), { seconds: 900 });
+  if (status !== 0) throw new Error(`exit ${status} of:\n${commands}\n${stdout.slice(-2000)}\n${stderr.slice(-2000)}`);
+}
+
+const members = () => list('pods', 'app.kubernetes.io/component=database', '-n', NAMESPACE);
+const primary = async () => (await members()).find(({ metadata }) => metadata.labels?.role === 'primary')?.metadata.name;
+
+describe('the first app, by the code and the commands of the README, on one node', () => {
+  let cordoned: string[] = [];
+  let isOwn = false;
+  let forwarding: ChildProcess | undefined;
+  let password: string;
+
+  /** Calls the API of Miniflux as the administrator. */
+  async function categories(body?: object): Promise<any> {
+    const headers = { authorization: `Basic ${btoa(`admin:${password}`)}` };
+    const signal = AbortSignal.timeout(5000);
+    const response = await fetch(`${address}/v1/categories`, { headers, signal, ...body && { method: 'POST', body: JSON.stringify(body) } });
+    if (!response.ok) throw new Error(`${response.status}: ${await response.text()}`);
+    return response.json();
+  }
+
+  beforeAll(async () => {
+    if (await find(`namespace/${NAMESPACE}`)) throw new Error(`the namespace ${NAMESPACE} exists, and this test would delete it`);
+    isOwn = true;
+    const nodes = (await list('nodes')).filter(({ spec }) => !spec.unschedulable && !spec.taints?.length);
+    cordoned = nodes.slice(1).map(({ metadata }) => metadata.name);
+    for (const node of cordoned) await kubectl(['cordon', node]);
+    const files = execFileSync('git', ['ls-files', '-z'], { cwd: ROOT, encoding: 'utf8' }).split('\0').filter(Boolean);
+    files.forEach((file) => cpSync(join(ROOT, file), join(checkout, file)));
+    // in place of `npm ci`
+    symlinkSync(join(ROOT, 'node_modules'), join(checkout, 'node_modules'));
+  });
+
+  afterAll(async () => {
+    if (forwarding?.exitCode === null) process.kill(-forwarding.pid!);
+    for (const node of cordoned) await kubectl(['uncordon', node]);
+    if (isOwn) await kubectl(['delete', 'namespace', NAMESPACE, '--ignore-not-found', '--wait=false']);
+    rmSync(temporary, { recursive: true });
+  });
+
+  test('shows its page, and the administrator can sign in', async () => {
+    await type(install, checkout);
+    writeFileSync(join(project, 'main.ts'), code);
+    const started = Date.now();
+    await type(deploy);
+    forwarding = spawn('env', shell(open, project), { detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
+    let output = '';
+    forwarding.stdout!.on('data', (text) => output += text);
+    await waitFor('the forwarded port', 30, async () => output.includes('Forwarding from'));
+    [password] = output.split('\n');
+
+    expect(await (await fetch(address)).text()).toContain('<title>Sign In - Miniflux</title>');
+    print(0, `from the synthesis to the sign-in page: ${((Date.now() - started) / 1000).toFixed(0)} s`);
+    expect(await categories({ title: 'before the failover' })).toMatchObject({ title: 'before the failover' });
+  });
+
+  test('gets three members by the next step of the quickstart, and keeps its data when the primary is deleted', async () => {
+    const side = (sign: string) => change.split('\n').filter((line) => line[0] === ' ' || line[0] === sign).map((line) => line.slice(1)).join('\n');
+    writeFileSync(join(project, 'main.ts'), readFileSync(join(project, 'main.ts'), 'utf8').replace(side('-'), side('+')));
+    await type(scale);
+    const before = await primary();
+
+    await type(fail);
+
+    expect([before, await members()]).toEqual([expect.any(String), expect.objectContaining({ length: 3 })]);
+    expect(new Set((await members()).map(({ spec }) => spec.nodeName)).size).toBe(1);
+    await waitFor('another primary', 60, async () => ![before, undefined].includes(await primary()));
+    await waitFor('a write', 60, () => categories({ title: `after the failover ${Date.now()}` }));
+    expect(await categories()).toContainEqual(expect.objectContaining({ title: 'before the failover' }));
+    print(0, `${before} was deleted, and ${await primary()} is the primary`);
+  });
+
+  test('is removed by the last step', async () => {
+    const started = Date.now();
+    await type(remove);
+
+    expect(await find(`namespace/${NAMESPACE}`)).toBeUndefined();
+    print(0, `removed in ${((Date.now() - started) / 1000).toFixed(0)} s`);
+  });
+});

@@ -1,0 +1,6 @@
+import { kubectl } from '../cluster';
+
+/** The README's commands create everything themselves. */
+export default async function setUp(): Promise<void> {
+  await kubectl(['version']); // fails fast if there is no cluster
+}

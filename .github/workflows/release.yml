@@ -34,8 +34,12 @@ jobs:
       - uses: actions/upload-pages-artifact@v4
         with: { path: docs/site/.vitepress/dist }
 
+  public-images:
+    uses: ./.github/workflows/public-images.yml
+    permissions: { contents: read }
+
   attest:
-    needs: build
+    needs: [build, public-images]
     runs-on: ubuntu-24.04
     permissions: { contents: write, id-token: write, attestations: write }
     steps:

@@ -26,7 +26,7 @@ export class Immich extends Chart {
       storage: { size: Size.gibibytes(20) },
     });
     const queue = new StatelessWebApp(this, 'valkey', {
-      image: 'docker.io/valkey/valkey:8.1.3-alpine',
+      image: 'docker.io/valkey/valkey:9.1.2-alpine',
       // without persistence and authentication: the network policy limits access
       args: ['--save', '', '--protected-mode', 'no'],
       port: 6379,

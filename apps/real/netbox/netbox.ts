@@ -37,7 +37,7 @@ export class Netbox extends Chart {
     const database = this.database(props.managed);
 
     const queue = new StatefulApp(this, 'queue', {
-      image: 'docker.io/valkey/valkey:8.1.3-alpine',
+      image: 'docker.io/valkey/valkey:9.1.2-alpine',
       command: ['valkey-server', '--appendonly', 'yes', '--dir', '/data', '--requirepass', '$(QUEUE_PASSWORD)'],
       variables: { QUEUE_PASSWORD: Variable.secret(secrets, 'redis_password') },
       members: 1,

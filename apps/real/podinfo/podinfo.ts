@@ -28,9 +28,9 @@ export class Podinfo extends Chart {
     });
 
     const cache = new StatefulApp(this, 'cache', {
-      image: 'docker.io/valkey/valkey:8.1.3-alpine',
+      image: 'docker.io/valkey/valkey:9.1.2-alpine',
       // without persistence and authentication: the network policy limits access
-      args: ['--save', '', '--appendonly', 'no', '--protected-mode', 'no'],
+      command: ['valkey-server', '--save', '', '--appendonly', 'no', '--protected-mode', 'no'],
       members: 1,
       ports: [Port.tcp('redis', 6379)],
       health: Health.exec(['valkey-cli', 'ping']),

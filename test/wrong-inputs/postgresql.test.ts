@@ -1,10 +1,11 @@
 import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, PostgresVersion, ReplicatedDatabaseProps, ServerTls } from '../../lib';
+import { AppSecret, DatabaseEngine, PostgresVersion, ReplicatedDatabaseProps, ServerTls } from '../../lib';
 import { aDatabase, postgresql } from '../given';
 import { Row, database, testRejected, testWarned, untyped } from './table';
 
 const parameters = (given: unknown, props: Partial<ReplicatedDatabaseProps> = {}) => (chart: Chart) =>
   aDatabase(chart, { engine: postgresql(untyped(given)), ...props });
+const tls = ServerTls.fromSecret(AppSecret.existing('certificate', ['tls.crt', 'tls.key', 'ca.crt']));
 const version = (text: string) => database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.of(text) }) });
 
 testRejected('invalid parameters and versions', [
@@ -49,7 +50,8 @@ testRejected('invalid parameters and versions', [
     '[shop/orders] tls is ServerTls.selfSigned(), and PostgreSQL can\'t create certificates: use ServerTls.fromSecret(), or leave it out'],
   ['a Secret name as TLS option', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: untyped('orders-tls') }) }),
     '[shop/orders] tls must be made by ServerTls.fromSecret(), got \'orders-tls\''],
-  ['TLS parameters', database({ engine: postgresql({ ssl: 'on' }) }), '[shop/orders] parameters: ssl follows from tls, got \'on\': leave it out'],
+  ['TLS parameters beside tls', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls, parameters: { ssl: 'on' } }) }),
+    '[shop/orders] parameters: ssl follows from tls, got \'on\': leave it out'],
   ['a missing version', database({ engine: DatabaseEngine.postgresql(untyped({})) }),
     '[shop/orders] DatabaseEngine.postgresql(): version is missing: use one such as PostgresVersion.V17'],
 ]);
@@ -65,6 +67,8 @@ testRejected('invalid parameter values', [
 ]);
 
 testWarned('parameters with which a member still runs', 'postgresql-invalid-parameter', [
+  ['TLS parameters without tls', parameters({ ssl: 'on' }), '[shop/orders] parameters: ssl follows from tls, got \'on\': leave it out'],
+  ['a result of initdb', parameters({ lc_collate: 'C' }), '[shop/orders] parameters: lc_collate is set at bootstrap by initdb.locale, got \'C\': leave it out'],
   ['an invalid size', parameters({ wal_keep_size: 'lots' }), '[shop/orders] parameters: wal_keep_size must be a size of at least 16MB, got \'lots\': use one such as \'1GB\''],
   ['an octal number', parameters({ work_mem: '0100' }), '[shop/orders] parameters: work_mem begins with a zero, so that PostgreSQL takes it for octal, got \'0100\': leave the zero out'],
   ['too few WAL senders for 7 members', parameters({ max_wal_senders: '3' }, { members: 7 }), '[shop/orders] parameters: max_wal_senders must be at least 8, got 3: 7 members need 6 streams, and a base backup 2 more'],

@@ -197,7 +197,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       () => checkReservedNames(check, cluster, RESERVED_NAMES),
       () => {
         checkMinimum(check, 'resources.memory', memory, MIN_MEMORY, 'PostgreSQL, Patroni and its callbacks need room');
-        checkParameters(check, this.parameters, { members, memory, major: version.major, hasFallback: true });
+        checkParameters(check, this.parameters, { members, memory, major: version.major, hasFallback: true, hasTls: tls !== undefined });
       },
     );
     return { extensions, slots, initdb };

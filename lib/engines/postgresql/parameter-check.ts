@@ -15,6 +15,8 @@ const PATRONI = [
 /** Read-only parameters, each with the option of initdb that determines it. */
 const INITDB = { data_checksums: 'dataChecksums', lc_collate: 'locale', lc_ctype: 'locale', server_encoding: 'encoding', wal_segment_size: 'walSegmentSize' };
 
+const TLS = ['ssl', 'ssl_ca_file', 'ssl_cert_file', 'ssl_key_file'];
+
 /** Parameters that the library's guarantees depend on, each with the reason why it can't be set. */
 const LIBRARY = new Map([
   ...Object.entries(INITDB).map(([name, option]): [string, string] => [name, `is set at bootstrap by initdb.${option}`]),
@@ -22,7 +24,7 @@ const LIBRARY = new Map([
   ['full_page_writes', 'is decided by durability'],
   ['logging_collector', 'would divert the server log from the container log'],
   ['password_encryption', 'is always scram-sha-256'],
-  ...['ssl', 'ssl_ca_file', 'ssl_cert_file', 'ssl_key_file'].map((name): [string, string] => [name, 'follows from tls']),
+  ...TLS.map((name): [string, string] => [name, 'follows from tls']),
   ['synchronous_commit', 'is decided by durability'],
   ['unix_socket_directories', 'is where Patroni finds the server'],
   ['wal_receiver_timeout', 'determines the failover time'],
@@ -89,6 +91,8 @@ interface Server {
   readonly memory: Size;
   /** Whether members fall back to the previous value of a parameter that the server rejects. */
   readonly hasFallback?: boolean;
+  /** Whether the prop `tls` sets the parameters of TLS. */
+  readonly hasTls?: boolean;
 }
 
 /** Reports a problem with parameters unless the condition holds. */
@@ -104,7 +108,13 @@ export function checkParameters(check: Check, parameters: Parameters, server: Se
   for (const [name, value] of Object.entries(parameters)) {
     check.that(NAME.test(name), `parameters: '${name}' isn't a valid parameter name: use lower-case letters, digits and '_'`);
     check.that(!PATRONI.includes(name), `parameters: ${name} belongs to Patroni, got ${quote(value)}: leave it out`);
-    check.that(!LIBRARY.has(name), `parameters: ${name} ${LIBRARY.get(name)}, got ${quote(value)}: leave it out`);
+    const reserved = `parameters: ${name} ${LIBRARY.get(name)}, got ${quote(value)}: leave it out`;
+    // the first release had neither `initdb` nor `tls`, and accepted these
+    if (Object.keys(INITDB).includes(name) || (TLS.includes(name) && !server.hasTls)) {
+      report(false, reserved);
+    } else {
+      check.that(!LIBRARY.has(name), reserved);
+    }
     checkParameterText(check, name, value);
     checkShared(check, report, name, value);
     const problem = problemWithValue(name, value, server.major);

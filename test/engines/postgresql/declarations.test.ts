@@ -92,7 +92,6 @@ describe('invalid declarations', () => {
     ['must name the codeset of the encoding LATIN1', { initdb: { encoding: 'LATIN1', locale: 'en_US.UTF-8' } }],
     ['must be a canonical language tag', { initdb: { icuLocale: 'de_DE' } }],
     ['must be a power of two', { initdb: { walSegmentSize: Size.mebibytes(48) } }],
-    ['lc_collate is set at bootstrap by initdb.locale', { parameters: { lc_collate: 'C' } }],
   ])('%s', (message, props) => {
     expect(() => render(props)).toThrow(message);
   });

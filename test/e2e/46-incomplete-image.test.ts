@@ -12,7 +12,7 @@ const { driver } = engine.clients;
 const CASES: Record<string, { program: string; replaced: number }> = {
   postgresql: { program: 'patroni', replaced: 0 },
   mysql: { program: 'mysqld', replaced: 0 },
-  rabbitmq: { program: 'rabbitmq-upgrade', replaced: 1 },
+  rabbitmq: { program: 'flock', replaced: 1 },
 };
 
 /** The app, with a file that isn't executable in place of a program in the engine's image. */

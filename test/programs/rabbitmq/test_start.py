@@ -53,8 +53,8 @@ class StartProgram(unittest.TestCase):
         return started.wait(20)
 
     def test_names_all_missing_programs_and_leaves_the_volume_untouched(self):
-        for name in ('rabbitmq-upgrade', 'rabbitmqctl'):
-            os.unlink(os.path.join(self.member, name))
+        os.unlink(os.path.join(self.member, 'rabbitmqctl'))
+        os.chmod(os.path.join(self.member, 'rabbitmq-upgrade'), 0o644)
         self.assertEqual(1, self.start().wait(20))
         self.assertEqual(image_check.message(['rabbitmqctl', 'rabbitmq-upgrade']) + '\n', pathlib.Path(self.member, 'termination-log').read_text())
         self.assertEqual([], os.listdir(self.data))

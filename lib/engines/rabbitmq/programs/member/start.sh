@@ -72,7 +72,7 @@ use_password() {
 # Ends the container before the volume is touched, with the sentence of image_check.py.
 check_image() {
   local program lacking=
-  for program in $PROGRAMS; do command -v "$program" > /dev/null || lacking+=", $program"; done
+  for program in $PROGRAMS; do [ -x "$(command -v "$program")" ] || lacking+=", $program"; done
   [ -n "$lacking" ] || return 0
   echo "the image lacks ${lacking#, }: use the default image, or add this to yours" | tee /dev/termination-log
   exit 1

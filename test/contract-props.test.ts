@@ -6,7 +6,7 @@ const ROOT = join(__dirname, '..');
 
 describe('props of the public API', () => {
   test('are the same in the list for the check of unknown props, which `npm run structs` generates', () => {
-    const structs = execFileSync(process.execPath, ['structs.mjs'], { cwd: ROOT, encoding: 'utf8' });
+    const structs = execFileSync(process.execPath, ['scripts/structs.mjs'], { cwd: ROOT, encoding: 'utf8' });
     expect(structs).toBe(readFileSync(join(ROOT, 'lib', 'core', 'structs.ts'), 'utf8'));
   });
 });

@@ -18,7 +18,7 @@ export function everything(chart: Chart): Chart {
       SIGNING: Variable.secret(session, 'signing'), POD_IP: Variable.podField(PodField.IP),
       SMTP: Variable.compose('smtp://{user}:{password}@mail', { user: Variable.secret(mail, 'username'), password: Variable.secret(mail, 'password') }),
     },
-    files: { '/etc/app': FileSource.localFolder('test/config/files'), '/etc/mail': FileSource.secretFolder(mail) },
+    files: { '/etc/app': FileSource.localFolder('test/pod/config/files'), '/etc/mail': FileSource.secretFolder(mail) },
     volumes: { '/srv/uploads': Volume.claim(shared, 'images'), '/tmp': Volume.scratch(Size.gibibytes(1)), '/dev/shm': Volume.memory(Size.mebibytes(64)) },
     scheduling: { priorityClass: 'high', nodeSelector: { pool: 'web' }, zones: ['a', 'b'] },
     dns: { hostAliases: { 'ldap.example.com': '10.1.2.3' }, ndots: 2 },

@@ -3,40 +3,28 @@ import { dirname, join, normalize } from 'path';
 
 const LIB = join(__dirname, '..', 'lib');
 
-/** The folders with an index, and their imports. A folder comes after all folders that it imports. */
-const LAYERS: { [folder: string]: string[] } = {
-  'objects': [],
-  'reachability': ['objects'],
-  'updates': ['objects', 'reachability'],
-  'topology': ['objects', 'reachability', 'updates'],
-  'capacity': ['objects', 'topology'],
-  'diagram': ['objects', 'reachability', 'topology', 'updates'],
-  'core': [],
-  'picture': ['core', 'diagram', 'topology'],
-  'manifest': ['core'],
-  'config': ['core', 'manifest'],
-  'storage': ['core', 'manifest'],
-  'network': ['config', 'core', 'manifest', 'reachability'],
-  'pod': ['config', 'core', 'manifest', 'network', 'objects', 'storage'],
-  'workload': ['config', 'core', 'manifest', 'network', 'pod', 'storage'],
-  'backup': ['config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
-  'engines': ['backup', 'config', 'core', 'network', 'pod', 'workload'],
-  'exposure': ['config', 'core', 'manifest', 'network', 'pod', 'workload'],
-  'app': ['backup', 'config', 'core', 'exposure', 'manifest', 'network', 'pod', 'storage', 'workload'],
-  'engines/mysql': ['backup', 'config', 'core', 'engines', 'pod', 'workload'],
-  'engines/postgresql': ['backup', 'config', 'core', 'engines', 'manifest', 'pod', 'workload'],
-  'engines/rabbitmq': ['backup', 'config', 'core', 'engines', 'network', 'pod', 'workload'],
-  'migration': ['app', 'config', 'core', 'manifest', 'network', 'pod', 'storage', 'workload'],
-  'replicated': ['backup', 'config', 'core', 'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'manifest', 'network', 'pod', 'workload'],
-  'operators': ['core', 'manifest', 'network', 'pod', 'workload'],
-  'operators/cloudnative-pg': ['backup', 'config', 'core', 'engines', 'engines/postgresql', 'network', 'operators', 'pod', 'replicated', 'workload'],
-  'defaults': ['core', 'exposure', 'manifest', 'migration', 'network', 'pod', 'storage', 'workload'],
-  // the public API
-  'cli': ['.', 'capacity', 'diagram', 'objects', 'reachability', 'topology', 'updates'],
-  'jest': ['cli', 'objects', 'updates'],
-};
+/** The folders with an index. A folder may import only those before it. */
+const LAYERS = [
+  'analysis/objects', 'analysis/reachability', 'analysis/updates', 'analysis/topology', 'analysis/capacity', 'analysis/diagram',
+  'core', 'analysis', 'core/manifest',
+  'pod/config', 'pod/storage', 'pod/network', 'pod',
+  'workload', 'backup',
+  'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq',
+  'app/exposure', 'app', 'app/migration',
+  'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
+  'defaults', '.', 'cli', 'cli/jest',
+];
 
-const SOURCES = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts') && file !== 'index.ts');
+/** Imports that the order would allow, and that tie independent parts together. */
+const FORBIDDEN: [importer: RegExp, imported: RegExp][] = [
+  [/^(core|pod|workload|backup|engines|app|replicated|defaults)/, /^analysis(?!\/(objects|reachability|updates))/],
+  [/^(app|defaults)/, /^(engines|replicated)/],
+  [/^replicated/, /^app/],
+  [/^engines\//, /^engines\//],
+  [/^cli/, /^(core|pod|workload|backup|engines|app|replicated|defaults)/],
+];
+
+const SOURCES = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
 
 /** The nearest folder around a file that has an index. */
 function folderOf(file: string): string {
@@ -44,22 +32,29 @@ function folderOf(file: string): string {
   return existsSync(join(LIB, parent, 'index.ts')) ? parent : folderOf(parent);
 }
 
-/** The imports of a folder from other folders, as paths relative to `lib`. */
-function imported(folder: string): string[] {
-  return SOURCES.filter((file) => folderOf(file) === folder).flatMap((file) =>
-    [...readFileSync(join(LIB, file), 'utf8').matchAll(/from '(\.[^']*)'/g)].map(([, path]) => normalize(join(file, '..', path)))
-      .filter((path) => path === folder || existsSync(join(LIB, path, 'index.ts')) || folderOf(path) !== folder));
+/** The files that a file imports, also for types alone. */
+function importsOf(file: string): string[] {
+  return [...readFileSync(join(LIB, file), 'utf8').matchAll(/from '(\.[^']*)'/g)]
+    .map(([, path]) => normalize(join(file, '..', path)))
+    .map((path) => existsSync(join(LIB, `${path}.ts`)) ? `${path}.ts` : join(path, 'index.ts'));
 }
 
-describe('layers of the library', () => {
-  const names = Object.keys(LAYERS);
+describe('the library', () => {
+  const imports = new Map(SOURCES.map((file) => [file, importsOf(file)]));
+  const betweenFolders = [...imports].flatMap(([file, targets]) => targets
+    .map((target) => ({ file, target, from: folderOf(file), to: folderOf(target) })).filter(({ from, to }) => from !== to));
 
-  test('are complete, and have no upward imports', () => {
-    expect([...new Set(SOURCES.map(folderOf))].sort()).toEqual([...names].sort());
-    expect(names.filter((folder, i) => LAYERS[folder].some((other) => !['.', ...names.slice(0, i)].includes(other)))).toEqual([]);
+  test('has ten folders, and a layer for each index', () => {
+    expect(readdirSync(LIB).filter((name) => name !== 'index.ts')).toHaveLength(10);
+    expect([...new Set(SOURCES.map(folderOf))].sort()).toEqual([...LAYERS].sort());
   });
 
-  test.each(names)('%s imports exactly the listed folders, through their index', (folder) => {
-    expect([...new Set(imported(folder))].sort()).toEqual(LAYERS[folder]);
+  test('imports other folders only through their index', () => {
+    expect(betweenFolders.filter(({ target, to }) => target !== join(to, 'index.ts'))).toEqual([]);
+  });
+
+  test('has no upward or forbidden import', () => {
+    expect(betweenFolders.filter(({ from, to }) => LAYERS.indexOf(to) > LAYERS.indexOf(from)
+      || FORBIDDEN.some(([importer, imported]) => importer.test(from) && imported.test(to)))).toEqual([]);
   });
 });

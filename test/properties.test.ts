@@ -7,7 +7,7 @@ import {
   StatelessWebAppProps, StorageClass, Tls, UpdateStrategy, Volume,
 } from '../lib';
 import { brokenReferences } from '../lib/replicated/references';
-import { toYaml } from '../lib/manifest';
+import { toYaml } from '../lib/core/manifest';
 import { ENGINES } from './engines/list';
 import { ClusterProps, EngineSample, aCluster } from './engines/sample';
 import { aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, postgresql } from './given';

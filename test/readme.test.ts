@@ -4,7 +4,7 @@ import * as cdk8s from 'cdk8s';
 import * as ts from 'typescript';
 import { parse, parseAllDocuments } from 'yaml';
 import * as library from '../lib';
-import { containersOf, podTemplateOf } from '../lib/objects';
+import { containersOf, podTemplateOf } from '../lib/analysis/objects';
 import { aChart, aDatabase } from './given';
 import { blocksOf } from './markdown';
 

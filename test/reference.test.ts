@@ -13,7 +13,7 @@ describe('API reference, generated from the jsii assembly', () => {
   const folder = mkdtempSync(join(tmpdir(), 'reference-'));
   const file = join(folder, 'jsii.json');
   writeFileSync(file, JSON.stringify({ name: 'cdk8s-patterns', types: assembly() }));
-  const text = execFileSync(process.execPath, [join(ROOT, 'reference.mjs'), file], { encoding: 'utf8' });
+  const text = execFileSync(process.execPath, [join(ROOT, 'scripts/reference.mjs'), file], { encoding: 'utf8' });
   afterAll(() => rmSync(folder, { recursive: true }));
 
   /** The row of a prop or the item of a method, given as `Type.member`, or the whole section of a type. */

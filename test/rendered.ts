@@ -4,7 +4,7 @@ import { join } from 'path';
 import { App, Yaml } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { PatternApp } from '../lib';
-import { toYaml } from '../lib/manifest';
+import { toYaml } from '../lib/core/manifest';
 
 /** Saves the rendered objects to the folder `RENDERED`, if it is set, for tests with parsers in other languages. */
 export function keepRendered(scope: IConstruct, objects: any[]): void {

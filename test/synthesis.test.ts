@@ -140,5 +140,5 @@ test('the library uses no private member of cdk8s or constructs, except to read 
     ...[...names(text, /\b(_[a-z]\w+)/g)].filter((name) => internal.has(name)),
     ...[...names(text, /(?:as any\)\??\.|\w\[')(\w+)/g)].filter((name) => declared.has(name)),
   ].map((name) => `${file}: ${name}`));
-  expect(uses).toEqual(['manifest/json-patch.ts: _toJson']);
+  expect(uses).toEqual(['core/manifest/json-patch.ts: _toJson']);
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { ApiObject, App } from 'cdk8s';
-import { CHANGES, EMITTED } from '../../lib/manifest';
+import { CHANGES, EMITTED } from '../../lib/core/manifest';
 import { hasField, isAt, placeOf } from './field';
 import { USUAL, VARIANTS } from './variants';
 

@@ -9,7 +9,7 @@ export const TOPICS = {
   app: 'Apps and jobs',
   migration: 'Migrations',
   replicated: 'Databases and brokers',
-  operators: 'Operators',
+  'cloudnative-pg': 'CloudNativePG',
   engines: 'Engines',
   backup: 'Backups',
   exposure: 'Exposure',
@@ -22,8 +22,7 @@ export const TOPICS = {
 };
 
 function topicOf({ locationInModule }) {
-  const folder = locationInModule.filename.split('/')[1];
-  return folder in TOPICS ? folder : 'other';
+  return locationInModule.filename.split('/').slice(0, -1).findLast((folder) => folder in TOPICS) ?? 'other';
 }
 
 /** The shortest example that creates the type, as Markdown. */
@@ -48,7 +47,7 @@ export function referencePages(language, examples) {
   const types = Object.values(JSON.parse(read('.jsii')).types);
   const topics = new Map(types.map((type) => [type.name.toLowerCase(), topicOf(type)]));
   const options = { cwd: ROOT, input: assemblyIn(language, examples), encoding: 'utf8', maxBuffer: Infinity };
-  const entries = execFileSync(process.execPath, ['reference.mjs', '-', language], options)
+  const entries = execFileSync(process.execPath, ['scripts/reference.mjs', '-', language], options)
     .replace(/^## .*$/gm, '').replaceAll('](docs/', '](../../docs/')
     .replace(/\]\(#(\w+)\)/g, (_, anchor) => `](${topics.get(anchor)}.md#${anchor})`)
     .split(/^### /m).slice(1).map((text) => ({ name: text.match(/^\w+/)[0], text }));

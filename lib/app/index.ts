@@ -8,6 +8,6 @@ export * from './scheduled-job';
 export * from './stateful-app';
 export * from './stateful-app-props';
 export * from './stateless-web-app';
-export * from './static-site';
+export * from './static-site/static-site';
 export * from './update-strategy';
 export * from './worker';

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, checkScope } from '../core';
-import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
+import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import type { IWorkload, JobWorkload } from '../workload';
 import { RunOnceProps, createJob, resolveJob } from './run-once';
 

@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { PlainText, emitFiles } from '../config';
+import { PlainText, emitFiles } from '../pod/config';
 import { Check, Labels, checkAnnotations, checkScope } from '../core';
-import { annotateObjects } from '../manifest';
+import { annotateObjects } from '../core/manifest';
 import type { Right } from '../workload';
 
 /** Props of a `PlainConfigMap`. */

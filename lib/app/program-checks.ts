@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
-import { isUnmodified } from '../manifest';
+import { isUnmodified } from '../core/manifest';
 import {
   MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, warnOfReferences,
 } from '../pod';

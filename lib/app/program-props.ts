@@ -1,4 +1,4 @@
-import { AppConfig, EnvFrom, FileSource, Variable } from '../config';
+import { AppConfig, EnvFrom, FileSource, Variable } from '../pod/config';
 import type { HelperContainer, ImagePull, Lifecycle, Metadata, PodDns, Resources, Scheduling, Security, Volume } from '../pod';
 import type { Account } from '../workload';
 

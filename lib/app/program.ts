@@ -1,9 +1,9 @@
 import { ApiObject, Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { AppConfig, Configuration, PlainText, renderEnvFrom } from '../config';
+import { AppConfig, Configuration, PlainText, renderEnvFrom } from '../pod/config';
 import { Attempt, CONTENT, Check, Labels, attempt, digest, flatMap } from '../core';
-import { setPropHints } from '../manifest';
+import { setPropHints } from '../core/manifest';
 import {
   ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle, ResolvedPort,
   ResolvedResources, ResolvedSecurity, Volumes, applyMetadata, checkCommand, checkPull, checkScheduling, homeOf, mountConfigurations,

@@ -1,4 +1,4 @@
-import type { PropHint } from '../manifest';
+import type { PropHint } from '../core/manifest';
 
 const POD = '^\\w+/spec(/jobTemplate/spec)?/template';
 /** The field itself, or anything in it. */

@@ -1,7 +1,7 @@
 import { join } from 'path';
 import { Duration, Size } from 'cdk8s';
 import { Construct } from 'constructs';
-import { SharedPrograms, script } from '../config';
+import { SharedPrograms, script } from '../pod/config';
 import { Labels } from '../core';
 import { ContainerKind, Probe, resolveResources, resolveSecurity } from '../pod';
 import { PYTHON, StatelessWorkload, commonPrograms, memberNames } from '../workload';

@@ -2,7 +2,7 @@ import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, checkScope } from '../core';
-import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
+import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { IWorkload, JobWorkload, RepeatProps, checkSchedule, checkTimeZone, warnOfClockChanges } from '../workload';
 import { RunOnceProps, createJob, resolveJob } from './run-once';
 

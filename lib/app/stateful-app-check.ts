@@ -2,7 +2,7 @@ import type { Construct } from 'constructs';
 import { ResolvedSnapshotBackup, resolveSnapshotBackup, warnDuringRestore } from '../backup';
 import { Attempt, Check, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
-import { checkSnapshotSource } from '../storage';
+import { checkSnapshotSource } from '../pod/storage';
 import {
   PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
   checkServicePorts, checkSomeRemain, checkVerticalScaling, toServicePort, tolerated,

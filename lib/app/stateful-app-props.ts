@@ -1,6 +1,6 @@
 import type { SnapshotBackup } from '../backup';
 import type { Health, Port } from '../pod';
-import type { SnapshotSource } from '../storage';
+import type { SnapshotSource } from '../pod/storage';
 import { AdoptedStatefulSet, ClaimRetention, Metrics, PodManagementPolicy, VerticalScaling } from '../workload';
 import type { ProgramProps } from './program-props';
 import type { UpdateStrategy } from './update-strategy';

@@ -3,8 +3,8 @@ import { Construct } from 'constructs';
 import { Check, Labels, attempt, checkScope, quote, warn } from '../core';
 import {
   Expose, ResolvedService, ServiceOptions, emitHeadlessService, emitService, recordReadiness, resolveService, serviceName,
-} from '../exposure';
-import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
+} from './exposure';
+import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../pod/network';
 import { AppProtocol, ContainerKind, Health, PRE_STOP_SLEEP, Port, ResolvedHealth, ResolvedPort, resolvePorts } from '../pod';
 import {
   AdoptedWebApp, Autoscaling, EventScaling, IWorkload, Metrics, ResolvedRollout, ResolvedScale, Rollout, StatelessWorkload, VerticalScaling,

@@ -2,7 +2,7 @@ import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, attempt, checkScope, warn } from '../core';
-import type { ConnectOptions, IConnectable, NetworkPolicy } from '../network';
+import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { Health, Port, ResolvedHealth, ResolvedPort, resolvePorts } from '../pod';
 import {
   AdoptedPods, Autoscaling, EventScaling, IWorkload, Metrics, QueueScaling, ResolvedRollout, ResolvedScale, Rollout, StatelessWorkload,

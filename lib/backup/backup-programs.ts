@@ -1,4 +1,4 @@
-import { Files, mergedPrograms, scriptsIn } from '../config';
+import { Files, mergedPrograms, scriptsIn } from '../pod/config';
 
 /** Returns the Python modules in these subfolders of `programs`, by file name. */
 export function backupPrograms(...folders: ('controller' | 'job' | 'metrics' | 'shared' | 'snapshots' | 'store')[]): Files {

@@ -1,5 +1,5 @@
 import type { Size } from 'cdk8s';
-import type { FileSource, Variable } from '../config';
+import type { FileSource, Variable } from '../pod/config';
 import type { HelperContainer } from '../pod';
 import type { Right } from '../workload';
 import type { RecoveryTargetType } from './recovery-target';

@@ -1,9 +1,9 @@
 import { Chart, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import type { AppSecret } from '../config';
+import type { AppSecret } from '../pod/config';
 import { Check, quote } from '../core';
 import type { Resources } from '../pod';
-import { StorageClass } from '../storage';
+import { StorageClass } from '../pod/storage';
 import { checkSchedule, warnOfClockChanges } from '../workload';
 import type { BackupFacts } from './backup-facts';
 import { BackupSchedule, ResolvedSchedule, resolveSchedule } from './backup-schedule';

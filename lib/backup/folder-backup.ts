@@ -1,9 +1,9 @@
 import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { PlainText } from '../config';
+import { PlainText } from '../pod/config';
 import { Check, checkScope, quote } from '../core';
-import { PersistentFolder } from '../storage';
+import { PersistentFolder } from '../pod/storage';
 import { RESERVED_FOR_SNAPSHOT_JOBS, SnapshotBackup, resolveSnapshotBackup } from './snapshot-backup';
 import { SnapshotJob } from './snapshot-job';
 

@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import type { AppSecret } from '../config';
+import type { AppSecret } from '../pod/config';
 import { Check } from '../core';
 import type { RestoreFacts } from './backup-facts';
 import type { BackupStore } from './backup-store';

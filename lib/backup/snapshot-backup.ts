@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import type { PlainText } from '../config';
+import type { PlainText } from '../pod/config';
 import { Check } from '../core';
 import { ContainerKind, ResolvedResources, Resources, resolveResources } from '../pod';
 import { MIN_TOOL_MEMORY, Metrics, PYTHON, checkAppMetrics } from '../workload';

@@ -1,9 +1,9 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import type { PlainText } from '../config';
+import type { PlainText } from '../pod/config';
 import { Check } from '../core';
 import { ContainerKind, ResolvedResources, Resources, Security, checkCommand, checkSecurity, resolveResources } from '../pod';
-import { StorageClass } from '../storage';
+import { StorageClass } from '../pod/storage';
 import { checkSchedule } from '../workload';
 
 /** A scheduled restore test of VolumeSnapshots. Its ServiceAccount may create Jobs, and so can read any Secret of the namespace. */

@@ -1,8 +1,8 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { AppSecret } from '../config';
+import { AppSecret } from '../pod/config';
 import { Check, quote } from '../core';
-import { Connection } from '../network';
+import { Connection } from '../pod/network';
 import { Account, ResolvedAccount } from '../workload';
 import type { BackupLocation } from './backup-facts';
 import { BackupStore } from './backup-store';

@@ -1,5 +1,5 @@
-import type { AppSecret } from '../config';
-import type { Peer } from '../network';
+import type { AppSecret } from '../pod/config';
+import type { Peer } from '../pod/network';
 import type { Account } from '../workload';
 
 /** The kind of a `BackupStore`. */

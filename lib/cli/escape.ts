@@ -1,4 +1,4 @@
-import { forTerminal } from '../objects';
+import { forTerminal } from '../analysis/objects';
 
 export { forTerminal };
 

@@ -1,13 +1,13 @@
 import { KUBERNETES_VERSION, ProfileFact } from '../core';
 import {
   GATEWAY_CONTROLLER, GatewayController, INGRESS_CONTROLLER, IngressController, LOAD_BALANCER_CONTROLLER, LoadBalancerController,
-} from '../exposure';
+} from '../app/exposure';
 import {
   API_SERVER, ApiServer, CLUSTER_CIDRS, DNS_RESOLVERS, DnsResolver, IP_FAMILIES, IpFamily, METADATA_SERVERS, MetadataServer, NETWORK_PLUGIN,
   NetworkPlugin, POLICIES_ENFORCED, SERVICE_MESH, ServiceMesh,
-} from '../network';
+} from '../pod/network';
 import { NODE_AUTOSCALER, NodeAutoscaler, POD_LIMITS, PodLimits, USER_IDS, UserIds } from '../pod';
-import { CLUSTER_STORAGE, ClusterStorage } from '../storage';
+import { CLUSTER_STORAGE, ClusterStorage } from '../pod/storage';
 import { ROOM_FOR_SURGE } from '../workload';
 
 /** The facts of a cluster. The defaults hold on a plain conformant cluster. */

@@ -1,8 +1,8 @@
 import { Check, PROFILE, STRICT, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
-import { Ordering } from '../migration';
-import { checkApiServer } from '../network';
+import { Ordering } from '../app/migration';
+import { checkApiServer } from '../pod/network';
 import { PROGRAM_SECURITY, Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
-import { StorageClass } from '../storage';
+import { StorageClass } from '../pod/storage';
 import { ClusterProfile } from './cluster-profile';
 import type { PatternDefaultsProps } from './pattern-defaults';
 import { Groups, Stage, groupsOfStage } from './stage';

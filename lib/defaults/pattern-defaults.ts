@@ -1,9 +1,9 @@
 import { Construct } from 'constructs';
 import { Check, Defaults, STRICT, quote } from '../core';
-import type { Ordering } from '../migration';
-import type { ApiServer } from '../network';
+import type { Ordering } from '../app/migration';
+import type { ApiServer } from '../pod/network';
 import type { ImagePull, Resources, Scheduling, Security } from '../pod';
-import type { StorageClass } from '../storage';
+import type { StorageClass } from '../pod/storage';
 import type { ClusterProfile } from './cluster-profile';
 import { Explanation } from './explanation';
 import { groupsOf } from './fields';

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
-import { GatewayController, IngressController, LoadBalancerController } from '../exposure';
-import { NetworkPlugin, Peer } from '../network';
+import { GatewayController, IngressController, LoadBalancerController } from '../app/exposure';
+import { NetworkPlugin, Peer } from '../pod/network';
 import { NodeAutoscaler, UserIds } from '../pod';
 import type { ClusterProfileProps } from './cluster-profile-props';
 

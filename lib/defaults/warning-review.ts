@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { Check, WARNING_IDS, WarningId, Warnings, attempt, closest, quote } from '../core';
-import { EMITTED } from '../manifest';
+import { EMITTED } from '../core/manifest';
 
 const REVIEW = Symbol.for('cdk8s-patterns.warning-review');
 

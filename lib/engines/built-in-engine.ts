@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import type { Size } from 'cdk8s';
-import { AppSecret, Variable } from '../config';
+import { AppSecret, Variable } from '../pod/config';
 import { Check, copyOf } from '../core';
 import type { EndpointSpec } from './endpoint-spec';
 import { Engine } from './engine';

@@ -1,4 +1,4 @@
-import type { AppSecret } from '../config';
+import type { AppSecret } from '../pod/config';
 
 /** The privileges of a user in its database (`GRANT`). They cover tables that the owner creates later, too. */
 export enum DatabasePrivileges {

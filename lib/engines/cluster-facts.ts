@@ -1,9 +1,9 @@
 import type { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import type { BackupFacts, ResolvedBackup, ResolvedRestore, RestoreFacts } from '../backup';
-import { AppSecret } from '../config';
+import { AppSecret } from '../pod/config';
 import { Check, Labels, millicores, warn } from '../core';
-import { IpFamily, familiesOf } from '../network';
+import { IpFamily, familiesOf } from '../pod/network';
 import type { ResolvedResources } from '../pod';
 import { ResolvedStorage, headlessName, memberHosts, memberNames, serviceHost } from '../workload';
 import type { ClientAccount } from './client-account';

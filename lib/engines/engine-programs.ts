@@ -1,5 +1,5 @@
 import { backupPrograms } from '../backup';
-import { Files, mergedPrograms, scriptsIn } from '../config';
+import { Files, mergedPrograms, scriptsIn } from '../pod/config';
 import { memoize, once } from '../core';
 import { commonPrograms, secretPrograms } from '../workload';
 

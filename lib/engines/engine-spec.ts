@@ -1,8 +1,8 @@
 import type { Duration } from 'cdk8s';
 import type { BackupSpec } from '../backup';
-import type { AppSecret, FileSource, Variable } from '../config';
+import type { AppSecret, FileSource, Variable } from '../pod/config';
 import type { Exemption } from '../core';
-import type { IConnectable } from '../network';
+import type { IConnectable } from '../pod/network';
 import type { HelperContainer, Probe, Volume } from '../pod';
 import type { Alert, Panel, Right, ToolsImage } from '../workload';
 import type { UserSupport } from './client-account';

@@ -1,4 +1,4 @@
-import type { Files } from '../config';
+import type { Files } from '../pod/config';
 
 const COMMON = ['kube_api.py', 'leaving.py', 'objects.py', 'verbs.py'];
 

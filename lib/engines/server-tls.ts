@@ -1,4 +1,4 @@
-import { AppSecret, FileSource } from '../config';
+import { AppSecret, FileSource } from '../pod/config';
 import { Check } from '../core';
 
 /** The keys of the Secret: the certificate, its private key, and the CA certificate. */

@@ -1,4 +1,4 @@
-import type { PlainText } from '../config';
+import type { PlainText } from './config';
 import { Check, Exemption, checkReason, copyOf, isPlain } from '../core';
 import { ContainerPort } from './port';
 import { GrpcProbeOptions, Probe, ProbeOptions } from './probe';

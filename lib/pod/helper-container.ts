@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Configuration, EnvFrom, FileSource, MountedFile, PlainText, Variable, renderEnvFrom } from '../config';
+import { Configuration, EnvFrom, FileSource, MountedFile, PlainText, Variable, renderEnvFrom } from './config';
 import { Check, Labels, checkReason, quote } from '../core';
 import { HelperOptions, checkCommand, checkWorkingDir } from './container';
 import { checkProbes } from './health';

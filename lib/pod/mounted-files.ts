@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { Configuration, EXECUTABLE, MountedFile, referenceTo } from '../config';
+import { Configuration, EXECUTABLE, MountedFile, referenceTo } from './config';
 import { flatMap } from '../core';
 import { Mount } from './container';
 import { PodTemplate } from './pod-template';

@@ -1,8 +1,8 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Defaults, Exemption, warnNow } from '../core';
-import { Mesh, SERVICE_MESH } from '../network';
-import { containersOf } from '../objects';
+import { Mesh, SERVICE_MESH } from './network';
+import { containersOf } from '../analysis/objects';
 import { NODE_AUTOSCALER, NodeAutoscaler } from './node-autoscaler';
 import { withPasswdFile } from './passwd-file';
 import { checkPodLimits } from './pod-limits';

@@ -2,7 +2,7 @@ import type { Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, ProfileFact, millicores, sizeQuantity, warnNow } from '../core';
-import { parseQuantity } from '../objects';
+import { parseQuantity } from '../analysis/objects';
 
 /** Limits that the platform imposes on each pod. */
 export interface PodLimits {

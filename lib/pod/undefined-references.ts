@@ -1,6 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { referencesIn } from '../config';
+import { referencesIn } from './config';
 import { flatMap, warnNow } from '../core';
 
 /** Variables that the kubelet and the webhooks of cloud identities add. */

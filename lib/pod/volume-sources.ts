@@ -1,7 +1,7 @@
 import { Duration } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { AppSecret, checkMode, useSecret } from '../config';
+import { AppSecret, checkMode, useSecret } from './config';
 import { Check } from '../core';
 
 /** Options of `Volume.configMap()`. */

@@ -1,8 +1,8 @@
 import type { Construct } from 'constructs';
 import { BACKUP_PATH, StoreAccess, longestInterval } from '../backup';
-import { emitFiles } from '../config';
-import { Kube, emit } from '../manifest';
-import type { IConnectable } from '../network';
+import { emitFiles } from '../pod/config';
+import { Kube, emit } from '../core/manifest';
+import type { IConnectable } from '../pod/network';
 import type { PodTemplate } from '../pod';
 import { Permission, ResolvedAccount, memberHosts } from '../workload';
 import type { Cluster } from './cluster';

@@ -1,9 +1,9 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { BACKUP_METRICS, MaximumAges, ResolvedSchedule, backupAlerts, backupPrograms, longestInterval } from '../backup';
-import type { Files } from '../config';
+import type { Files } from '../pod/config';
 import type { Labels } from '../core';
-import type { NetworkPolicy } from '../network';
+import type { NetworkPolicy } from '../pod/network';
 import type { ContainerPort } from '../pod';
 import type { Permission } from '../workload';
 import { isSuspended, statusName } from './backup-config';

@@ -1,4 +1,4 @@
-import type { PlainText, SharedPrograms } from '../config';
+import type { PlainText, SharedPrograms } from '../pod/config';
 import type { Check } from '../core';
 import { BuiltInEngine, ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';

@@ -1,10 +1,10 @@
 import { Duration } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Files, emitVersionedFiles, mergedPrograms, referenceTo, splitPrograms } from '../config';
+import { Files, emitVersionedFiles, mergedPrograms, referenceTo, splitPrograms } from '../pod/config';
 import { Check, Labels, memoizeByIdentity } from '../core';
 import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_MODULES, deprecatedPrograms, resolveModuleConflicts } from '../engines';
-import { NetworkPolicy, Peer } from '../network';
+import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, Probe, resolveSecurity, volumeName } from '../pod';
 import { Permission, ProtectedSecret, StatelessWorkload, memberHosts, memberNames } from '../workload';
 import { accountWith, connectStores, storesOf } from './backup-config';

@@ -1,6 +1,6 @@
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
-import type { Connection } from '../network';
+import type { Connection } from '../pod/network';
 import type { Cluster } from './cluster';
 import type { LoginProps } from './cluster-kind';
 import { Login, inObjectName, isAdditionalUser } from './login';

@@ -1,5 +1,5 @@
 import type { IConstruct } from 'constructs';
-import type { Connection, IConnectable, NetworkPolicy } from '../network';
+import type { Connection, IConnectable, NetworkPolicy } from '../pod/network';
 
 /** A database cluster as apps use it, whether the library or an operator runs it. */
 export interface IDatabase extends IConnectable, IConstruct {

@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { Credentials } from '../config';
+import { Credentials } from '../pod/config';
 import { Check, quote, checkUnique } from '../core';
 import { DatabasePrivileges, UserSupport } from '../engines';
 import { Login, inObjectName, secretOf } from './login';

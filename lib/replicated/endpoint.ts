@@ -2,7 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Labels, exemptionAnnotations } from '../core';
 import type { EndpointSpec, EngineSpec, MemberPort } from '../engines';
-import { Connection, NetworkPolicy, serviceEntries } from '../network';
+import { Connection, NetworkPolicy, serviceEntries } from '../pod/network';
 import { emitPodService, serviceHost } from '../workload';
 import { fillPlaceholders } from './client-uri';
 import type { Cluster } from './cluster';

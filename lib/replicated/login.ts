@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { AppSecret, Credentials } from '../config';
+import { AppSecret, Credentials } from '../pod/config';
 import { Check } from '../core';
 import type { ClientAccount } from '../engines';
 

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Files, emitFiles, emitVersionedFiles, isSameFiles, referenceTo, splitPrograms } from '../config';
+import { Files, emitFiles, emitVersionedFiles, isSameFiles, referenceTo, splitPrograms } from '../pod/config';
 import { flatMap, memoize, memoizeByIdentity, pickBy } from '../core';
 import { EngineSpec, RESERVED_MODULES, programsOfAllMembers, resolveModuleConflicts } from '../engines';
 import type { Cluster } from './cluster';

@@ -1,8 +1,8 @@
 import type { Construct } from 'constructs';
-import { Configuration } from '../config';
+import { Configuration } from '../pod/config';
 import { CONTENT, Check, Defaults, digest } from '../core';
-import { Names } from '../manifest';
-import type { SecretEntries } from '../network';
+import { Names } from '../core/manifest';
+import type { SecretEntries } from '../pod/network';
 import {
   ContainerOptions, HostSpread, Mount, ResolvedHelper, Volumes, checkCommand, checkProbes, defaultGroups, mountConfigurations, resolveHelpers,
 } from '../pod';

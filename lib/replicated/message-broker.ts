@@ -1,6 +1,6 @@
 import type { Construct } from 'constructs';
 import { Check, quote } from '../core';
-import type { Connection } from '../network';
+import type { Connection } from '../pod/network';
 import type { BrokerAccount } from './broker-account';
 import { clientConnection } from './endpoint';
 import { ReplicatedWorkload } from './replicated-workload';

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../core';
-import type { Connection } from '../network';
+import type { Connection } from '../pod/network';
 import type { Database } from './database';
 import { DatabaseConnections, warnAboutDefaultDatabase } from './database-connections';
 import type { IDatabase } from './database-interface';

@@ -1,5 +1,5 @@
 import type { ClusterBackup, RestoreSource } from '../backup';
-import type { Credentials } from '../config';
+import type { Credentials } from '../pod/config';
 import type { Durability, Engine } from '../engines';
 import type { Architecture, HostSpread, ImagePull, ImagePullPolicy, Metadata, Resources, Scheduling, Security } from '../pod';
 import type { MemberStorage, Metrics } from '../workload';

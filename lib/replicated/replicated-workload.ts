@@ -2,7 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import type { RecoveryTarget, RestoreSource } from '../backup';
 import { Check, checkScope, quote } from '../core';
-import type { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../network';
+import type { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../pod/network';
 import { StatefulWorkload, connectionTo, quorum } from '../workload';
 import { emitBackups, emitSnapshotBackup } from './backup-job';
 import type { Cluster } from './cluster';

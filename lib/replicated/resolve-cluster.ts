@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { resolveBackup, resolveRestore } from '../backup';
-import { Credentials, PlainText, SharedPrograms } from '../config';
+import { Credentials, PlainText, SharedPrograms } from '../pod/config';
 import { Check, Defaults, Labels, isLabelValue, isPlain, quote } from '../core';
 import { BuiltInEngine, ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';

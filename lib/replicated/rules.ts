@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import { flatMap, quote } from '../core';
 import { BuiltInEngine, EngineSpec } from '../engines';
-import { isPatched } from '../manifest';
+import { isPatched } from '../core/manifest';
 import type { Permission } from '../workload';
 import type { Cluster } from './cluster';
 import { LONGEST_SUFFIX } from './spec-check';

@@ -1,5 +1,5 @@
 import type { Construct } from 'constructs';
-import { serviceEntries } from '../network';
+import { serviceEntries } from '../pod/network';
 import { GeneratedSecret, GeneratedSecrets, ProtectedSecret } from '../workload';
 import { fillPlaceholders } from './client-uri';
 import { Cluster, toolPodOptions } from './cluster';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import type { Construct } from 'constructs';
 import { BackupStore, BackupStoreType, ClusterBackup, ResolvedSnapshotBackup, RestoreSource, resolveSnapshotBackup, warnDuringRestore } from '../backup';
-import { PlainText } from '../config';
+import { PlainText } from '../pod/config';
 import { Check, propsOf, quote } from '../core';
 
 /** The backups and the restore of a database by VolumeSnapshots. The engine takes no part: it recovers as after a power failure of all members. */

@@ -1,8 +1,8 @@
-import { AppSecret, isLibraryProgram } from '../config';
-import type { PlainText } from '../config';
+import { AppSecret, isLibraryProgram } from '../pod/config';
+import type { PlainText } from '../pod/config';
 import { Check, checkExemptions, checkJson, quote } from '../core';
 import { ControllerSpec, DatabasePrivileges, EndpointSpec, EngineSpec, MemberFolder, MemberPort, UserSupport } from '../engines';
-import { Connection } from '../network';
+import { Connection } from '../pod/network';
 import { AppProtocol, checkPortName } from '../pod';
 import { MIN_TOOL_MEMORY, ToolsImage, checkPanels } from '../workload';
 import { checkJdbc, checkUri } from './client-uri';

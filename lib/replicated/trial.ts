@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Durability, Engine } from '../engines';
-import type { Connection } from '../network';
+import type { Connection } from '../pod/network';
 import { clientConnection } from './endpoint';
 import { ReplicatedWorkload } from './replicated-workload';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';

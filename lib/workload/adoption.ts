@@ -1,5 +1,5 @@
 import { Check, checkAnnotations, quote } from '../core';
-import { AccessMode } from '../storage';
+import { AccessMode } from '../pod/storage';
 
 /** The pods of an existing Deployment or StatefulSet that has the name of the app. */
 export interface AdoptedPods {

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, Labels, digest } from '../core';
-import { Kube, emit } from '../manifest';
+import { Kube, emit } from '../core/manifest';
 
 /** A time series panel of a Grafana dashboard. */
 export interface Panel {

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
 import { Check, Defaults, Labels, intOrString } from '../core';
-import { Kube, emit } from '../manifest';
+import { Kube, emit } from '../core/manifest';
 
 /** Checks that `maxUnavailable` allows evictions. */
 export function checkMaxUnavailable(check: Check, maxUnavailable = 1): void {

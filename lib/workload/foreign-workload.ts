@@ -1,8 +1,8 @@
 import { ApiObject, Chart } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, Labels, quote } from '../core';
-import { EMITTED, Names } from '../manifest';
-import { ConnectOptions, IConnectable, NetworkPolicy, Peer } from '../network';
+import { EMITTED, Names } from '../core/manifest';
+import { ConnectOptions, IConnectable, NetworkPolicy, Peer } from '../pod/network';
 import { Connector } from './connector';
 import { ForeignPod, templateOf } from './foreign-pod';
 import { IWorkload, setOrdered } from './workload';

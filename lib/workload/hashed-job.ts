@@ -2,7 +2,7 @@ import type { ApiObject, ApiObjectMetadata } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { digest } from '../core';
-import { Fields, Kube, emit } from '../manifest';
+import { Fields, Kube, emit } from '../core/manifest';
 import { patchedExemptions } from './exemptions';
 
 /**

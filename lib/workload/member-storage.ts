@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../core';
 import { DATA, PodClaim } from '../pod';
-import { StorageClass, VolumeAttributesClass } from '../storage';
+import { StorageClass, VolumeAttributesClass } from '../pod/storage';
 
 /** The retention policy for PersistentVolumeClaims that a StatefulSet no longer needs. @see https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention */
 export enum ClaimRetention {

@@ -1,5 +1,5 @@
 import { Construct } from 'constructs';
-import { AppSecret } from '../config';
+import { AppSecret } from '../pod/config';
 import { Check, checkScope, checkUnique } from '../core';
 import { ImagePullPolicy, Resources, resolveResources } from '../pod';
 import { CREDENTIALS_JOB, GeneratedSecrets, MIN_TOOL_MEMORY, PYTHON } from './generated-secrets';

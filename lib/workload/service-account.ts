@@ -2,7 +2,7 @@ import { ApiObject, Chart } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Labels, exemptionAnnotations } from '../core';
-import { Kube, emit } from '../manifest';
+import { Kube, emit } from '../core/manifest';
 
 /** One rule of a Role or a ClusterRole. */
 export interface Permission {

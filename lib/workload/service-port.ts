@@ -3,8 +3,8 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Labels, intOrString } from '../core';
-import { Kube, emit } from '../manifest';
-import { Connection, NetworkPolicy, serviceEntries } from '../network';
+import { Kube, emit } from '../core/manifest';
+import { Connection, NetworkPolicy, serviceEntries } from '../pod/network';
 import { AppProtocol, ContainerPort, ResolvedPort } from '../pod';
 
 /** A port of a Service and its target. */

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { IConstruct } from 'constructs';
-import type { ConnectOptions, IConnectable } from '../network';
+import type { ConnectOptions, IConnectable } from '../pod/network';
 import type { ResolvedRollout } from './rollout';
 
 /** A workload that can connect to targets, and whose rollout can wait for a `Migration`. */

@@ -1,7 +1,7 @@
 import { Chart, Duration } from 'cdk8s';
 import { ClusterProfile, FileSource, IngressController, IpFamily, StaticSite, StaticSiteProps } from '../../lib';
 import { aChart, aMigration, aWebApp, objectOf, objectsOf } from '../given';
-import { aChartOn, anIngress, warningsOf } from '../exposure/given';
+import { aChartOn, anIngress, warningsOf } from './exposure/given';
 import { brokenReferences } from '../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 

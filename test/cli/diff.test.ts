@@ -4,8 +4,8 @@ import { join } from 'path';
 import fc from 'fast-check';
 import { ClusterReader, InputError, forMarkdown, forTerminal, markdownCode } from '../../lib/cli';
 import { liveObjects } from '../../lib/cli/diff/live-objects';
-import { LAST_APPLIED } from '../../lib/updates';
-import { MAIN, claim, deployment, secret, statefulSet } from '../updates/cases/objects';
+import { LAST_APPLIED } from '../../lib/analysis/updates';
+import { MAIN, claim, deployment, secret, statefulSet } from '../analysis/updates/cases/objects';
 import { folderWith, invoke } from './invoke';
 
 jest.mock('cdk8s', () => {

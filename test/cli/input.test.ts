@@ -3,7 +3,7 @@ import { join } from 'path';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { InputError, parseManifests, readManifests } from '../../lib/cli';
-import { parseQuantity } from '../../lib/objects';
+import { parseQuantity } from '../../lib/analysis/objects';
 import { folderWith } from './invoke';
 
 const parse = (content: string | Buffer) => parseManifests([{ path: 'a.yaml', content: Buffer.from(content), inFolder: false }], jest.fn());

@@ -4,7 +4,7 @@ import {
   Volume,
 } from '../../lib';
 import { everything } from '../everything';
-import { aRoute } from '../exposure/given';
+import { aRoute } from '../app/exposure/given';
 import { aBroker, aChart, aDatabase, aMigration, aScheduledJob, aWebApp, aWorker, mysql, objectsOf, rabbitmq } from '../given';
 import { obstacles, wavesOf } from './health-rules';
 

@@ -5,7 +5,7 @@ import { join } from 'path';
 import type { Chart } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { AppConfig, FileSource, Metrics, Ordering, PatternApp } from '../../lib';
-import { escapeForHelm } from '../../lib/manifest/helm-template';
+import { escapeForHelm } from '../../lib/core/manifest/helm-template';
 import { aBroker, aChart, aDatabase, aMigration, aWebApp, mysql, objectsOf, rabbitmq } from '../given';
 import { idOf, needsOf } from './health-rules';
 

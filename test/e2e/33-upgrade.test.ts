@@ -41,7 +41,7 @@ describe('an upgrade of the library', () => {
     const running = async () => (await memberPods()).map(({ metadata }) => [metadata.uid, metadata.deletionTimestamp]);
     const revision = async () => (await get(`statefulset/${engine.cluster}`)).status.updateRevision;
     const [pods, before] = [await running(), await revision()];
-    // such a change renames the ConfigMap and the Job that mounts it: see test/updates/programs.test.ts
+    // such a change renames the ConfigMap and the Job that mounts it: see test/analysis/updates/programs.test.ts
     await apply(engine.synth({}).replace(/(-member-programs-d\w{9}|-credentials)-d\w{9}/g, '$1-d000000000'));
     await rollout(CONTROLLER);
     await sleep(OBSERVED_SECONDS);

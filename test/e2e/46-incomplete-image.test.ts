@@ -1,4 +1,4 @@
-import { containersOf, podTemplateOf } from '../../lib/objects';
+import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
 import { apply, createNamespaces, exec, kubectl, waitFor } from './cluster';
 import { engine, memberName, memberPods, restore, settled } from './engine';
 import { IMAGES } from './engines/images';

@@ -4,10 +4,10 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import { Size } from 'cdk8s';
 import { MessageBroker, PostgresImage, PostgresVersion, PostgresqlEngineProps } from '../../lib';
-import { containersOf, podTemplateOf } from '../../lib/objects';
+import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, mysql, objectsOf, postgresql, rabbitmq } from '../given';
-import { anOperatorDatabase, postgresqlWith } from '../operators/given';
+import { anOperatorDatabase, postgresqlWith } from '../replicated/cloudnative-pg/given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
 beforeEach(() => warn.mockClear());

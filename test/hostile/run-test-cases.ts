@@ -4,7 +4,7 @@ import * as library from '../../lib';
 import { aCluster, aStore } from '../backup/given';
 import { MemoEngine } from '../engines/memo';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf } from '../given';
-import { anOperatorDatabase } from '../operators/given';
+import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
 import { Value, assembly } from './assembly';
 import { TestCase, TestCases } from './test-cases';
 import { APPS, problemWith } from './problems';

@@ -1,6 +1,6 @@
 import { App, Chart, YamlOutputType } from 'cdk8s';
 import { PatternApp } from '../../lib';
-import { withAllObjects } from '../operators/given';
+import { withAllObjects } from '../replicated/cloudnative-pg/given';
 import { MATRIX } from './matrix';
 
 /** Writes the whole matrix to one file for external linters, with one namespace for each sample. */

@@ -18,7 +18,7 @@ def modules_in(folders):
     names = sorted(file[:-len('.py')] for folder in folders for file in os.listdir(folder) if file.endswith('.py'))
     return {name: importlib.import_module(name) for name in names}
 
-SHARED = [folder for package in ('workload', 'app', 'migration', 'engines', 'backup') for folder in folders_of(package)]
+SHARED = [folder for package in ('workload', 'app', 'app/migration', 'engines', 'backup') for folder in folders_of(package)]
 sys.dont_write_bytecode = True  # lib is what gets packaged
 sys.path[:0] = SHARED
 globals().update(modules_in(SHARED))

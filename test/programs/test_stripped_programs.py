@@ -10,7 +10,7 @@ from programs import LIB
 
 STRIP = """
 const { basename, dirname } = require('path');
-const { script } = require('./lib/config/program-source');
+const { script } = require('./lib/pod/config/program-source');
 console.log(JSON.stringify(process.argv.slice(1).map((path) => script(dirname(path), basename(path)))));
 """
 

@@ -1,4 +1,4 @@
-import { analyzeUpdate } from '../../lib/updates';
+import { analyzeUpdate } from '../../lib/analysis/updates';
 import { breakingChanges } from './breaking-changes';
 import { Project } from './project';
 import { RELEASES, Results, readRecording } from './release';

@@ -7,7 +7,7 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { Ajv, ErrorObject, ValidateFunction } from 'ajv';
-import { SUPPORTED_MINORS } from '../../lib/manifest';
+import { SUPPORTED_MINORS } from '../../lib/core/manifest';
 import { CUSTOM_RESOURCES } from './custom-resources';
 import { EXPOSURE_RESOURCES } from './exposure-resources';
 import { OPERATOR_RESOURCES } from './operator-resources';

@@ -4,7 +4,7 @@ import { BackupStore, FolderBackup, PersistentFolder, ScalingTrigger } from '../
 import { longestInterval } from '../../lib/backup';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, aScheduledJob, aWorker, objectOf, objectsOf, printed, warningsOf } from '../given';
-import { anOperatorDatabase } from '../operators/given';
+import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
 
 const HOUR = 3600;
 const scaled = (chart: Chart, start: string, end = '1 18 * * *') => aWorker(chart, {

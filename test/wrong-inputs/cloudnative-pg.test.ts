@@ -5,7 +5,7 @@ import {
 } from '../../lib';
 import { PASSPHRASE, aStore } from '../backup/given';
 import { aChart, aDatabase, aWebApp, mysql, objectsOf } from '../given';
-import { anOperatorDatabase, postgresqlWith } from '../operators/given';
+import { anOperatorDatabase, postgresqlWith } from '../replicated/cloudnative-pg/given';
 import { Row, testRejected, untyped } from './table';
 
 const cluster = (props: Partial<CloudNativePgDatabaseProps>) => (chart: Chart) => anOperatorDatabase(chart, props);

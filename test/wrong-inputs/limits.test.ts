@@ -1,6 +1,6 @@
 import { ApiObject, Chart, Duration, JsonPatch, Size } from 'cdk8s';
 import { Labels, ReplicatedDatabaseProps, Rollout, StatelessWebAppProps } from '../../lib';
-import { emitFiles } from '../../lib/config';
+import { emitFiles } from '../../lib/pod/config';
 import { aChart, aDatabase, aWebApp, objectsOf } from '../given';
 import { Row, app, expose, testRejected } from './table';
 

@@ -4,7 +4,7 @@ import {
   VolumeAttributesClass,
 } from '../../lib';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, aWorker, objectsOf, rabbitmq } from '../given';
-import { aChartOn } from '../profiles/given';
+import { aChartOn } from '../defaults/profiles/given';
 import { attributes, testRejected, testWarned, untyped } from './table';
 
 const facts = (given: ClusterProfileProps) => () => aChartOn(given);

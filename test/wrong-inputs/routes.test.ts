@@ -2,7 +2,7 @@ import { App, Chart, Duration, Size } from 'cdk8s';
 import {
   AppProtocol, BackendTls, Expose, ExternalTrafficPolicy, GatewayController, GatewayExposure, IngressController, Peer, PlainHttp, Tls, TlsCertificate,
 } from '../../lib';
-import { HOST, aRoute, anIngress } from '../exposure/given';
+import { HOST, aRoute, anIngress } from '../app/exposure/given';
 import { Row, app, expose, testRejected } from './table';
 
 const main = { gateway: 'main', controller: GatewayController.envoyGateway() };

@@ -1,7 +1,7 @@
 import { existsSync } from 'fs';
-import { commandLine } from '../../objects';
-import { PLUGINS } from '../../reachability';
-import { Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures, idOf, inNamespace } from '../../updates';
+import { commandLine } from '../../analysis/objects';
+import { PLUGINS } from '../../analysis/reachability';
+import { Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures, idOf, inNamespace } from '../../analysis/updates';
 import { Command, ExitCode, InputError, Invocation } from '../command';
 import { ClusterReader } from '../input/cluster';
 import type { Manifests } from '../input/parse';

@@ -1,5 +1,5 @@
-import { KubeObject, displayName, typeOf } from '../../objects';
-import { ObjectSet, idOf, inNamespace, isVersioned, listed, namespaceOf, wasApplied } from '../../updates';
+import { KubeObject, displayName, typeOf } from '../../analysis/objects';
+import { ObjectSet, idOf, inNamespace, isVersioned, listed, namespaceOf, wasApplied } from '../../analysis/updates';
 import { InputError } from '../command';
 import type { ClusterReader } from '../input/cluster';
 

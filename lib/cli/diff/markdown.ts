@@ -1,5 +1,5 @@
-import { displayName } from '../../objects';
-import { Finding, SEVERITIES, listed } from '../../updates';
+import { displayName } from '../../analysis/objects';
+import { Finding, SEVERITIES, listed } from '../../analysis/updates';
 import { forMarkdown, markdownBlock, markdownCode } from '../escape';
 import { DiffReport, NOT_CHECKED, levelOf, sections, summary } from './report';
 

@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../objects';
-import { EFFECTS, Finding, ObjectChange, SEVERITIES } from '../../updates';
+import type { KubeObject } from '../../analysis/objects';
+import { EFFECTS, Finding, ObjectChange, SEVERITIES } from '../../analysis/updates';
 import type { Origin } from '../input/parse';
 
 const ACTIONS = ['added', 'changed', 'removed'];

@@ -1,7 +1,7 @@
 import { isAbsolute, relative, sep } from 'path';
 import { pathToFileURL } from 'url';
-import { displayName } from '../../objects';
-import { RULES } from '../../updates';
+import { displayName } from '../../analysis/objects';
+import { RULES } from '../../analysis/updates';
 import { forTerminal } from '../escape';
 import { packageInfo } from '../package-info';
 import type { DiffReport, LocatedFinding } from './report';

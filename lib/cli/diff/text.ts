@@ -1,5 +1,5 @@
-import { displayName } from '../../objects';
-import { listed } from '../../updates';
+import { displayName } from '../../analysis/objects';
+import { listed } from '../../analysis/updates';
 import { forTerminal } from '../escape';
 import { DiffReport, LocatedFinding, NOT_CHECKED, levelOf, sections, summary } from './report';
 

@@ -1,4 +1,4 @@
-import { KubeObject, groupOf } from '../../objects';
+import { KubeObject, groupOf } from '../../analysis/objects';
 import type { Kubectl } from '../kubectl';
 
 /** kubectl would wait forever for an API server that doesn't answer. */

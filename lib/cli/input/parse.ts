@@ -1,4 +1,4 @@
-import { KubeObject, isMap, isStandard } from '../../objects';
+import { KubeObject, isMap, isStandard } from '../../analysis/objects';
 import { InputError } from '../command';
 import { DocumentParser, notRendered } from './documents';
 import type { SourceFile } from './files';

@@ -1,4 +1,4 @@
-import { KubeObject, isMap, podTemplateOf, typeOf } from '../../objects';
+import { KubeObject, isMap, podTemplateOf, typeOf } from '../../analysis/objects';
 
 /** The structure of the fields that the commands read: a map, a list of one shape, or the name of a JSON type. */
 type Shape = string | Shape[] | { [field: string]: Shape };

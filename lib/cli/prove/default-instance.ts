@@ -1,6 +1,6 @@
 import { App, Chart, Size } from 'cdk8s';
 import { BrokerEngine, DatabaseEngine, MessageBroker, MysqlVersion, PostgresVersion, RabbitmqVersion, ReplicatedDatabase } from '../..';
-import type { KubeObject } from '../../objects';
+import type { KubeObject } from '../../analysis/objects';
 
 /** Returns the manifests of a database or broker with only the required props. */
 export function defaultInstance(product: string, namespace: string): KubeObject[] {

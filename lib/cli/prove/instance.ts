@@ -1,5 +1,5 @@
-import { KubeObject, displayName } from '../../objects';
-import { Reference, targetsOfPod } from '../../updates';
+import { KubeObject, displayName } from '../../analysis/objects';
+import { Reference, targetsOfPod } from '../../analysis/updates';
 import { InputError } from '../command';
 import { PRODUCTS, Product, WANT } from './products';
 

@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, podTemplateOf } from '../../objects';
+import { KubeObject, containersOf, podTemplateOf } from '../../analysis/objects';
 import { InputError } from '../command';
 import { Instance, labelOf, productOf, referencesOf } from './instance';
 import { WANT, editFile } from './products';

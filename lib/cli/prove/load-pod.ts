@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
-import type { KubeObject } from '../../objects';
+import type { KubeObject } from '../../analysis/objects';
 import { Instance, partOf, wantOf } from './instance';
 import { LEDGER } from './products';
 

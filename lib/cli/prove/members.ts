@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../objects';
+import type { KubeObject } from '../../analysis/objects';
 import { Instance, partOf } from './instance';
 import type { KubectlCall } from './process';
 

@@ -1,5 +1,5 @@
 import { dump, load } from 'js-yaml';
-import { KubeObject, isMap } from '../../objects';
+import { KubeObject, isMap } from '../../analysis/objects';
 import type { KubectlCall } from './process';
 import { queueReplicas } from './rabbitmq-api';
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../objects';
+import type { KubeObject } from '../../analysis/objects';
 import { Faults } from './faults';
 import { Instance, partOf } from './instance';
 import { HistoryReport, violationOf } from './ledger/check-history';

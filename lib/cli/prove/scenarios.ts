@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../objects';
+import type { KubeObject } from '../../analysis/objects';
 import type { Faults } from './faults';
 import type { Product } from './products';
 import type { Waiting } from './waiting';

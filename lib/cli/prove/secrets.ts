@@ -1,5 +1,5 @@
 import { randomBytes } from 'crypto';
-import { KubeObject, displayName, podTemplateOf } from '../../objects';
+import { KubeObject, displayName, podTemplateOf } from '../../analysis/objects';
 import { InputError } from '../command';
 import { Instance, referencesOf, wantOf } from './instance';
 import { moved } from './isolated-copy';

@@ -1,5 +1,5 @@
-import { Capacity, NamedUsage, Outcome, pendingPods } from '../../capacity';
-import { ClusterShape, describeCluster, formatBytes } from '../../topology';
+import { Capacity, NamedUsage, Outcome, pendingPods } from '../../analysis/capacity';
+import { ClusterShape, describeCluster, formatBytes } from '../../analysis/topology';
 import type { Table } from './table';
 
 const cores = (millicores: number): string => String(millicores / 1000);

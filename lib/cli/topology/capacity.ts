@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'fs';
-import { Prices, capacityOf, pricesFrom } from '../../capacity';
+import { Prices, capacityOf, pricesFrom } from '../../analysis/capacity';
 import { InputError } from '../command';
 import { DocumentParser } from '../input/documents';
 import { checkSize } from '../input/files';

@@ -1,4 +1,4 @@
-import { diagramOf, toMermaid, toSvg } from '../../diagram';
+import { diagramOf, toMermaid, toSvg } from '../../analysis/diagram';
 import { markdownBlock } from '../escape';
 import { topologyCommand } from './topology-command';
 

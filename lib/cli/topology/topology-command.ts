@@ -1,5 +1,5 @@
-import { parseQuantity } from '../../objects';
-import { ClusterOptions, MAX_NODES, Topology, TopologyError, topologyOf } from '../../topology';
+import { parseQuantity } from '../../analysis/objects';
+import { ClusterOptions, MAX_NODES, Topology, TopologyError, topologyOf } from '../../analysis/topology';
 import { Command, ExitCode, InputError, Invocation } from '../command';
 import { SOURCES_HELP, readManifests } from '../input/read';
 

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { ClusterFacts, EnginePrograms, programsIn, secretVariables } from '..';
 import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
-import type { AppSecret, Files } from '../../config';
+import type { AppSecret, Files } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { INTERPRETER } from './image';
 import { passwordKeys } from './system-users';

@@ -1,7 +1,7 @@
 import { join } from 'path';
 import { ClusterFacts, EngineSpec, Parameters, programsIn, secretVariables } from '..';
 import { BackupJobSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
-import { AppSecret, PodField, Variable, script } from '../../config';
+import { AppSecret, PodField, Variable, script } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { CONFIG_PATH, PRODUCT } from './config';
 import { checkIdentifier } from './identifier';

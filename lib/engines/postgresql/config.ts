@@ -1,6 +1,6 @@
 import { Durability, Parameters, ServerTls } from '..';
 import { memoize } from '../../core';
-import { YamlWriter } from '../../manifest';
+import { YamlWriter } from '../../core/manifest';
 import type { InitdbOption } from './initdb';
 import { splitParameters } from './tuning';
 

@@ -4,7 +4,7 @@ import {
   BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, STARTS_WITHIN_A_DAY, ServerTls,
   checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, secretVariables,
 } from '..';
-import { PodField, Variable } from '../../config';
+import { PodField, Variable } from '../../pod/config';
 import { Check } from '../../core';
 import { Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { ClusterFacts, EnginePrograms, programsIn } from '..';
 import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
-import { AppSecret, FileSource, Files, Variable } from '../../config';
+import { AppSecret, FileSource, Files, Variable } from '../../pod/config';
 import { HelperContainer, Volume } from '../../pod';
 import { CONFIG_PATH, DATA_PATH, PATH, distribution } from './config';
 import type { RabbitmqImage } from './image';

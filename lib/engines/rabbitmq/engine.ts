@@ -4,7 +4,7 @@ import {
   BuiltInEngine, ClusterFacts, Durability, EngineSpec, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
   checkedInterpreter, programsOf,
 } from '..';
-import { FileSource, PodField, Variable } from '../../config';
+import { FileSource, PodField, Variable } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { AppProtocol, Probe, Volume } from '../../pod';
 import { PANELS, alerts } from './alerts';

@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Account, BackupStore, AppSecret, Credentials, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ServerTls } from '../../../lib';
-import { containersOf, podTemplateOf } from '../../../lib/objects';
+import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
 import { aBroker, aChart, aDatabase, aWebApp, objectsOf, postgresql, rabbitmq } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';

@@ -1,5 +1,5 @@
 import { Sandbox } from '../../../lib/cli/prove/sandbox';
-import { CLAIM, statefulSet } from '../../updates/cases/objects';
+import { CLAIM, statefulSet } from '../../analysis/updates/cases/objects';
 
 const aDefault = (name: string, creationTimestamp: string, provisioner: string) =>
   ({ provisioner, metadata: { name, creationTimestamp, annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } } });

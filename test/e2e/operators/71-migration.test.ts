@@ -1,7 +1,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import { DatabasePrivileges, IDatabase, PatternDefaults, Peer, Stage } from '../../../lib';
 import { aDatabase, aWebApp } from '../../given';
-import { anOperatorDatabase, postgresqlWith } from '../../operators/given';
+import { anOperatorDatabase, postgresqlWith } from '../../replicated/cloudnative-pg/given';
 import { NAMESPACE, apply } from '../cluster';
 import { documentedCommands, runDocumented } from '../documented-commands';
 import { memberPods, settled } from '../engine';

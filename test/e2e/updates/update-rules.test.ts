@@ -1,9 +1,9 @@
 import { App, Chart } from 'cdk8s';
-import type { KubeObject } from '../../../lib/objects';
-import { analyzeUpdate } from '../../../lib/updates';
+import type { KubeObject } from '../../../lib/analysis/objects';
+import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { folderWith, invoke } from '../../cli/invoke';
 import { aBroker, aDatabase, aMigration, aScheduledJob, aStatefulApp, aWebApp, rabbitmq } from '../../given';
-import { UPDATES } from '../../updates/cases/all';
+import { UPDATES } from '../../analysis/updates/cases/all';
 import { OUTSIDE, apply, kubectl, list, sleep, tryKubectl, waitFor } from '../cluster';
 
 const IN_NAMESPACE = ['-n', OUTSIDE];

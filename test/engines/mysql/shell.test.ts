@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import { PatternDefaults, ReplicatedDatabaseProps } from '../../../lib';
-import { containersOf, podTemplateOf } from '../../../lib/objects';
+import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
 import { aChart, aDatabase, mysql, objectsOf } from '../../given';
 

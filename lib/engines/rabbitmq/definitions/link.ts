@@ -1,6 +1,6 @@
 import type { Construct } from 'constructs';
 import { Check, quote } from '../../../core';
-import { Connection, IConnectable } from '../../../network';
+import { Connection, IConnectable } from '../../../pod/network';
 import { checkName } from './names';
 
 /**

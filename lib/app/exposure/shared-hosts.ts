@@ -1,0 +1,34 @@
+import { Chart } from 'cdk8s';
+import type { Construct, IConstruct } from 'constructs';
+import { warn } from '../../core';
+import { isInTree } from '../../core/manifest';
+import type { TlsSource } from './tls';
+
+/** An Ingress, as far as it affects others of its host. */
+interface HostUse {
+  readonly scope: Construct;
+  readonly tls: TlsSource;
+  /** The way out if the Ingress has a load balancer of its own. */
+  readonly ownLoadBalancer?: string;
+}
+
+const HOSTS = new WeakMap<IConstruct, Map<string, HostUse[]>>();
+
+/** Warns if an Ingress and an earlier one of the same host and class each get a certificate or a load balancer. */
+export function checkSharedHost(host: string, ingressClass: string, use: HostUse): void {
+  const { scope, tls, ownLoadBalancer } = use;
+  const hosts = HOSTS.get(scope.node.root) ?? new Map<string, HostUse[]>();
+  const key = `${ingressClass} ${host}`;
+  const others = (hosts.get(key) ?? []).filter((other) => isInTree(other.scope));
+  HOSTS.set(scope.node.root, hosts.set(key, [...others, use]));
+  const issued = others.find((other) => other.tls === 'issuer' && Chart.of(other.scope).namespace === Chart.of(scope).namespace);
+  if (tls === 'issuer' && issued !== undefined) {
+    warn(scope, 'host-with-two-certificates',
+      `expose: ${issued.scope.node.path} also requests a certificate for ${host}, and the controller serves only one of them: share a TlsCertificate`);
+  }
+  const wayOut = ownLoadBalancer ?? others[0]?.ownLoadBalancer;
+  if (others.length > 0 && wayOut !== undefined) {
+    warn(scope, 'host-with-two-load-balancers',
+      `expose: ${others[0].scope.node.path} also serves ${host}, but each Ingress gets a load balancer with an address of its own: ${wayOut}`);
+  }
+}

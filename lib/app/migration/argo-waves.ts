@@ -1,0 +1,65 @@
+import { ApiObject, Lazy } from 'cdk8s';
+import type { IConstruct } from 'constructs';
+import { annotateLate, isInTree } from '../../core/manifest';
+import { PersistentFolder } from '../../pod/storage';
+import type { JobWorkload } from '../../workload';
+import { OrderedMigration, OrderingStrategy, objectsOf } from './ordering-strategy';
+import { RolloutOrder } from './rollout-order';
+
+const WAVE = 'argocd.argoproj.io/sync-wave';
+
+/** Argo CD reports these as degraded until their workload exists, and ends the sync. */
+const AUTOSCALERS = ['HorizontalPodAutoscaler', 'ScaledObject'];
+
+/**
+ * Objects without an order are in wave 0, a migration is in the next wave, and the workloads that wait for it are in the one after that.
+ * Autoscalers and claims are in the wave of their workload: a sync waits until all objects of a wave are healthy, and a claim is bound with its
+ * first pod. Objects that may never get healthy are in the last wave, for which a sync doesn't wait.
+ *
+ * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/health/
+ */
+export class ArgoWaves implements OrderingStrategy {
+  public constructor(private readonly migration: OrderedMigration) {}
+
+  public apply({ job }: JobWorkload): void {
+    const { construct, before, after } = this.migration;
+    const ordered = [{ object: job, construct }, ...before, ...after];
+    for (const workload of ordered) {
+      const autoscalers = objectsOf(workload.construct).filter(({ kind }) => AUTOSCALERS.includes(kind));
+      [workload.object, ...autoscalers].forEach((object) => setWave(object, () => RolloutOrder.of(construct).level(workload.construct)));
+    }
+    const isOrdered = (user: IConstruct) => ordered.some((workload) => user.node.scopes.includes(workload.construct));
+    construct.node.root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && node._users.some(isOrdered))
+      .forEach((folder) => setWave(folder.claim, () => waveOfClaim(folder)));
+    annotateLate(construct, (object, manifest) =>
+      isIdle(object, manifest) && manifest.metadata?.annotations?.[WAVE] === undefined && isInTree(construct)
+        ? { [WAVE]: String(lastWave(construct.node.root)) }
+        : undefined);
+  }
+}
+
+/** Whether an object is a suspended CronJob, or a claim that no pod mounts yet. */
+function isIdle(object: ApiObject, manifest: any): boolean {
+  const folder = object.node.scope;
+  return folder instanceof PersistentFolder && folder.claim === object
+    ? !folder._users.some(startsPods)
+    : object.kind === 'CronJob' && Boolean(manifest.spec?.suspend);
+}
+
+function waveOfClaim(folder: PersistentFolder): number {
+  return Math.min(lastWave(folder.node.root), ...folder._users.filter(startsPods).map((user) => RolloutOrder.of(folder).levelOfOwner(user)));
+}
+
+function lastWave(root: IConstruct): number {
+  return root.node.findAll().reduce((last, node) => Math.max(last, RolloutOrder.of(root).level(node)), 0);
+}
+
+/** Whether a workload has pods as soon as it is applied. */
+function startsPods(workload: IConstruct): boolean {
+  return objectsOf(workload).some((object) => ['Deployment', 'StatefulSet', 'Job'].includes(object.kind) && object.toJson().spec.replicas !== 0);
+}
+
+/** `wave` is called at synthesis, when the order is complete. */
+function setWave(object: ApiObject, wave: () => number): void {
+  object.metadata.addAnnotation(WAVE, Lazy.any({ produce: () => String(wave()) }));
+}

@@ -1,0 +1,127 @@
+import { ApiObject, App, Lazy } from 'cdk8s';
+import type { ApiObjectMetadata, ApiObjectProps, GroupVersionKind, JsonPatch } from 'cdk8s';
+import { Construct } from 'constructs';
+import { Exemption, addExemptions, tidy } from '..';
+import { lateAnnotationsOf } from './late-annotations';
+import { PatchList } from './patch-list';
+import { checkManifest, isClusterWide } from './manifest-check';
+import { EMITTED, Names } from './names';
+import { withAnnotations } from './object-annotations';
+import { CHANGES } from './patch';
+import { suggestProps } from './prop-hint';
+
+/** A kind and the type of its props: one of `Kube`, or a class that cdk8s generated for a custom resource. */
+export interface EmittedKind<P> {
+  readonly GVK: GroupVersionKind;
+  /** Only provides the type of the props. It is never called, because generated classes drop fields that they don't know. */
+  manifest?(props?: P): any;
+}
+
+/** All fields of an object except its metadata. */
+export type Fields<P> = Omit<P, 'metadata'>;
+
+interface EmitOptions<P> {
+  readonly metadata: ApiObjectMetadata;
+  /** The other fields, or a function that returns them at each synthesis. */
+  readonly props: Fields<P> | (() => Fields<P>);
+  /** The top-level fields of `props`. Defaults to `spec`. */
+  readonly fields?: string[];
+  /** Returns additional linter exemptions for the patched manifest. */
+  readonly exemptions?: (manifest: any) => Exemption[];
+  /** Completes the patched manifest, for example with a name that depends on its content. */
+  readonly afterPatches?: (manifest: any) => any;
+}
+
+/**
+ * Creates an API object. All objects of the library are created here. The generated classes provide the types, but the fields are rendered unchanged:
+ * spread in fields that these classes lack or spell differently. The result is a plain `ApiObject`, so users can patch any field of any Kubernetes
+ * version.
+ */
+export function emit<P>(scope: Construct, id: string, kind: EmittedKind<P>, options: EmitOptions<P>): ApiObject {
+  Names.of(scope);
+  return new EmittedObject(scope, id, kind.GVK, options);
+}
+
+const SPEC = ['spec'];
+
+/** The number of built-in resolvers of an app. Custom resolvers can replace any value. */
+const BUILT_IN_RESOLVERS = new App().resolvers.length;
+
+/** Whether an object is rendered as it was created: it has no patch, and its app has no custom resolver. */
+export function isUnmodified(object: ApiObject): boolean {
+  return (object as EmittedObject)[CHANGES]?.count === 0 && App.of(object.chart).resolvers.length === BUILT_IN_RESOLVERS;
+}
+
+/** Returns the fields of an object of the library after its patches. Faster than `toJson`, because it may leave out the metadata and the checks. */
+export function fieldsOf(object: ApiObject): any {
+  return isUnmodified(object) ? (object as EmittedObject).render() : object.toJson();
+}
+
+/** An `ApiObject` that validates its manifest after all patches. */
+class EmittedObject extends ApiObject {
+  public readonly [EMITTED] = true;
+  public readonly [CHANGES]: PatchList;
+
+  public constructor(scope: Construct, id: string, { apiVersion, kind }: GroupVersionKind, private readonly options: EmitOptions<any>) {
+    const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata: withAnnotations(scope, kind, options.metadata) };
+    // cdk8s resolves the fields in this order, so the first field renders the manifest again
+    let manifest: any;
+    (options.fields ?? SPEC).forEach((field, i) =>
+      (props[field] = Lazy.any({ produce: () => (manifest = i === 0 ? this.render() : manifest)[field] })));
+    super(scope, id, props);
+    this[CHANGES] = new PatchList(this);
+  }
+
+  /** Returns its fields, without metadata and patches. */
+  public render(): any {
+    const { props } = this.options;
+    return tidy(typeof props === 'function' ? props() : props);
+  }
+
+  /** Adds JSON patches. Adding a map keeps its existing entries. */
+  public override addJsonPatch(...patches: JsonPatch[]): void {
+    patches.forEach((patch) => suggestProps(this, 'the patched', [this[CHANGES].addOperation(patch)]));
+  }
+
+  public override toJson(): any {
+    const isClusterScoped = isClusterWide(this);
+    const json = isUnmodified(this) && !isClusterScoped ? this.toPlainJson() : super.toJson();
+    if (isClusterScoped) {
+      // cdk8s sets the chart's namespace on every object
+      delete json.metadata.namespace;
+    }
+    let patched = this.patched(json);
+    const late = lateAnnotationsOf(this, patched);
+    if (late !== undefined) {
+      // before the patches, which can change or remove these annotations like all others
+      const metadata = tidy({ ...json.metadata, annotations: { ...json.metadata.annotations, ...late } }, true);
+      patched = this.patched({ ...json, metadata });
+    }
+    const written = this.options.afterPatches?.(patched) ?? patched;
+    checkManifest(this, written);
+    return written;
+  }
+
+  private patched(json: any): any {
+    if (this[CHANGES].count === 0) {
+      return json;
+    }
+    const manifest = this[CHANGES].applyTo(json);
+    const { apiVersion, kind, metadata, ...rest } = manifest;
+    const exemptions = [...this[CHANGES].exemptions, ...this.options.exemptions?.(manifest) ?? []];
+    const annotations = exemptions.length > 0 ? { annotations: addExemptions(metadata?.annotations, exemptions) } : {};
+    return { apiVersion, kind, metadata: { ...metadata, ...annotations }, ...rest };
+  }
+
+  /** A much faster equivalent of `super.toJson()`, for objects without patches and custom resolvers. */
+  private toPlainJson(): any {
+    const manifest = this.render();
+    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson() };
+    for (const field of this.options.fields ?? SPEC) {
+      if (manifest[field] !== undefined) {
+        json[field] = manifest[field];
+      }
+    }
+    return json;
+  }
+}

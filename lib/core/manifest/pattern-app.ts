@@ -1,0 +1,120 @@
+import { mkdirSync, writeFileSync } from 'fs';
+import { dirname, join } from 'path';
+import { ApiObject, App, Chart, DependencyGraph } from 'cdk8s';
+import type { AppProps } from 'cdk8s';
+import type { IConstruct } from 'constructs';
+import { quote } from '..';
+import { escapeForHelm, isHelmTemplates } from './helm-template';
+import { RenderedChart, outputFiles } from './output-files';
+import { throwErrors } from './validation';
+import { YamlWriter, hasYamlType } from './yaml-writer';
+
+const PATTERN_APP = Symbol.for('cdk8s-patterns.app');
+
+/**
+ * An `App` that writes YAML which all parsers read in the same way, in a fraction of the time. The objects, their order and their files are those
+ * of an `App`. With a file for each resource, objects of the same kind and name have their namespace in the file name, so none overwrites another.
+ *
+ * cdk8s writes YAML 1.1, which kubectl reads differently in some cases: it takes the string `0o644` in an annotation for the number 420. With a
+ * plain `App`, the constructs of this library reject such strings.
+ */
+export class PatternApp extends App {
+  /**
+   * Whether a construct is in a `PatternApp`.
+   *
+   * @internal
+   */
+  public static _contains(scope: IConstruct): boolean {
+    return PATTERN_APP in App.of(scope);
+  }
+
+  private readonly hasConstructMetadata: boolean;
+
+  public constructor(props: AppProps = {}) {
+    super(props);
+    this.hasConstructMetadata = props.recordConstructMetadata ?? process.env.CDK8S_RECORD_CONSTRUCT_METADATA === 'true';
+    Object.defineProperty(this, PATTERN_APP, { value: true });
+  }
+
+  /** Writes all manifests to the output directory. In a Helm chart, it escapes each `{{` that isn't meant for Helm. */
+  public override synth(): void {
+    const charts = this.render();
+    const writer = new YamlWriter();
+    const escape = isHelmTemplates(this.outdir) ? escapeForHelm : undefined;
+    // all before the first is written, so that an error leaves the previous output as it is
+    const files = [...outputFiles(this.yamlOutputType, charts)]
+      .map(([name, manifests]) => [name, textOf(writer, manifests, escape)]);
+    mkdirSync(this.outdir, { recursive: true });
+    for (const [name, text] of files) {
+      const file = join(this.outdir, `${name}${this.outputFileExtension}`);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, text);
+    }
+    if (this.hasConstructMetadata) {
+      writeFileSync(join(this.outdir, 'construct-metadata.json'), JSON.stringify({ version: '1.0.0', resources: pathsOf(charts) }));
+    }
+  }
+
+  /** Returns all manifests as one YAML string. */
+  public override synthYaml(): string {
+    return textOf(new YamlWriter(), this.render().flatMap(({ manifests }) => manifests));
+  }
+
+  /** Validates the app as `App` does, and renders its charts in the order of their dependencies. */
+  private render(): RenderedChart[] {
+    throwErrors(this.node.findAll(), ({ node }) => node.validate());
+    const charts = this.node.findAll().filter(Chart.isChart);
+    // an object whose `toJson` returns nothing is an empty document in the output of an `App`
+    const manifests = new Map(charts.map((chart) => [chart, chart.toJson().filter((one) => one !== undefined)]));
+    // `toJson` makes charts depend on each other if their constructs do, so their order is known only now
+    return (charts.length > 1 ? this.charts : charts).map((chart) => ({ chart, manifests: manifests.get(chart)! }));
+  }
+}
+
+/** The construct path of each object, by its name, for validation plugins of the cdk8s CLI. */
+function pathsOf(charts: RenderedChart[]): { [name: string]: { path: string } } {
+  const objects = charts.flatMap(({ chart }) =>
+    new DependencyGraph(chart.node).topology().filter(ApiObject.isApiObject).filter((object) => Chart.of(object) === chart));
+  return Object.fromEntries(objects.map(({ name, node }) => [name, { path: node.path }]));
+}
+
+function textOf(writer: YamlWriter, manifests: any[], escape = (document: string) => document): string {
+  return manifests.map((manifest) => escape(written(writer, manifest))).join('---\n');
+}
+
+const UNPAIRED_SURROGATE = /\p{Cs}/u;
+
+/** The start of an escaped surrogate in YAML. */
+const ESCAPED = '\\uD';
+
+/** Returns the YAML of one object. Rejects values that can't be written, also in objects of the user. */
+function written(writer: YamlWriter, document: any): string {
+  let text: string;
+  try {
+    text = writer.write(document);
+  } catch (error) {
+    checkWritable(document);
+    throw error;
+  }
+  if (text.includes(ESCAPED)) {
+    checkWritable(document);
+  }
+  return text;
+}
+
+function checkWritable(document: any, value: unknown = document, path = ''): void {
+  const reject = (what: string, hint: string): never => {
+    throw new Error(`[${document.metadata?.name ?? ''}] the ${document.kind} contains ${what}, `
+      + `got ${quote(value)} at ${path}: ${hint}`);
+  };
+  if (typeof value === 'string' && UNPAIRED_SURROGATE.test(value)) {
+    reject('an unpaired surrogate, which UTF-8 cannot encode', 'leave it out');
+  } else if (!hasYamlType(value)) {
+    reject('a value that JSON has no type for', 'use a string, a number, a boolean, a list or a plain object');
+  } else if (typeof value === 'object' && value !== null) {
+    for (const [key, item] of Object.entries(value)) {
+      checkWritable(document, key, path || '/');
+      checkWritable(document, item ?? null, `${path}/${key}`);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+import type { Construct, IConstruct } from 'constructs';
+import { warn } from '..';
+
+/** A field that has a prop, so that users needn't patch it. */
+export interface PropHint {
+  /** Matches the kind and the path of the field, such as `Deployment/spec/replicas`. */
+  readonly field: RegExp;
+  /** The name of the prop. */
+  readonly prop: string;
+}
+
+const HINTS = new WeakMap<IConstruct, () => PropHint[]>();
+
+/** Registers the hints for the objects of a construct. The function is called only if an object is patched. */
+export function setPropHints(construct: IConstruct, hints: () => PropHint[]): void {
+  HINTS.set(construct, hints);
+}
+
+/** Returns the prop that sets a path of an object, if there is one. */
+function propFor(object: IConstruct & { readonly kind: string }, path: string): string | undefined {
+  const hints = [...object.node.scopes].reverse().map((scope) => HINTS.get(scope)).find((known) => known !== undefined);
+  return hints?.().find(({ field }) => field.test(`${object.kind}${path}`))?.prop;
+}
+
+/** Warns once for each prop that could replace a patch. `subject` precedes the path in the warning. */
+export function suggestProps(object: Construct & { readonly kind: string }, subject: string, paths: string[]): void {
+  const hints = paths.map((path) => ({ path, prop: propFor(object, path) }));
+  for (const { path, prop } of hints.filter(({ prop: one }, i) => one !== undefined && hints.findIndex((other) => other.prop === one) === i)) {
+    warn(object, 'patch-bypasses-prop',
+      `${subject} '${path}' bypasses ${prop}, which is validated and also updates related objects: use the prop if possible`);
+  }
+}

@@ -1,0 +1,95 @@
+import { types } from 'util';
+import { memoize } from '..';
+import { toYaml } from './yaml';
+
+/**
+ * Names, paths and sentences that need no quotes. No parser takes their first two characters for the start of a number or a date, and they have no
+ * colon before a space.
+ */
+const PLAIN = /^(?!(?:true|false|null|yes|no|on|off)$)(?:[a-z]{2}|[a-df-z]\d|\$\(|\/)(?:[\w./,;'()=$@-]|:(?! |$)| (?!$)){0,250}$/i;
+/** Quantities and IPv4 ranges need no quotes either. */
+const PLAIN_WITH_DIGIT = /^\d+(?:[ms]|[KMGT][iB]|(?:\.\d+){3}\/\d+)$/;
+const INTEGER = /^\d{1,15}$/;
+/** The start of a file that needs no indentation indicator, and the characters that a literal block may not have. */
+const STARTS_WITH_TEXT = /^[!-~]/;
+const NOT_LITERAL = /[^\n -~]/;
+
+/**
+ * Writes many objects as `toYaml` writes each of them, in a fraction of the time. `toYaml` decides how an unusual string is quoted, once for
+ * each string, because objects share most of them. As in cdk8s, `undefined` is written as `null`: cdk8s turns each
+ * `null` in a list into `undefined`.
+ */
+export class YamlWriter {
+  private readonly stringOf = memoize(stringOf);
+  private readonly keyOf = memoize((key) => PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length));
+
+  public write(content: unknown): string {
+    if (!isBlock(content)) {
+      return toYaml(content);
+    }
+    const text = this.block(content, '');
+    // a block scalar with trailing empty lines needs the document end marker
+    return text.endsWith('\n') ? `${text}\n...\n` : `${text}\n`;
+  }
+
+  /** Returns the lines of a non-empty list or object. The first line isn't indented. */
+  private block(content: object, indent: string): string {
+    const inner = `${indent}  `;
+    const isList = Array.isArray(content);
+    let text = '';
+    for (const key of isList ? content.keys() : Object.keys(content)) {
+      const value = jsonOf((content as any)[key]);
+      text += text === '' ? '' : `\n${indent}`;
+      text += typeof key === 'number' ? '-' : indented(this.keyOf(key), indent);
+      text += isBlock(value) ? (isList ? ' ' : `\n${inner}`) + this.block(value, inner) : ` ${this.scalar(value, indent)}`;
+    }
+    return text;
+  }
+
+  private scalar(value: unknown, indent: string): string {
+    if (typeof value === 'string') {
+      return isFile(value) ? indented(`|\n${value.slice(0, -1)}`, `${indent}  `) : indented(this.stringOf(value), indent);
+    }
+    if (typeof value === 'number') {
+      return Number.isSafeInteger(value) ? String(value) : scalarOf(value);
+    }
+    if (!hasYamlType(value)) {
+      throw new TypeError(`YAML has no type for ${Object.prototype.toString.call(value)}`);
+    }
+    // `null`, `[]` and `{}` are the same in JSON
+    return typeof value === 'object' ? JSON.stringify(value) : String(value);
+  }
+}
+
+/** Whether a value can be written, apart from its items. Functions, symbols, Maps and Sets can't. */
+export function hasYamlType(value: unknown): boolean {
+  return typeof value !== 'function' && typeof value !== 'symbol' && !types.isMap(value) && !types.isSet(value);
+}
+
+function jsonOf(value: any): unknown {
+  return (typeof value === 'object' && typeof value?.toJSON === 'function' ? value.toJSON() : value) ?? null;
+}
+
+function stringOf(text: string): string {
+  if (PLAIN.test(text) || PLAIN_WITH_DIGIT.test(text)) {
+    return text;
+  }
+  return INTEGER.test(text) ? `'${text}'` : scalarOf(text);
+}
+
+function scalarOf(value: unknown): string {
+  return toYaml([value, 0]).slice('- '.length, -'\n- 0\n'.length);
+}
+
+/** Whether a string is ASCII text that ends with one line break, which is written as a literal block. */
+function isFile(text: string): boolean {
+  return text.endsWith('\n') && !text.endsWith('\n\n') && STARTS_WITH_TEXT.test(text) && !NOT_LITERAL.test(text);
+}
+
+function isBlock(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && (Array.isArray(value) ? value : Object.keys(value)).length > 0;
+}
+
+function indented(text: string, indent: string): string {
+  return indent !== '' && text.includes('\n') ? text.replace(/\n(?=[^\n])/g, `\n${indent}`) : text;
+}

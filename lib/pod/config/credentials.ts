@@ -1,0 +1,38 @@
+import type { Construct } from 'constructs';
+import { Check } from '../../core';
+import { Names } from '../../core/manifest';
+
+/** The source of a user name and a password. They are never part of the YAML. */
+export class Credentials {
+  /**
+   * A random password that is generated once, inside the cluster. Another apply doesn't change it, and the Secret remains when the construct is
+   * deleted.
+   */
+  public static generated(): Credentials {
+    return new Credentials(true);
+  }
+
+  /** An existing Secret in the same namespace. The prop that takes the credentials lists the required keys. */
+  public static fromSecret(name: string): Credentials {
+    return new Credentials(false, name);
+  }
+
+  private constructor(
+    private readonly isGenerated: boolean,
+    /** The name of the Secret, unless it is generated. */
+    public readonly secretName?: string,
+  ) {}
+
+  /**
+   * Checks the name, which must not be that of a generated Secret.
+   *
+   * @internal
+   */
+  public _check(scope: Construct, prop: string): void {
+    if (!this.isGenerated) {
+      const what = `${prop}: the Secret's name`;
+      new Check(scope).objectName(what, this.secretName!);
+      Names.of(scope).refer(scope, { kind: 'core/Secret', name: this.secretName!, prop: what });
+    }
+  }
+}

@@ -1,0 +1,87 @@
+import type { ApiObject } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
+import { Construct } from 'constructs';
+import { emitFiles, escapeReferences } from '../config';
+import { Check, Labels, quote } from '../../core';
+
+/** The parent directory of all bindings. @see https://servicebinding.io/spec/core/1.1.0/#workload-projection */
+export const SERVICE_BINDING_ROOT = '/bindings';
+
+/** The connection details of a service. */
+export interface BindingContent {
+  /** The entries that aren't secret: `type`, `provider`, `host`, `port`, … */
+  readonly entries: { [key: string]: string };
+  /** The entries in Secrets of the client's namespace. */
+  readonly secrets: SecretEntries[];
+  /** The directory of this binding in the first release. It is mounted there too. */
+  readonly legacyFolder?: string;
+  /** The Secret with the `ca.crt` that verifies the server. Not an entry. */
+  readonly caSecret?: string;
+}
+
+/** The entries that a Secret holds. */
+export interface SecretEntries {
+  readonly name: string;
+  /** The key in the Secret, by entry. */
+  readonly keys: { [entry: string]: string };
+  /** Entries that may be missing in the Secret. They can't be used as variables. */
+  readonly optional?: { [entry: string]: string };
+}
+
+/** The entries that every service has. */
+export function serviceEntries(type: string, host: string, port: number): { [key: string]: string } {
+  return { type, provider: 'cdk8s-patterns', host, port: String(port) };
+}
+
+/** The length of the prefix in the volume's name, `binding-<folder>`. */
+export const RESERVED_FOR_VOLUME = 8;
+
+interface BindingProps {
+  readonly name: string;
+  /** The folder under the root. */
+  readonly folder: string;
+  readonly labels: Labels;
+  readonly facts: BindingContent;
+}
+
+/** A Service Binding: a directory with the connection details of one service, one file for each entry. */
+export class Binding extends Construct {
+  public readonly configMap: ApiObject;
+
+  public constructor(scope: Construct, id: string, private readonly props: BindingProps) {
+    super(scope, id);
+    this.configMap = emitFiles(this, 'Resource', props.name, props.labels, props.facts.entries);
+  }
+
+  public get path(): string {
+    return `${SERVICE_BINDING_ROOT}/${this.props.folder}`;
+  }
+
+  public volume(): k8s.Volume {
+    const sources: k8s.VolumeProjection[] = [{ configMap: { name: this.props.name } }];
+    for (const { name, keys, optional } of this.props.facts.secrets) {
+      // with `items`, a missing key fails the mount
+      sources.push({ secret: { name, items: items(keys) } });
+      if (optional !== undefined) {
+        sources.push({ secret: { name, items: items(optional), optional: true } });
+      }
+    }
+    // readable by the pod's group, which fsGroup sets
+    return { name: `binding-${this.props.folder}`, projected: { sources, defaultMode: 0o440 } };
+  }
+}
+
+/** A variable with the value of one entry of the binding in a folder. */
+export function bindingVariable(check: Check, folder: string, { entries, secrets }: BindingContent, name: string, entry: string): k8s.EnvVar {
+  const known = [entries, ...secrets.map(({ keys }) => keys)].flatMap((some) => Object.keys(some));
+  check.variableName('connectTo', name);
+  check.that(known.includes(entry), `${name} refers to ${quote(entry)} of '${folder}', which has ${known.join(', ')}: use one of these`);
+  const secret = secrets.find(({ keys }) => Object.keys(keys).includes(entry));
+  return secret === undefined
+    ? { name, value: escapeReferences(entries[entry]) }
+    : { name, valueFrom: { secretKeyRef: { name: secret.name, key: secret.keys[entry] } } };
+}
+
+function items(keys: { [entry: string]: string }): k8s.KeyToPath[] {
+  return Object.entries(keys).map(([path, key]) => ({ key, path }));
+}

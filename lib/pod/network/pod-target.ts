@@ -1,0 +1,69 @@
+import { Chart } from 'cdk8s';
+import type { Construct } from 'constructs';
+import type { Check } from '../../core';
+import type { BindingContent, SecretEntries } from './binding';
+import type { NetworkPolicy } from './network-policy';
+import { OpenPort, Peer } from './peer';
+import type { Backend, Target } from './target';
+
+/** The pods of a construct, as the target of a connection. */
+export interface PodTarget {
+  readonly scope: Construct;
+  readonly name: string;
+  readonly selector: { [key: string]: string };
+  /** The container ports: NetworkPolicies don't match the ports of a Service. */
+  readonly ports: OpenPort[];
+  readonly networkPolicy: NetworkPolicy;
+  readonly facts: PodBinding;
+  readonly served?: Backend;
+}
+
+/** The connection details of the pods. */
+interface PodBinding extends Pick<BindingContent, 'entries' | 'legacyFolder' | 'caSecret'> {
+  /** The Secret with the credentials, in the namespace of the pods. */
+  readonly secret?: Credentials;
+}
+
+/** A Secret that holds `username` and `password`, and `uri` if it was generated. */
+interface Credentials {
+  readonly name: string;
+  readonly generated: boolean;
+  /** Whether its `uri` belongs to other pods. */
+  readonly withoutUri?: boolean;
+}
+
+/** A target whose NetworkPolicy gets an ingress rule for each client. */
+export function toPods({ scope, name, selector, ports, networkPolicy, facts, served }: PodTarget): Target {
+  const { namespace } = Chart.of(scope);
+  return {
+    name,
+    served,
+    reach: (check, client) => {
+      const from = Chart.of(client).namespace;
+      checkNamespaces(check, name, facts, namespace, from);
+      return {
+        ports,
+        destination: Peer.pods(selector, namespace === from ? undefined : namespace),
+        targetSide: { networkPolicy, from: (labels) => Peer.pods(labels, namespace === from ? undefined : from) },
+        facts: { ...facts, secrets: facts.secret === undefined ? [] : [entriesOf(facts.secret)] },
+      };
+    },
+  };
+}
+
+/** A rule across namespaces needs both names, and a pod can mount only Secrets of its own namespace. */
+function checkNamespaces(check: Check, name: string, facts: PodBinding, namespace?: string, from?: string): void {
+  check.that(namespace === from || (namespace !== undefined && from !== undefined),
+    `connectTo('${name}') connects two charts, but only one has a namespace: set a namespace for both`);
+  check.that(facts.secret === undefined || namespace === from,
+    `connectTo('${name}') needs a Secret of the namespace '${namespace}', which pods in '${from}' can't mount: put both in one namespace`);
+}
+
+/** In an existing Secret, `uri` is optional. */
+function entriesOf({ name, generated, withoutUri }: Credentials): SecretEntries {
+  const credentials = { username: 'username', password: 'password' };
+  if (withoutUri) {
+    return { name, keys: credentials };
+  }
+  return generated ? { name, keys: { ...credentials, uri: 'uri' } } : { name, keys: credentials, optional: { uri: 'uri' } };
+}

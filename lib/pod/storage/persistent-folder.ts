@@ -1,0 +1,174 @@
+import { Chart, Size } from 'cdk8s';
+import type { ApiObject } from 'cdk8s';
+import { Construct } from 'constructs';
+import { Check, Labels, checkScope, quote, sizeQuantity } from '../../core';
+import { Kube, emit, isInTree } from '../../core/manifest';
+import { SnapshotSource, checkSnapshotSource, fromSnapshot } from './snapshot-source';
+import { StorageClass } from './storage-class';
+
+/** The access mode of a volume. @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/#access-modes */
+export enum AccessMode {
+  /** All pods of one node. */
+  READ_WRITE_ONCE = 'ReadWriteOnce',
+  /** One pod. */
+  READ_WRITE_ONCE_POD = 'ReadWriteOncePod',
+  /** Pods on any nodes. */
+  READ_WRITE_MANY = 'ReadWriteMany',
+  /** Pods on any nodes, read-only. */
+  READ_ONLY_MANY = 'ReadOnlyMany',
+}
+
+/** The immutable fields of an existing PersistentVolumeClaim. */
+export interface AdoptedFolder {
+  /**
+   * The `accessModes` in the manifest of the claim.
+   *
+   * @default - AccessMode.READ_WRITE_MANY with `shared`, AccessMode.READ_WRITE_ONCE otherwise
+   */
+  readonly accessModes?: AccessMode[];
+
+  /**
+   * The `volumeName` in the manifest of the claim: its PersistentVolume.
+   *
+   * @default - none
+   */
+  readonly volumeName?: string;
+}
+
+/** Props of a `PersistentFolder`. */
+export interface PersistentFolderProps {
+  /** The size of the volume. It can be increased if the StorageClass allows volume expansion, and never decreased. */
+  readonly size: Size;
+
+  /**
+   * The name of the PersistentVolumeClaim. If you change it, the pods get a new, empty volume.
+   *
+   * @default - the construct's id
+   */
+  readonly name?: string;
+
+  /**
+   * Whether pods on several nodes use the volume at the same time (`ReadWriteMany`). Requires a shared file system: NFS, CephFS, EFS, Azure Files.
+   * Kubernetes rejects a change for an existing claim.
+   *
+   * @default - false: `ReadWriteOnce`, for one workload with one pod
+   */
+  readonly shared?: boolean;
+
+  /**
+   * The StorageClass of the volume (`storageClassName`). Kubernetes rejects a change for an existing claim.
+   *
+   * @default StorageClass.clusterDefault()
+   */
+  readonly storageClass?: StorageClass;
+
+  /**
+   * Adopts the existing claim of this name, with its files. If its manifest has a `storageClassName`, set `storageClass` too.
+   *
+   * @default - a new claim
+   */
+  readonly adopt?: AdoptedFolder;
+
+  /**
+   * Restores a new claim from a backup of a `FolderBackup`, or from any VolumeSnapshot of that name. Keep the prop afterwards: the `dataSource` of a
+   * claim is immutable.
+   *
+   * @default - the volume starts empty
+   */
+  readonly restoreFrom?: SnapshotSource;
+}
+
+/** Keeps Argo CD, Helm and Flux from pruning the claim: no manifest can restore its files. */
+export const KEEP_CLAIM = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'helm.sh/resource-policy': 'keep',
+  'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+};
+const MIN_SIZE = Size.mebibytes(1);
+
+/**
+ * A PersistentVolumeClaim for files that outlive the pods. If the construct is removed, the claim remains until it is deleted manually.
+ *
+ *     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
+ *     new StatelessWebApp(chart, 'web', {
+ *       image: 'ghcr.io/acme/web:1.4.2', port: 8080, volumes: { '/srv/uploads': Volume.claim(uploads) }, replicas: 1, rollout: Rollout.recreate(),
+ *     });
+ */
+export class PersistentFolder extends Construct {
+  /** The name of the claim. */
+  public readonly name: string;
+  /** Whether pods on several nodes may use it at the same time. */
+  public readonly shared: boolean;
+  /** The PersistentVolumeClaim. */
+  public readonly claim: ApiObject;
+
+  private readonly users: Construct[] = [];
+
+  public constructor(scope: Construct, id: string, given: PersistentFolderProps) {
+    super(checkScope(scope, id), id);
+    const check = new Check(this);
+    const { size, name = id, shared = false, storageClass, adopt, restoreFrom } =
+      check.constructProps(given, 'PersistentFolderProps', new.target !== PersistentFolder);
+    check.given('size', size, 'give it one such as Size.gibibytes(10)');
+    const [backup] = check.all(
+      () => checkSnapshotSource(check, restoreFrom, adopt !== undefined),
+      () => check.dnsLabel('name', name),
+      () => check.size('size', size, MIN_SIZE),
+      () => check.boolean('shared', shared),
+    );
+    const { accessModes = [shared ? AccessMode.READ_WRITE_MANY : AccessMode.READ_WRITE_ONCE], volumeName } = check.optionalProps('adopt', adopt);
+    checkAccess(check, accessModes, shared);
+    if (volumeName !== undefined) {
+      check.objectName('adopt.volumeName', volumeName);
+    }
+    this.name = name;
+    this.shared = shared;
+    this.claim = emit(this, 'Resource', Kube.PersistentVolumeClaim, {
+      metadata: { name, labels: new Labels(this, { instance: name, component: 'files' }).all, annotations: KEEP_CLAIM },
+      props: {
+        spec: {
+          accessModes,
+          volumeName,
+          dataSource: backup === undefined ? undefined : fromSnapshot(backup),
+          volumeMode: 'Filesystem',
+          storageClassName: StorageClass._of(this, '', storageClass)._emit(this, { isShared: shared, isBound: adopt !== undefined }),
+          resources: { requests: { storage: sizeQuantity(size) } },
+        },
+      },
+    });
+    this.node.defaultChild = this.claim;
+  }
+
+  /**
+   * The workloads that mount the claim.
+   *
+   * @internal
+   */
+  public get _users(): readonly Construct[] {
+    return this.users;
+  }
+
+  /**
+   * Registers a workload that mounts the claim, and checks that it can.
+   *
+   * @internal
+   */
+  public _use(workload: Construct, check: Check, prop: string): void {
+    const [here, there] = [workload, this].map((construct) => Chart.of(construct).namespace);
+    check.that(here === there, `${prop}: ${this.node.path} is in the namespace ${quote(there)}, and the pods in ${quote(here)}: create the folder in the namespace of the pods`);
+    const other = this.users.find((user) => user !== workload && isInTree(user));
+    check.that(this.shared || other === undefined,
+      `${prop}: ${other?.node.path} already mounts ${this.node.path}, which only one node at a time can use: set shared, or use it in one workload only`);
+    this.users.push(workload);
+  }
+}
+
+function checkAccess(check: Check, accessModes: AccessMode[], shared: boolean): void {
+  check.list('adopt.accessModes', accessModes, (item, mode) => {
+    check.given(item, mode, 'name one such as AccessMode.READ_WRITE_ONCE');
+    check.oneOf(item, mode, Object.values(AccessMode));
+  });
+  check.that(accessModes.length > 0, 'adopt.accessModes is empty: list the access modes of the claim, or leave it out');
+  check.that(!shared || accessModes.includes(AccessMode.READ_WRITE_MANY),
+    `adopt.accessModes must have AccessMode.READ_WRITE_MANY for a shared folder, got ${quote(accessModes)}: leave shared out`);
+}

@@ -1,0 +1,82 @@
+import { Chart } from 'cdk8s';
+import type { Construct } from 'constructs';
+import type { OperatorPods } from '../operators';
+import { RecoveryTargetType } from '../../backup';
+import { Check } from '../../core';
+import type { Engine } from '../../engines';
+import { PostgresInitdb, PostgresqlEngine } from '../../engines/postgresql';
+import { Peer } from '../../pod/network';
+import { ReplicatedDatabase, isAdditionalUser, warnAboutDefaultDatabase } from '..';
+import { sourceStoreName } from './backups';
+import { PORT } from './cloudnative-pg';
+import { pluginFor } from './object-store';
+import type { Settings } from './settings';
+
+/** The name of the only entry in `externalClusters`. */
+const SOURCE = 'source';
+
+/** Returns the fields of the `Cluster` that determine its first data. @see https://cloudnative-pg.io/docs/devel/bootstrap */
+export function bootstrapFields(scope: Construct, settings: Settings, jobs: OperatorPods): object {
+  const { application: { database, username: owner, generated, secretName }, server, restoreFrom, props: { importFrom } } = settings;
+  const application = { database, owner, secret: generated ? undefined : { name: secretName } };
+  const initdb = { ...application, ...initdbFields(server.initdb) };
+  if (importFrom === undefined) {
+    return restoreFrom === undefined ? { bootstrap: { initdb } } : recoveryFields(new Check(scope), settings, application);
+  }
+  checkImport(scope, settings, importFrom);
+  jobs.allowTo({ networkPolicy: importFrom.networkPolicy, peer: Peer.pods(importFrom._cluster.labels.selector) }, [PORT]);
+  return {
+    // all databases and roles, so that those that were created manually aren't left behind
+    bootstrap: { initdb: { ...initdb, import: { type: 'monolith', databases: ['*'], roles: ['*'], source: { externalCluster: SOURCE } } } },
+    externalClusters: [{
+      name: SOURCE,
+      connectionParameters: { host: importFrom.primaryService.name, user: 'postgres', dbname: 'postgres' },
+      password: { name: importFrom._cluster.systemSecret, key: 'superuser-password' },
+    }],
+  };
+}
+
+/** The defaults are those of `ReplicatedDatabase`. The operator's locale `C` knows the case of ASCII letters only. */
+function initdbFields(initdb: PostgresInitdb): object {
+  const { encoding = 'UTF8', locale = encoding === 'UTF8' ? 'C.UTF-8' : 'C', icuLocale, dataChecksums = true, walSegmentSize } = initdb;
+  return {
+    encoding, locale, localeCollate: locale, localeCType: locale, localeProvider: icuLocale && 'icu', icuLocale, dataChecksums,
+    walSegmentSize: walSegmentSize?.toMebibytes(),
+  };
+}
+
+function recoveryFields(check: Check, settings: Settings, application: object): object {
+  const { location, targetType, target, standby } = settings.restoreFrom!.facts;
+  // the operator needs the ID of a base backup for any other target
+  check.that([RecoveryTargetType.LATEST, RecoveryTargetType.TIME].includes(targetType),
+    `restoreFrom.target is a ${targetType}, and CloudNativePG can't find the base backup for it: use RecoveryTarget.time()`);
+  warnAboutDefaultDatabase(check, settings, settings.props);
+  return {
+    bootstrap: { recovery: { ...application, source: SOURCE, recoveryTarget: target && { targetTime: target } } },
+    externalClusters: [{ name: SOURCE, plugin: pluginFor(sourceStoreName(settings), location, false) }],
+    replica: standby ? { enabled: true, source: SOURCE } : undefined,
+  };
+}
+
+function checkImport(scope: Construct, { name, logins, restoreFrom, props, server: { version } }: Settings, source: ReplicatedDatabase): void {
+  const check = new Check(scope);
+  check.instance('importFrom', source, ReplicatedDatabase, 'new ReplicatedDatabase()');
+  const { engine, logins: imported } = source._cluster;
+  check.that(engine instanceof PostgresqlEngine, `importFrom must run PostgreSQL, got ${engine.product}: leave it out`);
+  check.all(
+    () => check.that(restoreFrom === undefined, 'importFrom and restoreFrom are both given, and a cluster has one source: leave one of them out'),
+    () => check.that(source.name !== name, `importFrom has the same name '${name}', so both would have the same pods and Role: use another name`),
+    () => check.that(Chart.of(source).namespace === Chart.of(scope).namespace, 'importFrom is in another namespace, whose Secrets the import can\'t read: put both in one namespace'),
+    () => check.that(parseInt(engine.version) <= Number(version.major),
+      `importFrom runs PostgreSQL ${engine.version}, which pg_dump of ${version.version} can't read: use the same major version, or a newer one`),
+    () => check.each(imported.filter((login) => !isAdditionalUser(login)), ({ database, username }) =>
+      check.that(logins.some((login) => !isAdditionalUser(login) && login.database === database && login.username === username),
+        `importFrom has the database '${database}' with the owner '${username}', which apps couldn't connect to: declare both in databases`)),
+    () => check.each(extensionsOf(engine), (extension) => check.that(extensionsOf(props.engine).includes(extension),
+      `importFrom has the extension '${extension}', without which the import fails: add it to extensions of the engine`)),
+  );
+}
+
+function extensionsOf(engine: Engine): string[] {
+  return (engine as PostgresqlEngine).props.extensions?.map(({ name }) => name) ?? [];
+}

@@ -1,0 +1,64 @@
+import { App, Chart, Size } from 'cdk8s';
+import { DatabaseEngine, FileSource, PostgresVersion } from '../../../lib';
+import { matchers } from '../../../lib/cli/jest';
+import { analyzeUpdate } from '../../../lib/analysis/updates';
+import { folderWith } from '../../cli/invoke';
+import { aChart, aDatabase, aStatefulApp, aWebApp, postgresql } from '../../given';
+
+expect.extend(matchers);
+
+function shop({ database = {}, app = {}, queue = {}, connected = true } = {}): Chart {
+  const chart = aChart();
+  const [api, orders] = [aWebApp(chart, app), aDatabase(chart, database)];
+  aStatefulApp(chart, { quorum: true, ...queue });
+  if (connected) api.connectTo(orders);
+  return chart;
+}
+
+describe('the errors and warnings for changed props', () => {
+  const before = shop().toJson();
+
+  test.each<[object, string[]]>([
+    [{ app: { image: 'ghcr.io/acme/api:2.0.0', files: { '/etc/a': FileSource.text('a') } } }, []],
+    [{ app: { port: 9090 } }, []],
+    [{ database: { members: 5, engine: postgresql({ work_mem: '8MB' }) } }, []],
+    [{ database: { storage: { size: Size.gibibytes(10) } } }, ['error volume-shrunk', 'error immutable-field']],
+    [{ database: { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }) } }, ['error major-version']],
+    [{ database: { members: 1 } }, ['warning below-quorum']],
+    [{ queue: { members: 1 } }, ['error below-quorum']],
+    [{ connected: false }, ['warning key-removed', 'error traffic-denied']],
+  ])('%# are those of the change', (props, expected) => {
+    // the warning about a single member
+    const warn = jest.spyOn(console, 'warn').mockImplementation();
+    const { findings } = analyzeUpdate(before, shop(props).toJson());
+    warn.mockRestore();
+    expect(findings.filter(({ severity }) => severity !== 'note').map(({ severity, rule }) => `${severity} ${rule}`)).toEqual(expected);
+  });
+});
+
+describe('toBeSafeUpdateOf', () => {
+  const sized = (size: number) => Chart.of(aDatabase(aChart(), { storage: { size: Size.gibibytes(size) } }));
+  const [chart, larger] = [sized(10), sized(20)];
+
+  test('reads apps, charts, objects, YAML and folders', () => {
+    const yaml = App.of(chart).synthYaml();
+    for (const previous of [App.of(chart), chart, chart.toJson(), yaml, folderWith({ 'a.yaml': yaml })]) {
+      expect(chart).toBeSafeUpdateOf(previous, { failOn: 'note' });
+      expect(larger).not.toBeSafeUpdateOf(previous);
+    }
+  });
+
+  test('fails with the commands, unless the finding is allowed', () => {
+    expect(() => expect(larger).toBeSafeUpdateOf(chart)).toThrow('kubectl -n shop delete statefulset/orders --cascade=orphan');
+    expect(larger).toBeSafeUpdateOf(chart, { allow: ['immutable-field:StatefulSet/orders'] });
+  });
+
+  test.each<[any, any, string]>([
+    [undefined, {}, 'the previous value must be an App, a Chart, a list of objects, YAML or a path'],
+    [[], { failOn: 'fatal' }, 'failOn must be one of error, warning, note, got \'fatal\''],
+    [[], { allow: 'restart' }, 'allow must be a list, got \'restart\''],
+    [[], { ignore: [] }, 'unknown option \'ignore\': use allow, failOn, namespace, serverSide'],
+  ])('rejects %j with %j', (previous, options, message) => {
+    expect(() => expect([]).not.toBeSafeUpdateOf(previous, options)).toThrow(message);
+  });
+});

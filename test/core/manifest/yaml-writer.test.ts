@@ -1,0 +1,58 @@
+import * as fc from 'fast-check';
+import { load } from 'js-yaml';
+import { parse } from 'yaml';
+import { toYaml } from '../../../lib/core/manifest';
+import { YamlWriter } from '../../../lib/core/manifest/yaml-writer';
+
+fc.configureGlobal({ seed: 20_260, endOnFailure: true });
+
+const ODD = [
+  '', ' ', 'no', 'On', 'y', 'NULL', '~', 'e1', 'E-5', '1e3', '0o17', '0x1F', '1_000', '12:30:45', '2001-01-01', '8080', '1.5', '1.2.3', '10.0.0.0/8', '500m', '<<', '=', '---', '...', '- a',
+  'a: b', 'a #b', 'a:', '#a', '@a', '$(HOST):80', '\'', '"', '\t', '\ta\nb', 'a\n', 'a\n\n', '\n', '\n\n', ' a\nb', 'a\n b\n', 'a \n', 'a\tb\n', 'a\r\nb', '\u0085', '\u2028', '\ufeff', 'ä\nö\n', '日本', '😀',
+  `${'#!/bin/sh\n# x\n\n  echo "a: b"\n'.repeat(50)}`,
+];
+const text = fc.oneof(fc.constantFrom(...ODD), fc.string({ unit: 'binary', maxLength: 12 }), fc.stringMatching(/^[\w./:-]{0,10}$/));
+const key = text.filter((name) => !name.includes('\n') && name !== '__proto__');
+const { content } = fc.letrec((tie) => ({
+  content: fc.oneof({ maxDepth: 4 }, text, fc.constantFrom(0, 1, -7, 0.5, 1e21, true, false, null, [], {}), tie('list'), tie('map')),
+  list: fc.array(tie('content'), { maxLength: 4 }),
+  map: fc.dictionary(key, tie('content'), { maxKeys: 4 }),
+}));
+const map = fc.dictionary(key, content, { maxKeys: 5 });
+
+test('YamlWriter renders objects as js-yaml does', () => {
+  fc.assert(fc.property(fc.array(map, { minLength: 1, maxLength: 3 }), (objects) => {
+    const writer = new YamlWriter();
+    expect(objects.map((object) => writer.write(object))).toEqual(objects.map(toYaml));
+  }), { numRuns: 200, examples: [[[{ '': { '': 'e_8' } }]]] });
+});
+
+test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2 parsers', () => {
+  const lookalike = fc.oneof(fc.stringMatching(/^[-+.:_eExXoObB0-9]{1,6}$/), fc.constantFrom('no', 'On', 'y', 'NULL', '~', '.inf', '.NaN', '<<', '='));
+  fc.assert(fc.property(lookalike, (value) => {
+    for (const version of ['1.1', '1.2'] as const) {
+      expect(parse(new YamlWriter().write({ value }), { version })).toEqual({ value });
+    }
+  }), { numRuns: 2000, examples: [['e_8'], ['e8']] });
+});
+
+test('names and paths are quoted as js-yaml quotes them', () => {
+  const name = fc.oneof(fc.stringMatching(/^[a-zA-Z/][\w./-]{0,5}$/), fc.constantFrom('true', 'False', 'null', 'YES', 'no', 'oN', 'off', 'NaN', 'inf', 'a'.repeat(252)));
+  fc.assert(fc.property(name, (value) => new YamlWriter().write({ [value]: value }) === toYaml({ [value]: value })), { numRuns: 1000 });
+});
+
+test.each([
+  ['sentences', /^(ab|no|[dexEY]\d|\$\(|\/)[a1 :,;'()=$@#.-]{0,6}$/],
+  ['quantities and addresses', /^\d{1,3}([msKMiB]{0,2}|(\.\d){1,3}(\/\d)?)$/],
+  ['files', /^([a #:'\n]|---|\.\.\.|[ -~]){0,8}\n$/],
+])('%s are written as js-yaml writes them', (_, form) => {
+  fc.assert(fc.property(fc.stringMatching(form), (value) => {
+    const object = { value, nested: [value, { [value.replace(/\n/g, '')]: value }] };
+    expect(new YamlWriter().write(object)).toBe(toYaml(object));
+  }), { numRuns: 1000 });
+});
+
+test('multi-line and long keys are read back', () => {
+  const object = { spec: { 'a\nb\n': { c: ['d\ne'], ['f'.repeat(2000)]: { g: 1 } } } };
+  expect(load(new YamlWriter().write(object))).toEqual(object);
+});

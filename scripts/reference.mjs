@@ -61,7 +61,7 @@ function propertiesOf(type) {
   return [...own.values()].filter(({ static: isStatic }) => !isStatic).sort(inOrder);
 }
 
-/** What a change of a prop does to a running installation. See docs/updates.md. */
+/** What a change of a prop does to a running installation. See docs/how-to/updates.md. */
 function onChange(struct, name, { collection, fqn = collection?.elementtype.fqn }) {
   const effect = EFFECTS[`${struct.name}.${name}`];
   return effect ? ` **On change:** ${effect}${types[fqn]?.datatype ? '. Its props can have other effects' : ''}.` : '';

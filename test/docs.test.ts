@@ -4,6 +4,7 @@ import * as cdk8s from 'cdk8s';
 import * as ts from 'typescript';
 import * as library from '../lib';
 import { aChart, aDatabase, aWebApp, objectsOf } from './given';
+import { MANUAL } from './markdown';
 
 const ROOT = join(__dirname, '..');
 const { compilerOptions } = ts.parseConfigFileTextToJson('tsconfig.json', readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')).config;
@@ -37,7 +38,7 @@ function names(module: object): string {
   return Object.keys(module).filter((name) => /^[A-Z]/.test(name)).join(', ');
 }
 
-const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...readdirSync(join(ROOT, 'docs')).filter((page) => page.endsWith('.md')).map((page) => `docs/${page}`)];
+const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...MANUAL];
 const sourceFiles = readdirSync(join(ROOT, 'lib'), { recursive: true }).map((file) => `lib/${file}`).filter((file) => file.endsWith('.ts'));
 const examples = [...pages.flatMap(examplesOf), ...sourceFiles.flatMap(docstringExamplesOf)];
 

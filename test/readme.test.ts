@@ -6,7 +6,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import * as library from '../lib';
 import { containersOf, podTemplateOf } from '../lib/analysis/objects';
 import { aChart, aDatabase } from './given';
-import { blocksOf } from './markdown';
+import { MANUAL, blocksOf } from './markdown';
 
 const ROOT = join(__dirname, '..');
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
@@ -69,8 +69,7 @@ test('the README quotes a real error message', () => {
 });
 
 test('no page has a command that downloads the unpublished package from a registry', () => {
-  const pages = ['.', 'docs', 'imports', 'test/e2e'].flatMap((folder) => readdirSync(join(ROOT, folder)).map((file) => join(folder, file)))
-    .filter((file) => file.endsWith('.md'));
+  const pages = [...MANUAL, ...readdirSync(ROOT).filter((file) => file.endsWith('.md')), 'imports/README.md', 'test/e2e/README.md'];
   const download = /\b(npx(?! --no-install)|(npm|pnpm|yarn|pip3?|uv|poetry) (install|i|add|exec|dlx)|go get)( [^\s`|&;]+)*? cdk8s[-_]patterns\b.*/g;
 
   expect('pip install -U cdk8s-patterns; npx -y cdk8s-patterns'.split('; ').filter((command) => command.match(download))).toHaveLength(2);
@@ -90,7 +89,7 @@ describe('each supported series of each engine', () => {
   });
 
   test('has a row on the page "What is tested"', () => {
-    const rows = read('docs/what-is-tested.md').toLowerCase();
+    const rows = read('docs/reference/what-is-tested.md').toLowerCase();
 
     expect(targets.filter((target) => !rows.includes(`\n| ${target.replace('-', ' ')} |`))).toEqual([]);
   });

@@ -1,4 +1,4 @@
-# Publishes a tag such as v0.2.0. docs/releases.md lists the secrets. The job that builds has no credentials.
+# Publishes a tag such as v0.2.0. docs/reference/releases.md lists the secrets. The job that builds has no credentials.
 name: Release
 on:
   push:

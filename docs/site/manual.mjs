@@ -8,7 +8,8 @@ export const read = (file) => readFileSync(join(ROOT, file), 'utf8').replaceAll(
 export const PACKAGE = JSON.parse(read('package.json'));
 export const REPOSITORY = PACKAGE.repository.url.replace(/\.git$/, '');
 
-const DOCS = readdirSync(join(ROOT, 'docs')).filter((file) => file.endsWith('.md')).sort().map((file) => `docs/${file}`);
+const DOCS = ['tutorial', 'how-to', 'reference', 'explanation'].flatMap((part) =>
+  readdirSync(join(ROOT, 'docs', part)).filter((file) => file.endsWith('.md')).sort().map((file) => `docs/${part}/${file}`));
 
 /** `file` is relative to the repository, `path` to the site. */
 export const PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...DOCS].map((file) => {

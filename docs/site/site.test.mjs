@@ -11,10 +11,10 @@ import { PAGES, REPOSITORY, ROOT } from './manual.mjs';
 
 /** What people search for, and a page that has to be among the first results. */
 const SEARCHES = {
-  'failover': 'docs/postgresql-failover', 'point-in-time recovery': 'docs/restore', 'backup': 'docs/backup', 'scrape': 'docs/metrics',
-  'securityContext': 'docs/recipes', 'imagePullSecrets': 'docs/recipes', 'nodeSelector': 'docs/pods', 'readiness probe': 'docs/health',
-  'Ingress': 'docs/exposure', 'NetworkPolicy': 'docs/connections', 'CronJob': 'docs/worker-and-jobs', 'pg_dump': 'docs/connect-dump-inspect',
-  'WordPress': 'docs/recipes', 'rollback': 'docs/updates', 'StatelessWebAppProps': 'api/typescript/app', 'node_selector': 'api/python/pod',
+  'failover': 'docs/explanation/postgresql-failover', 'point-in-time recovery': 'docs/how-to/restore', 'backup': 'docs/how-to/backup', 'scrape': 'docs/how-to/metrics',
+  'securityContext': 'docs/how-to/recipes', 'imagePullSecrets': 'docs/how-to/recipes', 'nodeSelector': 'docs/how-to/pods', 'readiness probe': 'docs/how-to/health',
+  'Ingress': 'docs/how-to/exposure', 'NetworkPolicy': 'docs/how-to/connections', 'CronJob': 'docs/how-to/worker-and-jobs', 'pg_dump': 'docs/how-to/connect-dump-inspect',
+  'WordPress': 'docs/how-to/recipes', 'rollback': 'docs/how-to/updates', 'StatelessWebAppProps': 'api/typescript/app', 'node_selector': 'api/python/pod',
 };
 const FIRST_RESULTS = 8;
 
@@ -89,7 +89,7 @@ test('all diagrams are drawn', async (t) => {
 });
 
 test('an example can be switched to Python', async (t) => {
-  const example = (await open(t, 'docs/web-app.html')).locator('.vp-code-group').first();
+  const example = (await open(t, 'docs/how-to/web-app.html')).locator('.vp-code-group').first();
   await example.locator('label', { hasText: 'Python' }).click();
   assert.match(await example.locator('.active code').innerText(), /^from cdk8s_patterns import .*StatelessWebApp/m);
 });

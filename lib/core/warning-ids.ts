@@ -1,6 +1,6 @@
 /**
  * The ids by which users acknowledge warnings. An unknown id is an error, so an id is never renamed or removed.
- * docs/warnings.md explains each.
+ * docs/reference/warnings.md explains each.
  */
 export const WARNING_IDS = [
   'alb-subnets-unknown',

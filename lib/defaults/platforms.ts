@@ -4,7 +4,7 @@ import { NetworkPlugin, Peer } from '../pod/network';
 import { NodeAutoscaler, UserIds } from '../pod';
 import type { ClusterProfileProps } from './cluster-profile-props';
 
-// The facts of new clusters with their provider's defaults. docs/cluster-profiles.md has the sources.
+// The facts of new clusters with their provider's defaults. docs/reference/cluster-profiles.md has the sources.
 
 export const OPENSHIFT: ClusterProfileProps = {
   userIds: UserIds.ASSIGNED,

@@ -15,12 +15,12 @@ export enum ClaimRetention {
 /** The PersistentVolumeClaim of each member (`volumeClaimTemplates`). */
 export interface MemberStorage {
   /**
-   * The size of each PersistentVolumeClaim. It is immutable in an existing StatefulSet: docs/storage.md describes how to resize volumes.
+   * The size of each PersistentVolumeClaim. It is immutable in an existing StatefulSet: docs/how-to/storage.md describes how to resize volumes.
    */
   readonly size: Size;
 
   /**
-   * The StorageClass of the volumes. It is immutable in an existing StatefulSet: docs/storage.md describes how to change it.
+   * The StorageClass of the volumes. It is immutable in an existing StatefulSet: docs/how-to/storage.md describes how to change it.
    *
    * @default StorageClass.clusterDefault()
    */

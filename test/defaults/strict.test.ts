@@ -119,7 +119,7 @@ describe('an acknowledgement', () => {
 });
 
 test('the docs list exactly the ids of warnings', () => {
-  const page = readFileSync(join(__dirname, '../../docs/warnings.md'), 'utf8');
+  const page = readFileSync(join(__dirname, '../../docs/reference/warnings.md'), 'utf8');
   const rows = page.slice(page.indexOf('## Warning ids')).match(/^\| `[^|]*/gm)!;
 
   expect(rows.join().match(/(?<=`)[a-z][\w-]+(?=`)/g)!.sort()).toEqual([...WARNING_IDS]);

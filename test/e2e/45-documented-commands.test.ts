@@ -2,7 +2,7 @@ import { settled } from './engine';
 import { documentedCommands, runDocumented } from './documented-commands';
 import { print, scenarioIf } from './scenario';
 
-const blocks = documentedCommands('connect-dump-inspect.md', process.env.E2E_ENGINE ?? 'postgresql');
+const blocks = documentedCommands('how-to/connect-dump-inspect.md', process.env.E2E_ENGINE ?? 'postgresql');
 
 describe('the commands of "Connect, dump, inspect"', () => {
   scenarioIf(blocks.length > 0, 'the page has no section for the engine', 'succeed in their order', async () => {

@@ -1,4 +1,4 @@
-"""docs/data-deletion.md has a row for everything that deletes data."""
+"""docs/explanation/data-deletion.md has a row for everything that deletes data."""
 import ast
 import os
 import re
@@ -9,7 +9,7 @@ from postgresql import engine as postgresql
 from programs import LIB, controller, order
 from rabbitmq import engine as rabbitmq
 
-PAGE = os.path.join(LIB, '..', 'docs', 'data-deletion.md')
+PAGE = os.path.join(LIB, '..', 'docs', 'explanation', 'data-deletion.md')
 ENGINES = (mysql.Engine, postgresql.Engine, rabbitmq.Engine)
 # Functions that delete their arguments, and requests, statements and commands that delete.
 CALLS = {'remove', 'unlink', 'rmtree', 'rmdir', 'rename', 'truncate', 'delete'}

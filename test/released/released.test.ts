@@ -3,7 +3,7 @@ import { breakingChanges } from './breaking-changes';
 import { Project } from './project';
 import { RELEASES, Results, readRecording } from './release';
 
-/** The deliberate changes since each release. docs/compatibility.md explains them. */
+/** The deliberate changes since each release. docs/reference/compatibility.md explains them. */
 const DELIBERATE: { [release: string]: RegExp[] } = {
   'd211080': [
     // a security fix: the host name of an external connection doesn't open private addresses

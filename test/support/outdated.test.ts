@@ -9,7 +9,7 @@ describe('support policy', () => {
     expect(readdirSync(join(__dirname, '../schemas')).filter((file) => file.startsWith('v1.'))).toEqual(minors.map((minor) => `v${minor}.json`));
   });
 
-  test.each(['README.md', 'docs/releases.md'])('%s names these minors', (page) => {
+  test.each(['README.md', 'docs/reference/releases.md'])('%s names these minors', (page) => {
     expect(readFileSync(join(__dirname, '../..', page), 'utf8')).toContain(`${minors[0]} to ${minors[4]}`);
   });
 

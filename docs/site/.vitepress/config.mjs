@@ -32,7 +32,7 @@ export default {
   vite: { build: { chunkSizeWarningLimit: 4000 } },
   themeConfig: {
     nav: [
-      { text: 'Manual', link: '/docs/quickstart', activeMatch: '/docs/' },
+      { text: 'Manual', link: '/docs/tutorial/quickstart', activeMatch: '/docs/' },
       ...languages.map(([id, { title }]) => ({ text: `${title} API`, link: `/api/${id}/app`, activeMatch: `/api/${id}/` })),
     ],
     sidebar: {

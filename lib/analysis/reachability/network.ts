@@ -16,7 +16,7 @@ export interface PluginBehaviour {
   readonly maxPortsPerRule?: number;
 }
 
-/** Network plugins by name. docs/cluster-profiles.md has the sources. */
+/** Network plugins by name. docs/reference/cluster-profiles.md has the sources. */
 export const PLUGINS: { readonly [name in 'standard' | 'cilium' | 'eks' | 'ovn']: PluginBehaviour } = {
   standard: { ipBlocksMatchPods: true, namedPorts: ['ingress', 'egress'] },
   cilium: { ipBlocksMatchPods: false, namedPorts: ['ingress'] },

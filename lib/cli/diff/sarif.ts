@@ -12,7 +12,7 @@ export function sarif({ findings }: DiffReport): string {
   const rules = Object.entries(RULES).map(([id, { effect, severity, summary }]) => ({
     id,
     shortDescription: { text: summary },
-    helpUri: `${url}/blob/main/docs/diff.md#rules`,
+    helpUri: `${url}/blob/main/docs/reference/diff.md#rules`,
     defaultConfiguration: { level: severity },
     properties: { tags: [effect] },
   }));

@@ -105,7 +105,7 @@ describe('a picture', () => {
 
   test('of a chart equals that of its manifests, and is in the docs', async () => {
     const chart = new Pipeline(new App(), 'pipeline');
-    const [picture, file] = [Picture.of(chart), join(__dirname, '../../../docs/picture.svg')];
+    const [picture, file] = [Picture.of(chart), join(__dirname, '../../../docs/reference/picture.svg')];
     if (process.argv.includes('-u')) {
       writeFileSync(file, picture.toSvg());
     }

@@ -22,7 +22,7 @@ describe('an update has exactly its findings, with solutions', () => {
 
   test.each(Object.entries(RULES))('the rule %s has a case and a row in the docs', (rule, { severity }) => {
     expect(UPDATES.flatMap(([, , , findings]) => findings)).toContain(`${severity} ${rule}`);
-    expect(readFileSync(join(__dirname, '../../../docs/diff.md'), 'utf8')).toContain(`| \`${rule}\` | ${severity} |`);
+    expect(readFileSync(join(__dirname, '../../../docs/reference/diff.md'), 'utf8')).toContain(`| \`${rule}\` | ${severity} |`);
   });
 
   test('a server-side apply rejects Recreate after the default strategy', () => {

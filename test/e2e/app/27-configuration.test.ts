@@ -81,7 +81,7 @@ describe('changes of configuration', () => {
 
   scenario('leave ConfigMaps that the documented command deletes once no revision uses them', async () => {
     const versions = async () => (await list('configmaps', 'app.kubernetes.io/instance=of-file')).map(({ data }) => data!['etc_own.ini']).sort();
-    const [, script] = /```sh\nnamespace=shop\n(.*?)```/s.exec(readFileSync(join(__dirname, '../../../docs/updates.md'), 'utf8'))!;
+    const [, script] = /```sh\nnamespace=shop\n(.*?)```/s.exec(readFileSync(join(__dirname, '../../../docs/how-to/updates.md'), 'utf8'))!;
     const cleanUp = () => run('bash', ['-c', `namespace=${NAMESPACE}\n${script}`]);
     // after a rollback, the last applied manifest still names the other ConfigMap
     await replacedBy({ key: 'two' });

@@ -20,7 +20,7 @@ function manifests(options: AwsEbsOptions): string {
   return app.synthYaml();
 }
 
-/** The two commands of docs/storage.md. */
+/** The two commands of docs/how-to/storage.md. */
 async function deploy(yaml: string): Promise<void> {
   await apply(yaml, '--force', '-l', 'cdk8s-patterns/replaceable');
   await apply(yaml);

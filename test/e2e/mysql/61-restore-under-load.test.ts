@@ -16,7 +16,7 @@ const SOURCE = { store: backupStore(PREFIX), passphrase: STORE_SECRET, path: 'fi
 const OUTAGE_SECONDS = Number(process.env.E2E_STORE_OUTAGE_SECONDS ?? 600);
 
 const runBackupCommands = (...headings: string[]): Promise<string> =>
-  runDocumented(headings.flatMap((heading) => documentedCommands('backup.md', heading)).map((block) => block.replace(/orders/g, 'posts')));
+  runDocumented(headings.flatMap((heading) => documentedCommands('how-to/backup.md', heading)).map((block) => block.replace(/orders/g, 'posts')));
 const ids = async (): Promise<string[]> => (await asOwner('select id from ledger')).split('\n');
 
 /** Inserts rows with one client as fast as possible, until the work is done; returns the rows per second. */
@@ -98,7 +98,7 @@ describe('backups of three members under load', () => {
     await archived();
     // only the upload of the terminating primary has this
     await asOwner('create table last_write (id int primary key) select 1 id');
-    await runDocumented(documentedCommands('mysql-backup.md', 'Restore with the same name'));
+    await runDocumented(documentedCommands('how-to/mysql-backup.md', 'Restore with the same name'));
     const began = now();
     await apply(synth({ restoreFrom: SOURCE, backup: { ...SOURCE, path: 'second', retention: { count: 1 } } }));
     await rolled();

@@ -23,7 +23,7 @@ const opens = async (password: string): Promise<boolean> => canQuery(await owner
 /** Retries the login, because a connection may time out on a busy machine. */
 const waitForLogin = (password: string): Promise<true> => waitFor('the app to be able to log in', LOGIN_SECONDS, () => opens(password));
 
-/** Restores the system Secret from a member, with the command of docs/passwords.md. */
+/** Restores the system Secret from a member, with the command of docs/how-to/passwords.md. */
 async function restoreSystemSecret(member: string): Promise<void> {
   const script = `cd /dev/shm/system-passwords
     printf "apiVersion: v1\\nkind: Secret\\nmetadata: {name: ${cluster}-system}\\ndata:\\n"

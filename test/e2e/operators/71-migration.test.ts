@@ -42,7 +42,7 @@ const placed = new Map<string, string>();
 /** Runs sections of the page, switches the API, and expects all earlier orders. */
 async function migrate(step: 'import' | 'back', next: typeof STEPS[number], headings: string[]): Promise<void> {
   placed.set(step, await placeOrder(API, step));
-  const sections = headings.map((heading) => documentedCommands('cloudnative-pg-migration.md', heading));
+  const sections = headings.map((heading) => documentedCommands('how-to/cloudnative-pg-migration.md', heading));
   expect(sections).not.toContainEqual([]);
   // the pod becomes unready without its database
   const pod = await addressOf('api');

@@ -30,8 +30,8 @@ describe('backups under constant writes', () => {
       print(60, summary);
       expect(summary).toMatch(new RegExp(`${type} from (?!${await primaryOf()})`));
     }
-    await runDocumented(['Back up now', 'Test a restore: the drill', 'Status and alerts'].flatMap((heading) => documentedCommands('backup.md', heading)));
-    await runDocumented(documentedCommands('postgresql-backup.md', 'Restore points and transaction IDs'));
+    await runDocumented(['Back up now', 'Test a restore: the drill', 'Status and alerts'].flatMap((heading) => documentedCommands('how-to/backup.md', heading)));
+    await runDocumented(documentedCommands('how-to/postgresql-backup.md', 'Restore points and transaction IDs'));
   });
 
   scenarioIf(HAS_STORE && HAS_PROMETHEUS, 'the cluster has no object store or no Prometheus', 'Prometheus has the metrics and the rules', async () => {

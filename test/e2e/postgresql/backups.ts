@@ -72,7 +72,7 @@ export async function archiveNow(): Promise<string> {
 
 /** Deletes a database with its data and Patroni's state. Its Secrets and the shared programs remain. */
 export async function deleteDatabase(name: string): Promise<void> {
-  await runDocumented(documentedCommands('postgresql-backup.md', 'Restore with the same name').map((block) => block.replace(/=orders/g, `=${name}`)));
+  await runDocumented(documentedCommands('how-to/postgresql-backup.md', 'Restore with the same name').map((block) => block.replace(/=orders/g, `=${name}`)));
 }
 
 export const reportOf = (cluster: string, text: string): Promise<string> => waitFor(`the report "${text}"`, SECONDS, async () => {

@@ -10,9 +10,9 @@ const ROOT = join(__dirname, '../../..');
 const NAMESPACE = 'news';
 const [install, deploy, open] = blocksOf('README.md', 'Your first app', 'sh');
 const [code] = blocksOf('README.md', 'Your first app', 'ts');
-const [change] = blocksOf('docs/quickstart.md', 'Three members, and a failover', 'diff');
-const [scale, fail] = blocksOf('docs/quickstart.md', 'Three members, and a failover', 'sh');
-const [remove] = blocksOf('docs/quickstart.md', 'Remove the app', 'sh');
+const [change] = blocksOf('docs/tutorial/quickstart.md', 'Three members, and a failover', 'diff');
+const [scale, fail] = blocksOf('docs/tutorial/quickstart.md', 'Three members, and a failover', 'sh');
+const [remove] = blocksOf('docs/tutorial/quickstart.md', 'Remove the app', 'sh');
 const address = /http:\/\/localhost:\d+/.exec(open)![0];
 
 const temporary = mkdtempSync(join(tmpdir(), 'readme-'));

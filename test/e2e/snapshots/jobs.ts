@@ -15,7 +15,7 @@ export const scenarioWithSnapshots = (name: string, body: () => Promise<void>): 
 
 /** Runs the commands of a section of the docs, with the name of a backup or a database instead of the example's. */
 export function runSection(heading: string, name = ''): Promise<string> {
-  const blocks = documentedCommands('volume-snapshots.md', heading);
+  const blocks = documentedCommands('how-to/volume-snapshots.md', heading);
   expect(blocks).not.toEqual([]);
   return runDocumented(blocks.map((block) => block.replace(/queue-20261124-060000|stock/g, name)));
 }

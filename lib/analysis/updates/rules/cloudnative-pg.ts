@@ -50,7 +50,7 @@ export function* cloudNativePg(change: Change): Iterable<Finding> {
 export function cloudNativePgNames({ added, before }: Update): Finding[] {
   return added.filter((object) => typeOf(object) === CNPG_CLUSTER && before.get(idFor('StatefulSet', namespaceOf(object), object.metadata.name)))
     .map((cluster) => finding('volume-replaced', cluster, 'it takes the Role and the pod names of the StatefulSet with its name, but not the data',
-      { solution: 'give it another name, and import the data (docs/cloudnative-pg-migration.md)' }));
+      { solution: 'give it another name, and import the data (docs/how-to/cloudnative-pg-migration.md)' }));
 }
 
 function* storage({ before, after }: Change, name: string): Iterable<Finding> {

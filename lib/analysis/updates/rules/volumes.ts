@@ -34,7 +34,7 @@ function* replacements(change: Change, update: Update): Iterable<Finding> {
   for (const [old, next] of claimPairs(before, after)) {
     const [name, claims] = type === 'StatefulSet' ? [`the claim template ${old.metadata.name}`, claimNames(before, [old])] : ['the claim', [old.metadata.name]];
     const copy = hasController(after, update.after) && before.spec.replicas > 1
-      ? 'replace one member after the other (docs/storage.md)' : 'copy the data to new claims';
+      ? 'replace one member after the other (docs/how-to/storage.md)' : 'copy the data to new claims';
     const details = { solution: `keep the previous value, or retain the volumes and ${copy}`, commands: claims.length > 0 ? [retainVolumes(before, claims)] : [] };
     if (growth(sizeOf(old), sizeOf(next)) < 0 && !isAboveCapacity(change)) {
       yield finding('volume-shrunk', after, `${name} shrinks from ${sizeOf(old)} to ${sizeOf(next)}, which only a new, empty volume can do`, details);

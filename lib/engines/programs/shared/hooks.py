@@ -1,4 +1,4 @@
-"""Hooks that each engine implements for the shared programs (docs/engine-programs.md).
+"""Hooks that each engine implements for the shared programs (docs/reference/engine-programs.md).
 
 An engine has `engine.py` with a class `Engine` for the controller (controller.py), and optionally `member.py` with a class `Member` for the preStop
 hook (switchover.py). Every hook has a default. Hooks that decide are pure functions of `want`, the desired state, and `seen`, the observed state.

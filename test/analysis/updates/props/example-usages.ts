@@ -1,5 +1,5 @@
-import { readFileSync, readdirSync } from 'fs';
-import { join } from 'path';
+import { readFileSync } from 'fs';
+import { basename, join } from 'path';
 import { inspect } from 'util';
 import * as cdk8s from 'cdk8s';
 import * as library from '../../../../lib';
@@ -9,8 +9,9 @@ import type { Type } from '../../../hostile/assembly';
 import { api } from '../../../hostile/run-test-cases';
 import { TestCases } from '../../../hostile/test-cases';
 import type { Usage } from '../../../struct-usages';
+import { MANUAL } from '../../../markdown';
 
-const DOCS = join(__dirname, '../../../../docs');
+const ROOT = join(__dirname, '../../../..');
 
 type Visitor = (struct: string, value: object) => object;
 
@@ -71,7 +72,7 @@ let all: Usage[] | undefined;
 
 /** The places at which the examples of the docs pass a struct. They have the valid combinations of props that generated values lack. */
 export function exampleUsagesOf(struct: string): Usage[] {
-  all ??= readdirSync(DOCS).sort().filter((page) => page.endsWith('.md'))
-    .flatMap((page) => [...readFileSync(join(DOCS, page), 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)]).flatMap(([, example]) => usagesIn(example));
+  all ??= [...MANUAL].sort((a, b) => basename(a) < basename(b) ? -1 : 1)
+    .flatMap((page) => [...readFileSync(join(ROOT, page), 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)]).flatMap(([, example]) => usagesIn(example));
   return all.filter(({ path }) => path === struct);
 }

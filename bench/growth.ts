@@ -1,25 +1,24 @@
-// (b) Time and memory for one size, in its own process. All results except the peak are per workload.
-import { App } from 'cdk8s';
-import { time } from './measure';
-import { ours } from './workloads';
+// Time and memory for each workload of a large app against those of a small one, each run in its own process.
+import { execFileSync } from 'child_process';
+import { Row, inFolder, median, writeWorkloads } from './measure';
 
-const workloads = Number(process.argv[2]);
-let app: App;
+const LIMIT = 1.2;
+const RUNS = 3;
 
-function synth(size: number): void {
-  app = ours(size);
-  app.synthYaml();
-}
-
-synth(10); // warm-up, so that one-time costs don't count for the smallest size
-const before = heap();
-const milliseconds = time(1, () => synth(workloads)) / workloads;
-const kibibytes = (heap() - before) / 1024 / workloads;
-const peakMebibytes = process.resourceUsage().maxRSS / 1024;
-// uses the app, so that it isn't garbage-collected before the measurement
-console.log(JSON.stringify({ milliseconds, kibibytes, peakMebibytes, charts: app!.charts.length }));
-
-function heap(): number {
-  global.gc!();
-  return process.memoryUsage().heapUsed;
+export function rows(few = 200, many = 2000): Row[] {
+  const [small, large] = inFolder((folder) => {
+    const program = writeWorkloads(folder);
+    const costs = (workloads: number) =>
+      JSON.parse(execFileSync(process.execPath, ['--expose-gc', program, `${workloads}`, 'costs']).toString());
+    return [Array.from({ length: RUNS }, () => costs(few)), [costs(many)]];
+  });
+  return [['time', 'milliseconds', 'ms'], ['memory', 'kibibytes', 'KiB']].map(([what, field, unit]) => {
+    const [each, baseline] = [large, small].map((runs) => median(runs.map((run) => run[field])));
+    return {
+      what: `${what} for each of ${many} workloads against each of ${few}`,
+      details: `${each.toFixed(1)} against ${baseline.toFixed(1)} ${unit}`,
+      ratio: each / baseline,
+      limit: LIMIT,
+    };
+  });
 }

@@ -1,12 +1,10 @@
-// (d) Comparison with `helm template` for the same objects, in CPU seconds of whole processes.
+// Comparison with `helm template` for the same objects, in CPU seconds of whole processes.
 import { execFileSync, spawnSync } from 'child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
-import { ModuleKind, ScriptTarget, transpile } from 'typescript';
-import { Row, median } from './measure';
+import { ROOT, Row, inFolder, median, writeWorkloads } from './measure';
 import { checkSameObjects } from './same-objects';
 
-const ROOT = join(__dirname, '..');
 const CONDA_PREFIX = join(ROOT, 'node_modules', '.cache', 'conda-helm');
 
 interface Size {
@@ -17,32 +15,24 @@ interface Size {
   readonly limit?: number;
 }
 
-/** About 32, 2,900 and 14,500 objects. */
-const SIZES: Size[] = [{ workloads: 2, runs: 9 }, { workloads: 200, runs: 5, limit: 2 }, { workloads: 1000, runs: 3 }];
+/** About 2,900 objects. */
+const AIM: Size = { workloads: 200, runs: 5, limit: 2 };
+/** About 32 and 14,500 objects. */
+export const OTHER_SIZES: Size[] = [{ workloads: 2, runs: 9 }, { workloads: 1000, runs: 3 }];
 
-const MAIN = `const { PatternApp } = require('cdk8s-patterns');
-require('./workloads').ours(Number(process.argv[2]), new PatternApp({ outdir: __dirname })).synth();
-`;
 /** The names of the first web app and database, also in identifiers of SQL and in variables. */
 const INSTANCE = /(?<![a-z\d])((?:app|db)[-_])0(?![a-z\d])/gi;
 const DIGEST = /\bd[0-9a-f]{9}\b/g;
 
-export function rows(sizes = SIZES): Row[] {
+export function rows(sizes = [AIM]): Row[] {
   const helm = helmProgram();
-  // inside of the checkout, 'cdk8s-patterns' resolves to the built package
-  mkdirSync(join(ROOT, 'dist'), { recursive: true });
-  const folder = mkdtempSync(join(ROOT, 'dist', 'bench-'));
-  try {
-    writeApp(folder);
-    return sizes.map((size) => compare(folder, helm, size));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  return inFolder((folder) => sizes.map((size) => compare(folder, helm, size)));
 }
 
 function compare(folder: string, helm: string, { workloads, runs, limit }: Size): Row {
   const [chart, ourFile, helmFile] = ['chart', 'bench.k8s.yaml', 'helm.yaml'].map((name) => join(folder, name));
-  const runOurs = () => seconds([process.execPath, join(folder, 'main.js'), String(workloads)], '/dev/null');
+  const program = writeWorkloads(folder);
+  const runOurs = () => seconds([process.execPath, program, String(workloads)], '/dev/null');
   const runHelm = () => seconds([helm, 'template', 'bench', chart, '--namespace', 'bench'], helmFile);
   const pairs = Array.from({ length: runs }, (_, run) => {
     const ours = runOurs();
@@ -54,20 +44,11 @@ function compare(folder: string, helm: string, { workloads, runs, limit }: Size)
   const objects = checkSameObjects(readFileSync(ourFile, 'utf8'), readFileSync(helmFile, 'utf8'));
   const [ours, theirs] = [0, 1].map((i) => median(pairs.map((pair) => pair[i])).toFixed(2));
   return {
-    what: `d  PatternApp against helm template, ${objects} objects`,
+    what: `PatternApp against helm template, ${objects} objects`,
     details: `${ours} against ${theirs} CPU seconds, ${runs} runs`,
-    result: median(pairs.map(([a, b]) => a / b)),
-    unit: 'x',
+    ratio: median(pairs.map(([a, b]) => a / b)),
     limit,
   };
-}
-
-/** Writes a compiled app, so that the time has no TypeScript compiler in it. */
-function writeApp(folder: string): void {
-  const source = readFileSync(join(__dirname, 'workloads.ts'), 'utf8').replace('\'../lib\'', '\'cdk8s-patterns\'');
-  const compiled = transpile(source, { module: ModuleKind.CommonJS, target: ScriptTarget.ES2020 });
-  writeFileSync(join(folder, 'workloads.js'), compiled);
-  writeFileSync(join(folder, 'main.js'), MAIN);
 }
 
 /**

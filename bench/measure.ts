@@ -1,13 +1,15 @@
-import { spawnSync } from 'child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
 import { join } from 'path';
+import { ModuleKind, ScriptTarget, transpile } from 'typescript';
+
+export const ROOT = join(__dirname, '..');
 
 /** One line of the result. */
 export interface Row {
   readonly what: string;
   readonly details: string;
-  readonly result: number;
-  readonly unit: string;
-  /** The upper limit of the result; undefined for lines that only explain another one. */
+  readonly ratio: number;
+  /** The aim for the ratio. Undefined for lines that are only information. */
   readonly limit?: number;
 }
 
@@ -17,35 +19,26 @@ export function median(values: number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
 }
 
-/** The average CPU time of `work` in milliseconds, because wall time depends on other processes. */
-export function time(times: number, work: () => unknown): number {
-  global.gc!(); // don't measure the garbage of previous work
-  const start = process.cpuUsage();
-  for (let i = 0; i < times; i++) {
-    work();
+/** Runs `work` in a temporary folder of the checkout, where 'cdk8s-patterns' resolves to the built package. */
+export function inFolder<T>(work: (folder: string) => T): T {
+  mkdirSync(join(ROOT, 'dist'), { recursive: true });
+  const folder = mkdtempSync(join(ROOT, 'dist', 'bench-'));
+  try {
+    return work(folder);
+  } finally {
+    rmSync(folder, { recursive: true });
   }
-  const { user, system } = process.cpuUsage(start);
-  return (user + system) / 1000 / times;
 }
 
-/** Runs a program of this folder in its own process; returns its JSON output. */
-export function inChild(file: string, ...args: string[]): any {
-  const options = ['--expose-gc', '--max-old-space-size=6144', '-r', join(__dirname, 'as-published.js')];
-  const { status, signal, stdout } = spawnSync(process.execPath, [...options, join(__dirname, file), ...args],
-    { stdio: ['ignore', 'pipe', 'inherit'], maxBuffer: 1 << 26, encoding: 'utf8' });
-  if (status !== 0) {
-    throw new Error(`bench/${file} ${args.join(' ')} failed with ${signal ?? status}`);
-  }
-  return JSON.parse(stdout);
+/** Compiles `workloads.ts`, so that no TypeScript compiler is measured. Returns the path of the program. */
+export function writeWorkloads(folder: string): string {
+  const source = readFileSync(join(__dirname, 'workloads.ts'), 'utf8').replace('\'../lib\'', '\'cdk8s-patterns\'');
+  const program = join(folder, 'workloads.js');
+  writeFileSync(program, transpile(source, { module: ModuleKind.CommonJS, target: ScriptTarget.ES2020 }));
+  return program;
 }
 
-export function print(rows: Row[]): void {
-  const cells = rows.map(({ what, details, result, unit, limit }) => [
-    what, details, `${result.toFixed(2)}${unit}`, limit === undefined ? '' : `<= ${limit.toFixed(2)}${unit}`, limit === undefined ? '' : result <= limit ? 'ok' : 'OVER',
-  ]);
-  const table = [['what', 'details', 'result', 'limit', ''], ...cells];
-  const widths = table[0].map((_, column) => Math.max(...table.map((row) => row[column].length)));
-  for (const row of table) {
-    console.log(row.map((cell, column) => column === 2 || column === 3 ? cell.padStart(widths[column]) : cell.padEnd(widths[column])).join('  ').trimEnd());
-  }
+export function print({ what, details, ratio, limit }: Row): void {
+  const verdict = limit === undefined ? 'no aim' : `at most ${limit}: ${ratio <= limit ? 'ok' : 'OVER'}`;
+  console.log(`${what}\n  ${ratio.toFixed(2)} times (${details}), ${verdict}`);
 }

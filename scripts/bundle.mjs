@@ -11,12 +11,12 @@ const relativePath = (entry, path) => `./${relative(dirname(entry), path).replac
 /** Modules that the library loads with `require`, because most apps don't need them. */
 const ON_DEMAND = ['build/analysis/diagram/index.js', 'build/analysis/topology/index.js'];
 
-/** Error messages contain the names of classes, which esbuild may change. Its option `keepNames` also names each closure, which is slow. */
-const withClassNames = (source) =>
-  source + [...source.matchAll(/^(?:export )?class (\w+).* {$/gm)].map(([, name]) => `Object.defineProperty(${name}, "name", { value: "${name}" });\n`).join('');
-
-/** One other character, such as in a comment, doubles the size of the source in memory, and slows its parsing. */
-const inAscii = (text) => text.replace(/[\u0080-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/**
+ * Error messages contain the names of classes, and esbuild renames each class that refers to itself. Its option
+ * `keepNames` also names each closure, which makes a synthesis about a third slower.
+ */
+const withClassNames = (source) => source + [...source.matchAll(/^(?:export )?class (\w+).* {$/gm)]
+  .map(([, name]) => `Object.defineProperty(${name}, "name", { value: "${name}" });\n`).join('');
 
 /** Modules read programs relative to their own folder, and all entry points share one copy of the library. */
 const keepPaths = (entry) => ({
@@ -68,7 +68,7 @@ const entries = [...Object.values(own.bin ?? {}), ...Object.values(own.exports).
 const results = await Promise.all([...new Set(entries)].map(bundle));
 readdirSync('build', { recursive: true }).filter((file) => file.endsWith('.js')).forEach((file) => rmSync(join('build', file)));
 for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
-  writeFileSync(path, inAscii(text), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
 
 const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));

@@ -53,6 +53,15 @@ describe('the library', () => {
     expect(betweenFolders.filter(({ target, to }) => target !== join(to, 'index.ts'))).toEqual([]);
   });
 
+  test('has no cycle of files, not even for types', () => {
+    const reachedFrom = (file: string): Set<string> => {
+      const reached = new Set(imports.get(file));
+      reached.forEach((one) => imports.get(one)!.forEach((next) => reached.add(next)));
+      return reached;
+    };
+    expect(SOURCES.filter((file) => reachedFrom(file).has(file))).toEqual([]);
+  });
+
   test('has no upward or forbidden import', () => {
     expect(betweenFolders.filter(({ from, to }) => LAYERS.indexOf(to) > LAYERS.indexOf(from)
       || FORBIDDEN.some(([importer, imported]) => importer.test(from) && imported.test(to)))).toEqual([]);

@@ -6,7 +6,7 @@ import { Blog } from '../apps/blog/blog';
 import { Events } from '../apps/events/events';
 import { Pipeline } from '../apps/pipeline/pipeline';
 import { Shop } from '../apps/shop/shop';
-import { Ordering, PatternApp, PatternDefaults, PersistentFolder, Volume } from '../lib';
+import { Ordering, Patch, PatternApp, PatternDefaults, PersistentFolder, Volume } from '../lib';
 import { everything } from './everything';
 import { aChart, aDatabase, aMigration, aScheduledJob, aWebApp, objectOf, objectsOf } from './given';
 import { inFolder, synthesised } from './output';
@@ -33,6 +33,10 @@ const APPS: [string, (app: App) => unknown][] = [
     PatternDefaults.of(app).set({ separatePrograms: true });
     aDatabase(aChart('data', app)).node.addDependency(aDatabase(aChart('shop', app), {}, 'audit'));
   }],
+  ['a warning that arises while an object is rendered', (app) => {
+    jest.spyOn(console, 'warn').mockImplementation();
+    Patch.of(aWebApp(aChart('shop', app))).merge({ metadata: { name: 'api' } });
+  }],
   ['dependencies', (app) => {
     const [shop, data] = ['shop', 'data'].map((id) => aChart(id, app));
     const orders = aDatabase(data);
@@ -42,10 +46,10 @@ const APPS: [string, (app: App) => unknown][] = [
   }],
 ];
 
-/** Records the calls that change a construct. cdk8s itself adds dependencies, and warnings are recorded as metadata. */
+/** Records the calls that change a construct. cdk8s itself adds dependencies. */
 function recordChanges(): () => string[] {
   const METHODS: [any, string[]][] = [
-    [Node.prototype, ['addChild', 'tryRemoveChild', 'addValidation', 'setContext']],
+    [Node.prototype, ['addChild', 'tryRemoveChild', 'addValidation', 'addMetadata', 'setContext']],
     [ApiObject.prototype, ['addJsonPatch', 'addDependency']],
     [ApiObjectMetadataDefinition.prototype, ['add', 'addLabel', 'addAnnotation', 'addFinalizers', 'addOwnerReference']],
   ];

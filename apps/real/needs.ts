@@ -1,7 +1,7 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { ApiObject, App } from 'cdk8s';
-import { CHANGES, EMITTED } from '../../lib/core/manifest';
+import { CHANGES, isEmitted } from '../../lib/core/manifest';
 import { hasField, isAt, placeOf } from './field';
 import { USUAL, VARIANTS } from './variants';
 
@@ -46,7 +46,7 @@ export function wayTo(text: string, forms: Map<string, ApiObject[]>): Way {
   if (found === undefined) {
     return 'missing';
   }
-  if (!(EMITTED in found)) {
+  if (!isEmitted(found)) {
     return 'by hand';
   }
   return hasField(unpatched(found), place) ? 'typed' : 'patched';
@@ -59,7 +59,7 @@ function objectsOf(app: App): ApiObject[] {
 
 /** The object without patches. */
 function unpatched(object: any): any {
-  const changes: unknown[] = object[CHANGES].all;
+  const changes: unknown[] = (CHANGES.get(object) as any).all;
   const kept = changes.splice(0);
   try {
     return object.toJson();

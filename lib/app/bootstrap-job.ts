@@ -8,12 +8,13 @@ import { Names } from '../core/manifest';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { resolveResources, resolveSecurity } from '../pod';
 import { CREDENTIALS_JOB, IWorkload, JobWorkload, NO_PRUNING, PYTHON, commonPrograms, failOnExit, setOrdered } from '../workload';
-import { ResolvedJob, RunOnceProps, createJob, resolveJob } from './run-once';
+import { ResolvedJob, createJob, resolveJob } from './run-once';
+import type { RunOnceProps } from './run-once-props';
 
 /** Props of a `BootstrapJob`. */
 export interface BootstrapJobProps extends RunOnceProps {
   /**
-   * The image of the Job that starts the program and records its success, with Python 3.9 or newer as `python3`.
+   * The image of the Job that starts the app and records its success, with Python 3.9 or newer as `python3`.
    *
    * @default - the official Python image
    */
@@ -24,11 +25,11 @@ export interface BootstrapJobProps extends RunOnceProps {
 const RESERVED_FOR_LAUNCHER = 18;
 /** A suspended CronJob holds a Job template that, unlike a Job, can be updated. The schedule is never due. */
 const NEVER = { schedule: '0 0 31 2 *', suspend: true, startingDeadlineSeconds: 60 };
-/** The time that the launcher gets in addition to the deadline of the program. */
+/** The time that the launcher gets in addition to the deadline of the app. */
 const LAUNCH_SECONDS = 600;
 /** The launcher repeats only checks, so evictions and outages of the API server needn't fail it. */
 const LAUNCH_RETRIES = 6;
-/** The exit code of launch_once.py if the program has failed. */
+/** The exit code of launch_once.py if the app has failed. */
 const PROGRAM_FAILED = 3;
 const TOOLS_PATH = '/etc/launch';
 
@@ -43,9 +44,9 @@ export class BootstrapJob extends Construct implements IWorkload {
   public readonly template: ApiObject;
   /** The Job that runs the template unless its success is recorded, and waits for the result. There is one for each version. */
   public readonly launcher: ApiObject;
-  /** The ServiceAccount of the program's pods. Undefined with `Account.existing()`. */
+  /** The ServiceAccount of the app's pods. Undefined with `Account.existing()`. */
   public readonly serviceAccount?: ApiObject;
-  /** The NetworkPolicy of the program's pods. By default, it allows no incoming connections. */
+  /** The NetworkPolicy of the app's pods. By default, it allows no incoming connections. */
   public readonly networkPolicy: NetworkPolicy;
 
   private readonly workload: JobWorkload;

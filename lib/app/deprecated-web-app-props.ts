@@ -4,7 +4,7 @@ import type { ImagePullPolicy, Probe } from '../pod';
 /** Props of a `StatelessWebApp` that have moved into groups. */
 export interface DeprecatedWebAppProps {
   /**
-   * The user and group that the program runs as.
+   * The user and group that the app runs as.
    *
    * @default - see `security`
    * @deprecated use `security.user`
@@ -28,7 +28,7 @@ export interface DeprecatedWebAppProps {
   readonly partOf?: string;
 
   /**
-   * How long a terminating pod continues to serve before the program gets SIGTERM.
+   * How long a terminating pod continues to serve before the app gets SIGTERM.
    *
    * @default - see `lifecycle`
    * @deprecated use `lifecycle.preStopSleep`
@@ -36,7 +36,7 @@ export interface DeprecatedWebAppProps {
   readonly preStopSleep?: Duration;
 
   /**
-   * How long the program may take after SIGTERM to finish the requests in progress.
+   * How long the app may take after SIGTERM to finish the requests in progress.
    *
    * @default - see `lifecycle`
    * @deprecated use `lifecycle.shutdownTimeout`

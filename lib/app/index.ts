@@ -4,6 +4,7 @@ export * from './one-off-job';
 export * from './plain-config-map';
 export * from './program-props';
 export * from './run-once';
+export * from './run-once-props';
 export * from './scheduled-job';
 export * from './stateful-app';
 export * from './stateful-app-props';

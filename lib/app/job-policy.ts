@@ -3,7 +3,7 @@ import type { Check } from '../core';
 import { unlessEmpty } from '../pod';
 import { RunProps, failOnExit } from '../workload';
 import type { Program } from './program';
-import type { RunOnceProps } from './run-once';
+import type { RunOnceProps } from './run-once-props';
 
 /** The limit of the API server for an indexed Job. */
 const MAX_PODS = 100_000;

@@ -3,7 +3,8 @@ import { Construct } from 'constructs';
 import { Check, checkScope } from '../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import type { IWorkload, JobWorkload } from '../workload';
-import { RunOnceProps, createJob, resolveJob } from './run-once';
+import { createJob, resolveJob } from './run-once';
+import type { RunOnceProps } from './run-once-props';
 
 /**
  * A Job that runs once. Jobs are immutable, so its name ends with a digest of its spec and configuration: a change of the image, a variable or a file

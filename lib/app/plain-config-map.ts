@@ -7,7 +7,7 @@ import type { Right } from '../workload';
 
 /** Props of a `PlainConfigMap`. */
 export interface PlainConfigMapProps {
-  /** The keys and their values. Not for secrets. It can be empty, for a program that writes to it. */
+  /** The keys and their values. Not for secrets. It can be empty, for an app that writes to it. */
   readonly data: { [key: string]: string };
 
   /**
@@ -18,7 +18,7 @@ export interface PlainConfigMapProps {
   readonly name?: string;
 
   /**
-   * Additional labels, by which programs find it: `{ grafana_dashboard: '1' }`.
+   * Additional labels, by which apps find it: `{ grafana_dashboard: '1' }`.
    *
    * @default - none
    */
@@ -47,7 +47,7 @@ export interface PlainConfigMapProps {
 }
 
 /**
- * A ConfigMap with a fixed name and your own keys, for programs that read it through the Kubernetes API or reload it from `Volume.configMap()`. A
+ * A ConfigMap with a fixed name and your own keys, for apps that read it through the Kubernetes API or reload it from `Volume.configMap()`. A
  * change restarts no pod.
  *
  *     const flags = new PlainConfigMap(chart, 'flags', { data: { checkout: 'on' } });

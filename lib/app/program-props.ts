@@ -161,28 +161,28 @@ export interface ProgramProps {
   readonly envFrom?: EnvFrom[];
 
   /**
-   * The working directory of the program.
+   * The working directory of the main container.
    *
    * @default - the image's `WORKDIR`
    */
   readonly workingDir?: string;
 
   /**
-   * Whether the standard input stays open, for programs with a console.
+   * Whether the standard input stays open, for containers with a console.
    *
    * @default false
    */
   readonly stdin?: boolean;
 
   /**
-   * Whether the program gets a terminal.
+   * Whether the main container gets a terminal.
    *
    * @default false
    */
   readonly tty?: boolean;
 
   /**
-   * Whether the containers of a pod see each other's processes, so that a sidecar can send signals to the program.
+   * Whether the containers of a pod see each other's processes, so that a sidecar can send signals to the main container.
    *
    * @default false
    */

@@ -2,7 +2,7 @@ import { ApiObject, Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { AppConfig, Configuration, PlainText, renderEnvFrom } from '../pod/config';
-import { Attempt, CONTENT, Check, Labels, attempt, digest, flatMap } from '../core';
+import { Attempt, CONTENT, Check, Labels, attempt, digest } from '../core';
 import { setPropHints } from '../core/manifest';
 import {
   ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle, ResolvedPort,
@@ -14,7 +14,7 @@ import { checkProcessProps, checkReferences, warnOfScratchRequest } from './prog
 import type { ProgramProps } from './program-props';
 import { propHints } from './prop-hints';
 
-/** The settings that depend on the construct that runs the program. */
+/** The settings that depend on the construct that runs the app. */
 export interface ProgramRole {
   /** The `component` label, which is part of the selector: `web`, `worker`, … */
   readonly component: string;
@@ -32,7 +32,7 @@ export interface ProgramRole {
   readonly container?: ContainerKind;
 }
 
-/** The workload that runs a program. */
+/** The workload that runs an app. */
 interface Workload extends Construct {
   readonly pod: PodTemplate;
   exempt(): void;
@@ -98,7 +98,7 @@ export class Program {
 
   /** The ports of the sidecars. */
   public get helperPorts(): ResolvedPort[] {
-    return flatMap(this.helpers.get(), ({ options }) => options.ports);
+    return this.helpers.get().flatMap(({ options }) => options.ports ?? []);
   }
 
   /** Returns the ports that the probes of the main container can use. */
@@ -244,7 +244,8 @@ export class Program {
       scope, name, labels,
       image: attempt(() => this.check.image('image', props.image)).isValid ? props.image : PLACEHOLDER.image,
       env: this.configuration.ifValid?.env ?? [],
-      files: flatMap([this.configuration.ifValid, ...this.sharedConfigurations.ifValid ?? []], (configuration) => configuration?.files),
+      files: [this.configuration.ifValid, ...this.sharedConfigurations.ifValid ?? []]
+        .flatMap((configuration) => configuration?.files ?? []),
       mounts: this.volumes.mounts.bind(this.volumes),
       envFrom: this.envFrom.ifValid,
       ofImage: { workingDir: props.workingDir, capabilities: this.security.isValid ? props.security?.capabilities : undefined },

@@ -73,7 +73,7 @@ const OBJECT_FIELDS: [string, string][] = [
   ['\\w+/metadata/labels', 'metadata.labels'],
 ];
 
-/** Returns the fields of a program's objects that have a prop. `name` is the name of the main container. */
+/** Returns the fields of an app's objects that have a prop. `name` is the name of the main container. */
 export function propHints(name: string): PropHint[] {
   const container = `/spec/containers/(0|${name})`;
   return [

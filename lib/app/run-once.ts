@@ -5,68 +5,7 @@ import type { ResolvedHealth } from '../pod';
 import { JobWorkload, ProgramPodProps, RepeatProps, RunProps } from '../workload';
 import { resolveJobPolicy } from './job-policy';
 import { Program } from './program';
-import type { ProgramProps } from './program-props';
-
-/** Props of a program that runs to completion in a Job. */
-export interface RunOnceProps extends ProgramProps {
-  /**
-   * The timeout of the Job, including all retries (`activeDeadlineSeconds`). After it, the Job is stopped and has failed.
-   *
-   * @default Duration.hours(1)
-   */
-  readonly deadline?: Duration;
-
-  /**
-   * How often a failed pod is retried, with exponential back-off (`backoffLimit`).
-   *
-   * @default - 3; 6 for a `Migration`
-   */
-  readonly retries?: number;
-
-  /**
-   * How long a finished Job and its pods are kept (`ttlSecondsAfterFinished`). Once a `OneOffJob` or a `Migration` is deleted, the next apply runs it
-   * again.
-   *
-   * @default - indefinitely; a `ScheduledJob` keeps the last three successful and the last three failed Jobs
-   */
-  readonly keepFor?: Duration;
-
-  /**
-   * The number of pods that must succeed.
-   *
-   * @default - one pod. With `parallelism`, a work queue: the Job is complete when one pod has succeeded and all have ended
-   */
-  readonly completions?: number;
-
-  /**
-   * The number of pods that run at the same time.
-   *
-   * @default - one pod
-   */
-  readonly parallelism?: number;
-
-  /**
-   * Whether each of the `completions` has a number from 0, in the variable `JOB_COMPLETION_INDEX` (`completionMode: Indexed`). `retries` then counts
-   * for each index (`backoffLimitPerIndex`).
-   *
-   * @default false
-   */
-  readonly indexed?: boolean;
-
-  /**
-   * Exit codes of the program that fail the Job without retries (`podFailurePolicy`).
-   *
-   * @default - none
-   */
-  readonly failOnExitCodes?: number[];
-
-  /**
-   * Whether pods that are evicted or preempted are replaced without counting as `retries` (`podFailurePolicy`).
-   *
-   * @default false
-   */
-  readonly ignoreDisruptions?: boolean;
-}
+import type { RunOnceProps } from './run-once-props';
 
 /** `RunOnceProps` with all defaults applied. */
 export interface ResolvedJob {
@@ -76,7 +15,7 @@ export interface ResolvedJob {
 
 /** The settings that depend on the construct. */
 interface JobOptions {
-  /** The settings of the CronJob. Without them, the program runs once. */
+  /** The settings of the CronJob. Without them, the app runs once. */
   readonly repeat?: RepeatProps;
   /** Modifies the pods before the Job is created. */
   readonly adapt?: (pods: ProgramPodProps) => ProgramPodProps;

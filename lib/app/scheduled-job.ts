@@ -4,7 +4,8 @@ import { Construct } from 'constructs';
 import { Check, checkScope } from '../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { IWorkload, JobWorkload, RepeatProps, checkSchedule, checkTimeZone, warnOfClockChanges } from '../workload';
-import { RunOnceProps, createJob, resolveJob } from './run-once';
+import { createJob, resolveJob } from './run-once';
+import type { RunOnceProps } from './run-once-props';
 
 /** What happens when a run is due while the previous run is still active. */
 export enum ConcurrencyPolicy {
@@ -104,7 +105,7 @@ const MIN_STARTING_DEADLINE_SECONDS = 10;
 const HISTORY_LIMIT = 3;
 
 /**
- * A CronJob: a program that runs on a schedule.
+ * A CronJob: an app that runs on a schedule.
  *
  *     new ScheduledJob(chart, 'report', { image: 'ghcr.io/acme/report:1.4.2', schedule: '30 4 * * *', timeZone: 'Europe/Berlin' });
  *

@@ -17,7 +17,7 @@ import type { ProgramProps } from './program-props';
 
 /** Props of a `StatelessWebApp`. */
 export interface StatelessWebAppProps extends ProgramProps, DeprecatedWebAppProps {
-  /** The port that the program listens on (`containerPort`). The Service forwards to it, by default from port 80. */
+  /** The port that the app listens on (`containerPort`). The Service forwards to it, by default from port 80. */
   readonly port: number;
 
   /**
@@ -186,12 +186,13 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     this.resolvedService = service;
 
     const own = service.ports.filter(({ name }) => !program.helperPorts.some((other) => other.name === name));
-    this.workload = new StatelessWorkload(this, 'Workload', Object.assign(program.workload(own, health), {
+    this.workload = new StatelessWorkload(this, 'Workload', {
+      ...program.workload(own, health),
       exemptions: [...health.exemptions, ...scaleExemptions(scale)],
       rollout,
       replicas: scale.replicas,
       disruptions: scale.disruptions,
-    }));
+    });
     program.addTo(this.workload);
     this.deployment = this.workload.deployment;
     this.node.defaultChild = this.deployment;

@@ -58,9 +58,9 @@ export interface WorkerProps extends ProgramProps {
   readonly ports?: Port[];
 
   /**
-   * Health checks, such as a `livenessProbe` that detects a stuck program.
+   * Health checks, such as a `livenessProbe` that detects a stuck app.
    *
-   * @default - no probes: the container is restarted when the program exits
+   * @default - no probes: the container is restarted when the app exits
    */
   readonly health?: Health;
 

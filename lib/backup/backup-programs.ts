@@ -1,6 +1,6 @@
-import { Files, mergedPrograms, scriptsIn } from '../pod/config';
+import { Files, scriptsIn } from '../pod/config';
 
 /** Returns the Python modules in these subfolders of `programs`, by file name. */
 export function backupPrograms(...folders: ('controller' | 'job' | 'metrics' | 'shared' | 'snapshots' | 'store')[]): Files {
-  return mergedPrograms(...folders.map((folder) => scriptsIn(`${__dirname}/programs/${folder}`)));
+  return scriptsIn(...folders.map((folder) => `${__dirname}/programs/${folder}`));
 }

@@ -4,7 +4,6 @@ import type { Construct } from 'constructs';
 import { isIPv4 } from 'net';
 import { Copying, copyWith, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
-import { memoize } from './memoize';
 import { quote } from './quote';
 import { Factories, StructName, StructOptions, checkStruct } from './struct-check';
 import { ValidationError } from './validation-error';
@@ -60,9 +59,9 @@ export class Check {
   public each<T, R>(items: readonly T[], step: (item: T) => R): R[] {
     const results: R[] = [];
     const problems: string[] = [];
-    for (let i = 0; i < items.length; i++) {
+    for (const item of items) {
       try {
-        results.push(step(items[i]));
+        results.push(step(item));
       } catch (error) {
         if (error instanceof ValidationError) {
           problems.push(...error.problems);
@@ -98,8 +97,8 @@ export class Check {
   }
 
   /** Checks that a required prop is set. */
-  public given(prop: string, value: unknown, wayOut: string): void {
-    this.that(value !== undefined && value !== null, () => `${prop} is missing: ${wayOut}`);
+  public given(prop: string, value: unknown, hint: string): void {
+    this.that(value !== undefined && value !== null, () => `${prop} is missing: ${hint}`);
   }
 
   /**
@@ -150,9 +149,9 @@ export class Check {
     if (!Array.isArray(value)) {
       throw this.error(`${prop} must be a list, got ${quote(value)}: put it in brackets`);
     }
-    // with an index, as a list may have holes
-    for (let i = 0; i < value.length; i++) {
-      element(`${prop}[${i}]`, value[i]);
+    // not `forEach`, which skips holes
+    for (const [i, item] of value.entries()) {
+      element(`${prop}[${i}]`, item);
     }
   }
 
@@ -164,10 +163,10 @@ export class Check {
   }
 
   /** A program and its arguments. */
-  public command(prop: string, value: unknown, wayOut: string): void {
+  public command(prop: string, value: unknown, hint: string): void {
     this.list(prop, value, (item, text) => this.string(item, text));
     const command = value as string[];
-    this.that(command.length > 0 && command[0].trim() !== '', () => `${prop} is empty: ${wayOut}`);
+    this.that(command.length > 0 && command[0].trim() !== '', () => `${prop} is empty: ${hint}`);
   }
 
   /** `reserve` is the length of the longest suffix that is appended to this name. */
@@ -354,10 +353,10 @@ function isObjectName(value: unknown): boolean {
   return typeof value === 'string' && value.length <= 253 && DNS_SUBDOMAIN.test(value);
 }
 
-const isQualifiedName = memoize((value) => {
+function isQualifiedName(value: string): boolean {
   const [name, prefix, ...rest] = value.split('/').reverse();
   return rest.length === 0 && name !== '' && isLabelValue(name) && (prefix === undefined || isObjectName(prefix));
-});
+}
 
 /** Whether a value has the length and the characters that labels allow. @see https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/ */
 export function isLabelValue(value: unknown): boolean {

@@ -1,17 +1,3 @@
-const NONE: readonly never[] = [];
-
-/** Like `items.flatMap()`, which is slow in Node.js 20. For code that runs for every object. */
-export function flatMap<T, R>(items: readonly T[], produce: (item: T, index: number) => readonly R[] | undefined): R[] {
-  const all: R[] = [];
-  for (let i = 0; i < items.length; i++) {
-    const produced = produce(items[i], i) ?? NONE;
-    for (let k = 0; k < produced.length; k++) {
-      all.push(produced[k]);
-    }
-  }
-  return all;
-}
-
 /** Returns the entries of a map that match. */
 export function pickBy<T>(map: { readonly [key: string]: T }, isWanted: (key: string, value: T) => boolean): { [key: string]: T } {
   const picked: { [key: string]: T } = {};

@@ -33,9 +33,8 @@ export function copyWith<T>(state: Copying, value: T): T {
   const copy: any = isList ? [] : {};
   parents.push(value, copy);
   if (isList) {
-    // with an index, as a list may have holes
-    for (let i = 0; i < value.length; i++) {
-      copy.push(copyWith(state, value[i]));
+    for (const item of value) {
+      copy.push(copyWith(state, item));
     }
   } else {
     for (const key of Object.keys(value)) {
@@ -56,7 +55,7 @@ export function isPlain(value: unknown): value is object {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Returns the path of the first `null`. For speed, no path is built for other values. */
+/** Returns the path of the first `null`. */
 export function findNull(value: unknown, seen: Set<unknown>): string | undefined {
   const isList = Array.isArray(value);
   if ((!isList && !isPlain(value)) || seen.has(value)) {

@@ -1,8 +1,9 @@
 import type { IConstruct } from 'constructs';
-import { flatMap, setOwn } from './collections';
+import { setOwn } from './collections';
+import { Slot } from './slot';
 
-const SCOPE_DEFAULTS = Symbol.for('cdk8s-patterns.defaults');
-const INSTANCE = Symbol.for('cdk8s-patterns.defaults.instance');
+const SCOPE_DEFAULTS = new Slot<ScopeDefaults>('defaults');
+const INSTANCE = new Slot<Defaults>('defaults.instance');
 
 /** The defaults that are set on one scope, by group and field. */
 interface ScopeDefaults {
@@ -30,22 +31,22 @@ export interface Origin {
 export class Defaults {
   /** Returns the defaults of a construct. They can't be changed after this call. */
   public static of(construct: IConstruct): Defaults {
-    return ((construct as any)[INSTANCE] ??= new Defaults(construct));
+    return INSTANCE.ensure(construct, () => new Defaults(construct));
   }
 
   /** Returns the fields of a group that are set on the scope itself. Unlike `of`, this doesn't prevent later defaults. */
   public static setOn(scope: IConstruct, group: string): { readonly [field: string]: unknown } | undefined {
-    return (scope as any)[SCOPE_DEFAULTS]?.groups[group];
+    return SCOPE_DEFAULTS.get(scope)?.groups[group];
   }
 
   /** Returns the first construct in a scope that has read its defaults. */
   public static firstReaderIn(scope: IConstruct): IConstruct | undefined {
-    return scope.node.findAll().find((construct) => INSTANCE in construct);
+    return scope.node.findAll().find((construct) => INSTANCE.has(construct));
   }
 
   /** Returns the sources of a construct's values, in the order in which they were resolved. */
   public static originsOf(construct: IConstruct): Origin[] {
-    const reader: Defaults | undefined = (construct as any)[INSTANCE];
+    const reader = INSTANCE.get(construct);
     const all = reader?.origins.flatMap((origins) => origins()) ?? [];
     // a value that follows from a fact replaces the earlier values of its prop
     return all.filter(({ prop }, i) => !all.some((later, k) => k > i && later.prop === prop && later.fact !== undefined));
@@ -53,7 +54,7 @@ export class Defaults {
 
   /** Sets a default for a scope. If the scope already has a value for the field, keeps it and returns false. */
   public static set(scope: IConstruct, group: string, field: string, value: unknown): boolean {
-    const { groups }: ScopeDefaults = ((scope as any)[SCOPE_DEFAULTS] ??= { scope, groups: {} });
+    const { groups } = SCOPE_DEFAULTS.ensure(scope, () => ({ scope, groups: {} }));
     // without a prototype, so that names such as 'constructor' don't count as set
     const fields = (groups[group] ??= Object.create(null));
     const isNew = !(field in fields);
@@ -66,22 +67,16 @@ export class Defaults {
   /** The sources of resolved values, computed on demand. */
   private readonly origins: (() => Origin[])[] = [];
   /** The scopes that have defaults, the nearest first. */
-  private readonly inherited: ScopeDefaults[] = [];
+  private readonly inherited: ScopeDefaults[];
 
   private constructor(construct: IConstruct) {
-    for (let scope: any = construct; scope !== undefined; scope = scope.node.scope) {
-      if (scope[SCOPE_DEFAULTS] !== undefined) {
-        this.inherited.push(scope[SCOPE_DEFAULTS]);
-      }
-    }
+    this.inherited = construct.node.scopes.flatMap((scope) => SCOPE_DEFAULTS.get(scope) ?? []).reverse();
   }
 
   /** Returns the inherited fields of the groups. Later groups take precedence. */
   public each<T extends object>(...groups: string[]): T {
-    if (this.inherited.length === 0) {
-      return {} as T;
-    }
-    return Object.assign({}, ...flatMap(groups, (group) => this.inherited.map((one) => one.groups[group]).reverse()));
+    const farthestFirst = [...this.inherited].reverse();
+    return Object.assign({}, ...groups.flatMap((group) => farthestFirst.map((one) => one.groups[group])));
   }
 
   /** Returns the nearest scope that sets a field. */
@@ -94,8 +89,8 @@ export class Defaults {
    * Later `groups` take precedence. The caller may still modify the result.
    */
   public resolve<T extends object>(prefix: string, given: Partial<T>, library: T, ...groups: string[]): T {
-    const inherited = this.inherited.length > 0 ? addDefined({}, this.each<T>(...groups)) : {};
-    const values: any = addDefined(Object.assign({}, library, inherited), given);
+    const inherited = addDefined({}, this.each<T>(...groups));
+    const values: any = addDefined({ ...library, ...inherited }, given);
     this.origins.push(() => Object.keys(values).filter((field) => values[field] !== undefined).map((field) => ({
       prop: `${prefix}${field}`,
       value: values[field],

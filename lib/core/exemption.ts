@@ -3,8 +3,6 @@ import { quote } from './quote';
 
 const KUBE_SCORE = 'kube-score/ignore';
 const CHECKOV = 'checkov.io/skip';
-/** The numbered annotations so far: a key that is built each time is slow. */
-const CHECKOV_KEYS: string[] = [];
 
 /**
  * A linter exemption: an intended finding of kube-score or checkov, with its reason. It is rendered as the annotations that these linters read.
@@ -35,7 +33,7 @@ export function exemptionAnnotations(exemptions: Exemption[]): { [key: string]: 
   }
   exemptions
     .filter((exemption) => exemption.checkov !== undefined)
-    .forEach((exemption, i) => (annotations[CHECKOV_KEYS[i] ??= `${CHECKOV}${i + 1}`] = `${exemption.checkov}=${exemption.reason}`));
+    .forEach((exemption, i) => (annotations[`${CHECKOV}${i + 1}`] = `${exemption.checkov}=${exemption.reason}`));
   return annotations;
 }
 

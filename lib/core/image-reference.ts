@@ -1,5 +1,3 @@
-import { memoize } from './memoize';
-
 /** One part of a path: lower-case letters and digits, with single separators between them. */
 const COMPONENT = '[a-z0-9]+(?:(?:\\.|_{1,2}|-+)[a-z0-9]+)*';
 const DOMAIN_LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?';
@@ -15,7 +13,7 @@ const MAX_NAME_LENGTH = 255;
 const DEFAULT_REGISTRY = 'docker.io';
 const DEFAULT_FOLDER = 'library/';
 
-const partsOf = memoize((image) => REFERENCE.exec(image)?.groups);
+const partsOf = (image: string) => REFERENCE.exec(image)?.groups;
 
 /** The parts of an image reference. */
 export interface ImageReference {

@@ -9,7 +9,6 @@ export function checkJson(check: Check, prop: string, value: unknown): void {
     () => `${prop}${invalid!.path} must be a JSON value, got ${quote(invalid!.value)}: use strings, numbers, lists and objects`);
 }
 
-/** For speed, no path is built for valid values. */
 function findInvalid(value: any, parents: unknown[]): { readonly path: string; readonly value: unknown } | undefined {
   if (value === undefined || value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) {
     return undefined;

@@ -101,8 +101,8 @@ export class Labels {
     const invalid = Object.keys(labels).find((key) => !isLabelValue(labels[key]) || labels[key] === '');
     if (invalid !== undefined) {
       const ofChart = ['partOf defaults to the chart\'s id, and', ': give partOf'];
-      const [what, wayOut = ''] = invalid !== PART_OF ? [`label ${invalid}`] : props.partOf === undefined ? ofChart : ['partOf'];
-      throw check.error(`${what} must have at most 63 letters, digits, '-', '_' and '.', got ${quote(labels[invalid])}${wayOut}`);
+      const [what, hint = ''] = invalid !== PART_OF ? [`label ${invalid}`] : props.partOf === undefined ? ofChart : ['partOf'];
+      throw check.error(`${what} must have at most 63 letters, digits, '-', '_' and '.', got ${quote(labels[invalid])}${hint}`);
     }
     check.labels('extra', extra);
     const reserved = Object.keys(extra).find(isRecommended);
@@ -116,7 +116,7 @@ export class Labels {
       const other = Object.keys(selector).find((key) => props.extra !== undefined && key in props.extra && props.extra[key] !== selector[key]);
       check.that(other === undefined, `label ${other} is '${props.extra?.[other!]}', and selects the pods as '${selector[other!]}': leave it out`);
     }
-    this.pod = Object.freeze(Object.assign(pickBy(labels, (key) => key !== PART_OF), selector));
+    this.pod = Object.freeze({ ...pickBy(labels, (key) => key !== PART_OF), ...selector });
     this.selector = selector ?? Labels._selector(props.instance, props.component);
   }
 }

@@ -1,7 +1,6 @@
 /** Longer strings are truncated in error messages. */
 const MAX_LENGTH = 300;
 const MAX_DEPTH = 3;
-const PLAIN = /^[ -~]*$/;
 // eslint-disable-next-line no-control-regex -- they are what is looked for
 const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]|\p{Cs}/gu;
 
@@ -9,8 +8,7 @@ const UNPRINTABLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]|
 export function quote(value: unknown, depth = 0): string {
   switch (typeof value) {
     case 'string':
-      // fast path for the common case: many messages are built and never shown
-      return PLAIN.test(value) && value.length <= MAX_LENGTH ? `'${value}'` : `'${shorten(value).replace(UNPRINTABLE, escape)}'`;
+      return `'${shorten(value).replace(UNPRINTABLE, escape)}'`;
     case 'bigint':
       return `${value}n`;
     case 'function':

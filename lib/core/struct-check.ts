@@ -1,9 +1,8 @@
-import type { Check } from './check';
 import { isPlain } from './copy';
-import { memoize } from './memoize';
 import { quote } from './quote';
 import { closest } from './spelling';
 import { STRUCTS, Struct } from './structs';
+import type { WarningId } from './warning-ids';
 
 /** A struct of the public API. */
 export type StructName = keyof typeof STRUCTS;
@@ -24,6 +23,14 @@ export interface StructOptions {
   readonly keepsDeprecated?: boolean;
 }
 
+/** The methods of `Check` that report the problems of a struct. */
+interface Reporter {
+  all<T extends unknown[]>(...steps: { [I in keyof T]: () => T[I] }): T;
+  each<T, R>(items: readonly T[], step: (item: T) => R): R[];
+  that(condition: boolean, message: string | (() => string)): void;
+  warn(id: WarningId, message: string): void;
+}
+
 /** From this length on, a name with two differences is more likely a typo than another word. */
 const LONG_NAME = 10;
 
@@ -31,7 +38,7 @@ const LONG_NAME = 10;
  * Warns of unknown props at any depth, and returns the struct without them, and with deprecated props moved to their
  * replacements. Values of a wrong type are left to the checks of their props.
  */
-export function checkStruct(check: Check, path: string, value: any, name: string, options: StructOptions = {}): any {
+export function checkStruct(check: Reporter, path: string, value: any, name: string, options: StructOptions = {}): any {
   if (Array.isArray(value)) {
     const indexes = Object.keys(value);
     return changed(value, indexes, indexes.map((i) =>
@@ -47,32 +54,22 @@ export function checkStruct(check: Check, path: string, value: any, name: string
   }
   const struct: Struct = STRUCTS[name as StructName];
   const given = Object.keys(value).filter((prop) => (value as any)[prop] !== undefined);
-  const roles = rolesOf(name);
-  // the common cases
-  if (given.every((prop) => roles.get(prop) === 'value')) {
-    return value;
-  }
-  if (given.every((prop) => roles.has(prop) && roles.get(prop) !== 'moved')) {
+  const isKnown = (prop: string) => struct.props.includes(prop);
+  if (given.every((prop) => isKnown(prop) && struct.moved?.[prop] === undefined)) {
     return checkNested(check, path, value, struct, options);
   }
   const { factories = {}, keepsDeprecated } = options;
-  const known = Object.freeze(Object.fromEntries(Object.entries(value).filter(([prop]) => roles.has(prop))));
+  const known = Object.freeze(Object.fromEntries(Object.entries(value).filter(([prop]) => isKnown(prop))));
   const current = () => keepsDeprecated ? known : replaceDeprecated(check, path, known, struct, factories);
   const [, checked] = check.all(
-    () => check.each(given.filter((prop) => !roles.has(prop)), (prop) =>
+    () => check.each(given.filter((prop) => !isKnown(prop)), (prop) =>
       reportUnknown(check, path, name as StructName, prop, given, options)),
     () => checkNested(check, path, current(), struct, options),
   );
   return checked;
 }
 
-/** For each prop of a struct, whether it is deprecated, another struct, or neither. */
-const rolesOf = memoize((name): Map<string, 'moved' | 'struct' | 'value'> => {
-  const { props, struct = {}, moved = {} }: Struct = STRUCTS[name as StructName];
-  return new Map(props.map((prop) => [prop, prop in moved ? 'moved' : prop in struct ? 'struct' : 'value']));
-});
-
-function checkNested(check: Check, path: string, value: any, { struct = {} }: Struct, options: StructOptions): any {
+function checkNested(check: Reporter, path: string, value: any, { struct = {} }: Struct, options: StructOptions): any {
   const inner = { keepsDeprecated: options.keepsDeprecated, isExact: options.isExact };
   const nested = Object.keys(struct).filter((prop) => value[prop] !== undefined);
   return changed(value, nested, check.each(nested, (prop) =>
@@ -90,7 +87,7 @@ function changed(value: any, keys: string[], items: unknown[]): any {
   return Object.freeze(Array.isArray(value) ? Object.assign([...value], others) : { ...value, ...others });
 }
 
-function replaceDeprecated(check: Check, path: string, given: any, { moved = {} }: Struct, factories: Factories): any {
+function replaceDeprecated(check: Reporter, path: string, given: any, { moved = {} }: Struct, factories: Factories): any {
   const deprecated = Object.entries(moved).filter(([prop]) => given[prop] !== undefined);
   if (deprecated.length === 0) {
     return given;
@@ -125,7 +122,7 @@ export function propsOf(name: StructName): string[] {
 
 /** Warns of an unknown prop. Of the props of a subclass, only a likely typo of a prop that isn't given is reported. */
 function reportUnknown(
-  check: Check, path: string, name: StructName, unknown: string, given: string[],
+  check: Reporter, path: string, name: StructName, unknown: string, given: string[],
   { isSubclass, isExact }: StructOptions,
 ): void {
   const { props, required = [] }: Struct = STRUCTS[name];
@@ -135,12 +132,12 @@ function reportUnknown(
   if (isSubclass && meant === undefined) {
     return;
   }
-  const wayOut = meant ? `did you mean ${quote(meant)}?` : `leave it out, or use one of ${propsOf(name).join(', ')}`;
+  const hint = meant ? `did you mean ${quote(meant)}?` : `leave it out, or use one of ${propsOf(name).join(', ')}`;
   const problem = `${path === '' ? '' : `${path}: `}unknown prop ${quote(unknown)}`;
   // the error for the missing prop would hide the warning
   const isMissing = meant !== undefined && required.includes(meant) && !given.includes(meant);
-  check.that(!isExact && !isMissing, `${problem}: ${wayOut}`);
-  check.warn('unknown-prop', `${problem} is ignored: ${wayOut}`);
+  check.that(!isExact && !isMissing, `${problem}: ${hint}`);
+  check.warn('unknown-prop', `${problem} is ignored: ${hint}`);
 }
 
 /** Returns the prop that the user may have meant: one with a similar name, or with this name in a group. */

@@ -2,22 +2,26 @@ import type { IConstruct } from 'constructs';
 import { Defaults } from './defaults';
 import { ValidationError } from './validation-error';
 import type { WarningId } from './warning-ids';
+import { Slot } from './slot';
 
 /** The type of the metadata entries that carry warnings. */
 export const WARNING = 'cdk8s-patterns:warning';
 /** The group and the field of `Defaults` that turns warnings into errors. */
 export const STRICT = 'strict';
 
-const WARNINGS = Symbol.for('cdk8s-patterns.warnings');
+const WARNINGS = new Slot<Warnings>('warnings');
 
 /** Reports a warning at synthesis, once for each construct, and stores it in the construct's metadata. */
 export function warn(scope: IConstruct, id: WarningId, message: string): void {
   Warnings.of(scope).add(id, message);
 }
 
-/** Like `warn`, for code that runs during the synthesis, when the construct's validations may have run already. */
+/**
+ * Like `warn`, for code that runs during the synthesis, which must not change the tree: it adds neither metadata nor a
+ * validation. In a strict scope, `WarningReview` reports the error.
+ */
 export function warnNow(scope: IConstruct, id: WarningId, message: string): void {
-  const errors = Warnings.of(scope).add(id, message)?.() ?? [];
+  const errors = Warnings.of(scope).addLate(id, message);
   if (errors.length > 0 && Warnings.of(scope.node.root).areComplete) {
     // the app has changed since its first synthesis, and no validation may follow
     throw new ValidationError(errors.map((error) => `[${scope.node.path}] ${error}`));
@@ -27,7 +31,12 @@ export function warnNow(scope: IConstruct, id: WarningId, message: string): void
 /** The warnings of one construct, and the acknowledgements for its scope. */
 export class Warnings {
   public static of(construct: IConstruct): Warnings {
-    return ((construct as any)[WARNINGS] ??= new Warnings(construct));
+    return WARNINGS.ensure(construct, () => new Warnings(construct));
+  }
+
+  /** Returns the errors that the warnings of `warnNow` are in a strict scope. */
+  public static lateErrorsOf(construct: IConstruct): string[] {
+    return WARNINGS.get(construct)?.late.flatMap((report) => report()) ?? [];
   }
 
   /** For the root: whether all warnings of the app were raised in advance, so that validations have reported them. */
@@ -35,20 +44,31 @@ export class Warnings {
 
   private readonly raised = new Map<string, WarningId>();
   private readonly acknowledged = new Set<WarningId>();
+  private readonly late: (() => string[])[] = [];
 
   private constructor(private readonly construct: IConstruct) {}
 
-  /** Adds a warning, and returns its validation. Returns `undefined` if the construct already has this warning. */
-  public add(id: WarningId, message: string): (() => string[]) | undefined {
-    if (this.raised.has(message)) {
-      return undefined;
+  /** The messages of the construct's warnings. */
+  public get messages(): string[] {
+    return [...this.raised.keys()];
+  }
+
+  /** Adds a warning that a validation reports, unless the construct already has it. */
+  public add(id: WarningId, message: string): void {
+    if (!this.raised.has(message)) {
+      this.construct.node.addMetadata(WARNING, message);
+      this.construct.node.addValidation({ validate: this.raise(id, message) });
     }
-    this.raised.set(message, id);
-    const report = this.reporter(`${message} (to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`);
-    const validate = () => this.isAcknowledged(id) ? [] : report();
-    this.construct.node.addMetadata(WARNING, message);
-    this.construct.node.addValidation({ validate });
-    return validate;
+  }
+
+  /** Like `add`, but reports the warning at once. Returns its error in a strict scope. */
+  public addLate(id: WarningId, message: string): string[] {
+    if (this.raised.has(message)) {
+      return [];
+    }
+    const report = this.raise(id, message);
+    this.late.push(report);
+    return report();
   }
 
   /** Accepts the warnings with this id in the scope. Returns false if the scope accepts them already. */
@@ -60,7 +80,7 @@ export class Warnings {
 
   /** Whether the construct, or one in it, has a warning with this id. */
   public includes(id: WarningId): boolean {
-    return this.construct.node.findAll().some((inner) => [...existing(inner)?.raised.values() ?? []].includes(id));
+    return this.construct.node.findAll().some((inner) => [...WARNINGS.get(inner)?.raised.values() ?? []].includes(id));
   }
 
   /** Returns a validation that fails with the message in a strict scope, and otherwise prints it once. */
@@ -78,16 +98,18 @@ export class Warnings {
     };
   }
 
+  private raise(id: WarningId, message: string): () => string[] {
+    this.raised.set(message, id);
+    const report = this.reporter(`${message} (to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`);
+    return () => this.isAcknowledged(id) ? [] : report();
+  }
+
   private get isStrict(): boolean {
     const values = this.construct.node.scopes.flatMap((scope) => Defaults.setOn(scope, STRICT)?.[STRICT] ?? []);
     return values.pop() === true;
   }
 
   private isAcknowledged(id: WarningId): boolean {
-    return this.construct.node.scopes.some((scope) => existing(scope)?.acknowledged.has(id));
+    return this.construct.node.scopes.some((scope) => WARNINGS.get(scope)?.acknowledged.has(id));
   }
-}
-
-function existing(construct: IConstruct): Warnings | undefined {
-  return (construct as any)[WARNINGS];
 }

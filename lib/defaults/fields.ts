@@ -4,7 +4,7 @@ import { checkApiServer } from '../pod/network';
 import { PROGRAM_SECURITY, Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
 import { StorageClass } from '../pod/storage';
 import { ClusterProfile } from './cluster-profile';
-import type { PatternDefaultsProps } from './pattern-defaults';
+import type { PatternDefaultsProps } from './pattern-defaults-props';
 import { Groups, Stage, groupsOfStage } from './stage';
 
 /** Checks a prop, and returns the groups of defaults that it sets. */

@@ -1,9 +1,9 @@
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { Check, WARNING_IDS, WarningId, Warnings, attempt, closest, quote } from '../core';
-import { EMITTED } from '../core/manifest';
+import { Check, Slot, WARNING_IDS, WarningId, Warnings, attempt, closest, quote } from '../core';
+import { Names, isEmitted, throwErrors } from '../core/manifest';
 
-const REVIEW = Symbol.for('cdk8s-patterns.warning-review');
+const REVIEW = new Slot<WarningReview>('warning-review');
 
 /**
  * Raises all warnings of an app before its constructs are validated. Some arise only in validations or while objects
@@ -12,7 +12,7 @@ const REVIEW = Symbol.for('cdk8s-patterns.warning-review');
 export class WarningReview {
   /** Schedules a review of the app for its next synthesis. */
   public static request(scope: IConstruct): WarningReview {
-    const review: WarningReview = ((scope.node.root as any)[REVIEW] ??= new WarningReview(scope.node.root));
+    const review = REVIEW.ensure(scope.node.root, () => new WarningReview(scope.node.root));
     review.warnings.areComplete = false;
     return review;
   }
@@ -26,7 +26,9 @@ export class WarningReview {
     // the root is validated first
     root.node.addValidation({
       validate: () => {
-        this.run();
+        const constructs = root.node.findAll();
+        this.run(constructs);
+        this.throwLateErrors(constructs);
         return [];
       },
     });
@@ -45,8 +47,7 @@ export class WarningReview {
     scope.node.addValidation({ validate: () => !this.warnings.areComplete || warnings.includes(id) ? [] : report() });
   }
 
-  private run(): void {
-    const constructs = this.root.node.findAll();
+  private run(constructs: IConstruct[]): void {
     // cdk8s validates the app again for each chart
     if (this.warnings.areComplete && constructs.length === this.size) {
       return;
@@ -54,9 +55,18 @@ export class WarningReview {
     this.size = constructs.length;
     this.warnings.areComplete = false;
     constructs.slice(1).forEach(({ node }) => node.validate());
-    const objects = constructs.filter((construct) => EMITTED in construct) as unknown as ApiObject[];
+    const objects = constructs.filter(isEmitted) as ApiObject[];
     // an object that can't be rendered fails the synthesis later, after the errors of the validations
     this.warnings.areComplete = objects.map((object) => attempt(() => object.toJson())).every(({ isValid }) => isValid);
+  }
+
+  /** No validation of their constructs reports these errors, so they are thrown here, together with all others. */
+  private throwLateErrors(constructs: IConstruct[]): void {
+    if (constructs.some((one) => Warnings.lateErrorsOf(one).length > 0)) {
+      const ofNames = Names.of(this.root).errorsIn(constructs);
+      throwErrors(constructs.slice(1),
+        (one) => [...one.node.validate(), ...Warnings.lateErrorsOf(one), ...ofNames.get(one) ?? []]);
+    }
   }
 }
 

@@ -1,6 +1,5 @@
 import { backupPrograms } from '../backup';
-import { Files, mergedPrograms, scriptsIn } from '../pod/config';
-import { memoize, once } from '../core';
+import { Files, scriptsIn } from '../pod/config';
 import { commonPrograms, secretPrograms } from '../workload';
 
 type Process = 'member' | 'controller';
@@ -12,12 +11,12 @@ export class EnginePrograms {
    * page "Engine programs" of the docs describes the hooks that they call.
    */
   public static ofMembers(): { [file: string]: string } {
-    return { ...programsOfAllMembers() };
+    return programsOfAllMembers();
   }
 
   /** Returns the modules for members or controllers that use a backup store, by file name: an S3 client with encryption, and the status report. */
   public static ofBackups(): { [file: string]: string } {
-    return { ...backupPrograms('shared', 'store') };
+    return backupPrograms('shared', 'store');
   }
 
   /**
@@ -26,16 +25,16 @@ export class EnginePrograms {
    * @internal
    */
   public static _ofControllers(): Files {
-    return programsOfAllControllers();
+    return { ...secretPrograms(), ...programsOf('controller', __dirname) };
   }
 
   private constructor() {}
 }
 
 /** Returns the programs that the members of any engine can use. */
-export const programsOfAllMembers = once((): Files => ({ ...memberPrograms(__dirname), ...deprecatedPrograms('member') }));
-
-const programsOfAllControllers = once((): Files => ({ ...secretPrograms(), ...programsOf('controller', __dirname) }));
+export function programsOfAllMembers(): Files {
+  return { ...memberPrograms(__dirname), ...deprecatedPrograms('member') };
+}
 
 /** Returns the programs of a process from `<folder>/programs`, by file name: those in its own folder, and those in `shared`. */
 export function programsOf(process: Process, folder: string): Files {
@@ -43,8 +42,9 @@ export function programsOf(process: Process, folder: string): Files {
 }
 
 /** Returns all programs of the members of a built-in engine. `folder`: the folder of the engine. */
-export const memberPrograms = memoize((folder): Files =>
-  Object.freeze({ ...commonPrograms(), ...programsOf('member', __dirname), ...programsOf('member', folder) }));
+export function memberPrograms(folder: string): Files {
+  return { ...commonPrograms(), ...programsOf('member', __dirname), ...programsOf('member', folder) };
+}
 
 /** Returns the modules with the names of earlier releases, which custom engines may import. */
 export function deprecatedPrograms(process: Process): Files {
@@ -53,5 +53,5 @@ export function deprecatedPrograms(process: Process): Files {
 
 /** Returns the programs in these subfolders of `<folder>/programs`, by file name. */
 export function programsIn(folder: string, ...subfolders: string[]): Files {
-  return mergedPrograms(...subfolders.map((name) => scriptsIn(`${folder}/programs/${name}`)));
+  return scriptsIn(...subfolders.map((name) => `${folder}/programs/${name}`));
 }

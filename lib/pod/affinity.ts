@@ -1,7 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Check, isLabelValue, quote } from '../core';
 import { unlessEmpty } from './container';
-import type { Scheduling } from './scheduling';
 import { HOST } from './spread';
 
 /** How a label of a node is compared. */
@@ -78,7 +77,14 @@ const MAX_WEIGHT = 100;
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 const PREFERRED = 'preferredDuringSchedulingIgnoredDuringExecution';
 
-export function checkAffinities(check: Check, prop: string, { nodeAffinity = [], podAffinity = [], podAntiAffinity = [] }: Scheduling): void {
+/** The affinities in `Scheduling`. */
+interface Affinities {
+  readonly nodeAffinity?: NodeAffinity[];
+  readonly podAffinity?: PodAffinity[];
+  readonly podAntiAffinity?: PodAffinity[];
+}
+
+export function checkAffinities(check: Check, prop: string, { nodeAffinity = [], podAffinity = [], podAntiAffinity = [] }: Affinities): void {
   check.all(
     () => check.list(`${prop}.nodeAffinity`, nodeAffinity, (item, term) => checkNodeTerm(check, item, check.props(item, term))),
     () => check.each(Object.entries({ podAffinity, podAntiAffinity }), ([field, terms]) =>
@@ -111,7 +117,7 @@ function checkPodTerm(check: Check, prop: string, { labels, namespaces = [], top
 }
 
 /** Adds the user's affinities to those for zones and for the spread over nodes. */
-export function withAffinities(own: k8s.Affinity, scheduling: Scheduling): k8s.Affinity | undefined {
+export function withAffinities(own: k8s.Affinity, scheduling: Affinities): k8s.Affinity | undefined {
   const { nodeAffinity = [], podAffinity = [], podAntiAffinity = [] } = scheduling;
   if (nodeAffinity.length + podAffinity.length + podAntiAffinity.length === 0) {
     return unlessBlank(own);

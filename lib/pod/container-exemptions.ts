@@ -1,4 +1,4 @@
-import { Exemption, flatMap } from '../core';
+import { Exemption } from '../core';
 import type { ContainerOptions } from './container';
 
 /** The optional settings of a container that linters report. */
@@ -14,5 +14,5 @@ const FINDINGS: [applies: (container: ContainerOptions) => boolean | undefined, 
 
 /** Returns the linter exemptions for the optional settings of a pod's containers. */
 export function containerExemptions(containers: ContainerOptions[]): Exemption[] {
-  return flatMap(FINDINGS, ([applies, exemptions]) => containers.some(applies) ? exemptions : []);
+  return FINDINGS.flatMap(([applies, exemptions]) => containers.some(applies) ? exemptions : []);
 }

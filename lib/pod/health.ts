@@ -6,21 +6,21 @@ import { GrpcProbeOptions, Probe, ProbeOptions } from './probe';
 /** The probes of a container. */
 export interface Probes {
   /**
-   * Startup probe (`startupProbe`): succeeds when the program has started. The other probes begin after that.
+   * Startup probe (`startupProbe`): succeeds when the app has started. The other probes begin after that.
    *
    * @default - the same check as `liveness`, every 5 seconds for up to 5 minutes
    */
   readonly startup?: Probe;
 
   /**
-   * Readiness probe (`readinessProbe`): succeeds while the program can serve requests. A pod that isn't ready gets none.
+   * Readiness probe (`readinessProbe`): succeeds while the app can serve requests. A pod that isn't ready gets none.
    *
    * @default Probe.http('/readyz')
    */
   readonly readiness?: Probe;
 
   /**
-   * Liveness probe (`livenessProbe`): fails when the program is stuck. Its container is then restarted, so the probe must depend on nothing outside
+   * Liveness probe (`livenessProbe`): fails when the app is stuck. Its container is then restarted, so the probe must depend on nothing outside
    * the pod.
    *
    * @default Probe.http('/healthz')
@@ -35,7 +35,7 @@ export interface ResolvedHealth extends Probes {
   readonly exemptions: Exemption[];
 }
 
-/** Readiness, liveness and startup probes of a program. */
+/** Readiness, liveness and startup probes of an app. */
 export class Health {
   /**
    * Two HTTP endpoints. `ready` may depend on a database. `live` must depend on nothing outside the pod: otherwise an outage of the database would
@@ -46,7 +46,7 @@ export class Health {
   }
 
   /**
-   * One HTTP endpoint, for readiness. Liveness is a TCP connection to the same port, which depends on nothing else. So a program that accepts
+   * One HTTP endpoint, for readiness. Liveness is a TCP connection to the same port, which depends on nothing else. So an app that accepts
    * connections but doesn't respond is removed from the Service, and not restarted.
    */
   public static single(path: string, options: ProbeOptions = {}): Health {
@@ -58,12 +58,12 @@ export class Health {
     return Health.of({ readiness: Probe.grpc(options), liveness: Probe.tcp(withoutHeaders(options)) });
   }
 
-  /** A TCP connection (`tcpSocket`) for readiness and liveness: for programs without HTTP, such as php-fpm, a mail relay or memcached. */
+  /** A TCP connection (`tcpSocket`) for readiness and liveness: for apps without HTTP, such as php-fpm, a mail relay or memcached. */
   public static tcp(options: ProbeOptions = {}): Health {
     return Health.of({ readiness: Probe.tcp(options), liveness: Probe.tcp(forLiveness(options)) });
   }
 
-  /** Commands in the container, for programs without a port: `live` for liveness, and `ready`, if given, for readiness. */
+  /** Commands in the container, for apps without a port: `live` for liveness, and `ready`, if given, for readiness. */
   public static exec(live: string[], ready?: string[], options: ProbeOptions = {}): Health {
     const readiness = ready === undefined ? undefined : Probe.exec(ready, options);
     return new Health({ liveness: Probe.exec(live, readiness ? forLiveness(options) : options), readiness });
@@ -83,7 +83,7 @@ export class Health {
   private constructor(private readonly probes: Probes, private readonly given: unknown = {}, private readonly reason?: string) {}
 
   /**
-   * Checks the probes of a program that listens on these ports, and adds the default startup probe.
+   * Checks the probes of an app that listens on these ports, and adds the default startup probe.
    *
    * @internal
    */

@@ -1,6 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Configuration, EXECUTABLE, MountedFile, referenceTo } from './config';
-import { flatMap } from '../core';
 import { Mount } from './container';
 import { PodTemplate } from './pod-template';
 import { volumeName } from './volume';
@@ -14,14 +13,14 @@ const SECRET_MODE = 0o440;
  */
 export function mountConfigurations(pod: PodTemplate, own: Configuration[], helpers: Configuration[], hasFixedNames = false): Configuration[] {
   addFiles(pod, [...own, ...helpers], hasFixedNames);
-  fileMounts(flatMap(own, ({ files }) => files)).forEach((mount) => pod.addMount(mount));
+  fileMounts(own.flatMap(({ files }) => files)).forEach((mount) => pod.addMount(mount));
   return [...own, ...helpers.filter(({ configMap }) => configMap !== undefined)];
 }
 
 /** One volume for each ConfigMap and Secret, however many of its keys are used. */
 function addFiles(pod: PodTemplate, configurations: Configuration[], hasFixedNames: boolean): void {
   const volumes = new Map<string, k8s.KeyToPath[]>();
-  for (const [configuration, file] of flatMap(configurations, (one) => one.files.map((mounted) => [one, mounted] as const))) {
+  for (const [configuration, file] of configurations.flatMap((one) => one.files.map((mounted) => [one, mounted] as const))) {
     const { configMap, secret, optional, executableKeys = [] } = file;
     // a completed Job would run again with another mode, so it gets one only if it can't start without
     const keepsModes = executableKeys.length > 0 && (!hasFixedNames || pod.starts(file.path));

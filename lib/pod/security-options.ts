@@ -1,14 +1,80 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Check, checkUnique, quote } from '../core';
-import type { Security } from './security';
 
 /** A Linux capability that the restricted Pod Security Standard allows. */
 export enum Capability {
-  /** Executables with this file capability, such as Caddy, don't start without it. Other programs don't need it for ports below 1024. */
+  /** Executables with this file capability, such as Caddy, don't start without it. Other containers don't need it for ports below 1024. */
   NET_BIND_SERVICE = 'NET_BIND_SERVICE',
 }
 
-/** The props of `Security` that depend on the program, so that neither `PatternDefaults` nor databases have them. */
+/** The `securityContext`: user, groups, and write access to the image. All else follows the restricted Pod Security Standard. */
+export interface Security {
+  /**
+   * The numeric user ID that the container runs as (`runAsUser`).
+   *
+   * @default - 10001, except for databases and brokers, whose image has a user; 26 for a `CloudNativePgDatabase`
+   */
+  readonly user?: number;
+
+  /**
+   * The numeric group ID that the container runs as (`runAsGroup`). It also owns the volumes (`fsGroup`).
+   *
+   * @default - the same as `user`
+   */
+  readonly group?: number;
+
+  /**
+   * Additional numeric group IDs, such as the owner of the files on a shared volume.
+   *
+   * @default - none
+   */
+  readonly supplementalGroups?: number[];
+
+  /**
+   * The reason why the container must write to its own image, for linters and auditors. It makes the root file system writable
+   * (`readOnlyRootFilesystem: false`). Volumes at the paths that the container writes to are better.
+   *
+   * @default - the root file system is read-only
+   */
+  readonly writableRoot?: string;
+
+  /**
+   * Linux capabilities of the main container (`capabilities.add`). Only for apps and jobs.
+   *
+   * @default - none
+   */
+  readonly capabilities?: Capability[];
+
+  /**
+   * The numeric group ID that owns the volumes. Only for apps and jobs.
+   *
+   * @default - the same as `group`
+   */
+  readonly fsGroup?: number;
+
+  /**
+   * Safe kernel parameters of the pod: `{ 'net.ipv4.tcp_keepalive_time': '60' }`. Only for apps and jobs.
+   *
+   * @default - none
+   */
+  readonly sysctls?: { [name: string]: string };
+
+  /**
+   * A seccomp profile on the nodes for the main container (`localhostProfile`): `profiles/chrome.json`. Only for apps and jobs.
+   *
+   * @default - the default profile of the container runtime
+   */
+  readonly seccompProfile?: string;
+
+  /**
+   * Whether the pod has the user IDs of its node. With `false`, it gets a user namespace. Only for apps and jobs.
+   *
+   * @default true
+   */
+  readonly hostUsers?: boolean;
+}
+
+/** The props of `Security` that depend on the container, so that neither `PatternDefaults` nor databases have them. */
 export const PROGRAM_SECURITY = ['capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers'] as const;
 
 /** @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline */

@@ -1,7 +1,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { referencesIn } from './config';
-import { flatMap, warnNow } from '../core';
+import { warnNow } from '../core';
 
 /** Variables that the kubelet and the webhooks of cloud identities add. */
 const INJECTED = /^(KUBERNETES_(SERVICE_|PORT)\w*|JOB_COMPLETION_INDEX|AWS_((DEFAULT_)?REGION|ROLE_ARN|WEB_IDENTITY_TOKEN_FILE)|AZURE_(CLIENT_ID|TENANT_ID|FEDERATED_TOKEN_FILE|AUTHORITY_HOST))$/;
@@ -10,7 +10,7 @@ const LIKELY = /^\w*[A-Z_]\w*$/;
 
 /** Returns the names of variables that a container refers to. */
 export function referencesOf({ env = [], command = [], args = [] }: Pick<k8s.Container, 'env' | 'command' | 'args'>): string[] {
-  const names = flatMap([...env.map(({ value }) => value), ...command, ...args], (text) => referencesIn(String(text)));
+  const names = [...env.map(({ value }) => value), ...command, ...args].flatMap((text) => referencesIn(String(text)));
   return names.filter((name, i) => names.indexOf(name) === i && LIKELY.test(name) && !INJECTED.test(name));
 }
 

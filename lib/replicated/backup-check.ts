@@ -10,7 +10,8 @@ const FLAGS = ['cloudIdentity', 'differential', 'incremental', 'continuous', 'st
 export function checkBackupSupport(check: Check, cluster: Cluster): void {
   const { backup, restoreFrom, engine: { product }, spec: { backup: spec } } = cluster;
   if (spec === undefined) {
-    check.each(Object.entries({ backup, restoreFrom }), ([prop, value]) => check.that(value === undefined, `${prop} is given, and ${product} supports no backups: leave it out`));
+    check.each(Object.entries({ backup, restoreFrom }), ([prop, value]) =>
+      check.that(value === undefined, `${product} doesn't support backups: leave ${prop} out`));
     return;
   }
   checkBackupSpec(check, cluster, spec);
@@ -25,22 +26,24 @@ export function checkBackupSupport(check: Check, cluster: Cluster): void {
 function checkStore(check: Check, prop: string, product: string, spec: BackupSpec, { location: { type }, identity }: StoreAccess): void {
   check.that(spec.storeTypes.includes(type),
     `${prop} is BackupStore.${type}(), which ${product} doesn't support: use ${spec.storeTypes.map((one) => `BackupStore.${one}()`).join(' or ')}`);
-  check.that(identity === undefined || spec.cloudIdentity === true, `${prop}.account is given, and ${product} supports no cloud identities: use credentials`);
+  check.that(identity === undefined || spec.cloudIdentity === true,
+    `${product} doesn't support cloud identities: use credentials instead of ${prop}.account`);
 }
 
 function checkFeatures(check: Check, { backup, restoreFrom, engine: { product } }: Cluster, spec: BackupSpec): void {
   const { differentialSchedule, incrementalSchedule, drill, scratchStorage } = backup?.props ?? {};
   const { standby, targetType = RecoveryTargetType.LATEST } = restoreFrom?.facts ?? {};
   const hasDrill = backup?.drillSchedule !== undefined;
-  const features: [prop: string, isGiven: unknown, isSupported: unknown, reason: string][] = [
-    ['backup.differentialSchedule', differentialSchedule, spec.differential, 'has no differential backups'],
-    ['backup.incrementalSchedule', incrementalSchedule, spec.incremental, 'has no incremental backups'],
-    ['backup.drill', hasDrill && drill, spec.drillJob, 'has no restore drill'],
-    ['backup.scratchStorage', scratchStorage, spec.backupJob.scratch || (hasDrill && spec.drillJob?.scratch), 'runs no Job that needs it'],
-    ['restoreFrom.standby', standby, spec.standby, 'has no standby clusters'],
-    ['restoreFrom.target', targetType !== RecoveryTargetType.LATEST, spec.recoveryTargets?.includes(targetType), `can't recover to a ${targetType}`],
+  const features: [prop: string, isGiven: unknown, isSupported: unknown, feature: string][] = [
+    ['backup.differentialSchedule', differentialSchedule, spec.differential, 'differential backups'],
+    ['backup.incrementalSchedule', incrementalSchedule, spec.incremental, 'incremental backups'],
+    ['backup.drill', hasDrill && drill, spec.drillJob, 'restore drills'],
+    ['backup.scratchStorage', scratchStorage, spec.backupJob.scratch || (hasDrill && spec.drillJob?.scratch), 'scratch storage for its Jobs'],
+    ['restoreFrom.standby', standby, spec.standby, 'standby clusters'],
+    ['restoreFrom.target', targetType !== RecoveryTargetType.LATEST, spec.recoveryTargets?.includes(targetType), `recovery to a ${targetType}`],
   ];
-  check.each(features, ([prop, isGiven, isSupported, reason]) => check.that(!isGiven || Boolean(isSupported), `${prop} is given, and ${product} ${reason}: leave it out`));
+  check.each(features, ([prop, isGiven, isSupported, feature]) =>
+    check.that(!isGiven || Boolean(isSupported), `${product} doesn't support ${feature}: leave ${prop} out`));
 }
 
 /** Checks the store of a cluster's backups against the store that it is restored from. */

@@ -39,7 +39,8 @@ const BROKER: ClusterKind = {
   resolveLogins: (scope, cluster, { accounts = [{ name: cluster }] }) => resolveAccounts(scope, cluster, accounts),
   checkEngine: (check, product, { clientUri }, { accounts }) => {
     check.that(!hasDatabases(clientUri), `${product} is a database: use ReplicatedDatabase, or another engine`);
-    check.that(clientUri !== undefined || accounts === undefined, `accounts are given, and ${product} has no authentication: leave them out`);
+    check.that(clientUri !== undefined || accounts === undefined,
+      `${product} doesn't support authentication: leave accounts out`);
   },
 };
 

@@ -1,8 +1,8 @@
 import type { PlainText, SharedPrograms } from '../pod/config';
 import type { Check } from '../core';
-import { BuiltInEngine, ClusterSettings, Engine, EngineSpec } from '../engines';
+import { ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
-import { Account, Metrics, Permission, Right, ToolsImage, uncheckedPermission } from '../workload';
+import { Account, Metrics, Permission, Right, ToolsImage } from '../workload';
 import type { Login } from './login';
 import type { ClusterSnapshots } from './snapshots';
 
@@ -35,7 +35,7 @@ export function toolPodOptions({ scheduling, imagePull }: Pick<Cluster, 'schedul
   return { scheduling: { ...scheduling, zones: undefined, hostSpread: undefined, zoneSpread: undefined }, pull: imagePull };
 }
 
-/** Converts the rights of an engine, and checks them unless it is one of the library's. */
-export function permissionsOf(check: Check, { engine }: Cluster, prop: string, rights: Right[] = []): Permission[] {
-  return engine instanceof BuiltInEngine ? rights.map(uncheckedPermission) : Account.withRights(rights)._resolve(check, prop).permissions;
+/** Checks and converts the rights of an engine. */
+export function permissionsOf(check: Check, prop: string, rights: Right[] = []): Permission[] {
+  return Account.withRights(rights)._resolve(check, prop).permissions;
 }

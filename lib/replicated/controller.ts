@@ -1,8 +1,8 @@
 import { Duration } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Files, emitVersionedFiles, mergedPrograms, referenceTo, splitPrograms } from '../pod/config';
-import { Check, Labels, memoizeByIdentity } from '../core';
+import { emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
+import { Check, Labels } from '../core';
 import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_MODULES, deprecatedPrograms, resolveModuleConflicts } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, Probe, resolveSecurity, volumeName } from '../pod';
@@ -98,8 +98,12 @@ export class Controller extends Construct {
     const { spec: { programs }, cluster: { engine }, backups } = this;
     const taken = Object.keys(programs).find((file) => RESERVED_FILES.includes(file));
     this.check.that(taken === undefined, `engine.controller.programs has ${taken}, which every controller has: give it another name`);
-    const deprecated = engine instanceof BuiltInEngine ? [] : [deprecatedPrograms('controller')];
-    return withLibrary(programs, mergedPrograms(EnginePrograms._ofControllers(), ...deprecated, ...backups ? [backups.programs] : []));
+    const library = {
+      ...EnginePrograms._ofControllers(),
+      ...engine instanceof BuiltInEngine ? {} : deprecatedPrograms('controller'),
+      ...backups?.programs,
+    };
+    return splitPrograms(resolveModuleConflicts({ ...library, ...programs }, library, RESERVED_FILES));
   }
 
   private config(): object {
@@ -153,7 +157,7 @@ export class Controller extends Construct {
   /** Returns the rules that all controllers need, and those of the engine. */
   private allPermissions(): Permission[] {
     const { spec, cluster, cluster: { logins, systemSecret, systemPasswords, storage: { volumeAttributesClassName } } } = this;
-    const permissions = permissionsOf(this.check, cluster, 'engine.controller', spec.rights);
+    const permissions = permissionsOf(this.check, 'engine.controller', spec.rights);
     const reads = ({ verbs }: Permission) => verbs.every((verb) => READING.includes(verb));
     const secrets = [...(systemPasswords.length > 0 ? [systemSecret] : []), ...logins.map(({ secretName }) => secretName)];
     const generated = this.secrets.map(({ name }) => name);
@@ -183,9 +187,6 @@ export class Controller extends Construct {
     ];
   }
 }
-
-const withLibrary = memoizeByIdentity((own: Files, library: Files) =>
-  splitPrograms(resolveModuleConflicts({ ...library, ...own }, library, RESERVED_FILES)));
 
 function folderOf(login: Login): string {
   return `${isAdditionalUser(login) ? USERS : SECRETS}/${login.name}`;

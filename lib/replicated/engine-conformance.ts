@@ -1,5 +1,6 @@
 import { App, Chart } from 'cdk8s';
 import type { Engine } from '../engines';
+import { differs, immutableFields } from '../analysis/updates';
 import { brokenReferences } from './references';
 import { TrialCluster, TrialProps, trials } from './trial';
 
@@ -80,7 +81,8 @@ function replaced(before: any[], after: any[]): string[] {
     if (other === undefined) {
       return [`there is no ${nameOf(object)} any more: names mustn't depend on anything but the cluster's`];
     }
-    return immutable(object) === immutable(other) ? [] : [`${nameOf(object)} has another selector, another Service or other claims, which Kubernetes refuses`];
+    return keepsFixedFields(object, other) ? []
+      : [`${nameOf(object)} has another selector, another Service or other claims, which Kubernetes refuses`];
   });
 }
 
@@ -89,6 +91,8 @@ function nameOf({ kind, metadata }: any): string {
   return `${kind} ${metadata.name.replace(/-[0-9a-f]{10}$/, '')}`;
 }
 
-function immutable({ kind, spec = {} }: any): string {
-  return kind === 'Job' ? '' : JSON.stringify([spec.selector?.matchLabels ?? spec.selector, spec.serviceName, spec.podManagementPolicy, spec.volumeClaimTemplates, spec.clusterIP]);
+/** Also compares the selectors that could change: pods would lose their Service or budget. A Job gets a new name. */
+function keepsFixedFields(before: any, after: any): boolean {
+  const fields = ['spec.selector', ...immutableFields(before).filter((field) => field.startsWith('spec.'))];
+  return before.kind === 'Job' || !fields.some((field) => differs(before, after, field));
 }

@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Files, emitFiles, emitVersionedFiles, isSameFiles, referenceTo, splitPrograms } from '../pod/config';
-import { flatMap, memoize, memoizeByIdentity, pickBy } from '../core';
+import { Files, emitFiles, emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
+import { pickBy } from '../core';
 import { EngineSpec, RESERVED_MODULES, programsOfAllMembers, resolveModuleConflicts } from '../engines';
 import type { Cluster } from './cluster';
 
@@ -12,10 +12,10 @@ export class MemberFiles {
   /** The files whose changes restart the members. */
   public readonly restartFor: Files;
 
-  public constructor(scope: Construct, { name: cluster, engine, labels, spec, programs: shared }: Cluster) {
+  public constructor(scope: Construct, { name: cluster, labels, spec, programs: shared }: Cluster) {
     const { name, reloadable = [] } = spec.folder!;
     const files = resolveModuleConflicts(spec.folder!.files, programsOfAllMembers(), RESERVED_MODULES.member);
-    const fixed = reused(engine.product, pickBy(files, (file) => !reloadable.includes(file)));
+    const fixed = pickBy(files, (file) => !reloadable.includes(file));
     const { programs, others } = splitPrograms(fixed);
     // `ConfigMap` is the id that patches know: it holds the engine's first file, its main configuration
     const isMainReloadable = reloadable.includes(Object.keys(files).find((file) => !(file in programs))!);
@@ -31,19 +31,8 @@ export class MemberFiles {
     }
     const sources = [...configMaps.map((configMap) => ({ configMap: referenceTo(configMap) })), ...shared.sourcesFor('member', programs)];
     this.volume = { name, projected: { sources } };
-    this.restartFor = withoutHook(fixed)(JSON.stringify(entryPoints(spec, files, programs)));
+    this.restartFor = withoutHook(fixed, programs, entryPoints(spec, files, programs));
   }
-}
-
-/** The latest files of each product. */
-const LATEST = new Map<string, Files>();
-
-/** Returns the object of the previous cluster if it has the same files, so that the results for it can be used again. */
-function reused(product: string, files: Files): Files {
-  if (!isSameFiles(LATEST.get(product) ?? {}, files)) {
-    LATEST.set(product, files);
-  }
-  return LATEST.get(product) ?? files;
 }
 
 /** The names of the files that the preStop hook starts, and of those that a container, a probe or a file other than a program names. */
@@ -51,20 +40,20 @@ type EntryPoints = [ofHook: string[], ofOthers: string[]];
 
 function entryPoints(spec: EngineSpec, files: Files, programs: Files): EntryPoints {
   const containers = [spec, ...spec.sidecars ?? [], ...spec.init ?? []];
-  const commands = flatMap(containers, ({ command = [], args = [], env = {}, startup, readiness, liveness }) =>
-    [...command, ...args, ...Object.values(env), ...flatMap([startup, readiness, liveness], (probe) => probe?._strings())]);
+  const commands = containers.flatMap(({ command = [], args = [], env = {}, startup, readiness, liveness }) => [
+    ...command, ...args, ...Object.values(env),
+    ...[startup, readiness, liveness].flatMap((probe) => probe?._strings() ?? []),
+  ]);
   const others = Object.keys(files).filter((file) => files[file] !== programs[file]).map((file) => files[file]);
-  return [flatMap(spec.preStop ?? [], filesNamedIn), flatMap([commands.join('\n'), ...others], filesNamedIn)];
+  return [(spec.preStop ?? []).flatMap(filesNamedIn), [commands.join('\n'), ...others].flatMap(filesNamedIn)];
 }
 
-/** Leaves out the programs that only the preStop hook uses. The second argument is the JSON of the entry points. */
-const withoutHook = memoizeByIdentity((fixed: Files) => memoize((json): Files => {
-  const { programs } = splitPrograms(fixed);
-  const [hook, others]: EntryPoints = JSON.parse(json);
+/** Leaves out the programs that only the preStop hook uses. */
+function withoutHook(fixed: Files, programs: Files, [hook, others]: EntryPoints): Files {
   const ofHook = withImports(hook, programs);
   const ofOthers = withImports([...others, ...Object.keys(programs).filter((file) => !ofHook.has(file))], programs);
   return pickBy(fixed, (file) => !ofHook.has(file) || ofOthers.has(file));
-}));
+}
 
 /** Returns these programs, and those that they name or import, directly or through other programs. */
 function withImports(names: string[], programs: Files, found = new Set<string>()): Set<string> {
@@ -81,6 +70,6 @@ const IMPORT = /^ *(?:from|import) (\w+)/gm;
 const FILE_NAME = /\.(?:py|sh)\b(?<=(\w+\.\w\w))/g;
 
 function filesNamedIn(text: string): string[] {
-  const modules = text.includes('import') || text.includes('from') ? [...text.matchAll(IMPORT)].map(([, module]) => `${module}.py`) : [];
-  return text.includes('.py') || text.includes('.sh') ? [...modules, ...[...text.matchAll(FILE_NAME)].map(([, file]) => file)] : modules;
+  const modules = [...text.matchAll(IMPORT)].map(([, module]) => `${module}.py`);
+  return [...modules, ...[...text.matchAll(FILE_NAME)].map(([, file]) => file)];
 }

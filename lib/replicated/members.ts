@@ -36,7 +36,7 @@ export class Members {
     this.check = new Check(scope);
     this.reserveConfigMaps();
     const stores = storesOf(cluster, 'membersUseStore');
-    this.account = accountWith(cluster, permissionsOf(this.check, cluster, 'engine', spec.rights), stores);
+    this.account = accountWith(cluster, permissionsOf(this.check, 'engine', spec.rights), stores);
     this.configuration = new Configuration(scope, { name: `${name}-files`, labels }, spec, plain, 'engine.');
     this.volumes = new Volumes(scope, true);
     this.mounts = this.volumeMounts();

@@ -1,3 +1,5 @@
+import { containersOf, podTemplateOf, selects } from '../analysis/objects';
+
 /** Things outside of the checked objects that these may refer to. */
 export interface Given {
   /** Existing Secrets. */
@@ -43,12 +45,12 @@ class References {
   private readonly secrets: Map<string, string[] | undefined>;
 
   public constructor(private readonly objects: any[], private readonly given: Given) {
-    this.pods = objects.filter((object) => templateOf(object) !== undefined).map((object) => ({
+    this.pods = objects.filter((object) => podTemplateOf(object) !== undefined).map((object) => ({
       of: nameOf(object),
       kind: object.kind,
       namespace: object.metadata.namespace,
-      labels: templateOf(object).metadata.labels,
-      spec: templateOf(object).spec,
+      labels: podTemplateOf(object).metadata.labels,
+      spec: podTemplateOf(object).spec,
       claims: (object.spec.volumeClaimTemplates ?? []).map(({ metadata }: any) => metadata.name),
     }));
     const generated = this.ofKind('ConfigMap').flatMap(({ data }) => JSON.parse(data?.['secrets.json'] ?? '[]'));
@@ -61,7 +63,7 @@ class References {
   public errors(): string[] {
     return [
       ...this.pods.flatMap((pods) => this.podErrors(pods)),
-      ...this.pods.flatMap((pods) => containersOf(pods).flatMap((container) => this.containerErrors(pods, container))),
+      ...this.pods.flatMap((pods) => containersOf(pods.spec).flatMap((container) => this.containerErrors(pods, container))),
       ...this.objects.flatMap((object) => this.objectErrors(object).map((error) => `${nameOf(object)}: ${error}`)),
     ];
   }
@@ -69,7 +71,7 @@ class References {
   private podErrors({ of, spec, claims, namespace }: Pods): string[] {
     const volumes: any[] = spec.volumes ?? [];
     const declared = [...claims, ...volumes.map(({ name }) => name)];
-    const mounted = containersOf({ spec }).flatMap(({ volumeMounts = [] }: any) => volumeMounts.map(({ name }: any) => name));
+    const mounted = containersOf(spec).flatMap(({ volumeMounts = [] }: any) => volumeMounts.map(({ name }: any) => name));
     const sources = volumes.flatMap((volume) => volume.projected?.sources ?? [volume]);
     return [
       ...this.unless(this.has('ServiceAccount', spec.serviceAccountName, namespace), `no ServiceAccount ${spec.serviceAccountName}`),
@@ -114,12 +116,12 @@ class References {
       case 'Deployment':
       case 'StatefulSet':
         return [
-          ...this.unless(matches(spec.selector.matchLabels, spec.template.metadata.labels), 'doesn\'t select its own pods'),
+          ...this.unless(selects(spec.selector, spec.template.metadata.labels), 'doesn\'t select its own pods'),
           ...this.unless(this.selected(spec.selector.matchLabels, namespace).length === 1, 'selects the pods of another workload'),
           ...this.unless(spec.serviceName === undefined || this.has('Service', spec.serviceName, namespace), `no Service ${spec.serviceName}`),
         ];
       case 'Service': {
-        const containers = this.selected(this.fixed(spec.selector), namespace).flatMap(containersOf);
+        const containers = this.selected(this.fixed(spec.selector), namespace).flatMap((pods) => containersOf(pods.spec));
         return [
           ...this.unless(containers.length > 0, 'selects no pods'),
           ...(spec.ports ?? []).flatMap(({ targetPort }: any) =>
@@ -156,12 +158,12 @@ class References {
       // a named port only repeats a number of its rule
       .filter(({ port }) => typeof port === 'number');
     const known = [...CLUSTER_PORTS, ...(this.given.ports ?? []), ...this.pods.flatMap((pods) =>
-      containersOf(pods).flatMap(({ ports = [] }: any) => ports.map(({ containerPort }: any) => containerPort)))];
+      containersOf(pods.spec).flatMap(({ ports = [] }: any) => ports.map(({ containerPort }: any) => containerPort)))];
     return [
       ...this.unless(isolated.length === 1, 'doesn\'t select exactly one workload'),
       ...[...paths(spec.ingress, 'from'), ...paths(spec.egress, 'to')].flatMap(({ port }) => this.unless(known.includes(port), `opens port ${port}, which no container has`)),
       ...paths(spec.ingress, 'from').flatMap(({ port }) => this.unless(
-        isolated.some((pods) => containersOf(pods).some((container) => listensOn(container, port))), `allows ingress to port ${port}, which its pods don't have`)),
+        isolated.some((pods) => containersOf(pods.spec).some((container) => listensOn(container, port))), `allows ingress to port ${port}, which its pods don't have`)),
       ...paths(spec.egress, 'to').flatMap(({ peer, port }) => this.targets(peer, namespace).flatMap((target) => this.unless(
         isolated.every((pods) => this.allowsIngress(target, pods, port)), `allows egress to port ${port} of ${target.of}, which denies the ingress`))),
     ];
@@ -182,7 +184,7 @@ class References {
 
   private allowsIngress(target: Pods, client: Pods, port: number): boolean {
     const policies = this.ofKind('NetworkPolicy').filter(({ metadata, spec }) =>
-      metadata.namespace === target.namespace && matches(spec.podSelector.matchLabels, target.labels));
+      metadata.namespace === target.namespace && selects(spec.podSelector, target.labels));
     return policies.some(({ spec }) => (spec.ingress ?? []).some((rule: any) =>
       rule.ports.some((open: any) => open.port === port) && rule.from.some((peer: any) => this.targets(peer, target.namespace).includes(client))));
   }
@@ -213,7 +215,7 @@ class References {
   }
 
   private selected(selector: Selector, namespace: string): Pods[] {
-    return this.pods.filter((pods) => pods.namespace === namespace && matches(selector, pods.labels));
+    return this.pods.filter((pods) => pods.namespace === namespace && selects({ matchLabels: selector }, pods.labels));
   }
 
   /** Returns a selector without the labels that are added at run time. */
@@ -236,23 +238,8 @@ class References {
   }
 }
 
-/** Returns the pod template of an object, if it has one. */
-function templateOf({ spec }: any): any {
-  const template = spec?.jobTemplate?.spec.template ?? spec?.template;
-  return template?.spec === undefined ? undefined : template;
-}
-
-/** Returns the containers, including init containers and sidecars. */
-function containersOf({ spec }: Pick<Pods, 'spec'>): any[] {
-  return [...spec.containers, ...(spec.initContainers ?? [])];
-}
-
 function nameOf({ kind, metadata }: any): string {
   return `${kind} ${metadata.name}`;
-}
-
-function matches(selector: Selector, labels: { [key: string]: string }): boolean {
-  return Object.entries(selector).every(([key, value]) => labels[key] === value);
 }
 
 function listensOn(container: any, port: number | string): boolean {

@@ -111,8 +111,8 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
   public additionalEndpoint(suffix: string): Connection {
     const { networkPolicy, _cluster: { engine, labels, spec: { endpoints: [, ...additional] } } } = this;
     const endpoint = additional.find((one) => one.suffix === suffix);
-    const wayOut = additional.length === 0 ? 'use endpoint' : `use one of ${additional.map((one) => one.suffix).join(', ')}`;
-    new Check(this).that(endpoint !== undefined, () => `${engine.product} has no additional endpoint ${quote(suffix)}: ${wayOut}`);
+    const hint = additional.length === 0 ? 'use endpoint' : `use one of ${additional.map((one) => one.suffix).join(', ')}`;
+    new Check(this).that(endpoint !== undefined, () => `${engine.product} has no additional endpoint ${quote(suffix)}: ${hint}`);
     const { service, ports: [port] } = addressOf(this._cluster, endpoint);
     return connectionTo(this, { name: service, service, labels, port, servicePort: port.port, appProtocol: port.appProtocol, networkPolicy });
   }

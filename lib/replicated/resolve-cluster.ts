@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { resolveBackup, resolveRestore } from '../backup';
 import { Credentials, PlainText, SharedPrograms } from '../pod/config';
 import { Check, Defaults, Labels, isLabelValue, isPlain, quote } from '../core';
-import { BuiltInEngine, ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
+import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
 import {
   CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, checkQuorumInZones, checkStorageSize, resolveStorage,
@@ -15,7 +15,7 @@ import { checkUserSupport } from './database';
 import { accountOf, checkCredentials } from './login';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
-import { checkInputsOfSpec, checkSpec } from './spec-check';
+import { checkSpec } from './spec-check';
 
 export type SettingsWithLogins = ClusterSettings & Pick<Cluster, 'logins'>;
 type Props = ReplicatedWorkloadProps & LoginProps;
@@ -114,16 +114,16 @@ function bindEngine(scope: Construct, props: Props, kind: ClusterKind, settings:
   const facts = ClusterFacts._of(scope, settings, settings.logins.map((login) => accountOf(scope, login)));
   const returned = engine.bind(scope, facts);
   check.that(isPlain(returned), () => `the engine's bind() must return an object, got ${quote(returned)}: return an EngineSpec`);
-  const isBuiltIn = engine instanceof BuiltInEngine;
-  const spec = isBuiltIn ? returned : check.props('engine', returned, 'EngineSpec');
+  const spec = check.props('engine', returned, 'EngineSpec');
   const plain = new PlainText(check, spec.noSecrets ?? {});
   const systemPasswords = facts._passwords;
-  (isBuiltIn ? checkInputsOfSpec : checkSpec)(check, plain, spec, systemPasswords);
+  checkSpec(check, plain, spec, systemPasswords);
   kind.checkEngine?.(check, engine.product, spec, props);
   // a custom engine may choose its version in bind()
   const hasVersion = settings.labels.all['app.kubernetes.io/version'] === engine.version;
   const labels = hasVersion ? settings.labels : labelsOf(scope, settings.name, props, kind, engine.version);
-  return Object.assign({}, settings, { spec, plain, systemPasswords, labels, logins: spec.clientUri === undefined ? [] : settings.logins });
+  const logins = spec.clientUri === undefined ? [] : settings.logins;
+  return { ...settings, spec, plain, systemPasswords, labels, logins };
 }
 
 function checkEngine(check: Check, engine: Engine, { exampleEngine }: ClusterKind): void {
@@ -176,12 +176,16 @@ function refuseUnsupported(check: Check, { engine: { product }, spec, logins, sy
   const { controllerResources, confirmDataDeletion, systemCredentials, storage, metrics } = props;
   const hasController = spec.controller !== undefined;
   check.all(
-    () => check.that(hasController || controllerResources === undefined, `controllerResources are given, and ${product} has no controller: leave them out`),
-    () => check.that(hasController || confirmDataDeletion !== true, `confirmDataDeletion is true, and ${product} has no controller, which would delete data: leave it out`),
+    () => check.that(hasController || controllerResources === undefined,
+      `${product} doesn't support controllerResources, because it has no controller: leave them out`),
+    () => check.that(hasController || confirmDataDeletion !== true,
+      `${product} doesn't support confirmDataDeletion, because it has no controller that deletes data: leave it out`),
     () => check.that(hasController || storage.volumeAttributes === undefined,
-      `storage.volumeAttributes are given, and ${product} has no controller, which would apply them to the claims: leave them out`),
-    () => check.that(systemPasswords.length > 0 || systemCredentials === undefined, `systemCredentials are given, and ${product} has no system passwords: leave them out`),
-    () => check.that(metrics === undefined || spec.metrics !== undefined, `metrics are given, and members of ${product} export no Prometheus metrics: leave them out`),
+      `${product} doesn't support storage.volumeAttributes, which only a controller applies: leave them out`),
+    () => check.that(systemPasswords.length > 0 || systemCredentials === undefined,
+      `${product} doesn't support systemCredentials, because it has no system passwords: leave them out`),
+    () => check.that(metrics === undefined || spec.metrics !== undefined,
+      `${product} doesn't support metrics, because its members export none: leave them out`),
     () => check.each(['user', 'group'] as const, (id) => check.that((security[id] ?? spec.user) === spec.user,
       `security.${id} must be ${spec.user}, which owns the data in the image of ${product}, got ${security[id]}: leave it out, or set the user in the engine's image`)),
     () => checkUserSupport(check, product, logins, spec.userSupport),

@@ -1,6 +1,6 @@
 import type { ApiObject } from 'cdk8s';
-import { flatMap, quote } from '../core';
-import { BuiltInEngine, EngineSpec } from '../engines';
+import { quote } from '../core';
+import { EngineSpec } from '../engines';
 import { isPatched } from '../core/manifest';
 import type { Permission } from '../workload';
 import type { Cluster } from './cluster';
@@ -12,12 +12,10 @@ type Rule = (cluster: Cluster, permissions: Permission[]) => string[];
 const RULES: Rule[] = [
   distinctSelectors, roleLabelsCanBeSet, noRoleLabelsInTemplate, reloadableFilesExist, programsExist, knownInterpreters, shortNames,
 ];
-/** The rules that props can break with one of the library's engines. Tests check the others. */
-const RULES_FOR_PROPS: Rule[] = [noRoleLabelsInTemplate];
 
 /** Returns the contradictions between the fields of an engine's spec. `permissions`: those of the members and of the controller. */
 export function brokenRules(cluster: Cluster, permissions: Permission[]): string[] {
-  return flatMap(cluster.engine instanceof BuiltInEngine ? RULES_FOR_PROPS : RULES, (rule) => rule(cluster, permissions));
+  return RULES.flatMap((rule) => rule(cluster, permissions));
 }
 
 /** Returns the errors that only a patch can cause. Runs at every synthesis. */

@@ -1,4 +1,4 @@
-import { AppSecret, isLibraryProgram } from '../pod/config';
+import { AppSecret, splitPrograms } from '../pod/config';
 import type { PlainText } from '../pod/config';
 import { Check, checkExemptions, checkJson, quote } from '../core';
 import { ControllerSpec, DatabasePrivileges, EndpointSpec, EngineSpec, MemberFolder, MemberPort, UserSupport } from '../engines';
@@ -43,20 +43,6 @@ export function checkSpec(check: Check, plain: PlainText, spec: EngineSpec, syst
   );
 }
 
-/** Like `checkSpec`, only for the fields in which the library's engines pass on unchecked props. Tests check the other fields. */
-export function checkInputsOfSpec(check: Check, plain: PlainText, spec: EngineSpec): void {
-  const { folder, controller, clientEntries, clientCa } = spec;
-  const files = folder?.files ?? {};
-  check.all(
-    () => check.image('engine.image', spec.image),
-    () => check.user('engine.user', spec.user),
-    () => checkClients(check, plain, { clientEntries, clientCa }),
-    () => Object.keys(files).forEach((file) => checkContent(check, plain, `engine.folder.files: ${file}`, files[file])),
-    () => checkConnections(check, spec),
-    () => checkJson(check, 'engine.controller.config', controller?.config),
-  );
-}
-
 function checkShutdown(check: Check, plain: PlainText, spec: EngineSpec): void {
   check.given('engine.terminationGrace', spec.terminationGrace, 'say how long a member may take to stop');
   check.integer('engine.terminationGrace in seconds', check.seconds('engine.terminationGrace', spec.terminationGrace), 1);
@@ -66,7 +52,7 @@ function checkShutdown(check: Check, plain: PlainText, spec: EngineSpec): void {
   }
 }
 
-function checkClients(check: Check, plain: PlainText, spec: Partial<EngineSpec>): void {
+function checkClients(check: Check, plain: PlainText, spec: EngineSpec): void {
   if (spec.clientUri !== undefined) {
     checkUri(check, 'engine.clientUri', spec.clientUri);
   }
@@ -74,7 +60,8 @@ function checkClients(check: Check, plain: PlainText, spec: Partial<EngineSpec>)
     checkEntries(check, plain, spec.clientEntries);
   }
   if (spec.clientJdbc !== undefined) {
-    check.that(spec.clientUri !== undefined, 'engine.clientJdbc is given, and the engine has no authentication: give clientUri too, or leave it out');
+    check.that(spec.clientUri !== undefined,
+      'an engine without authentication doesn\'t support engine.clientJdbc: give clientUri too, or leave it out');
     checkJdbc(check, 'engine.clientJdbc', spec.clientJdbc, spec.clientUri!);
   }
   if (spec.clientCa !== undefined) {
@@ -191,16 +178,13 @@ export function checkFiles(check: Check, plain: PlainText, prop: string, files: 
   check.given(prop, files, 'give it a file, or leave it out');
   check.map(prop, files);
   const names = Object.keys(files);
+  const others = Object.keys(splitPrograms(files).others);
   for (const file of names) {
     check.dataKey(`${prop}: a file's name`, file);
-    checkContent(check, plain, `${prop}: ${file}`, files[file]);
+    if (others.includes(file)) {
+      check.string(`${prop}: ${file}`, files[file]);
+      plain.file(`${prop}: ${file}`, files[file]);
+    }
   }
   check.that(names.length > 0, `${prop} is empty: give it a file, or leave it out`);
-}
-
-function checkContent(check: Check, plain: PlainText, what: string, text: string): void {
-  if (!isLibraryProgram(text)) {
-    check.string(what, text);
-    plain.file(what, text);
-  }
 }

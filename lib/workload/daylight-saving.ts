@@ -10,14 +10,11 @@ const MINUTE = 60_000;
 const STEP = 28 * 24 * 60 * MINUTE;
 /** Fixed years, so that the result doesn't depend on the day of the synthesis. In eleven years, a date falls on every day of the week. */
 const [START, END] = [Date.UTC(2026, 0), Date.UTC(2037, 0)];
-const CHANGES = new Map<string, ClockChange[]>([['Etc/UTC', []]]);
 
 /** Returns the first due time that a clock change skips, and the first that one repeats. `isDue` gets the local time in the UTC fields. */
 export function affectedRuns(timeZone: string, isDue: (local: Date) => boolean): { readonly skipped?: Date; readonly repeated?: Date } {
-  if (!CHANGES.has(timeZone)) {
-    CHANGES.set(timeZone, clockChanges(timeZone));
-  }
-  const [skipped, repeated] = [false, true].map((wanted) => CHANGES.get(timeZone)!.filter(({ isRepeated }) => isRepeated === wanted)
+  const changes = timeZone === 'Etc/UTC' ? [] : clockChanges(timeZone);
+  const [skipped, repeated] = [false, true].map((wanted) => changes.filter(({ isRepeated }) => isRepeated === wanted)
     .flatMap(({ from, to }) => Array.from({ length: (to - from) / MINUTE }, (_, i) => new Date(from + i * MINUTE))).find(isDue));
   return { skipped, repeated };
 }

@@ -1,7 +1,7 @@
 import { ApiObject, Chart } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, Labels, quote } from '../core';
-import { EMITTED, Names } from '../core/manifest';
+import { Names, isEmitted } from '../core/manifest';
 import { ConnectOptions, IConnectable, NetworkPolicy, Peer } from '../pod/network';
 import { Connector } from './connector';
 import { ForeignPod, templateOf } from './foreign-pod';
@@ -94,7 +94,7 @@ export class ForeignWorkload extends Construct implements IWorkload {
 
 /** Checks that a NetworkPolicy can select the pods of an object, and returns the selector. */
 function selectorOf(check: Check, object: ApiObject, podLabels: { [label: string]: string } | undefined): { [label: string]: string } {
-  check.that(!(EMITTED in object), 'ForeignWorkload.of(): it is one of the library\'s objects: call connectTo of the construct that created it');
+  check.that(!isEmitted(object), 'ForeignWorkload.of(): it is one of the library\'s objects: call connectTo of the construct that created it');
   const manifest = object.toJson();
   const template = templateOf(manifest);
   check.that(template !== undefined, `ForeignWorkload.of(): a ${object.kind} has no pod template: pass a workload such as a Deployment`);

@@ -4,7 +4,7 @@ import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { join } from 'path';
 import { Files, SharedPrograms, emitVersionedFiles, referenceTo, script } from '../pod/config';
-import { Exemption, Labels, exemptionAnnotations, memoize, once } from '../core';
+import { Exemption, Labels, exemptionAnnotations } from '../core';
 import { Names } from '../core/manifest';
 import { NetworkPolicy } from '../pod/network';
 import { ContainerKind, HostSpread, PodOptions, PodTemplate, ResolvedResources, resolveSecurity } from '../pod';
@@ -93,12 +93,18 @@ export const CREDENTIALS_JOB: ContainerKind = { kind: 'tools', cpu: '50m', cpuLi
 const PROGRAMS = join(__dirname, 'programs');
 
 /** Returns the programs that generate Secrets. Controllers also use them, to recreate a Secret. */
-export const secretPrograms = once((): Files => ({ ...commonPrograms(), ...programsCalled('derived_keys.py', 'generated_secrets.py') }));
+export function secretPrograms(): Files {
+  return { ...commonPrograms(), ...programsCalled('derived_keys.py', 'generated_secrets.py') };
+}
 
 /** The modules that all Python programs import. */
-export const commonPrograms = once(() => programsCalled('http_client.py', 'kube_api.py', 'log_once.py', 'retries.py'));
+export function commonPrograms(): Files {
+  return programsCalled('http_client.py', 'kube_api.py', 'log_once.py', 'retries.py');
+}
 
-const jobPrograms = memoize((main): Files => ({ ...secretPrograms(), ...programsCalled(main) }));
+function jobPrograms(main: string): Files {
+  return { ...secretPrograms(), ...programsCalled(main) };
+}
 
 function programsCalled(...files: string[]): Files {
   return Object.fromEntries(files.map((file) => [file, script(PROGRAMS, file)]));

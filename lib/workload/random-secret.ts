@@ -10,7 +10,7 @@ export interface RandomSecretProps {
   readonly keys: string[];
 
   /**
-   * The length of each value, from 16 to 1024. Some programs require exactly 16, or at least 50 or 64 characters.
+   * The length of each value, from 16 to 1024. Some apps require exactly 16, or at least 50 or 64 characters.
    *
    * @default 32
    */
@@ -47,7 +47,7 @@ export interface RandomSecretProps {
 
 /** 96 bits, which can't be guessed. Keys for AES-128 must have exactly this length. */
 const MIN_LENGTH = 16;
-/** More than any program requires. */
+/** More than any app requires. */
 const MAX_LENGTH = 1024;
 /** For the suffix of `<name>-credentials-<digest>`. */
 const RESERVED_FOR_JOB = 23;

@@ -55,7 +55,7 @@ const ESCALATING = [
   'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings', 'pods/exec', 'pods/attach', 'serviceaccounts/token', 'nodes/proxy',
   'certificatesigningrequests/approval', 'validatingwebhookconfigurations', 'mutatingwebhookconfigurations',
 ];
-/** A program that can create these in every namespace can use any ServiceAccount of the cluster. */
+/** An app that can create these in every namespace can use any ServiceAccount of the cluster. */
 const WORKLOADS = ['pods', 'deployments', 'statefulsets', 'daemonsets', 'replicasets', 'replicationcontrollers', 'jobs', 'cronjobs'];
 /** Cluster-scoped resources, for which a Role has no effect. */
 const CLUSTER_SCOPED = [
@@ -65,7 +65,7 @@ const CLUSTER_SCOPED = [
 
 /** Checks a `Right` and applies its defaults. */
 export function permission(check: Check, prop: string, given: Right): Permission {
-  const converted = uncheckedPermission(check.props(prop, given, 'Right'));
+  const converted = toPermission(check.props(prop, given, 'Right'));
   const { resource, verbs, apiGroup, names, clusterWide, reason } = converted;
   checkReason(check, `${prop}.reason`, reason);
   const isBroad = reason !== undefined;
@@ -85,14 +85,14 @@ export function permission(check: Check, prop: string, given: Right): Permission
   }
   const reads = verbs.some((verb) => READ_VERBS.includes(verb));
   check.boolean(`${prop}.clusterWide`, clusterWide);
-  checkScope(check, prop, { resource, apiGroup, clusterWide, isBroad, writes: verbs.some((verb) => !READ_VERBS.includes(verb)) });
+  checkReach(check, prop, { resource, apiGroup, clusterWide, isBroad, writes: verbs.some((verb) => !READ_VERBS.includes(verb)) });
   check.that(isBroad || resource !== 'secrets' || apiGroup !== '' || names !== undefined || !reads,
     `${prop} lets the program read every Secret of the namespace: name those that it needs, or give a reason`);
   return converted;
 }
 
 /** Like `permission`, for the library's own rights, which its tests check. */
-export function uncheckedPermission({ resource, verbs, apiGroup = '', names, clusterWide = false, reason }: Right): Permission & { readonly clusterWide: boolean } {
+function toPermission({ resource, verbs, apiGroup = '', names, clusterWide = false, reason }: Right): Permission & { readonly clusterWide: boolean } {
   return { apiGroup, resource, verbs, names, clusterWide, reason };
 }
 
@@ -127,7 +127,7 @@ interface Scope {
 }
 
 /** Rejects rules that have no effect, and cluster-wide rules that allow privilege escalation. */
-function checkScope(check: Check, prop: string, { resource, apiGroup, clusterWide, writes, isBroad }: Scope): void {
+function checkReach(check: Check, prop: string, { resource, apiGroup, clusterWide, writes, isBroad }: Scope): void {
   const [kind] = resource.split('/');
   check.that(clusterWide || !CLUSTER_SCOPED.includes(kind), `${prop}.resource is '${resource}', which is cluster-scoped, so a Role has no effect: give clusterWide: true`);
   check.that(isBroad || !clusterWide || resource !== 'secrets' || apiGroup !== '',

@@ -85,7 +85,7 @@ export class Rollout {
 
   /**
    * `Recreate`: all old pods stop first, so the app is unavailable until a new pod is ready. Use it for a volume that only one pod can mount, or for
-   * a program that must not run twice.
+   * an app that must not run twice.
    */
   public static recreate(options: RolloutOptions = {}): Rollout {
     return new Rollout(true, copyOf(options));

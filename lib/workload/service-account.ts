@@ -24,7 +24,7 @@ const BROAD_RIGHTS = [...[49, 155, 156, 157, 158].map((id) => `CKV_K8S_${id}`), 
 export function emitServiceAccount(scope: Construct, name: string, labels: Labels, permissions: Permission[] = [],
   annotations: { [key: string]: string } = {}): ApiObject {
   const account = emit(scope, 'ServiceAccount', Kube.ServiceAccount, {
-    metadata: { name, labels: labels.all, annotations: Object.assign(reasonsOf(permissions), annotations) },
+    metadata: { name, labels: labels.all, annotations: { ...reasonsOf(permissions), ...annotations } },
     props: { automountServiceAccountToken: false }, fields: ['automountServiceAccountToken'],
   });
   emitRights(scope, name, labels, permissions, name);

@@ -6,6 +6,7 @@ import { Kube, Names, emit } from '../core/manifest';
 import { ConnectOptions, IConnectable, NetworkPolicy, OpenPort, ResolvedTarget } from '../pod/network';
 import type { ContainerPort, PodTemplate } from '../pod';
 import { AccessMode, KEEP_CLAIM, fromSnapshot, snapshotSuffix } from '../pod/storage';
+import { immutableFields } from '../analysis/updates';
 import { AdoptedStatefulSet, adoptedAnnotation } from './adoption';
 import { Connector } from './connector';
 import { emitDisruptionBudget } from './disruption-budget';
@@ -50,8 +51,7 @@ export interface StatefulWorkloadProps extends ProgramPodProps {
 }
 
 const REVISIONS = 5;
-/** The immutable fields of a StatefulSet. */
-const IMMUTABLE_FIELDS = ['spec.selector', 'spec.serviceName', 'spec.volumeClaimTemplates', 'spec.podManagementPolicy'];
+const IMMUTABLE_FIELDS = immutableFields({ ...Kube.StatefulSet.GVK, metadata: {} });
 
 /** The API server adds these to the template; without them, applying the same again would count as a change. */
 const CLAIM_DEFAULTS = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', status: { phase: 'Pending' } };

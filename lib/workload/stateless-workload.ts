@@ -47,7 +47,7 @@ export class StatelessWorkload extends Construct {
       metadata: {
         name,
         labels: labels.all,
-        annotations: Object.assign(exemptionAnnotations(this.exemptions()), adoptedAnnotation(isAdopted, 'spec.selector')),
+        annotations: { ...exemptionAnnotations(this.exemptions()), ...adoptedAnnotation(isAdopted, 'spec.selector') },
       },
       props: () => ({ spec: this.spec() }),
       exemptions: patchedExemptions,

@@ -2,6 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { IConstruct } from 'constructs';
 import type { ConnectOptions, IConnectable } from '../pod/network';
+import { Slot } from '../core';
 import type { ResolvedRollout } from './rollout';
 
 /** A workload that can connect to targets, and whose rollout can wait for a `Migration`. */
@@ -25,7 +26,7 @@ export interface GatedPod {
   addGate(name: string, produce: () => k8s.EnvVar): void;
 }
 
-const ORDERED = new WeakMap<object, OrderedWorkload>();
+const ORDERED = new Slot<OrderedWorkload>('ordered-workload');
 
 /** Registers a public construct as a workload that migrations can order. */
 export function setOrdered(construct: IConstruct, workload: OrderedWorkload): void {
@@ -34,5 +35,5 @@ export function setOrdered(construct: IConstruct, workload: OrderedWorkload): vo
 
 /** Returns the registered workload, or `undefined` for any other value. */
 export function orderedOf(value: unknown): OrderedWorkload | undefined {
-  return typeof value === 'object' && value !== null ? ORDERED.get(value) : undefined;
+  return typeof value === 'object' && value !== null ? ORDERED.get(value as IConstruct) : undefined;
 }

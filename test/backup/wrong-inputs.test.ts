@@ -9,7 +9,7 @@ const backup = (props: Partial<ClusterBackup>, spec = COMPLETE) => () => aCluste
 const restore = (props: Partial<RestoreSource>, spec = COMPLETE) => () => aCluster({ backup: { store }, restoreFrom: { store, path: 'old', ...props } }, spec);
 
 test.each<[string, () => unknown, string]>([
-  ['an engine without backups', () => aBroker(aChart(), undefined, { backup: { store } }), 'backup is given, and memo supports no backups: leave it out'],
+  ['an engine without backups', () => aBroker(aChart(), undefined, { backup: { store } }), 'memo doesn\'t support backups: leave backup out'],
   ['no keys', backup({ store: aStore({ credentials: undefined }) }), 'backup.store needs either credentials or an account, got neither: give one of them'],
   ['keys and an identity', backup({ store: aStore({ account }) }), 'backup.store needs either credentials or an account, got both: give one of them'],
   ['a Secret with other keys', backup({ store: aStore({ credentials: PASSPHRASE }) }),
@@ -31,11 +31,11 @@ test.each<[string, () => unknown, string]>([
     'restoreFrom.target is a transaction, and a standby never ends its recovery: leave out target or standby'],
   ['a clone of a cluster without backups', () => aCluster({}).restoreSource(), 'it has no backups to restore from: set its prop backup'],
   ['an unsupported store', backup({ store: BackupStore.gcs({ bucket: 'backups', account }) }, MINIMAL), 'backup.store is BackupStore.gcs(), which memo doesn\'t support: use BackupStore.s3()'],
-  ['an unsupported identity', backup({ store: aStore({ credentials: undefined, account }) }, MINIMAL), 'backup.store.account is given, and memo supports no cloud identities: use credentials'],
-  ['an unsupported type', backup({ incrementalSchedule: '0 * * * *' }, MINIMAL), 'backup.incrementalSchedule is given, and memo has no incremental backups: leave it out'],
-  ['an unsupported drill', backup({ drill: {} }, MINIMAL), 'backup.drill is given, and memo has no restore drill: leave it out'],
-  ['an unsupported target', restore({ target: RecoveryTarget.transaction('7') }, MINIMAL), 'restoreFrom.target is given, and memo can\'t recover to a transaction: leave it out'],
-  ['an unsupported standby', restore({ standby: true }, MINIMAL), 'restoreFrom.standby is given, and memo has no standby clusters: leave it out'],
+  ['an unsupported identity', backup({ store: aStore({ credentials: undefined, account }) }, MINIMAL), 'memo doesn\'t support cloud identities: use credentials instead of backup.store.account'],
+  ['an unsupported type', backup({ incrementalSchedule: '0 * * * *' }, MINIMAL), 'memo doesn\'t support incremental backups: leave backup.incrementalSchedule out'],
+  ['an unsupported drill', backup({ drill: {} }, MINIMAL), 'memo doesn\'t support restore drills: leave backup.drill out'],
+  ['an unsupported target', restore({ target: RecoveryTarget.transaction('7') }, MINIMAL), 'memo doesn\'t support recovery to a transaction: leave restoreFrom.target out'],
+  ['an unsupported standby', restore({ standby: true }, MINIMAL), 'memo doesn\'t support standby clusters: leave restoreFrom.standby out'],
 ])('rejects %s', (_, build, error) => {
   expect(build).toThrow(`] ${error}`);
 });

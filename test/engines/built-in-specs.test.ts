@@ -1,4 +1,4 @@
-// The library checks only a part of the specs of its own engines. Here they get all checks, as custom engines.
+// The library's own engines need nothing that custom engines lack.
 import type { Construct } from 'constructs';
 import * as fc from 'fast-check';
 import {

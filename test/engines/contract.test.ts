@@ -90,12 +90,12 @@ describe('options that an engine doesn\'t support', () => {
       '[shop/events] durability is \'zero-loss\', which memo doesn\'t support: use best-effort'],
     ['durability with a single member', (chart) => aBroker(chart, undefined, { engine: new MemoEngine(undefined, '1', [Durability.ZERO_LOSS]), members: 1 }),
       '[shop/events] memo supports zero-loss, which needs other members to confirm a write, got members 1: use 3'],
-    ['a controller', (chart) => aBroker(chart, undefined, { controllerResources: { cpu: '1' } }), '[shop/events] controllerResources are given, and memo has no controller: leave them out'],
+    ['a controller', (chart) => aBroker(chart, undefined, { controllerResources: { cpu: '1' } }), '[shop/events] memo doesn\'t support controllerResources, because it has no controller: leave them out'],
     ['volume attributes without a controller', (chart) => aBroker(chart, undefined, { storage: { size: Size.gibibytes(1), volumeAttributes: attributes } }),
-      '[shop/events] storage.volumeAttributes are given, and memo has no controller, which would apply them to the claims: leave them out'],
+      '[shop/events] memo doesn\'t support storage.volumeAttributes, which only a controller applies: leave them out'],
     ['system credentials', (chart) => aBroker(chart, undefined, { systemCredentials: Credentials.fromSecret('mine') }),
-      '[shop/events] systemCredentials are given, and memo has no system passwords: leave them out'],
-    ['accounts', (chart) => aBroker(chart, undefined, { accounts: [{ name: 'app' }] }), '[shop/events] accounts are given, and memo has no authentication: leave them out'],
+      '[shop/events] memo doesn\'t support systemCredentials, because it has no system passwords: leave them out'],
+    ['accounts', (chart) => aBroker(chart, undefined, { accounts: [{ name: 'app' }] }), '[shop/events] memo doesn\'t support authentication: leave accounts out'],
     ['databases', (chart) => aDatabase(chart, { engine: new MemoEngine() }), '[shop/orders] memo has no databases: use MessageBroker, or another engine'],
     ['messages', (chart) => aBroker(chart, undefined, { engine: postgresql() }), '[shop/events] postgresql is a database: use ReplicatedDatabase, or another engine'],
     ['a primary Service', (chart) => aDatabase(chart, { engine: new MemoEngine(() => ({ clientUri: 'memo://{username}:{password}@{host}/{database}' })) }).primaryService,
@@ -143,7 +143,7 @@ describe('invalid engine specs', () => {
       'engine.clientJdbc has the unknown placeholder {password}: use host, port, database'],
     ['an invalid JDBC URL', { clientUri: 'memo://{username}:{password}@{host}', clientJdbc: 'memo://{host}' },
       'engine.clientJdbc must begin with \'jdbc:\', and have no other brace in it, got \'memo://{host}\': write one such as \'jdbc:mysql://{host}:{port}/{database}\''],
-    ['a JDBC URL without credentials', { clientJdbc: 'jdbc:memo://{host}' }, 'engine.clientJdbc is given, and the engine has no authentication: give clientUri too, or leave it out'],
+    ['a JDBC URL without credentials', { clientJdbc: 'jdbc:memo://{host}' }, 'an engine without authentication doesn\'t support engine.clientJdbc: give clientUri too, or leave it out'],
     ['a password in a file', { folder: { name: 'settings', path: '/etc/memo', files: { 'memo.conf': 'password = hunter2' } } },
       'engine.folder.files: memo.conf sets password, which looks like a secret and would be readable in the YAML: use connectTo, Variable.secret() or FileSource.secret(); if it isn\'t a secret, add it to noSecrets'],
     ['a termination grace period of half a second', { terminationGrace: Duration.millis(500) }, 'engine.terminationGrace must be a whole number of seconds, got 0.5'],
@@ -244,7 +244,7 @@ describe('the engines of the library', () => {
   const HELPERS = [
     'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'checkParameterText',
     'checkedInterpreter', 'requireInImage',
-    'checkReservedNames', 'checkServerTls', 'copyOf', 'memberPrograms', 'primaryAndReplicas', 'programsIn', 'programsOf', 'quote', 'checkUnique', 'script', 'secretVariables', 'YamlWriter', 'memoize',
+    'checkReservedNames', 'checkServerTls', 'copyOf', 'memberPrograms', 'primaryAndReplicas', 'programsIn', 'programsOf', 'quote', 'checkUnique', 'script', 'secretVariables', 'writeYaml',
   ];
   const exported = readFileSync(join(LIB, 'index.ts'), 'utf8').match(/\b[A-Za-z]\w*\b/g)!;
   const sources = (folder: string): string[] => readdirSync(join(LIB, folder)).filter((file) => file.endsWith('.ts')).map((file) => join(LIB, folder, file));

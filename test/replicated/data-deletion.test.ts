@@ -29,7 +29,7 @@ test('confirmDataDeletion prevents Patroni from deleting or overwriting data', (
 });
 
 test.each<[string, unknown, string]>([
-  ['an engine without a controller', true, 'confirmDataDeletion is true, and memo has no controller, which would delete data: leave it out'],
+  ['an engine without a controller', true, 'memo doesn\'t support confirmDataDeletion, because it has no controller that deletes data: leave it out'],
   ['no boolean', 'yes', 'confirmDataDeletion must be true or false, got \'yes\''],
 ])('confirmDataDeletion rejects %s', (_, confirmDataDeletion, error) => {
   expect(() => aBroker(aChart(), undefined, { confirmDataDeletion: confirmDataDeletion as boolean })).toThrow(new Error(`[shop/events] ${error}`));

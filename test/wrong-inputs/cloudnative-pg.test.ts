@@ -90,7 +90,8 @@ const INVALID: Row[] = [
     'importFrom has the database \'orders\' with the owner \'app\', which apps couldn\'t connect to: declare both in databases'],
 ];
 
-testRejected('props without a field in CloudNativePG', UNSUPPORTED.map(([prop, build, end]) => [prop, build, `[shop/orders] ${prop} is given, and CloudNativePG ${end}`]));
+testRejected('props without a field in CloudNativePG', UNSUPPORTED.map(([prop, build, end]) =>
+  [prop, build, `[shop/orders] CloudNativePG doesn't support ${prop}, because it ${end}`]));
 testRejected('invalid props of CloudNativePG', INVALID.map(([what, build, error]) => [what, build, `[shop/orders] ${error}`]));
 
 describe('conflicts of CloudNativePG with other constructs', () => {

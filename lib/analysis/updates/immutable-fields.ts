@@ -25,7 +25,7 @@ const IMMUTABLE = new Map(Object.entries({
   'RuntimeClass': ['handler'],
   'Secret': ['type'],
   'Service': spec('clusterIP', 'ipFamilies.0', 'loadBalancerClass', 'healthCheckNodePort'),
-  'StatefulSet': spec('selector', 'serviceName', 'podManagementPolicy', 'volumeClaimTemplates'),
+  'StatefulSet': spec('selector', 'serviceName', 'volumeClaimTemplates', 'podManagementPolicy'),
   'StorageClass': ['provisioner', 'parameters', 'reclaimPolicy', 'volumeBindingMode'],
   'VolumeAttributesClass': ['driverName', 'parameters'],
   'VolumeSnapshot': spec('source'),

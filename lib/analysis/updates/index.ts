@@ -2,6 +2,7 @@ export * from './acknowledge';
 export * from './analyze';
 export * from './apply/last-applied';
 export * from './catalog';
+export { differs } from './differences';
 export * from './finding';
 export * from './immutable-fields';
 export * from './library-objects';

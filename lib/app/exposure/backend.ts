@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, digest } from '../../core';
+import { Check, Slot, digest } from '../../core';
 import { emit, fieldsOf, isInTree } from '../../core/manifest';
 import type { Peer } from '../../pod/network';
 import { AppProtocol, usesTls } from '../../pod';
@@ -29,7 +29,7 @@ interface Use {
   readonly given: { [key: string]: string };
 }
 
-const USES = new WeakMap<ApiObject, Map<string, Use>>();
+const USES = new Slot<Map<string, Use>>('service-uses');
 const MAX_SERVICE_NAME = 63;
 
 /** The Service and the port that an Ingress or a route forwards to. */

@@ -1,20 +1,26 @@
 import type { Construct } from 'constructs';
-import { Check, copyOf, memoizeByIdentity, quote } from '../../core';
+import { Check, Slot, copyOf, quote } from '../../core';
 import { Exposed, ExposedObjects, isHttp } from './exposed';
 import { GatewayExposure, checkRoute, emitRoute } from './gateway-exposure';
 import { GrpcRouteExposure, checkGrpcRoute, emitGrpcRoute } from './grpc-route';
-import { IngressExposure, checkIngress, emitIngress } from './ingress-exposure';
+import { CheckedIngress, IngressExposure, checkIngress, emitIngress } from './ingress-exposure';
 import { LoadBalancerExposure, checkLoadBalancer, emitLoadBalancer } from './load-balancer-exposure';
 import { NodePortExposure, checkNodePort, emitNodePort } from './node-port-exposure';
 import type { RouteOptions } from './route';
 import { StreamKind, TlsRouteExposure, checkStreamRoute, emitStreamRoute } from './stream-route';
+
+/** The checks of an Ingress record the sources of its values, so they run once for each app. */
+const CHECKED = new Slot<Map<IngressExposure, CheckedIngress>>('checked-ingresses');
 
 /** Exposes an app outside the cluster: with an Ingress, the Gateway API, a load balancer or a node port. */
 export class Expose {
   /** An Ingress. @see https://kubernetes.io/docs/concepts/services-networking/ingress/ */
   public static ingress(exposure: IngressExposure): Expose {
     const given = copyOf(exposure);
-    const check = memoizeByIdentity((scope: Construct) => checkIngress(scope, given));
+    const check = (scope: Construct): CheckedIngress => {
+      const checked = CHECKED.ensure(scope, () => new Map());
+      return checked.get(given) ?? checked.set(given, checkIngress(scope, given)).get(given)!;
+    };
     return new Expose(check, (scope, app) => ({ ingress: emitIngress(scope, app, given, check(scope)) }), () => [given]);
   }
 

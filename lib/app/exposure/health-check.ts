@@ -1,5 +1,5 @@
 import type { ApiObject } from 'cdk8s';
-import { Check } from '../../core';
+import { Check, Slot } from '../../core';
 import { fieldsOf } from '../../core/manifest';
 import type { ContainerPort, Probe } from '../../pod';
 
@@ -16,7 +16,7 @@ export interface HealthCheck {
   readonly headers: { [name: string]: string };
 }
 
-const READINESS = new WeakMap<ApiObject, { readonly probe: Probe; readonly ports: ContainerPort[] }>();
+const READINESS = new Slot<{ readonly probe: Probe; readonly ports: ContainerPort[] }>('readiness');
 
 /** Records the readiness probe of the pods behind a Service. */
 export function recordReadiness(service: ApiObject | undefined, probe: Probe | undefined, ports: ContainerPort[]): void {

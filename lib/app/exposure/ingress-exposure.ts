@@ -72,7 +72,7 @@ export interface IngressExposure extends HttpRouting {
   readonly name?: string;
 }
 
-interface CheckedIngress {
+export interface CheckedIngress {
   readonly controller: IngressController;
   readonly routing: Routing;
 }

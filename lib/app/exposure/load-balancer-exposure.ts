@@ -85,9 +85,9 @@ export function checkLoadBalancer(scope: Construct, given: LoadBalancerExposure)
 }
 
 function checkSourceRanges(check: Check, sourceRanges: string[]): void {
-  const wayOut = 'list the allowed clients, such as [\'203.0.113.0/24\']';
-  check.given('expose: sourceRanges', sourceRanges, wayOut);
-  check.that(!Array.isArray(sourceRanges) || sourceRanges.length > 0, `expose: sourceRanges is empty: ${wayOut}`);
+  const hint = 'list the allowed clients, such as [\'203.0.113.0/24\']';
+  check.given('expose: sourceRanges', sourceRanges, hint);
+  check.that(!Array.isArray(sourceRanges) || sourceRanges.length > 0, `expose: sourceRanges is empty: ${hint}`);
   Peer.cidrs(sourceRanges)._check(check, 'expose: sourceRanges');
 }
 

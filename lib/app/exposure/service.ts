@@ -131,7 +131,7 @@ export function resolveService(
   const { headless = ports.some(({ internal }) => internal) } = options;
   check.boolean('service.headless', headless);
   check.that(headless || !ports.some(({ internal }) => internal), 'service.headless is false, but a port is internal: pods find each other by the headless Service');
-  const service = Object.assign({}, options, { port: servicePort, appProtocol, headless, ports, target: target!, adopted });
+  const service = { ...options, port: servicePort, appProtocol, headless, ports, target: target!, adopted };
   checkServicePorts(check, servicePorts(service));
   checkAdopted(check, service);
   return service;

@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
-import type { Construct, IConstruct } from 'constructs';
-import { warn } from '../../core';
+import type { Construct } from 'constructs';
+import { Slot, warn } from '../../core';
 import { isInTree } from '../../core/manifest';
 import type { TlsSource } from './tls';
 
@@ -12,7 +12,7 @@ interface HostUse {
   readonly ownLoadBalancer?: string;
 }
 
-const HOSTS = new WeakMap<IConstruct, Map<string, HostUse[]>>();
+const HOSTS = new Slot<Map<string, HostUse[]>>('hosts');
 
 /** Warns if an Ingress and an earlier one of the same host and class each get a certificate or a load balancer. */
 export function checkSharedHost(host: string, ingressClass: string, use: HostUse): void {
@@ -26,9 +26,9 @@ export function checkSharedHost(host: string, ingressClass: string, use: HostUse
     warn(scope, 'host-with-two-certificates',
       `expose: ${issued.scope.node.path} also requests a certificate for ${host}, and the controller serves only one of them: share a TlsCertificate`);
   }
-  const wayOut = ownLoadBalancer ?? others[0]?.ownLoadBalancer;
-  if (others.length > 0 && wayOut !== undefined) {
+  const hint = ownLoadBalancer ?? others[0]?.ownLoadBalancer;
+  if (others.length > 0 && hint !== undefined) {
     warn(scope, 'host-with-two-load-balancers',
-      `expose: ${others[0].scope.node.path} also serves ${host}, but each Ingress gets a load balancer with an address of its own: ${wayOut}`);
+      `expose: ${others[0].scope.node.path} also serves ${host}, but each Ingress gets a load balancer with an address of its own: ${hint}`);
   }
 }

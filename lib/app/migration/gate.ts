@@ -104,7 +104,7 @@ export class Gate implements OrderingStrategy {
   }
 }
 
-/** With `before`, the program runs as an init container, for which Kubernetes allows no lifecycle hooks. */
+/** With `before`, the main container runs as an init container, for which Kubernetes allows no lifecycle hooks. */
 function checkNoHooks(check: Check, { preStop, postStart }: ContainerOptions, isAwaited: boolean): void {
   const hasHooks = postStart !== undefined || preStop?.command !== undefined || (preStop?.sleepSeconds ?? 0) > 0;
   check.that(!isAwaited || !hasHooks, 'lifecycle has hooks, but a migration with before runs as an init container, which cannot have them: leave out postStart, preStopCommand and preStopSleep');

@@ -1,12 +1,12 @@
 import type { IConstruct } from 'constructs';
+import { Slot } from '../../core';
 
-const ORDER = Symbol.for('cdk8s-patterns.order');
+const ORDER = new Slot<RolloutOrder>('order');
 
 /** The dependency graph of the migrations and workloads of an app. */
 export class RolloutOrder {
   public static of(scope: IConstruct): RolloutOrder {
-    const { root }: { root: any } = scope.node;
-    return (root[ORDER] ??= new RolloutOrder());
+    return ORDER.ensure(scope.node.root, () => new RolloutOrder());
   }
 
   private readonly before = new Map<IConstruct, Set<IConstruct>>();

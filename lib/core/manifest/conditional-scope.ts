@@ -1,7 +1,10 @@
 import { Construct, Node } from 'constructs';
 import type { IConstruct } from 'constructs';
 
-/** A scope whose children are part of the app only while a condition holds. */
+/**
+ * A scope whose children are part of the app only while a condition holds. Released programs can remove any user of a
+ * shared object with `tryRemoveChild`, for which constructs has no hook: so this has its own subclass of the public `Node`.
+ */
 export class ConditionalScope extends Construct {
   public override readonly node: Node;
 

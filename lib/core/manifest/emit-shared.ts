@@ -1,11 +1,11 @@
 import { ApiObject, App, Chart } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
-import { Check, quote } from '..';
+import { Check, Slot, quote } from '..';
 import { ConditionalScope } from './conditional-scope';
 import { EmittedKind, Fields, emit } from './emit';
 import { isClusterWide } from './manifest-check';
 
-const SHARED = Symbol.for('cdk8s-patterns.shared-objects');
+const SHARED = new Slot<Map<string, Copy[]>>('shared-objects');
 
 /** An object that several constructs of an app use. */
 export interface SharedObject<P> {
@@ -53,8 +53,9 @@ export function emitShared<P>(scope: Construct, shared: SharedObject<P>): void {
 }
 
 function copiesOf<P>(scope: Construct, { kind: { GVK }, name }: SharedObject<P>): Copy[] {
-  const all: { [key: string]: Copy[] } = ((App.of(scope) as any)[SHARED] ??= {});
-  return (all[`${GVK.kind}/${isClusterWide(GVK) ? '' : Chart.of(scope).namespace ?? ''}/${name}`] ??= []);
+  const all = SHARED.ensure(App.of(scope), () => new Map());
+  const key = `${GVK.kind}/${isClusterWide(GVK) ? '' : Chart.of(scope).namespace ?? ''}/${name}`;
+  return all.get(key) ?? all.set(key, []).get(key)!;
 }
 
 /** Whether neither a construct nor any of its scopes was removed from the tree. */

@@ -4,10 +4,10 @@ import { Construct } from 'constructs';
 import { Exemption, addExemptions, tidy } from '..';
 import { lateAnnotationsOf } from './late-annotations';
 import { PatchList } from './patch-list';
-import { checkManifest, isClusterWide } from './manifest-check';
-import { EMITTED, Names } from './names';
+import { checkManifest, hasConstructorKey, isClusterWide } from './manifest-check';
+import { Names } from './names';
 import { withAnnotations } from './object-annotations';
-import { CHANGES } from './patch';
+import { CHANGES, isPatched } from './patch';
 import { suggestProps } from './prop-hint';
 
 /** A kind and the type of its props: one of `Kube`, or a class that cdk8s generated for a custom resource. */
@@ -49,27 +49,27 @@ const BUILT_IN_RESOLVERS = new App().resolvers.length;
 
 /** Whether an object is rendered as it was created: it has no patch, and its app has no custom resolver. */
 export function isUnmodified(object: ApiObject): boolean {
-  return (object as EmittedObject)[CHANGES]?.count === 0 && App.of(object.chart).resolvers.length === BUILT_IN_RESOLVERS;
+  return !isPatched(object) && App.of(object.chart).resolvers.length === BUILT_IN_RESOLVERS;
 }
 
-/** Returns the fields of an object of the library after its patches. Faster than `toJson`, because it may leave out the metadata and the checks. */
+/** Returns the patched fields of an object of the library. Unlike `toJson`, it may leave out metadata and checks. */
 export function fieldsOf(object: ApiObject): any {
   return isUnmodified(object) ? (object as EmittedObject).render() : object.toJson();
 }
 
 /** An `ApiObject` that validates its manifest after all patches. */
 class EmittedObject extends ApiObject {
-  public readonly [EMITTED] = true;
-  public readonly [CHANGES]: PatchList;
+  private readonly changes = new PatchList(this);
+  /** Its fields while cdk8s renders them. */
+  private fields: any;
 
   public constructor(scope: Construct, id: string, { apiVersion, kind }: GroupVersionKind, private readonly options: EmitOptions<any>) {
     const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata: withAnnotations(scope, kind, options.metadata) };
-    // cdk8s resolves the fields in this order, so the first field renders the manifest again
-    let manifest: any;
-    (options.fields ?? SPEC).forEach((field, i) =>
-      (props[field] = Lazy.any({ produce: () => (manifest = i === 0 ? this.render() : manifest)[field] })));
+    for (const field of options.fields ?? SPEC) {
+      props[field] = Lazy.any({ produce: () => this.fields[field] });
+    }
     super(scope, id, props);
-    this[CHANGES] = new PatchList(this);
+    CHANGES.set(this, this.changes);
   }
 
   /** Returns its fields, without metadata and patches. */
@@ -80,13 +80,12 @@ class EmittedObject extends ApiObject {
 
   /** Adds JSON patches. Adding a map keeps its existing entries. */
   public override addJsonPatch(...patches: JsonPatch[]): void {
-    patches.forEach((patch) => suggestProps(this, 'the patched', [this[CHANGES].addOperation(patch)]));
+    patches.forEach((patch) => suggestProps(this, 'the patched', [this.changes.addOperation(patch)]));
   }
 
   public override toJson(): any {
-    const isClusterScoped = isClusterWide(this);
-    const json = isUnmodified(this) && !isClusterScoped ? this.toPlainJson() : super.toJson();
-    if (isClusterScoped) {
+    const json = this.unpatched();
+    if (isClusterWide(this)) {
       // cdk8s sets the chart's namespace on every object
       delete json.metadata.namespace;
     }
@@ -102,26 +101,30 @@ class EmittedObject extends ApiObject {
     return written;
   }
 
-  private patched(json: any): any {
-    if (this[CHANGES].count === 0) {
-      return json;
+  private unpatched(): any {
+    // not in the lazy values, whose errors cdk8s would wrap in its own
+    this.fields = this.render();
+    try {
+      return super.toJson();
+    } catch (error) {
+      if (!hasConstructorKey(this.fields) || !isUnmodified(this)) {
+        throw error;
+      }
+      // a valid name of a file, which releases accepted
+      return { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson(), ...this.fields };
+    } finally {
+      this.fields = undefined;
     }
-    const manifest = this[CHANGES].applyTo(json);
-    const { apiVersion, kind, metadata, ...rest } = manifest;
-    const exemptions = [...this[CHANGES].exemptions, ...this.options.exemptions?.(manifest) ?? []];
-    const annotations = exemptions.length > 0 ? { annotations: addExemptions(metadata?.annotations, exemptions) } : {};
-    return { apiVersion, kind, metadata: { ...metadata, ...annotations }, ...rest };
   }
 
-  /** A much faster equivalent of `super.toJson()`, for objects without patches and custom resolvers. */
-  private toPlainJson(): any {
-    const manifest = this.render();
-    const json: any = { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson() };
-    for (const field of this.options.fields ?? SPEC) {
-      if (manifest[field] !== undefined) {
-        json[field] = manifest[field];
-      }
+  private patched(json: any): any {
+    if (this.changes.count === 0) {
+      return json;
     }
-    return json;
+    const manifest = this.changes.applyTo(json);
+    const { apiVersion, kind, metadata, ...rest } = manifest;
+    const exemptions = [...this.changes.exemptions, ...this.options.exemptions?.(manifest) ?? []];
+    const annotations = exemptions.length > 0 ? { annotations: addExemptions(metadata?.annotations, exemptions) } : {};
+    return { apiVersion, kind, metadata: { ...metadata, ...annotations }, ...rest };
   }
 }

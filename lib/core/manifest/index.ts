@@ -11,5 +11,6 @@ export * from './object-annotations';
 export * from './patch';
 export * from './pattern-app';
 export * from './prop-hint';
+export * from './validation';
 export * from './yaml';
 export * from './yaml-writer';

@@ -7,7 +7,7 @@ const MAPS = [
 ];
 
 /** Whether a field is a map, as opposed to a struct. */
-export function isMap(field: string): boolean {
+export function isMapField(field: string): boolean {
   return MAPS.includes(field);
 }
 
@@ -70,7 +70,7 @@ export function applyOperation(check: Check, manifest: any, operation: Operation
   const parent = valueAt(manifest, parentOf(path));
   check.that(typeof parent === 'object' && parent !== null, () => missing(what, manifest, parentOf(path)));
   const known = valueAt(manifest, path);
-  return op === 'add' && isMap(nameAt(path)) && isPlain(known) && isPlain(value)
+  return op === 'add' && isMapField(nameAt(path)) && isPlain(known) && isPlain(value)
     ? applied(manifest, { op: 'replace', path, value: { ...known, ...value } })
     : applied(manifest, operation);
 }
@@ -97,7 +97,7 @@ function applied(manifest: any, { op, path, from, value }: Operation): any {
 function createParent(manifest: any, path: string): void {
   const [at, field] = [parentOf(path), nameAt(parentOf(path))];
   const above = at === '' ? undefined : valueAt(manifest, parentOf(at));
-  if (isPlain(above) && (above as any)[field] === undefined && (nameAt(path) === END || isMap(field))) {
+  if (isPlain(above) && (above as any)[field] === undefined && (nameAt(path) === END || isMapField(field))) {
     (above as any)[field] = nameAt(path) === END ? [] : {};
   }
 }
@@ -107,14 +107,14 @@ function checkExists(check: Check, what: string, manifest: any, path: string): v
 }
 
 /** Returns the message for a missing path, with the content of its nearest existing parent. */
-function missing(what: string, manifest: any, path: string, wayOut = 'use JsonPatch.add()'): string {
+function missing(what: string, manifest: any, path: string, hint = 'use JsonPatch.add()'): string {
   let at = parentOf(path);
   while (at !== '' && valueAt(manifest, at) === undefined) {
     at = parentOf(at);
   }
   const parent = valueAt(manifest, at);
   const shown = typeof parent === 'object' && parent !== null ? Object.keys(parent).join(', ') || 'nothing' : quote(parent);
-  return `${what} refers to '${path}', which doesn't exist: ${at === '' ? 'the object' : `'${at}'`} has ${shown}, so correct the path, or ${wayOut}`;
+  return `${what} refers to '${path}', which doesn't exist: ${at === '' ? 'the object' : `'${at}'`} has ${shown}, so correct the path, or ${hint}`;
 }
 
 function valueAt(manifest: any, path: string): any {

@@ -1,7 +1,8 @@
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
+import { Slot } from '..';
 
-const LATE_ANNOTATIONS = Symbol.for('cdk8s-patterns.late-annotations');
+const LATE_ANNOTATIONS = new Slot<Annotator[]>('late-annotations');
 
 type Annotations = { [key: string]: string } | undefined;
 
@@ -10,11 +11,11 @@ type Annotator = (object: ApiObject, manifest: any) => Annotations;
 
 /** Annotates objects of the whole app whenever they are rendered, also those that are created after this call. */
 export function annotateLate(scope: IConstruct, annotator: Annotator): void {
-  ((scope.node.root as any)[LATE_ANNOTATIONS] ??= []).push(annotator);
+  LATE_ANNOTATIONS.ensure(scope.node.root, () => []).push(annotator);
 }
 
 /** Returns the annotations of the first annotator that has some for an object. */
 export function lateAnnotationsOf(object: ApiObject, manifest: any): Annotations {
-  const annotators: Annotator[] = (object.chart.node.root as any)[LATE_ANNOTATIONS] ?? [];
+  const annotators = LATE_ANNOTATIONS.get(object.chart.node.root) ?? [];
   return annotators.reduce<Annotations>((found, annotator) => found ?? annotator(object, manifest), undefined);
 }

@@ -1,7 +1,6 @@
 import type { ApiObject, GroupVersionKind } from 'cdk8s';
 import { Check, quote, warnNow } from '..';
 import { PatternApp } from './pattern-app';
-import { kubectlJson, scanStrings } from './string-scan';
 import { isMisread } from './yaml';
 
 /** The supported and tested minor versions of Kubernetes. @see https://kubernetes.io/releases/ */
@@ -20,20 +19,19 @@ interface InvalidString {
 
 /** Checks the size limits and the strings of a final manifest, after all patches. */
 export function checkManifest(object: ApiObject, manifest: any): void {
-  const { maxBytes, isUnusual } = scanStrings(manifest);
-  // a client-side apply stores the annotations once more
-  const mayBeLarge = 2 * maxBytes > MAX_ANNOTATION_BYTES && maxBytes + scanStrings(manifest.metadata?.annotations).maxBytes > MAX_ANNOTATION_BYTES;
-  if (mayBeLarge) {
-    checkSizes(new Check(object), manifest);
-  }
-  if (isUnusual) {
-    checkStrings(new Check(object), manifest, PatternApp._contains(object) ? isWellFormed : isReadable);
-  }
-  if (mayBeLarge && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
+  const check = new Check(object);
+  checkSizes(check, manifest);
+  checkStrings(check, manifest, PatternApp._contains(object) ? isWellFormed : isReadable);
+  if (clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
     warnNow(object, 'too-large-for-client-side-apply',
       `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
       + 'use server-side apply (kubectl apply --server-side, ServerSideApply=true in Argo CD)');
   }
+}
+
+/** Whether a map has the key `constructor`, which cdk8s mistakes for the class of the map. */
+export function hasConstructorKey(fields: unknown): boolean {
+  return findInvalid(fields, (text, isKey) => !isKey || text !== 'constructor') !== undefined;
 }
 
 function checkSizes(check: Check, manifest: any): void {
@@ -47,6 +45,11 @@ function checkSizes(check: Check, manifest: any): void {
 /** The size of an object's annotations after a client-side apply. */
 function clientSideBytes(manifest: any): number {
   return bytesOf({ ...manifest.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': `${kubectlJson(manifest)}\n` });
+}
+
+/** Returns JSON of the size that kubectl writes: it escapes the characters of HTML. */
+export function kubectlJson(value: unknown): string {
+  return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, '\\u0000');
 }
 
 function bytesOf(texts: { [key: string]: string } = {}, encoding: BufferEncoding = 'utf8'): number {
@@ -67,7 +70,7 @@ function checkStrings(check: Check, manifest: any, canWrite: (text: string, isKe
   }
 }
 
-/** Returns the first key or value that can't be written. For speed, no path is built for the others. */
+/** Returns the first key or value that can't be written. */
 function findInvalid(value: unknown, canWrite: (text: string, isKey: boolean) => boolean): InvalidString | undefined {
   if (typeof value === 'string') {
     return canWrite(value, false) ? undefined : { path: '', text: value };

@@ -1,11 +1,13 @@
 import { ApiObject, App, Chart } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
+import { Slot, Warnings } from '..';
+import { podTemplateOf, selects } from '../../analysis/objects';
 import { isClusterWide } from './manifest-check';
-import { isPatched } from './patch';
+import { isEmitted, isPatched } from './patch';
 import { ENDPOINTS, derivedNamesOf } from './derived-names';
 import { throwErrors } from './validation';
 
-const NAMES = Symbol.for('cdk8s-patterns.names');
+const NAMES = new Slot<Names>('names');
 
 /** A name that is in use without being in the manifests: an object that is created at run time, or an address of an Ingress. */
 export interface Claim {
@@ -41,13 +43,10 @@ export interface ExclusiveUse {
   /** The name of the prop in error messages. */
   readonly prop: string;
   /** The solution in the error message if two constructs use it. */
-  readonly wayOut: string;
+  readonly hint: string;
 }
 
 type Owned<T> = T & { readonly owner: Construct };
-
-/** Marks the objects that this library creates. */
-export const EMITTED = Symbol.for('cdk8s-patterns.emitted');
 
 /**
  * The registry of all names that an app uses: its objects, objects that are created at run time, and the addresses of Ingresses. A duplicate is an
@@ -57,8 +56,8 @@ export const EMITTED = Symbol.for('cdk8s-patterns.emitted');
  */
 export class Names {
   public static of(scope: IConstruct): Names {
-    const root: any = App.of(scope);
-    return (root[NAMES] ??= new Names(root));
+    const root = App.of(scope);
+    return NAMES.ensure(root, () => new Names(root));
   }
 
   private readonly claims: Owned<Claim>[] = [];
@@ -91,14 +90,20 @@ export class Names {
     this.selections.push({ labels, isAdopted, owner });
   }
 
+  /** Returns the conflicts between the constructs of the app, by construct. */
+  public errorsIn(nodes: IConstruct[]): Map<IConstruct, string[]> {
+    this.errors = new Map();
+    this.checkAll(nodes);
+    return this.errors;
+  }
+
   /** Throws, because cdk8s would report returned errors with the path of the app instead of that of their construct. */
   private validate(): string[] {
     const nodes = this.root.node.findAll();
-    this.errors = new Map();
-    this.checkAll(nodes);
-    if (this.errors.size > 0) {
+    const errors = this.errorsIn(nodes);
+    if (errors.size > 0) {
       const others = nodes.filter((one) => one !== this.root);
-      throwErrors(others, (one) => [...one.node.validate(), ...this.errors.get(one) ?? []]);
+      throwErrors(others, (one) => [...one.node.validate(), ...Warnings.lateErrorsOf(one), ...errors.get(one) ?? []]);
     }
     return [];
   }
@@ -107,12 +112,12 @@ export class Names {
     const inTree = new Set<IConstruct>(nodes);
     const taken = this.collectClaims(inTree);
     const objects = nodes.filter((node): node is ApiObject => ApiObject.isApiObject(node));
-    objects.filter((object) => EMITTED in object && object.kind === 'Service').forEach((service) => {
+    objects.filter((object) => isEmitted(object) && object.kind === 'Service').forEach((service) => {
       const { name, namespace } = identity(service);
       taken.set(key(ENDPOINTS, namespace, name), { kind: ENDPOINTS, name, creator: 'Kubernetes keeps', owner: service });
     });
     this.checkDuplicates(objects, taken);
-    objects.filter((object) => !(EMITTED in object)).forEach((object) => this.checkDerivedNames(object, taken));
+    objects.filter((object) => !isEmitted(object)).forEach((object) => this.checkDerivedNames(object, taken));
     for (const { owner, kind, name, prop, except } of this.references.filter((reference) => inTree.has(reference.owner))) {
       const claim = taken.get(key(kind, Chart.of(owner).namespace, name));
       if (claim !== undefined && claim.creator !== except) {
@@ -135,7 +140,7 @@ export class Names {
       if (other === undefined) {
         taken.set(own, claim);
       } else if (other.owner !== owner) {
-        this.report(owner, `the ${title(kind)} '${name}' is one that ${creator} for it, and that ${other.creator} for ${other.owner.node.path}: ${wayOutOfDuplicate(owner, other.owner)}`);
+        this.report(owner, `the ${title(kind)} '${name}' is one that ${creator} for it, and that ${other.creator} for ${other.owner.node.path}: ${hintForDuplicate(owner, other.owner)}`);
       }
     }
     return taken;
@@ -152,7 +157,7 @@ export class Names {
         this.report(object, `the ${object.kind} '${name}' is one that ${claim.creator} for ${claim.owner.node.path}: give it another name`);
       } else if (other !== undefined) {
         const where = wide ? '' : ' in the same namespace';
-        this.report(object, `a second ${object.kind} is called '${name}'${where}, the first is at ${other.node.path}: ${wayOutOfDuplicate(object, other)}`);
+        this.report(object, `a second ${object.kind} is called '${name}'${where}, the first is at ${other.node.path}: ${hintForDuplicate(object, other)}`);
       } else {
         first.set(own, object);
       }
@@ -167,7 +172,7 @@ export class Names {
       if (other === undefined) {
         first.set(own, held);
       } else if (other.owner !== held.owner) {
-        this.report(held.owner, `${held.prop} is the ${title(held.kind)} '${held.name}', which ${other.owner.node.path} has already: ${held.wayOut}`);
+        this.report(held.owner, `${held.prop} is the ${title(held.kind)} '${held.name}', which ${other.owner.node.path} has already: ${held.hint}`);
       }
     }
   }
@@ -184,16 +189,15 @@ export class Names {
 
   /** Reports unrelated pods that match a selector: the Service, the PodDisruptionBudget and the NetworkPolicy would apply to them. */
   private checkSelectors(object: ApiObject, selections: Owned<Selection>[]): void {
-    const { spec = {}, metadata = {}, kind } = object.toJson() ?? {};
-    const pod = kind === 'Pod' ? { metadata } : spec.jobTemplate?.spec?.template ?? spec.template;
-    const labels = pod?.metadata?.labels ?? {};
+    const manifest = object.toJson();
+    const labels = manifest && podTemplateOf(manifest)?.metadata?.labels;
     for (const { owner, labels: selector, isAdopted } of selections) {
       const isOurs = object.node.scopes.includes(owner);
-      const isSelected = Object.entries(selector).every(([label, value]) => labels[label] === value);
-      if (!isOurs && isSelected && Chart.of(owner).namespace === metadata.namespace) {
+      const isSelected = labels !== undefined && selects({ matchLabels: selector }, labels);
+      if (!isOurs && isSelected && Chart.of(owner).namespace === manifest.metadata?.namespace) {
         const shown = Object.entries(selector).map(([label, value]) => `${label}=${value}`).join(', ');
-        const wayOut = isAdopted ? 'adopt them in only one construct, or name more labels' : 'give them other labels';
-        this.report(object, `its pods carry ${shown}, by which ${owner.node.path} selects its own: ${wayOut}`);
+        const hint = isAdopted ? 'adopt them in only one construct, or name more labels' : 'give them other labels';
+        this.report(object, `its pods carry ${shown}, by which ${owner.node.path} selects its own: ${hint}`);
       }
     }
   }
@@ -219,7 +223,7 @@ function metadataOf(object: ApiObject): any {
   try {
     return object.toJson()?.metadata;
   } catch (error) {
-    if (EMITTED in object) {
+    if (isEmitted(object)) {
       throw error;
     }
     // a lazy value of the user may need a later validation. If not, the error recurs when the object is written
@@ -236,7 +240,7 @@ function key(kind: string, namespace: string | undefined, name: string): string 
 }
 
 /** Charts with the same names are often meant for different clusters. They can't share a folder, which is applied as a whole. */
-function wayOutOfDuplicate(one: IConstruct, other: IConstruct): string {
+function hintForDuplicate(one: IConstruct, other: IConstruct): string {
   const forClusters = Chart.of(one) === Chart.of(other) ? '' : ', or, if the charts are for different clusters, create an app with its own outdir for each cluster';
   return `give one of them another name${forClusters}`;
 }

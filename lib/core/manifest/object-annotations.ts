@@ -1,6 +1,6 @@
 import type { ApiObjectMetadata } from 'cdk8s';
 import type { Construct, IConstruct } from 'constructs';
-import { nearest, quote, warn } from '..';
+import { Slot, nearest, quote, warn } from '..';
 
 /** The annotations that a user gave a construct. */
 interface ObjectAnnotations {
@@ -9,7 +9,7 @@ interface ObjectAnnotations {
 }
 
 const WORKLOADS = ['Deployment', 'StatefulSet', 'Job', 'CronJob'];
-const ANNOTATIONS = new WeakMap<IConstruct, ObjectAnnotations>();
+const ANNOTATIONS = new Slot<ObjectAnnotations>('object-annotations');
 
 /** Sets the annotations of the objects that a construct creates from now on. */
 export function annotateObjects(construct: IConstruct, { annotations, workloadAnnotations }: ObjectAnnotations): void {

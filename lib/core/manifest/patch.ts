@@ -1,7 +1,7 @@
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import type { IConstruct } from 'constructs';
-import { Check, Exemption, checkExemptions, checkJson, copyOf, isPlain, quote } from '..';
+import { Check, Exemption, Slot, checkExemptions, checkJson, copyOf, isPlain, quote } from '..';
 import type { PatchList } from './patch-list';
 import { DIRECTIVE, DIRECTIVES, keyOf } from './strategic-merge';
 import { suggestProps } from './prop-hint';
@@ -16,13 +16,8 @@ export interface PatchOptions {
   readonly exemptions?: Exemption[];
 }
 
-/** The key under which an object stores its patches. */
-export const CHANGES = Symbol.for('cdk8s-patterns.changes');
-
-/** An object that can be patched. */
-interface Patched extends ApiObject {
-  readonly [CHANGES]: PatchList;
-}
+/** The patches of an object. Exactly the objects of the library have this slot. */
+export const CHANGES = new Slot<PatchList>('changes');
 
 /** Longer fragments are truncated in error messages. */
 const MAX_QUOTED_LENGTH = 200;
@@ -41,12 +36,12 @@ export class Patch {
       throw new Error(`[] Patch.of() needs an object or a construct of the library, got ${quote(construct)}: pass one, such as api.deployment`);
     }
     const object = mainObject(construct);
-    new Check(construct).that(object !== undefined && CHANGES in object,
+    new Check(construct).that(object !== undefined && isEmitted(object),
       'Patch.of(): neither the construct nor its default child is an object of the library: pass one, such as api.deployment, and patch other objects with addJsonPatch()');
-    return new Patch(object as Patched);
+    return new Patch(object!);
   }
 
-  private constructor(private readonly object: Patched) {}
+  private constructor(private readonly object: ApiObject) {}
 
   /**
    * Merges a fragment into the object. Objects and maps are merged, and `null` removes a field. Containers, volumes, environment variables, mounts
@@ -65,7 +60,7 @@ export class Patch {
     const { exemptions = [] } = check.optionalProps('Patch.merge(): options', options, 'PatchOptions');
     checkExemptions(check, 'Patch.merge(): exemptions', exemptions);
     const paths = checkParts(check, copy);
-    this.object[CHANGES].addFragment(`the fragment ${shorten(JSON.stringify(copy))}`, copy, exemptions);
+    CHANGES.get(this.object)!.addFragment(`the fragment ${shorten(JSON.stringify(copy))}`, copy, exemptions);
     suggestProps(this.object, 'the fragment\'s', paths);
   }
 }
@@ -99,5 +94,10 @@ function shorten(text: string): string {
 
 /** Whether an object may have patches. cdk8s doesn't report the patches of other objects than those of the library. */
 export function isPatched(object: ApiObject): boolean {
-  return !(CHANGES in object) || (object as Patched)[CHANGES].count > 0;
+  return CHANGES.get(object)?.count !== 0;
+}
+
+/** Whether a construct is an object that the library has created. */
+export function isEmitted(construct: IConstruct): boolean {
+  return CHANGES.has(construct);
 }

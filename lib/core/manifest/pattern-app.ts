@@ -3,13 +3,13 @@ import { dirname, join } from 'path';
 import { ApiObject, App, Chart, DependencyGraph } from 'cdk8s';
 import type { AppProps } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { quote } from '..';
+import { Slot, quote } from '..';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
 import { throwErrors } from './validation';
-import { YamlWriter, hasYamlType } from './yaml-writer';
+import { hasYamlType, writeYaml } from './yaml-writer';
 
-const PATTERN_APP = Symbol.for('cdk8s-patterns.app');
+const PATTERN_APP = new Slot<true>('app');
 
 /**
  * An `App` that writes YAML which all parsers read in the same way, in a fraction of the time. The objects, their order and their files are those
@@ -25,7 +25,7 @@ export class PatternApp extends App {
    * @internal
    */
   public static _contains(scope: IConstruct): boolean {
-    return PATTERN_APP in App.of(scope);
+    return PATTERN_APP.has(App.of(scope));
   }
 
   private readonly hasConstructMetadata: boolean;
@@ -33,17 +33,16 @@ export class PatternApp extends App {
   public constructor(props: AppProps = {}) {
     super(props);
     this.hasConstructMetadata = props.recordConstructMetadata ?? process.env.CDK8S_RECORD_CONSTRUCT_METADATA === 'true';
-    Object.defineProperty(this, PATTERN_APP, { value: true });
+    PATTERN_APP.set(this, true);
   }
 
   /** Writes all manifests to the output directory. In a Helm chart, it escapes each `{{` that isn't meant for Helm. */
   public override synth(): void {
     const charts = this.render();
-    const writer = new YamlWriter();
     const escape = isHelmTemplates(this.outdir) ? escapeForHelm : undefined;
     // all before the first is written, so that an error leaves the previous output as it is
     const files = [...outputFiles(this.yamlOutputType, charts)]
-      .map(([name, manifests]) => [name, textOf(writer, manifests, escape)]);
+      .map(([name, manifests]) => [name, textOf(manifests, escape)]);
     mkdirSync(this.outdir, { recursive: true });
     for (const [name, text] of files) {
       const file = join(this.outdir, `${name}${this.outputFileExtension}`);
@@ -57,7 +56,7 @@ export class PatternApp extends App {
 
   /** Returns all manifests as one YAML string. */
   public override synthYaml(): string {
-    return textOf(new YamlWriter(), this.render().flatMap(({ manifests }) => manifests));
+    return textOf(this.render().flatMap(({ manifests }) => manifests));
   }
 
   /** Validates the app as `App` does, and renders its charts in the order of their dependencies. */
@@ -78,8 +77,8 @@ function pathsOf(charts: RenderedChart[]): { [name: string]: { path: string } } 
   return Object.fromEntries(objects.map(({ name, node }) => [name, { path: node.path }]));
 }
 
-function textOf(writer: YamlWriter, manifests: any[], escape = (document: string) => document): string {
-  return manifests.map((manifest) => escape(written(writer, manifest))).join('---\n');
+function textOf(manifests: any[], escape = (document: string) => document): string {
+  return manifests.map((manifest) => escape(written(manifest))).join('---\n');
 }
 
 const UNPAIRED_SURROGATE = /\p{Cs}/u;
@@ -88,10 +87,10 @@ const UNPAIRED_SURROGATE = /\p{Cs}/u;
 const ESCAPED = '\\uD';
 
 /** Returns the YAML of one object. Rejects values that can't be written, also in objects of the user. */
-function written(writer: YamlWriter, document: any): string {
+function written(document: any): string {
   let text: string;
   try {
-    text = writer.write(document);
+    text = writeYaml(document);
   } catch (error) {
     checkWritable(document);
     throw error;

@@ -1,5 +1,5 @@
 import type { Construct, IConstruct } from 'constructs';
-import { warn } from '..';
+import { Slot, warn } from '..';
 
 /** A field that has a prop, so that users needn't patch it. */
 export interface PropHint {
@@ -9,7 +9,7 @@ export interface PropHint {
   readonly prop: string;
 }
 
-const HINTS = new WeakMap<IConstruct, () => PropHint[]>();
+const HINTS = new Slot<() => PropHint[]>('prop-hints');
 
 /** Registers the hints for the objects of a construct. The function is called only if an object is patched. */
 export function setPropHints(construct: IConstruct, hints: () => PropHint[]): void {

@@ -1,11 +1,5 @@
 import { isPlain } from '..';
-
-/** The merge keys of lists. @see https://kubernetes.io/docs/tasks/manage-kubernetes-objects/update-api-object-kubectl-patch/ */
-const KEYS: { [list: string]: string[] } = {
-  containers: ['name'], initContainers: ['name'], ephemeralContainers: ['name'], volumes: ['name'], env: ['name'], imagePullSecrets: ['name'],
-  volumeMounts: ['mountPath'], volumeDevices: ['devicePath'], hostAliases: ['ip'], topologySpreadConstraints: ['topologyKey'],
-  resourceClaims: ['name'], schedulingGates: ['name'], ports: ['containerPort', 'port'],
-};
+import { MERGE_KEYS } from '../../analysis/objects';
 
 /** The key of patch directives, which aren't fields of the object. */
 export const DIRECTIVE = '$patch';
@@ -13,7 +7,8 @@ export const DIRECTIVES = ['delete', 'replace'];
 
 /** Returns the merge key of a list in a fragment. A list without one replaces the existing list. */
 export function keyOf(list: string, elements: unknown[]): string | undefined {
-  return KEYS[list]?.find((key) => elements.every((element) => isPlain(element) && (key in element || isReplaceDirective(element))));
+  return MERGE_KEYS.get(list)
+    ?.find((key) => elements.every((element) => isPlain(element) && (key in element || isReplaceDirective(element))));
 }
 
 /** Merges a fragment into the value of `field`, as `kubectl patch` does. Neither argument is modified. */

@@ -1,5 +1,4 @@
 import { types } from 'util';
-import { memoize } from '..';
 import { toYaml } from './yaml';
 
 /**
@@ -15,50 +14,50 @@ const STARTS_WITH_TEXT = /^[!-~]/;
 const NOT_LITERAL = /[^\n -~]/;
 
 /**
- * Writes many objects as `toYaml` writes each of them, in a fraction of the time. `toYaml` decides how an unusual string is quoted, once for
- * each string, because objects share most of them. As in cdk8s, `undefined` is written as `null`: cdk8s turns each
- * `null` in a list into `undefined`.
+ * Returns the same text as `toYaml` for any JSON value, in a fraction of the time: only unusual strings and keys are
+ * passed to it. As in cdk8s, `undefined` is written as `null`: cdk8s turns each `null` in a list into `undefined`.
  */
-export class YamlWriter {
-  private readonly stringOf = memoize(stringOf);
-  private readonly keyOf = memoize((key) => PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length));
-
-  public write(content: unknown): string {
-    if (!isBlock(content)) {
-      return toYaml(content);
-    }
-    const text = this.block(content, '');
-    // a block scalar with trailing empty lines needs the document end marker
-    return text.endsWith('\n') ? `${text}\n...\n` : `${text}\n`;
+export function writeYaml(content: unknown): string {
+  if (!isBlock(content)) {
+    return toYaml(content);
   }
+  const text = block(content, '');
+  // a block scalar with trailing empty lines needs the document end marker
+  return text.endsWith('\n') ? `${text}\n...\n` : `${text}\n`;
+}
 
-  /** Returns the lines of a non-empty list or object. The first line isn't indented. */
-  private block(content: object, indent: string): string {
-    const inner = `${indent}  `;
-    const isList = Array.isArray(content);
-    let text = '';
-    for (const key of isList ? content.keys() : Object.keys(content)) {
-      const value = jsonOf((content as any)[key]);
-      text += text === '' ? '' : `\n${indent}`;
-      text += typeof key === 'number' ? '-' : indented(this.keyOf(key), indent);
-      text += isBlock(value) ? (isList ? ' ' : `\n${inner}`) + this.block(value, inner) : ` ${this.scalar(value, indent)}`;
-    }
-    return text;
-  }
+/** Returns the lines of a non-empty list or object. The first line isn't indented. */
+function block(content: object, indent: string): string {
+  const lines = Array.isArray(content)
+    ? [...content].map((item) => `- ${inline(jsonOf(item), indent)}`)
+    : Object.entries(content).map(([key, value]) => entry(key, jsonOf(value), indent));
+  return lines.join(`\n${indent}`);
+}
 
-  private scalar(value: unknown, indent: string): string {
-    if (typeof value === 'string') {
-      return isFile(value) ? indented(`|\n${value.slice(0, -1)}`, `${indent}  `) : indented(this.stringOf(value), indent);
-    }
-    if (typeof value === 'number') {
-      return Number.isSafeInteger(value) ? String(value) : scalarOf(value);
-    }
-    if (!hasYamlType(value)) {
-      throw new TypeError(`YAML has no type for ${Object.prototype.toString.call(value)}`);
-    }
-    // `null`, `[]` and `{}` are the same in JSON
-    return typeof value === 'object' ? JSON.stringify(value) : String(value);
+function entry(key: string, value: unknown, indent: string): string {
+  const start = PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length);
+  // a long or multi-line key has lines of its own, and its value follows like an item of a list
+  const isExplicit = start.includes('\n');
+  const separator = isBlock(value) && !isExplicit ? `\n${indent}  ` : ' ';
+  return `${indented(start, indent)}${separator}${inline(value, indent)}`;
+}
+
+/** Returns a value that begins in the current line. */
+function inline(value: unknown, indent: string): string {
+  if (typeof value === 'string') {
+    return isFile(value) ? indented(`|\n${value.slice(0, -1)}`, `${indent}  `) : indented(stringOf(value), indent);
   }
+  if (typeof value === 'number') {
+    return Number.isSafeInteger(value) ? String(value) : scalarOf(value);
+  }
+  if (!hasYamlType(value)) {
+    throw new TypeError(`YAML has no type for ${Object.prototype.toString.call(value)}`);
+  }
+  if (isBlock(value)) {
+    return block(value, `${indent}  `);
+  }
+  // `null`, `[]` and `{}` are the same in JSON
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
 /** Whether a value can be written, apart from its items. Functions, symbols, Maps and Sets can't. */

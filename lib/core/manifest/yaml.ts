@@ -26,7 +26,7 @@ export function toYaml(content: unknown): string {
 
 /** Numbers that YAML 1.1 doesn't have; a first line that begins with a tab. */
 const MISREAD = /^(?:[-+]?(0[oO][0-7_]+|0X[0-9a-fA-F_]+|0B[01_]+)$|[-+]_[\d_.]*([eE][-+]?\d+)?$|[-+]?[\d_.]+[eE][-+\d]*_[-+\d_]*$|\t[^\n]*\n)/;
-/** Characters that YAML requires to be escaped, or reads as line breaks. A separate expression for speed, because it scans whole programs. */
+/** Characters that YAML requires to be escaped, or reads as line breaks. */
 const UNREADABLE = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/;
 
 /** Whether kubectl misreads or rejects a string as the YAML writer of cdk8s writes it. */

@@ -87,8 +87,8 @@ function ofSeries(check: Check, name: string, series: string): KnownParameter {
   const known = knownParameter(name);
   if (known === undefined) {
     const current = name.replace('slave', 'replica').replace('master', 'source');
-    const wayOut = knownParameter(current) === undefined ? 'correct the name' : `use its current name ${current}`;
-    throw check.error(`parameters: MySQL has no parameter ${name} that can be set: ${wayOut}`);
+    const hint = knownParameter(current) === undefined ? 'correct the name' : `use its current name ${current}`;
+    throw check.error(`parameters: MySQL has no parameter ${name} that can be set: ${hint}`);
   }
   check.that(known.since === undefined || known.since === series, `parameters: MySQL ${series} has no parameter ${name}, which requires ${known.since} or newer: leave it out`);
   return known;

@@ -1,6 +1,5 @@
 import { Durability, Parameters, ServerTls } from '..';
-import { memoize } from '../../core';
-import { YamlWriter } from '../../core/manifest';
+import { writeYaml } from '../../core/manifest';
 import type { InitdbOption } from './initdb';
 import { splitParameters } from './tuning';
 
@@ -134,9 +133,8 @@ function sharedParameters({ derived, declared }: PatroniConfigOptions): Paramete
  */
 export const RESERVED_CONNECTIONS = { reserved_connections: '3', superuser_reserved_connections: '6' };
 
-/** Cached, because databases often have the same settings. */
-const yamlOfJson = memoize((json) => new YamlWriter().write(JSON.parse(json)));
-const yaml = (content: object): string => yamlOfJson(JSON.stringify(content));
+/** Through JSON, which leaves out the fields that are `undefined`. */
+const yaml = (content: object): string => writeYaml(JSON.parse(JSON.stringify(content)));
 
 /**
  * Returns the settings whose change restarts the members. Those that depend on the number of members are changed without a restart.

@@ -248,7 +248,7 @@ function memberFolder(config: PatroniConfigOptions): MemberFolder {
   return {
     name: 'patroni',
     path: CONFIG_PATH,
-    files: Object.assign({}, settings, SERVICE_FILES, memberPrograms(__dirname)),
+    files: { ...settings, ...SERVICE_FILES, ...memberPrograms(__dirname) },
     // shared settings change without a restart; `restartFor` covers the others
     reloadable: Object.keys(settings),
   };

@@ -291,12 +291,7 @@ const KNOWN: [string, KnownParameter][] = [
   ...rows(STRINGS).flatMap(([majors, ...names]) => names.map((name): [string, KnownParameter] => [name, { majors: majorsOf(majors) }])),
 ];
 
-const BY_NAME = new Map<string, KnownParameter[]>();
-for (const [name, parameter] of KNOWN) {
-  BY_NAME.set(name, [...(BY_NAME.get(name) ?? []), parameter]);
-}
-
 /** Returns the definitions of a parameter in all major versions. */
 export function knownParameter(name: string): KnownParameter[] {
-  return BY_NAME.get(name) ?? [];
+  return KNOWN.filter(([known]) => known === name).map(([, parameter]) => parameter);
 }

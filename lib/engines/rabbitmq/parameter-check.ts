@@ -58,8 +58,8 @@ function kindOf(check: Check, name: string, value: unknown, { version, plugins }
   }
   const matches = (pattern: string) => pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
   const [reason] = REFUSED.find(([, names]) => names.split(' ').some(matches)) ?? [];
-  const wayOut = name === 'default_queue_type' ? 'set defaultQueueType of a virtual host' : 'leave it out';
-  check.that(reason === undefined, () => `parameters: ${name} ${reason}, got ${quote(value)}: ${wayOut}`);
+  const hint = name === 'default_queue_type' ? 'set defaultQueueType of a virtual host' : 'leave it out';
+  check.that(reason === undefined, () => `parameters: ${name} ${reason}, got ${quote(value)}: ${hint}`);
   if (plugins?.some((plugin) => isOfCustomPlugin(name, plugin))) {
     return 'name';
   }

@@ -1,7 +1,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, Labels, checkUnique, digest, flatMap } from '../../core';
+import { Check, Labels, checkUnique, digest } from '../../core';
 import { fieldsOf } from '../../core/manifest';
 import type { AppSecret } from './app-secret';
 import { EXECUTABLE } from './file-options';
@@ -120,7 +120,7 @@ export class Configuration {
       check.instance(`${prop}: ${name}`, variable, Variable, 'a factory such as Variable.secret()');
       return variable._render(this.scope, `${prop}: ${name}`, name, plain);
     });
-    return flatMap(rendered, (some) => some);
+    return rendered.flat();
   }
 
   private addFiles(check: Check, prop: string, files: { [path: string]: FileSource }, plain: PlainText): void {

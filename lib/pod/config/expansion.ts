@@ -1,4 +1,4 @@
-import { Check, memoize } from '../../core';
+import { Check } from '../../core';
 
 /**
  * Kubernetes expands `$(NAME)` and reduces `$$` to `$` in variables, commands, arguments and the commands of probes. In props, dollars have this
@@ -39,7 +39,5 @@ export function escapeReferences(text: string): string {
 
 /** Returns the names that a value refers to as `$(NAME)`. */
 export function referencesIn(text: string): string[] {
-  return text.includes('$(') ? [...parseReferences(text)] : [];
+  return [...text.matchAll(TOKEN)].flatMap(([, name]) => name ?? []);
 }
-
-const parseReferences = memoize((text) => [...text.matchAll(TOKEN)].flatMap(([, name]) => name ?? []));

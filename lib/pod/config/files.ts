@@ -2,7 +2,7 @@ import { ApiObject } from 'cdk8s';
 import type { ApiObjectMetadata } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Labels, digest } from '../../core';
+import { Labels, Slot, digest } from '../../core';
 import { Kube, emit, fieldsOf, isUnmodified } from '../../core/manifest';
 
 /** The contents of files, by their names. */
@@ -32,7 +32,7 @@ const NOT_PRUNED = {
 export const FLUX_SUBSTITUTE = 'kustomize.toolkit.fluxcd.io/substitute';
 
 /** For each ConfigMap that follows the content of another one, that other one. */
-const SOURCES = new WeakMap<ApiObject, ApiObject>();
+const SOURCES = new Slot<ApiObject>('source-of-files');
 
 /** Creates a ConfigMap with a fixed name. Changes reach running pods. */
 export function emitFiles(scope: Construct, id: string, name: string, labels: Labels, data: Files, binaryData?: Files): ApiObject {
@@ -49,7 +49,7 @@ export function emitVersionedFiles(scope: Construct, id: string, metadata: ApiOb
   const nameOf = (files: ConfigMapContent): string => `${metadata.name}-${digest(withoutEmpty(files))}`;
   const name = nameOf(content());
   const configMap: ApiObject = emit(scope, id, Kube.ConfigMap, {
-    metadata: { name, labels: Object.assign({}, metadata.labels, VERSIONED), annotations: Object.assign({}, metadata.annotations, NOT_PRUNED) },
+    metadata: { name, labels: { ...metadata.labels, ...VERSIONED }, annotations: { ...metadata.annotations, ...NOT_PRUNED } },
     props: () => withoutEmpty(content()),
     fields: ['data', 'binaryData'],
     // a name that a patch sets doesn't follow the content, so that ConfigMap has to remain mutable

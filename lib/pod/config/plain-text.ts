@@ -1,4 +1,4 @@
-import { Check, attempt, memoize, quote } from '../../core';
+import { Check, attempt, quote } from '../../core';
 
 /** Names of secrets: `DB_PASSWORD`, `apiToken`, `--db-password`. Only the last word counts, so `PASSWORD_FILE` doesn't match. */
 const SECRET = /(PASSWORDS?|(^|_)(PASSWD|PASS|PWD|PASSPHRASE|SECRETS?|TOKENS?|CREDENTIALS?|(API|PRIVATE|ACCESS|ACCOUNT|SECRET|ENCRYPTION|SIGNING|MASTER)_?KEYS?))$/;
@@ -71,8 +71,8 @@ export class PlainText {
 
   private readonly unused: Set<string>;
 
-  /** `wayOut`: the end of the error messages. */
-  public constructor(private readonly check: Check, private readonly noSecrets: NoSecrets, private readonly wayOut = WAY_OUT) {
+  /** `hint`: the end of the error messages. */
+  public constructor(private readonly check: Check, private readonly noSecrets: NoSecrets, private readonly hint = WAY_OUT) {
     check.map('noSecrets', noSecrets);
     for (const [name, reason] of Object.entries(noSecrets)) {
       check.string(`noSecrets: ${name}`, reason);
@@ -94,7 +94,7 @@ export class PlainText {
   public named(prop: string, name: string, value: string): void {
     this.check.string(`${prop}: ${name}`, value);
     if (!this.isExempt(name)) {
-      this.check.that(!isSecret(name, value), `${prop}: ${name} looks like a secret, and ${this.wayOut}`);
+      this.check.that(!isSecret(name, value), `${prop}: ${name} looks like a secret, and ${this.hint}`);
       this.text(`${prop}: ${name}`, name, value);
     }
   }
@@ -104,7 +104,7 @@ export class PlainText {
     command.forEach((argument, i) => {
       const option = i === 0 ? undefined : OPTION.exec(command[i - 1])?.[1];
       if (option !== undefined && !argument.startsWith('-') && !this.isExempt(option)) {
-        this.check.that(!isSecret(option, argument), `${what}: the value of ${command[i - 1]} looks like a secret, and ${this.wayOut}`);
+        this.check.that(!isSecret(option, argument), `${what}: the value of ${command[i - 1]} looks like a secret, and ${this.hint}`);
       }
       this.text(what, name, argument);
     });
@@ -139,7 +139,7 @@ export class PlainText {
     this.credentials(what, what, isTranslation ? active.replace(/\b(Basic|Bearer) [A-Z]?[a-z]+\b/g, '') : active);
     // comments have examples of passwords, but a key or a token in them is real
     this.check.that((active === text && !isTranslation) || (!PRIVATE_KEY.test(text) && !TOKEN.test(text)),
-      `${what} has credentials in it, which ${this.wayOut}`);
+      `${what} has credentials in it, which ${this.hint}`);
     if (SETTINGS.test(what)) {
       this.assignments(what, active, isTranslation);
     }
@@ -161,8 +161,8 @@ export class PlainText {
       return;
     }
     const [, password] = PASSWORD_IN_URL.exec(text) ?? [];
-    this.check.that(password === undefined || HARMLESS.test(password) || this.isExempt(name), `${what} has a password in it, which ${this.wayOut}`);
-    this.check.that(![CREDENTIALS, PRIVATE_KEY, TOKEN].some((pattern) => pattern.test(text)) || this.isExempt(name), `${what} has credentials in it, which ${this.wayOut}`);
+    this.check.that(password === undefined || HARMLESS.test(password) || this.isExempt(name), `${what} has a password in it, which ${this.hint}`);
+    this.check.that(![CREDENTIALS, PRIVATE_KEY, TOKEN].some((pattern) => pattern.test(text)) || this.isExempt(name), `${what} has credentials in it, which ${this.hint}`);
     this.logins(what, name, text);
   }
 
@@ -172,7 +172,7 @@ export class PlainText {
     }
     for (const [, given, value] of [...text.matchAll(ASSIGNMENT), ...text.matchAll(OPTION_IN_TEXT)]) {
       if (isSecret(given, value.replace(/^(['"])(.*)\1$/, '$2')) && !(isTranslation && LABEL.test(value)) && !this.isExempt(given)) {
-        throw this.check.error(`${what} sets ${given}, which looks like a secret and ${this.wayOut}`);
+        throw this.check.error(`${what} sets ${given}, which looks like a secret and ${this.hint}`);
       }
     }
   }
@@ -180,7 +180,7 @@ export class PlainText {
   /** `text`: a command line, or a string that may contain one. */
   private logins(what: string, name: string, text: string): void {
     const hasPassword = ANY_LOGIN.test(text) && LOGINS.some((login) => !HARMLESS.test(login.exec(text)?.[1] ?? ''));
-    this.check.that(!hasPassword || this.isExempt(name), `${what} gives a program a password, which ${this.wayOut}`);
+    this.check.that(!hasPassword || this.isExempt(name), `${what} gives a program a password, which ${this.hint}`);
   }
 
   private isExempt(name: string): boolean {
@@ -196,7 +196,9 @@ function isSecret(name: string, value: string): boolean {
   return HINT.test(name) && isSecretName(name) && !HARMLESS.test(value) && !(COUNT.test(wordsOf(name)) && AMOUNT.test(value));
 }
 
-const isSecretName = memoize((name) => SECRET.test(wordsOf(name).replace(SUFFIXES, '')));
+function isSecretName(name: string): boolean {
+  return SECRET.test(wordsOf(name).replace(SUFFIXES, ''));
+}
 
 function wordsOf(name: string): string {
   return name.replace(/([a-z\d])([A-Z])/g, '$1_$2').replace(/[-.]/g, '_').toUpperCase();

@@ -4,10 +4,9 @@ import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Defaults, digest, flatMap, isLabelValue, memoizeByIdentity, pickBy } from '../../core';
+import { Defaults, digest, isLabelValue, pickBy } from '../../core';
 import { ConditionalScope, isInTree } from '../../core/manifest';
 import { FLUX_SUBSTITUTE, Files, emitVersionedFiles, isSameFiles, referenceTo } from './files';
-import { isLibraryProgram } from './program-source';
 import { programsOfChart, scopeOfPrograms } from './programs-scope';
 
 const { version: VERSION } = JSON.parse(readFileSync(join(__dirname, '../../../package.json'), 'utf8'));
@@ -26,8 +25,8 @@ export class SharedPrograms {
 
   /** Returns the sources of a projected volume with the programs of a process. Programs that a previous process has are taken from its ConfigMap. */
   public sourcesFor(process: string, programs: Files): k8s.VolumeProjection[] {
-    const { common, missing } = compare(programs, ...this.configMaps.values());
-    const sources = flatMap([...this.configMaps.keys()], (configMap, i) =>
+    const { common, missing } = compare(programs, [...this.configMaps.values()]);
+    const sources = [...this.configMaps.keys()].flatMap((configMap, i) =>
       common[i].length > 0 ? [{ configMap: referenceTo(configMap, common[i]) }] : []);
     if (missing !== undefined) {
       const configMap = this.configMapOf(process, missing);
@@ -73,17 +72,11 @@ class SharedScope extends ConditionalScope {
 }
 
 /** Returns the items that each of the previous ConfigMaps contributes to the programs, and the programs that none has. */
-const compare = memoizeByIdentity((programs: Files, ...previous: Files[]): { common: k8s.KeyToPath[][]; missing?: Files } => {
+function compare(programs: Files, previous: Files[]): { common: k8s.KeyToPath[][]; missing?: Files } {
   const sourceOf = (file: string): number => previous.findIndex((files) => files[file] === programs[file]);
   const names = Object.keys(programs).sort();
   return {
     common: previous.map((_, i) => names.filter((file) => sourceOf(file) === i).map((key) => ({ key, path: key }))),
     missing: names.some((file) => sourceOf(file) < 0) ? pickBy(programs, (file) => sourceOf(file) < 0) : undefined,
   };
-});
-
-/** Separates the library's programs from the other files of a folder. */
-export const splitPrograms = memoizeByIdentity((files: Files): { readonly programs: Files; readonly others: Files } => {
-  const where = (isProgram: boolean): Files => pickBy(files, (_, content) => isLibraryProgram(content) === isProgram);
-  return { programs: where(true), others: where(false) };
-});
+}

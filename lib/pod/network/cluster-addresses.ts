@@ -1,6 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { IConstruct } from 'constructs';
-import { Check, ProfileFact, memoize, quote, strictCidr } from '../../core';
+import { Check, ProfileFact, quote, strictCidr } from '../../core';
 import { blockContains } from '../../analysis/reachability';
 import { IP_FAMILIES, IpFamily } from './ip-family';
 import { pluginOf } from './network-plugin';
@@ -77,7 +77,9 @@ function checkCidrs(check: Check, prop: string, cidrs: string[]): void {
   Peer.cidrs(cidrs)._check(check, prop);
 }
 
-const familyOf = memoize((cidr): IpFamily => cidr.includes(':') && strictCidr(cidr).includes(':') ? IpFamily.IPV6 : IpFamily.IPV4);
+function familyOf(cidr: string): IpFamily {
+  return cidr.includes(':') && strictCidr(cidr).includes(':') ? IpFamily.IPV6 : IpFamily.IPV4;
+}
 
 function includes(outer: string, inner: string): boolean {
   const [address, prefix] = inner.split('/');

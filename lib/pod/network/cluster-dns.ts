@@ -1,10 +1,11 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, ProfileFact, copyOf, flatMap, intOrString, memoize, quote } from '../../core';
+import { Check, ProfileFact, Slot, copyOf, intOrString, quote } from '../../core';
 import { ofClusterFamilies } from './cluster-addresses';
-import { NAMESPACE_LABEL, NODE_RANGES, OpenPort, Peer } from './peer';
+import { NAMESPACE_LABEL, NODE_RANGES, Peer } from './peer';
+import type { OpenPort } from './port-aliases';
 
-const RESOLVERS = Symbol.for('cdk8s-patterns.cluster-dns');
+const RESOLVERS = new Slot<ClusterDns>('cluster-dns');
 const DNS_PORT = 53;
 /** The ports of the DNS pods in Gardener and OpenShift. */
 const GARDENER_PORT = 8053;
@@ -47,7 +48,7 @@ export class ClusterDns {
     if (!Construct.isConstruct(scope)) {
       throw new Error(`[] ClusterDns.of() needs an app, a chart or another construct, got ${quote(scope)}: pass the app`);
     }
-    return ((scope as any)[RESOLVERS] ??= new ClusterDns(scope));
+    return RESOLVERS.ensure(scope, () => new ClusterDns(scope));
   }
 
   /**
@@ -56,9 +57,9 @@ export class ClusterDns {
    * @internal
    */
   public static _rules(scope: Construct): k8s.NetworkPolicyEgressRule[] {
-    const added = flatMap(scope.node.scopes, (node: any) => (node[RESOLVERS] as ClusterDns | undefined)?.resolvers);
+    const added = scope.node.scopes.flatMap((one) => RESOLVERS.get(one)?.resolvers ?? []);
     const others = [...DNS_RESOLVERS.of(scope), ...added];
-    const standard = standardRules(ofClusterFamilies(scope, NODE_CIDRS).join());
+    const standard = standardRules(ofClusterFamilies(scope, NODE_CIDRS));
     return others.length === 0 ? standard
       : [...standard, ...uniqueSorted(others.map(({ peer, ports = [DNS_PORT] }) => ({ to: peer._render(), ports: udpAndTcp(ports) })))];
   }
@@ -86,18 +87,20 @@ export function nodeDnsPorts(scope: Construct): OpenPort[] {
     .flatMap((port): OpenPort[] => [{ port, protocol: 'UDP' }, { port }]);
 }
 
-/** The rules for the usual DNS servers. `cidrs`: the address ranges of the nodes, separated by commas. */
-const standardRules = memoize((cidrs): k8s.NetworkPolicyEgressRule[] => [
-  {
-    to: [{
-      namespaceSelector: {},
-      podSelector: { matchExpressions: [{ key: 'k8s-app', operator: 'In', values: ['coredns', 'kube-dns', 'node-local-dns'] }] },
-    }],
-    ports: udpAndTcp([DNS_PORT, GARDENER_PORT]),
-  },
-  { to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'openshift-dns' } } }], ports: udpAndTcp([OPENSHIFT_PORT]) },
-  { to: cidrs.split(',').map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
-]);
+/** The rules for the usual DNS servers. `cidrs`: the address ranges of the nodes. */
+function standardRules(cidrs: string[]): k8s.NetworkPolicyEgressRule[] {
+  return [
+    {
+      to: [{
+        namespaceSelector: {},
+        podSelector: { matchExpressions: [{ key: 'k8s-app', operator: 'In', values: ['coredns', 'kube-dns', 'node-local-dns'] }] },
+      }],
+      ports: udpAndTcp([DNS_PORT, GARDENER_PORT]),
+    },
+    { to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'openshift-dns' } } }], ports: udpAndTcp([OPENSHIFT_PORT]) },
+    { to: cidrs.map((cidr) => ({ ipBlock: { cidr } })), ports: udpAndTcp([DNS_PORT]) },
+  ];
+}
 
 function checkResolver(check: Check, what: string, { peer, ports = [DNS_PORT], onNode = false }: DnsResolver): void {
   Peer._checkStandard(check, what, peer);
@@ -107,7 +110,7 @@ function checkResolver(check: Check, what: string, { peer, ports = [DNS_PORT], o
 }
 
 function udpAndTcp(ports: number[]): k8s.NetworkPolicyPort[] {
-  return flatMap(ports, (port) => ['UDP', 'TCP'].map((protocol) => ({ protocol, port: intOrString(port) })));
+  return ports.flatMap((port) => ['UDP', 'TCP'].map((protocol) => ({ protocol, port: intOrString(port) })));
 }
 
 /** Removes duplicates and sorts, so that the order of the calls doesn't change the manifest. */

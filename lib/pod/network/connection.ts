@@ -1,6 +1,6 @@
 import type { Construct } from 'constructs';
 import { Variable } from '../config';
-import { Check, quote } from '../../core';
+import { Check, Slot, quote } from '../../core';
 import { bindingVariable } from './binding';
 import { ExternalConnectionProps, toExternal } from './external/external-connection';
 import { HTTP, HttpConnectionProps } from './external/http-connection';
@@ -108,7 +108,7 @@ export class Connection implements IConnectable {
   }
 
   /**
-   * An environment variable with one entry of the binding: for programs that don't read the files, and for values that are composed of several
+   * An environment variable with one entry of the binding: for apps that don't read the files, and for values that are composed of several
    * entries. The client must also call `connectTo`. A change of an entry that isn't secret restarts its pods.
    *
    *     const variables = { DATABASE_URL: orders.endpoint.variable('uri') };
@@ -168,7 +168,7 @@ export interface ConnectOptions {
   readonly networkOnly?: boolean;
 }
 
-const CONNECTED = new WeakMap<Construct, Set<string>>();
+const CONNECTED = new Slot<Set<string>>('connections');
 
 /** Records that a public construct has called `connectTo` for the connection with this name. */
 export function recordConnection(client: Construct, name: string): void {
@@ -176,10 +176,10 @@ export function recordConnection(client: Construct, name: string): void {
 }
 
 /** Fails the synthesis if a prop refers to a connection for which the client hasn't called `connectTo`. */
-export function checkConnected(client: Construct, name: string, prop: string, wayOut = 'call connectTo(), and give the variable to the workload itself'): void {
+export function checkConnected(client: Construct, name: string, prop: string, hint = 'call connectTo(), and give the variable to the workload itself'): void {
   client.node.addValidation({
     validate: () => CONNECTED.get(client)?.has(name) ? [] : [
-      `${prop} refers to '${name}', but the workload isn't connected to it: ${wayOut}`,
+      `${prop} refers to '${name}', but the workload isn't connected to it: ${hint}`,
     ],
   });
 }

@@ -1,10 +1,10 @@
 import { Construct } from 'constructs';
-import { Check, quote } from '../../core';
+import { Check, Slot, quote } from '../../core';
 import { NETWORK_PLUGIN, NetworkPlugin, pluginOf } from './network-plugin';
 import { NetworkPolicy } from './network-policy';
 import type { EmitPluginPolicy } from './plugin-policy';
 
-const BY_NAME = Symbol.for('cdk8s-patterns.egress-by-name');
+const BY_NAME = new Slot<EgressByName>('egress-by-name');
 
 /**
  * Egress rules by host name (FQDN), which NetworkPolicies don't support. Select the network plugin for an app or a part of it, before the first
@@ -21,7 +21,7 @@ export class EgressByName {
     if (!Construct.isConstruct(scope)) {
       throw new Error(`[] EgressByName.of() needs an app, a chart or another construct, got ${quote(scope)}: pass the app`);
     }
-    return ((scope as any)[BY_NAME] ??= new EgressByName(scope));
+    return BY_NAME.ensure(scope, () => new EgressByName(scope));
   }
 
   /**

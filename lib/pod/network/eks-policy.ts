@@ -1,5 +1,5 @@
 import { EmittedKind, emit } from '../../core/manifest';
-import type { OpenPort } from './peer';
+import type { OpenPort } from './port-aliases';
 import type { EmitPluginPolicy } from './plugin-policy';
 
 /** The fields of the custom resource that the library sets. @see https://docs.aws.amazon.com/eks/latest/userguide/auto-net-pol.html */

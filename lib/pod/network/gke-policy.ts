@@ -1,6 +1,6 @@
 import { EmittedKind, emit } from '../../core/manifest';
 import { EmitPluginPolicy, isWildcard } from './plugin-policy';
-import type { OpenPort } from './peer';
+import type { OpenPort } from './port-aliases';
 
 /** The fields of the custom resource that the library sets. @see https://cloud.google.com/kubernetes-engine/docs/how-to/fqdn-network-policies */
 interface FqdnNetworkPolicyFields {

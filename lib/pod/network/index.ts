@@ -18,5 +18,6 @@ export * from './ip-family';
 export * from './network-plugin';
 export * from './network-policy';
 export * from './peer';
+export * from './port-aliases';
 export * from './service-mesh';
 export * from './target';

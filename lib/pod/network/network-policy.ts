@@ -1,7 +1,7 @@
 import { ApiObject, Chart } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { Check, Labels, checkScope, copyOf, inOrder } from '../../core';
+import { Check, Labels, checkScope, copyOf } from '../../core';
 import { Fields, Kube, emit } from '../../core/manifest';
 import { DIRECTIONS, Direction } from '../../analysis/reachability';
 import { apiServerOf } from './api-server';
@@ -10,7 +10,8 @@ import { METADATA_SERVERS, lacksFamily } from './cluster-addresses';
 import { ClusterDns, nodeDnsPorts } from './cluster-dns';
 import { checkRuleFits, reportNetworkFacts } from './network-facts';
 import { NETWORK_PLUGIN, pluginOf } from './network-plugin';
-import { OpenPort, Peer } from './peer';
+import { Peer } from './peer';
+import type { OpenPort } from './port-aliases';
 import { EmitPluginPolicy, EntityRule, NameRule, NodeEntity, PluginRules } from './plugin-policy';
 import { PolicyRule, meshRules, portsOf, renderRule, uniquePorts } from './policy-rule';
 import { PortAliases } from './port-aliases';
@@ -238,5 +239,5 @@ export class NetworkPolicy extends Construct {
 
 /** Sorts by key, so that the order of the calls doesn't change the manifest. */
 function sorted<T>(rules: Map<string, T>): T[] {
-  return inOrder([...rules.keys()]).map((key) => rules.get(key)!);
+  return [...rules.keys()].sort().map((key) => rules.get(key)!);
 }

@@ -1,16 +1,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { isIP } from 'net';
 import { Check, copyOf, quote, strictCidr } from '../../core';
-import type { PortAliases } from './port-aliases';
-
-/** A port in a rule of a NetworkPolicy. */
-export interface OpenPort {
-  readonly port: number;
-  /** The end of a range that begins with `port`. */
-  readonly endPort?: number;
-  /** Defaults to TCP. */
-  readonly protocol?: 'TCP' | 'UDP';
-}
+import type { OpenPort, PortAliases } from './port-aliases';
 
 /** A NetworkPolicy on the other side of a connection. */
 export interface PeerPolicy {

@@ -2,7 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import type { Labels } from '../../core';
-import type { OpenPort } from './peer';
+import type { OpenPort } from './port-aliases';
 
 /** A port of a rule by its number or its name. */
 export interface RulePort extends Omit<OpenPort, 'port'> {

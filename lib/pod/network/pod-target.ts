@@ -3,7 +3,8 @@ import type { Construct } from 'constructs';
 import type { Check } from '../../core';
 import type { BindingContent, SecretEntries } from './binding';
 import type { NetworkPolicy } from './network-policy';
-import { OpenPort, Peer } from './peer';
+import { Peer } from './peer';
+import type { OpenPort } from './port-aliases';
 import type { Backend, Target } from './target';
 
 /** The pods of a construct, as the target of a connection. */

@@ -1,5 +1,13 @@
-import { Check, flatMap } from '../../core';
-import type { OpenPort } from './peer';
+import { Check } from '../../core';
+
+/** A port in a rule of a NetworkPolicy. */
+export interface OpenPort {
+  readonly port: number;
+  /** The end of a range that begins with `port`. */
+  readonly endPort?: number;
+  /** Defaults to TCP. */
+  readonly protocol?: 'TCP' | 'UDP';
+}
 
 /** A container port. */
 export interface NamedPort extends OpenPort {
@@ -20,11 +28,11 @@ export class PortAliases {
   }
 
   public namesOf(ports: OpenPort[]): NamedPort[] {
-    return flatMap(ports, ({ port, protocol = 'TCP' }) => this.named.filter((one) => one.port === port && (one.protocol ?? 'TCP') === protocol));
+    return ports.flatMap(({ port, protocol = 'TCP' }) => this.named.filter((one) => one.port === port && (one.protocol ?? 'TCP') === protocol));
   }
 
   public previousOf(ports: OpenPort[]): OpenPort[] {
-    return flatMap(ports, ({ port, protocol }) =>
+    return ports.flatMap(({ port, protocol }) =>
       this.previous.filter(({ current }) => current === port).map(({ previous }) => ({ port: previous, protocol })));
   }
 }

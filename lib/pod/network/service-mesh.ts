@@ -33,7 +33,7 @@ export interface Mesh {
   readonly reservedPorts: number[];
   /** The metadata that keeps a pod out of the mesh. */
   readonly optOut: { readonly labels?: { [key: string]: string }; readonly annotations?: { [key: string]: string } };
-  /** Whether TCP probes reach the proxy instead of the program. */
+  /** Whether TCP probes reach the proxy instead of the app. */
   readonly answersTcpProbes?: boolean;
   readonly sidecar?: {
     readonly controlPlanePorts: number[];

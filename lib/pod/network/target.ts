@@ -2,7 +2,8 @@ import type { Construct } from 'constructs';
 import type { Check, Labels } from '../../core';
 import type { BindingContent } from './binding';
 import type { NetworkPolicy } from './network-policy';
-import type { OpenPort, Peer, PeerPolicy } from './peer';
+import type { Peer, PeerPolicy } from './peer';
+import type { OpenPort } from './port-aliases';
 
 /** The destination of a connection. */
 export interface Target {

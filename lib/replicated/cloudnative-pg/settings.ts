@@ -91,10 +91,10 @@ function resolveCluster(scope: Construct, id: string, props: CloudNativePgDataba
 }
 
 function checkStorage(check: Check, storage: MemberStorage): void {
-  const wayOut = 'leave it out, and use a StorageClass that retains its volumes';
+  const hint = 'leave it out, and use a StorageClass that retains its volumes';
   CNPG.checkSupport(check, 'storage.', storage, {
     size: true, storageClass: true, volumeAttributes: true,
-    whenDeleted: storage.whenDeleted === ClaimRetention.DELETE || `deletes the claims with the Cluster: ${wayOut}`,
-    whenScaled: storage.whenScaled === ClaimRetention.DELETE || `deletes the claims of removed instances: ${wayOut}`,
+    whenDeleted: storage.whenDeleted === ClaimRetention.DELETE || `deletes the claims with the Cluster: ${hint}`,
+    whenScaled: storage.whenScaled === ClaimRetention.DELETE || `deletes the claims of removed instances: ${hint}`,
   });
 }

@@ -29,7 +29,8 @@ export class Operator<Kind extends string> {
   public checkSupport<Props extends object>(check: Check, prefix: string, props: Props, support: Support<Props>): void {
     check.each(Object.entries(props), ([prop, value]) => {
       const refusal = support[prop as keyof Props] ?? 'has no field for it: leave it out';
-      check.that(value === undefined || refusal === true, `${prefix}${prop} is given, and ${this.name} ${refusal}`);
+      check.that(value === undefined || refusal === true,
+        `${this.name} doesn't support ${prefix}${prop}, because it ${refusal}`);
     });
   }
 

@@ -31,7 +31,7 @@ export interface Autoscaling extends ScalingBehavior {
   readonly cpuUtilization?: number;
 
   /**
-   * The target average memory utilization in percent: at most 90, because a container is OOM-killed at 100. Only useful for programs that release
+   * The target average memory utilization in percent: at most 90, because a container is OOM-killed at 100. Only useful for apps that release
    * memory.
    *
    * @default - no scaling by memory

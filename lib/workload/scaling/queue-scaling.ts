@@ -1,14 +1,14 @@
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { emitFiles } from '../../pod/config';
-import { Check, quote } from '../../core';
+import { Check, Slot, quote } from '../../core';
 import { emit } from '../../core/manifest';
 import { BindingContent, Connection, IConnectable, checkConnected } from '../../pod/network';
 import { AUTHENTICATION, KedaScaling, Parameter, ResolvedKeda, ScaleTarget, emitScaledObject, resolveKeda } from './keda';
 
 /**
  * Autoscaling by the length of a RabbitMQ queue. Requires KEDA in the cluster. Unacknowledged messages don't count: with `minReplicas: 0`, the last
- * pods get SIGTERM when the queue has been empty for `cooldown`. Make `cooldown` longer than the processing of one message, or let the program
+ * pods get SIGTERM when the queue has been empty for `cooldown`. Make `cooldown` longer than the processing of one message, or let the app
  * requeue unfinished messages. To switch from `replicas`, see `Autoscaling`.
  *
  * @see https://keda.sh/docs/latest/scalers/rabbitmq-queue/
@@ -37,7 +37,7 @@ const MAX_QUEUE_NAME_BYTES = 255;
 
 /** Reports a queue that a broker doesn't declare. */
 type QueueCheck = (check: Check, prop: string, queue: string) => void;
-const QUEUE_CHECKS = new WeakMap<object, QueueCheck>();
+const QUEUE_CHECKS = new Slot<QueueCheck>('queue-check');
 
 /** Registers the check for the queues that workers are scaled by. `broker` is the public construct. */
 export function setQueueCheck(broker: Construct, queueCheck: QueueCheck): void {

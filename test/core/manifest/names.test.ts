@@ -157,7 +157,8 @@ describe('a construct that is removed from the tree', () => {
 
 describe('pods with the labels of an app', () => {
   const aDeployment = (chart: Chart, labels: { [key: string]: string }) => new ApiObject(chart, 'Mine', {
-    apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'mine' }, spec: { template: { metadata: { labels } } },
+    apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'mine' },
+    spec: { template: { metadata: { labels }, spec: { containers: [] } } },
   });
   const labels = { 'app.kubernetes.io/instance': 'api', 'app.kubernetes.io/component': 'web' };
 

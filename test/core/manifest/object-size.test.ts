@@ -1,7 +1,7 @@
 import { Chart } from 'cdk8s';
 import { VARIANTS } from '../../../apps/real/variants';
 import { Metrics } from '../../../lib';
-import { kubectlJson } from '../../../lib/core/manifest/string-scan';
+import { kubectlJson } from '../../../lib/core/manifest';
 import { aStore } from '../../backup/given';
 import { everything } from '../../everything';
 import { aBroker, aChart, aDatabase, mysql, objectsOf, postgresql, rabbitmq } from '../../given';

@@ -1,8 +1,9 @@
+import { ApiObject, Chart } from 'cdk8s';
 import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { parse } from 'yaml';
-import { toYaml } from '../../../lib/core/manifest';
-import { YamlWriter } from '../../../lib/core/manifest/yaml-writer';
+import { PatternApp } from '../../../lib';
+import { toYaml, writeYaml } from '../../../lib/core/manifest';
 
 fc.configureGlobal({ seed: 20_260, endOnFailure: true });
 
@@ -12,33 +13,46 @@ const ODD = [
   `${'#!/bin/sh\n# x\n\n  echo "a: b"\n'.repeat(50)}`,
 ];
 const text = fc.oneof(fc.constantFrom(...ODD), fc.string({ unit: 'binary', maxLength: 12 }), fc.stringMatching(/^[\w./:-]{0,10}$/));
-const key = text.filter((name) => !name.includes('\n') && name !== '__proto__');
+const key = fc.oneof(text, fc.constantFrom('__proto__', 'toJSON', 'k'.repeat(1025)));
 const { content } = fc.letrec((tie) => ({
   content: fc.oneof({ maxDepth: 4 }, text, fc.constantFrom(0, 1, -7, 0.5, 1e21, true, false, null, [], {}), tie('list'), tie('map')),
   list: fc.array(tie('content'), { maxLength: 4 }),
   map: fc.dictionary(key, tie('content'), { maxKeys: 4 }),
 }));
-const map = fc.dictionary(key, content, { maxKeys: 5 });
 
-test('YamlWriter renders objects as js-yaml does', () => {
-  fc.assert(fc.property(fc.array(map, { minLength: 1, maxLength: 3 }), (objects) => {
-    const writer = new YamlWriter();
-    expect(objects.map((object) => writer.write(object))).toEqual(objects.map(toYaml));
-  }), { numRuns: 200, examples: [[[{ '': { '': 'e_8' } }]]] });
+/** cdk8s would sort the keys, and leave out each `null`. */
+class Verbatim extends ApiObject {
+  public constructor(chart: Chart, private readonly manifest: any) {
+    super(chart, 'object', manifest);
+  }
+
+  public override toJson(): any {
+    return this.manifest;
+  }
+}
+
+test('a PatternApp writes any JSON value as js-yaml does', () => {
+  fc.assert(fc.property(fc.oneof(content, fc.jsonValue({ stringUnit: 'binary' })), (value) => {
+    // through JSON, which has no negative zero
+    const manifest = JSON.parse(JSON.stringify({ apiVersion: 'v1', kind: 'Any', value }));
+    const app = new PatternApp();
+    new Verbatim(new Chart(app, 'chart'), manifest);
+    expect(app.synthYaml()).toBe(toYaml(manifest));
+  }), { numRuns: 2000, examples: [[{ '': { '': 'e_8' } }]] });
 });
 
 test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2 parsers', () => {
   const lookalike = fc.oneof(fc.stringMatching(/^[-+.:_eExXoObB0-9]{1,6}$/), fc.constantFrom('no', 'On', 'y', 'NULL', '~', '.inf', '.NaN', '<<', '='));
   fc.assert(fc.property(lookalike, (value) => {
     for (const version of ['1.1', '1.2'] as const) {
-      expect(parse(new YamlWriter().write({ value }), { version })).toEqual({ value });
+      expect(parse(writeYaml({ value }), { version })).toEqual({ value });
     }
   }), { numRuns: 2000, examples: [['e_8'], ['e8']] });
 });
 
 test('names and paths are quoted as js-yaml quotes them', () => {
   const name = fc.oneof(fc.stringMatching(/^[a-zA-Z/][\w./-]{0,5}$/), fc.constantFrom('true', 'False', 'null', 'YES', 'no', 'oN', 'off', 'NaN', 'inf', 'a'.repeat(252)));
-  fc.assert(fc.property(name, (value) => new YamlWriter().write({ [value]: value }) === toYaml({ [value]: value })), { numRuns: 1000 });
+  fc.assert(fc.property(name, (value) => writeYaml({ [value]: value }) === toYaml({ [value]: value })), { numRuns: 1000 });
 });
 
 test.each([
@@ -48,11 +62,11 @@ test.each([
 ])('%s are written as js-yaml writes them', (_, form) => {
   fc.assert(fc.property(fc.stringMatching(form), (value) => {
     const object = { value, nested: [value, { [value.replace(/\n/g, '')]: value }] };
-    expect(new YamlWriter().write(object)).toBe(toYaml(object));
+    expect(writeYaml(object)).toBe(toYaml(object));
   }), { numRuns: 1000 });
 });
 
 test('multi-line and long keys are read back', () => {
   const object = { spec: { 'a\nb\n': { c: ['d\ne'], ['f'.repeat(2000)]: { g: 1 } } } };
-  expect(load(new YamlWriter().write(object))).toEqual(object);
+  expect(load(writeYaml(object))).toEqual(object);
 });

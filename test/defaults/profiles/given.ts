@@ -3,7 +3,7 @@ import {
   BackupStore, ClusterProfile, ClusterProfileProps, Expose, IngressController, Metrics, PatternDefaults, PatternDefaultsProps, Port, RandomSecret,
   StaticSite, Tls, Volume,
 } from '../../../lib';
-import { WARNING } from '../../../lib/core';
+import { Warnings } from '../../../lib/core';
 import { aStore } from '../../backup/given';
 import { aBroker, aChart, aDatabase, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, mysql, rabbitmq } from '../../given';
 
@@ -16,7 +16,7 @@ export function aChartOn(cluster: ClusterProfile | ClusterProfileProps, defaults
 
 /** The warnings of a chart's app. */
 export function warningsOf(chart: Chart): string[] {
-  return chart.node.root.node.findAll().flatMap(({ node }) => node.metadata.filter(({ type }) => type === WARNING).map(({ data }) => data));
+  return chart.node.root.node.findAll().flatMap((one) => Warnings.of(one).messages);
 }
 
 export const CLIENTS = ['api', 'mailer', 'report', 'import', 'migrate'];

@@ -1,21 +1,13 @@
 import { isDeepStrictEqual } from 'util';
-import { KubeObject, isMap, isStandard, podTemplateOf, typeOf } from '../../objects';
+import { KubeObject, MERGE_KEYS, isMap, isStandard, podTemplateOf, typeOf } from '../../objects';
 
 type KeyOf = (item: any) => unknown;
 
-const byName: KeyOf = ({ name }) => name;
-
-/** The lists of pods and Services that are merged by a key. All other lists are replaced. */
-const MERGE_KEYS = new Map(Object.entries<KeyOf>({
-  containers: byName,
-  env: byName,
-  hostAliases: ({ ip }) => ip,
-  imagePullSecrets: byName,
-  initContainers: byName,
-  ports: ({ port, containerPort, protocol }) => `${port ?? containerPort}/${protocol || 'TCP'}`,
-  volumeMounts: ({ mountPath }) => mountPath,
-  volumes: byName,
-}));
+/** Returns the identity of the items of a list that is merged. The same port can be listed for each protocol. */
+function keyOfItems(list: string): KeyOf | undefined {
+  const keys = MERGE_KEYS.get(list);
+  return keys && ((item) => JSON.stringify([...keys.map((key) => item[key]), item.protocol || 'TCP']));
+}
 
 /** Returns the three-way merge of an apply: fields that leave the manifest are removed, and fields that it never had remain. */
 export function merged(live: KubeObject, applied: KubeObject, manifest: KubeObject): KubeObject {
@@ -34,7 +26,7 @@ function mergeValue(live: any, applied: any, wanted: any, field: string, hasKeys
     return Object.fromEntries(Object.keys(field === 'volumes' ? wanted : { ...live, ...wanted })
       .map((key) => [key, mergeValue(own(live, key), own(applied, key), own(wanted, key), key, hasKeys)]));
   }
-  const keyOf = hasKeys ? MERGE_KEYS.get(field) : undefined;
+  const keyOf = hasKeys ? keyOfItems(field) : undefined;
   if (keyOf && [live, wanted].every((list) => Array.isArray(list) && list.every(isMap) && new Set(list.map(keyOf)).size === list.length)) {
     return mergeList(live, Array.isArray(applied) ? applied.filter(isMap) : [], wanted, field, keyOf);
   }

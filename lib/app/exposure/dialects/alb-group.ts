@@ -2,6 +2,7 @@ import type { IConstruct } from 'constructs';
 import { isInTree } from '../../../core/manifest';
 import { IngressPathType } from '../ingress-path-type';
 import { PlainHttp } from '../plain-http';
+import { Slot } from '../../../core';
 import type { IngressRequest } from './dialect';
 
 /** `group.order` ranges from the negative of this to it. */
@@ -14,7 +15,7 @@ interface Member {
   readonly settings: { [prop: string]: unknown };
 }
 
-const MEMBERS = new WeakMap<IConstruct, Member[]>();
+const MEMBERS = new Slot<Member[]>('alb-groups');
 
 /** The first rule that matches applies. So deeper and exact paths come first, and wildcard hosts last. */
 export function groupOrder({ host, path, pathType }: IngressRequest): number {

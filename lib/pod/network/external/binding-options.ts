@@ -1,5 +1,5 @@
 import { AppSecret, FileSource, PlainText } from '../../config';
-import { flatMap, quote } from '../../../core';
+import { quote } from '../../../core';
 import type { BindingContent, SecretEntries } from '../binding';
 import type { ConnectionContext } from './external-target';
 
@@ -56,7 +56,7 @@ export function externalBinding(context: ConnectionContext, own: Entries, option
   const authority = ca === undefined ? {} : caEntry(context, ca, plain);
   const texts = [own, entries, authority.text ?? {}];
   const secrets = [...secretEntries(context, options), ...(authority.secret === undefined ? [] : [authority.secret])];
-  checkEntries(context, flatMap([...texts, ...secrets.map(({ keys }) => keys)], (some) => Object.keys(some)));
+  checkEntries(context, [...texts, ...secrets.map(({ keys }) => keys)].flatMap((some) => Object.keys(some)));
   return { entries: Object.assign({}, ...texts), secrets };
 }
 

@@ -2,7 +2,8 @@ import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { isIP } from 'net';
 import { Check, isPort, quote } from '../../../core';
-import { OpenPort, Peer } from '../peer';
+import { Peer } from '../peer';
+import type { OpenPort } from '../port-aliases';
 import type { ResolvedTarget } from '../target';
 
 /** The client of a connection, and the name of the factory in error messages. */

@@ -2,7 +2,6 @@ import { Testing } from 'cdk8s';
 import * as fc from 'fast-check';
 import { attempt } from '../../../lib/core';
 import { Kube, checkManifest, emit } from '../../../lib/core/manifest';
-import { kubectlJson, scanStrings } from '../../../lib/core/manifest/string-scan';
 import { isMisread } from '../../../lib/core/manifest/yaml';
 
 fc.configureGlobal({ seed: 20_262, endOnFailure: true, numRuns: 2000 });
@@ -16,14 +15,7 @@ const short = fc.oneof(
 );
 const text = fc.oneof(short, short.map((one) => `${one}${'a'.repeat(1000)}`), short.map((one) => one.repeat(500)));
 
-test('finds every value and key that can\'t be written', () => {
-  fc.assert(fc.property(text, (one) => {
-    expect(canWrite(one, false) || scanStrings({ spec: [{ value: one }, 'valid'] }).isUnusual).toBe(true);
-    expect(canWrite(one, true) || scanStrings({ spec: [{ [one]: 'valid' }] }).isUnusual).toBe(true);
-  }));
-});
-
-test('with the exact check, exactly those are rejected', () => {
+test('exactly the values and keys that kubectl would misread are rejected', () => {
   const object = emit(Testing.chart(), 'Settings', Kube.ConfigMap, { metadata: { name: 'settings' }, props: {}, fields: [] });
   const isAccepted = (spec: unknown) => attempt(() => checkManifest(object, { spec })).isValid;
   fc.assert(fc.property(text, (one) => {
@@ -32,14 +24,7 @@ test('with the exact check, exactly those are rejected', () => {
   }));
 });
 
-test('the usual strings of a manifest need no exact check', () => {
-  const usual = ['sh', '-c', '--port=8080', '-1000', '64Mi', '10.0.0.0/8', '0.0.0.0/0', '/tmp', 'a:\n\t- b\n'.repeat(200), ''];
-  expect(scanStrings({ usual }).isUnusual).toBe(false);
-});
-
-test('never underestimates the size', () => {
-  const { content } = fc.letrec((tie) => ({
-    content: fc.oneof({ maxDepth: 3 }, text, fc.double(), fc.constantFrom(true, false, null), fc.array(tie('content')), fc.dictionary(short, tie('content'))),
-  }));
-  fc.assert(fc.property(content, (value) => scanStrings(value).maxBytes >= Buffer.byteLength(kubectlJson(value))));
+test('a key that cdk8s can\'t render is kept', () => {
+  const options = { metadata: { name: 'settings' }, props: { data: { constructor: 'a' } }, fields: ['data'] };
+  expect(Object.entries(emit<any>(Testing.chart(), 'Settings', Kube.ConfigMap, options).toJson().data)).toEqual([['constructor', 'a']]);
 });

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { AppConfig, AppSecret, FileSource, Variable, Worker } from '../../../lib';
 import { NAMESPACE, apply, exec, kubectl, list, run, waitFor } from '../cluster';
+import { documentedCommands } from '../documented-commands';
 import { LOAD_IMAGE } from '../load';
 import { print, scenario } from '../scenario';
 import { applyShop } from '../shop';
@@ -81,7 +80,7 @@ describe('changes of configuration', () => {
 
   scenario('leave ConfigMaps that the documented command deletes once no revision uses them', async () => {
     const versions = async () => (await list('configmaps', 'app.kubernetes.io/instance=of-file')).map(({ data }) => data!['etc_own.ini']).sort();
-    const [, script] = /```sh\nnamespace=shop\n(.*?)```/s.exec(readFileSync(join(__dirname, '../../../docs/how-to/updates.md'), 'utf8'))!;
+    const script = documentedCommands('how-to/updates.md', 'Pruning and old ConfigMaps')[0].replace('namespace=shop\n', '');
     const cleanUp = () => run('bash', ['-c', `namespace=${NAMESPACE}\n${script}`]);
     // after a rollback, the last applied manifest still names the other ConfigMap
     await replacedBy({ key: 'two' });

@@ -3,7 +3,7 @@ import { databasePods } from '../shop';
 import { patroni } from './patroni';
 
 /**
- * The manual failover of docs/how-to/postgresql.md for a cluster without a primary: promotes the member with the most WAL.
+ * The manual failover of docs/how-to/troubleshooting.md for a cluster without a primary: promotes the member with the most WAL.
  */
 export async function failOverManually(): Promise<void> {
   const pods = await databasePods();

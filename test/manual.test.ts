@@ -1,0 +1,31 @@
+import { readFileSync, readdirSync } from 'fs';
+import { basename, join } from 'path';
+import { MANUAL } from './markdown';
+
+const ROOT = join(__dirname, '..');
+const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
+const MAX_WORDS = 45_000;
+
+describe('the manual', () => {
+  test(`has at most ${MAX_WORDS} words`, () => {
+    expect(MANUAL.flatMap((page) => read(page).match(/\S+/g)).length).toBeLessThanOrEqual(MAX_WORDS);
+  });
+
+  test('has each page in the index of its part', () => {
+    const isListed = (page: string) => read(join(page, '../README.md')).includes(`](${basename(page)})`);
+
+    expect(MANUAL.filter((page) => !page.endsWith('/README.md') && !isListed(page))).toEqual([]);
+  });
+
+  test('has only commands in its how-to pages that an end-to-end test names, or that are marked as not run', () => {
+    const tests = readdirSync(join(ROOT, 'test/e2e'), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.ts')).map((file) => read(`test/e2e/${file}`)).join('').toLowerCase();
+    const sections = MANUAL.filter((page) => page.startsWith('docs/how-to/'))
+      .flatMap((page) => read(page).split(/^## /m).map((text) => ({ page: basename(page), heading: text.split('\n')[0], text })));
+    const unmarked = sections.filter(({ text }) => /^ *```sh\n(?! *# not run by a test)/m.test(text));
+    const isRun = ({ page, heading }: typeof sections[0]) => tests.includes(`how-to/${page}'`) && tests.includes(`'${heading.toLowerCase()}'`);
+
+    expect(unmarked).not.toEqual([]);
+    expect(unmarked.filter((section) => !isRun(section)).map(({ page, heading }) => `${page}: ${heading}`)).toEqual([]);
+  });
+});

@@ -1,3 +1,4 @@
+import { types } from 'util';
 import { App, Chart } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { PatternApp } from '../../lib';
@@ -44,7 +45,8 @@ function problemInOutput(app: App, hostile: unknown, isRendered: boolean): strin
 
 /** The problem with an error. */
 function problemWithError(error: any): string | undefined {
-  const isValidationError = error instanceof Error && error.name === 'Error' && (ERROR.test(error.message) || FAILED.test(error.message));
+  const isValidationError = types.isNativeError(error) && error.name === 'Error'
+    && (ERROR.test(error.message) || FAILED.test(error.message));
   return isValidationError ? undefined : `raw error: ${String(error?.stack ?? error).slice(0, 400)}`;
 }
 

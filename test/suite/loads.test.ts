@@ -1,3 +1,4 @@
+/** @jest-environment node */
 import { execFileSync } from 'child_process';
 import { checkHistory } from '../../lib/cli/prove/ledger/check-history';
 import { LoadRecord } from '../../lib/cli/prove/ledger/load-record';

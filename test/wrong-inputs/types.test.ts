@@ -1,3 +1,4 @@
+/** @jest-environment node */
 import { App, Chart, Size } from 'cdk8s';
 import {
   Connection, Credentials, DatabaseEngine, Health, NetworkPolicy, Peer, PostgresImage, PostgresVersion, Probe, ReplicatedDatabase,

@@ -1,3 +1,4 @@
+/** @jest-environment node */
 import { aChart, aDatabase, objectsOf } from '../../given';
 import { folderWith, invoke } from '../invoke';
 import { SimulatedCluster } from './simulated-cluster';

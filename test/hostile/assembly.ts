@@ -6,6 +6,11 @@ import { join, relative } from 'path';
 const ROOT = join(__dirname, '..', '..');
 const CACHE = join(ROOT, 'node_modules', '.cache', 'cdk8s-patterns');
 const SOURCES = ['package.json', 'README.md', 'LICENSE', 'lib'];
+/** Most of jsii's time is for checking types and writing JavaScript, which `npm run build` does. */
+const ONLY_ASSEMBLY = {
+  noCheck: true, noEmit: true, strict: true, types: [],
+  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2020'], module: 'commonjs',
+};
 
 /** A type in the jsii assembly. */
 export interface Type {
@@ -90,7 +95,9 @@ function make(file: string): void {
 function compiled(folder: string): string {
   SOURCES.forEach((source) => cpSync(join(ROOT, source), join(folder, source), { recursive: true }));
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  execFileSync(process.execPath, [join(ROOT, 'node_modules', 'jsii', 'bin', 'jsii'), '--generate-tsconfig', 'tsconfig.jsii.json'], { cwd: folder, stdio: 'pipe' });
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: ONLY_ASSEMBLY, include: ['lib'] }));
+  const args = [join(ROOT, 'node_modules/jsii/bin/jsii'), '--tsconfig', 'tsconfig.json', '--validate-tsconfig', 'off'];
+  execFileSync(process.execPath, args, { cwd: folder, stdio: 'pipe' });
   return join(folder, '.jsii');
 }
 

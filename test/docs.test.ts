@@ -5,6 +5,7 @@ import * as ts from 'typescript';
 import * as library from '../lib';
 import { aChart, aDatabase, aWebApp, objectsOf } from './given';
 import { MANUAL } from './markdown';
+import { sampleOf } from './sweep';
 
 const ROOT = join(__dirname, '..');
 const { compilerOptions } = ts.parseConfigFileTextToJson('tsconfig.json', readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')).config;
@@ -40,7 +41,7 @@ function names(module: object): string {
 
 const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...MANUAL];
 const sourceFiles = readdirSync(join(ROOT, 'lib'), { recursive: true }).map((file) => `lib/${file}`).filter((file) => file.endsWith('.ts'));
-const examples = [...pages.flatMap(examplesOf), ...sourceFiles.flatMap(docstringExamplesOf)];
+const examples = sampleOf([...pages.flatMap(examplesOf), ...sourceFiles.flatMap(docstringExamplesOf)], 7);
 
 /** The anchors of a page's headings, as GitHub generates them. */
 function anchorsOf(page: string): string[] {

@@ -6,6 +6,7 @@ import type { Value } from './hostile/assembly';
 import { api } from './hostile/run-test-cases';
 import { TestCases } from './hostile/test-cases';
 import { Usage, usagesOf } from './struct-usages';
+import { sampleOf, testIfFull } from './sweep';
 
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => jest.restoreAllMocks());
@@ -59,7 +60,7 @@ const compared = new Set<Value>();
 const canDependOnConstruct = ({ type }: Value, { path }: Usage) => type.collection === undefined && path.split(/[.[]/).length <= 3;
 
 describe('a documented default renders the same as an omitted prop', () => {
-  test.each(structs.filter(({ name }) => usagesOf(name).length > 0))('$name', (struct) => {
+  test.each(sampleOf(structs.filter(({ name }) => usagesOf(name).length > 0), 7))('$name', (struct) => {
     const props = new TestCases(api).props(struct).filter((prop) => expressionOf(prop) !== undefined);
     const different = usagesOf(struct.name).flatMap((usage) => {
       const due = props.filter((prop) => !(prop.name in usage.given) && (!compared.has(prop) || canDependOnConstruct(prop, usage)));
@@ -76,7 +77,7 @@ describe('a documented default renders the same as an omitted prop', () => {
     expect(different).toEqual([]);
   });
 
-  test('for each default that is a value', () => {
+  testIfFull('for each default that is a value', () => {
     // some props reject an empty collection. Any other prop that is missed needs a usage in struct-usages.ts
     const isValue = (prop: Value) => ![undefined, '[]', '{}'].includes(expressionOf(prop));
     const missed = structs.flatMap(({ name, properties = [] }) =>

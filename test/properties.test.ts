@@ -12,6 +12,7 @@ import { ENGINES } from './engines/list';
 import { ClusterProps, EngineSample, aCluster } from './engines/sample';
 import { aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, postgresql } from './given';
 import { KUBERNETES_MINORS, schemaErrors } from './schemas/kubernetes-schema';
+import { runs } from './sweep';
 
 fc.configureGlobal({ seed: 20_260, endOnFailure: true });
 
@@ -182,7 +183,7 @@ function everySite(holds: (objects: any[], site: Site, chart: Chart) => void, nu
   fc.assert(fc.property(site, (sample) => {
     const chart = build(sample);
     holds(objectsOf(chart), sample, chart);
-  }), { numRuns });
+  }), { numRuns: runs(numRuns) });
 }
 
 describe('random valid props', () => {
@@ -289,18 +290,18 @@ describe('random invalid props', () => {
   test.each(inApp)('cause an error with the path of the app and the prop %s', (prop, wrong) => {
     fc.assert(fc.property(wrong, (props) => {
       expect(errorOf(() => aWebApp(aChart(), props))).toMatch(new RegExp(`^\\[shop/api\\] .*\\b${prop}\\b`));
-    }), { numRuns: 50 });
+    }), { numRuns: runs(50) });
   });
 
   test.each(inDatabase)('cause an error with the path of the database and the prop %s', (prop, wrong) => {
     fc.assert(fc.property(wrong, (props) => {
       expect(errorOf(() => aDatabase(aChart(), props))).toMatch(new RegExp(`^\\[shop/orders\\] .*\\b${prop}\\b`));
-    }), { numRuns: 50 });
+    }), { numRuns: runs(50) });
   });
 
   test.each(inMembers)('cause an error with the path of the StatefulApp and the prop %s', (prop, wrong) => {
     fc.assert(fc.property(wrong, (props) => {
       expect(errorOf(() => aStatefulApp(aChart(), props))).toMatch(new RegExp(`^\\[shop/queue\\] .*${prop}\\b`));
-    }), { numRuns: 50 });
+    }), { numRuns: runs(50) });
   });
 });

@@ -1,3 +1,4 @@
+/** @jest-environment node */
 import { readFileSync, readdirSync } from 'fs';
 import { dirname, join } from 'path';
 import { ApiObject, ApiObjectMetadataDefinition, App, Chart, Lazy, Size } from 'cdk8s';
@@ -10,6 +11,7 @@ import { Ordering, Patch, PatternApp, PatternDefaults, PersistentFolder, Volume 
 import { everything } from './everything';
 import { aChart, aDatabase, aMigration, aScheduledJob, aWebApp, objectOf, objectsOf } from './given';
 import { inFolder, synthesised } from './output';
+import { sampleOf } from './sweep';
 
 const aConfigMap = (chart: Chart, id: string, props: object = {}) =>
   new ApiObject(chart, id, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: id }, ...props });
@@ -60,7 +62,7 @@ function recordChanges(): () => string[] {
 afterEach(() => jest.restoreAllMocks());
 
 describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
-  test.each(APPS)('of %s changes no construct, and is the same if locked, repeated or after a failure', (_, fill) => {
+  test.each(sampleOf(APPS, 3))('of %s changes no construct, and is the same if locked, repeated or after a failure', (_, fill) => {
     const build = (outdir: string, check = () => {}): App => {
       const app = new AppClass({ outdir });
       fill(app);

@@ -7,6 +7,7 @@ import { brokenReferences } from '../../lib/replicated/references';
 import { aChart, aWebApp, objectsOf } from '../given';
 import { findings } from '../lint/findings';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
+import { sampleOf } from '../sweep';
 
 /** Secrets that are created outside of the manifests. */
 const SECRETS = ['mail', 'login', 'rds', 'bucket', 'google', 'keycloak-cert', 'maxmind', 'pager', 'registry-cert', 'dex-cert', 'dex-config'];
@@ -23,7 +24,7 @@ describe('manifests of public applications', () => {
   beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
   afterAll(() => jest.restoreAllMocks());
 
-  describe.each(VARIANTS)('$name, $form', ({ make }) => {
+  describe.each(sampleOf(VARIANTS, 7))('$name, $form', ({ make }) => {
     const objects = (): any[] => make().charts.flatMap((chart) => objectsOf(chart));
 
     test('are valid for the schemas of all supported Kubernetes versions', () => {

@@ -7,6 +7,7 @@ import {
 } from '../../lib';
 import { aStore } from '../backup/given';
 import { aChart, objectsOf, rabbitmq } from '../given';
+import { runs } from '../sweep';
 import { MYSQL } from './mysql/sample';
 import { POSTGRESQL } from './postgresql/sample';
 import { RABBITMQ } from './rabbitmq/sample';
@@ -60,6 +61,6 @@ describe.each<[string, EngineSample, Engine]>([
     fc.assert(fc.property(fc.oneof(sample.props, fc.constant({ engine: fullest })), others, (own, more) => {
       const props = { engine: sample.engine(), ...own, ...more };
       expect(render({ ...props, engine: new AsCustomEngine(props.engine) })).toEqual(render(props));
-    }), { seed: 20_264, numRuns: 40, endOnFailure: true });
+    }), { seed: 20_264, numRuns: runs(40), endOnFailure: true });
   });
 });

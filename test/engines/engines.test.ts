@@ -5,6 +5,7 @@ import { aChart, objectsOf, withoutDigest } from '../given';
 import { identities, immutable, names, unsettled } from '../identities';
 import { brokenReferences } from '../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
+import { sampleOf } from '../sweep';
 import { ENGINES } from './list';
 import { MYSQL } from './mysql/sample';
 import { POSTGRESQL } from './postgresql/sample';
@@ -31,7 +32,7 @@ function changesOf(sample: EngineSample): [string, Partial<ClusterProps>][] {
   return [...CHANGED, ...durabilities, ...sample.changed];
 }
 
-describe.each(ENGINES)('a cluster of $what', (sample) => {
+describe.each(sampleOf(ENGINES, 3))('a cluster of $what', (sample) => {
   const built = (props: Partial<ClusterProps> = {}, id?: string): any[] => objectsOf(aCluster(sample, aChart(), props, id));
 
   test('has these objects, names and construct ids', () => {

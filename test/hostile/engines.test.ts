@@ -1,4 +1,5 @@
 import { ENGINES } from '../engines/list';
+import { sampleOf } from '../sweep';
 import { testBackupProp, testEngineSpec, testConstruct } from './run-test-cases';
 
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
@@ -8,7 +9,7 @@ describe('hostile values for backups and restores', () => {
   ['backup', 'restoreFrom'].forEach(testBackupProp);
 });
 
-describe.each(ENGINES)('hostile values for the props of $what', ({ pattern, engine }) => {
+describe.each(sampleOf(ENGINES, 3))('hostile values for the props of $what', ({ pattern, engine }) => {
   // the cases for `engine` replace the sample's engine, so they are the same for all samples of a construct
   const isFirst = ENGINES.find((sample) => sample.pattern === pattern)!.engine === engine;
   testConstruct(pattern, { engine: engine() }, isFirst ? [] : ['engine']);

@@ -9,8 +9,8 @@ import { Value, assembly } from './assembly';
 import { TestCase, TestCases } from './test-cases';
 import { APPS, problemWith } from './problems';
 
-/** `HOSTILE=1` tests all values, which takes many minutes. The default tests every 61st one. */
-const STRIDE = Number(process.env.HOSTILE ?? 61);
+/** `HOSTILE=1` tests all values, which takes many minutes. `npm run test:all` tests every 61st one. */
+const STRIDE = Number(process.env.HOSTILE ?? (process.env.SWEEPS === 'full' ? 61 : 499));
 /** The same for types that are covered at another place. */
 const STRIDE_COVERED = STRIDE === 1 ? 1 : 8 * STRIDE - 1;
 

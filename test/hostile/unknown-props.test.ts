@@ -6,6 +6,7 @@ import {
 } from '../../lib';
 import { STRUCTS } from '../../lib/core/structs';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, warningsOf } from '../given';
+import { sampleOf, testIfFull } from '../sweep';
 import { TestCase, TestCases } from './test-cases';
 import { DEPENDENCIES, api, methodArguments, constructs, create, propsOf } from './run-test-cases';
 
@@ -45,7 +46,7 @@ const NEVER_PASSED = [
 
 /** The paths at which the prop passed in silence, or had an effect. A case may be invalid for another reason. */
 function accepted(list: TestCase[], build: (value: any, path: string) => (chart: Chart) => unknown): string[] {
-  return list.filter(({ path, make, hostile }) => {
+  return sampleOf(list, 17).filter(({ path, make, hostile }) => {
     const chart = aChart();
     let [manifests, error] = ['', ''];
     let lines: string[] = [];
@@ -96,7 +97,7 @@ describe('an unknown prop', () => {
     reported.add(name);
   });
 
-  test('is reported by each struct that users pass', () => {
+  testIfFull('is reported by each struct that users pass', () => {
     expect(Object.values(api).filter(({ name, datatype }) => datatype && !reported.has(name)).map(({ name }) => name)).toEqual(NEVER_PASSED);
   });
 });

@@ -3,8 +3,11 @@ import { brokenReferences } from '../../lib/replicated/references';
 import { objectsOf } from '../given';
 import { rejected, unsettled } from '../identities';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
+import { sampleOf } from '../sweep';
 import { findings } from './findings';
 import { MATRIX, Sample } from './matrix';
+
+const SAMPLES = sampleOf(MATRIX, 5);
 
 const objectsOfOne = ({ make }: Sample): any[] => {
   const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
@@ -21,7 +24,7 @@ describe('pairwise combinations of props', () => {
     expect(new Set(MATRIX.map(({ what }) => what)).size).toBe(MATRIX.length);
   });
 
-  test.each(MATRIX)('pass all checks: $what', (sample) => {
+  test.each(SAMPLES)('pass all checks: $what', (sample) => {
     const objects = objectsOfOne(sample);
     expect(findings(objects)).toEqual([]);
     expect(brokenReferences(objects, { secrets: ['api-secrets', 's3-keys', 'encryption'], ports: [443, 5432], hosts: ['db.example.com'] })).toEqual([]);
@@ -30,14 +33,14 @@ describe('pairwise combinations of props', () => {
   });
 
   test('can be updated to each other without changes of immutable fields', () => {
-    const all = MATRIX.map((sample) => ({ what: sample.what, kind: sample.what.split(' ')[0], objects: objectsOfOne(sample) }));
+    const all = SAMPLES.map((sample) => ({ what: sample.what, kind: sample.what.split(' ')[0], objects: objectsOfOne(sample) }));
     const updates = all.flatMap((before) => all.filter(({ kind }) => kind === before.kind).map((after) => ({ before, after })));
     expect(updates.flatMap(({ before, after }) => rejected(before.objects, after.objects).map((field) => `${field}, from ${before.what} to ${after.what}`))).toEqual([]);
   });
 
   test('set all fields whose defaults an apply wouldn\'t update, except for replicas that others set', () => {
-    expect(MATRIX.flatMap((sample) => unsettled(objectsOfOne(sample)).map((field) => `${field}, in ${sample.what}`))).toEqual(
-      MATRIX.filter(({ what }) => what.includes('scale external')).map(({ what }) => `Deployment api: spec.replicas, in ${what}`));
+    expect(SAMPLES.flatMap((sample) => unsettled(objectsOfOne(sample)).map((field) => `${field}, in ${sample.what}`))).toEqual(
+      SAMPLES.filter(({ what }) => what.includes('scale external')).map(({ what }) => `Deployment api: spec.replicas, in ${what}`));
   });
 
   test('fail the checks when resources and probes are removed', () => {

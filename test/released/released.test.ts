@@ -1,4 +1,5 @@
 import { analyzeUpdate } from '../../lib/analysis/updates';
+import { sampleOf, testIfFull } from '../sweep';
 import { breakingChanges } from './breaking-changes';
 import { Project } from './project';
 import { RELEASES, Results, readRecording } from './release';
@@ -20,8 +21,9 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
 const UNRECORDED = '15708ba docs/cluster-profiles-3.ts';
 const TIMEOUT = 600_000;
 
-describe.each(RELEASES)('programs written against %s', (release) => {
-  const [programs, released] = [readRecording(release, 'programs'), readRecording(release, 'rendered')];
+describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s', (release) => {
+  const [recorded, released] = [readRecording(release, 'programs'), readRecording(release, 'rendered')];
+  const programs = { ...recorded, entryPoints: sampleOf(recorded.entryPoints, 11) };
   const deliberate = DELIBERATE[release] ?? [];
   let project: Project;
   let current: Results;
@@ -52,7 +54,7 @@ describe.each(RELEASES)('programs written against %s', (release) => {
     expect(risks.filter(({ object, message }) => object.metadata.name !== 'cache' || !message.includes('has no persistent volume'))).toEqual([]);
   });
 
-  test('show each deliberate change', () => {
+  testIfFull('show each deliberate change', () => {
     expect(deliberate.filter((pattern) => !programs.entryPoints.flatMap(changesOf).some((change) => pattern.test(change)))).toEqual([]);
   });
 });

@@ -5,6 +5,7 @@ import { longestInterval } from '../../lib/backup';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, aScheduledJob, aWorker, objectOf, objectsOf, printed, warningsOf } from '../given';
 import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
+import { runs } from '../sweep';
 
 const HOUR = 3600;
 const scaled = (chart: Chart, start: string, end = '1 18 * * *') => aWorker(chart, {
@@ -113,6 +114,6 @@ describe('an invalid schedule', () => {
         return;
       }
       expect(Number.isSafeInteger(longestInterval(schedule))).toBe(true);
-    }), { seed: 40, numRuns: name === 'a ScheduledJob' ? 1000 : 100 });
+    }), { seed: 40, numRuns: runs(name === 'a ScheduledJob' ? 1000 : 100) });
   });
 });

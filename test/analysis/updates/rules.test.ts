@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { InputError, parseManifests } from '../../../lib/cli';
 import { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, RULES, UpdateOptions, analyzeUpdate } from '../../../lib/analysis/updates';
+import { runs } from '../../sweep';
 import { UPDATES } from './cases/all';
 import { CLAIM, MAIN, SIZE, claim, deployment, edit, labelled, statefulSet } from './cases/objects';
 
@@ -43,7 +44,7 @@ describe('an update has exactly its findings, with solutions', () => {
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
       }
-    }), { seed: 1, numRuns: 1000 });
+    }), { seed: 1, numRuns: runs(1000) });
   });
 });
 

@@ -1,10 +1,12 @@
+/** @jest-environment node */
 import { ApiObject, App, Chart, JsonPatch, YamlOutputType } from 'cdk8s';
 import * as fc from 'fast-check';
 import { Patch, PatternApp } from '../../../lib';
 import { aWebApp } from '../../given';
 import { OUTPUT_TYPES, documentsIn, filesIn, inFolder, synthesised } from '../../output';
+import { runs } from '../../sweep';
 
-fc.configureGlobal({ seed: 20_262, numRuns: 200 });
+fc.configureGlobal({ seed: 20_262, numRuns: runs(200) });
 
 const ODD_STRINGS = [
   '', ' ', 'null', 'undefined', '~', 'no', 'y', 'true', '1', '-1', '1.5', '1e3', '.nan', '0o17', '0x1F', '1_000',

@@ -4,6 +4,7 @@ import { selects } from '../../../lib/analysis/objects';
 import { Endpoint, Network, PLUGINS, PluginBehaviour, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { objectsOf } from '../../given';
 import { schemaErrors } from '../../schemas/kubernetes-schema';
+import { sampleOf } from '../../sweep';
 import { CLIENTS, SERVERS, aChartOn, allPatterns } from './given';
 
 type Listener = [endpoint: Endpoint, port: number];
@@ -114,7 +115,7 @@ beforeAll(() => jest.spyOn(console, 'warn').mockImplementation((text) => expect(
 afterAll(() => jest.restoreAllMocks());
 
 describe('all patterns resolve names, reach their connections, admit probes and scrapers, and reject unrelated pods', () => {
-  test.each([...PRESETS, ...DIFFERENT])('on %s', (_, profile, cluster) => {
+  test.each(sampleOf([...PRESETS, ...DIFFERENT], 5))('on %s', (_, profile, cluster) => {
     const objects = render(profile, cluster);
     expect(problemsOn(cluster, objects)).toEqual([]);
     expect(objects.flatMap((object) => schemaErrors(object, SUPPORTED_MINORS[0]))).toEqual([]);

@@ -5,6 +5,7 @@ import { aStore } from '../../backup/given';
 import { folderWith, invoke } from '../../cli/invoke';
 import { aBroker, aChart, aDatabase, aWebApp, mysql, objectsOf, rabbitmq } from '../../given';
 import { OUTPUT_TYPES, documentsIn, inFolder, synthesised } from '../../output';
+import { sampleOf } from '../../sweep';
 
 type Fill = (app: App) => unknown;
 
@@ -61,14 +62,14 @@ describe.each([PatternApp, App])('separatePrograms with %p', (AppClass) => {
     expect(documentsIn(apart['zz-shop-programs.k8s.yaml']).every(isPrograms)).toBe(true);
   });
 
-  test.each(OUTPUT_TYPES)('writes the same objects with %s', (type) => {
+  test.each(sampleOf(OUTPUT_TYPES, 2))('writes the same objects with %s', (type) => {
     const [together, apart] = [false, true].map((isSeparate) =>
       Object.values(filesOf(AppClass, shop, isSeparate, YamlOutputType[type]))
         .flatMap((text) => text.split(/^---\n/m)));
     expect(apart.sort()).toEqual(together.sort());
   });
 
-  test.each(APPS)('keeps the names and the content of the files of %s', (_, fill) => {
+  test.each(sampleOf(APPS, 3))('keeps the names and the content of the files of %s', (_, fill) => {
     const [together, apart] = [false, true].map((isSeparate) => Object.entries(filesOf(AppClass, fill, isSeparate)));
     const withoutPrograms = (text: string) =>
       text.split(/^---\n/m).filter((document) => !document.includes('component: programs')).join('---\n');

@@ -1,8 +1,9 @@
 import { readFileSync } from 'fs';
+import { IS_FULL } from '../../../sweep';
 import { TABLE, UNKNOWN, allProps, effectOf } from './effects';
 
 /** `PROP_EFFECTS=1` changes all props, which takes minutes. */
-const STRIDE = Number(process.env.PROP_EFFECTS ?? 97);
+const STRIDE = Number(process.env.PROP_EFFECTS ?? (IS_FULL ? 97 : 293));
 
 const table = JSON.parse(readFileSync(TABLE, 'utf8'));
 

@@ -14,3 +14,5 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 20 }
       - run: .ci/run --no-cluster
+      # .ci/run compares the effect of only every 7th prop
+      - run: npm run prop-effects && git diff --exit-code docs/prop-effects.json

@@ -1,3 +1,4 @@
+/** @jest-environment node */
 import { Construct } from 'constructs';
 import { ClusterFacts, Engine, EngineConformance, EngineSpec } from '../../lib';
 import { ENGINES } from './list';

@@ -11,9 +11,9 @@ const inSources = (stack) => stack.replace(/([^ (]+\.ts):(\d+):(\d+)/g, (_, sour
 module.exports = class extends TestEnvironment {
   constructor(config, context) {
     super(config, context);
-    // jest must load the sources itself to see changes and to measure coverage
+    // jest must load the sources itself to see changes and to measure coverage, and the full run isolates each file
     const { watch, watchAll, collectCoverage } = config.globalConfig;
-    this.shares = !watch && !watchAll && !collectCoverage;
+    this.shares = !watch && !watchAll && !collectCoverage && process.env.SWEEPS !== 'full';
   }
 
   async setup() {

@@ -3,12 +3,13 @@ import { join } from 'path';
 import { parseAllDocuments } from 'yaml';
 import { ENGINES } from '../e2e/engines/list';
 import { LOAD_LABELS } from '../e2e/load';
+import { sampleOf } from '../sweep';
 
 const E2E = join(__dirname, '../e2e');
 const objectsOf = (manifests: string): any[] => parseAllDocuments(manifests).map((document) => document.toJS());
 const warn = jest.spyOn(console, 'warn').mockImplementation();
 
-describe.each(Object.entries(ENGINES))('engine of the end-to-end tests: %s', (_name, engine) => {
+describe.each(sampleOf(Object.entries(ENGINES), 3))('engine of the end-to-end tests: %s', (_name, engine) => {
   const objects = objectsOf(engine.synth({ members: 5, memoryMi: 1234, storageClass: 'power' }));
   const named = (kind: string, object: string): any => objects.find(({ kind: k, metadata }) => k === kind && metadata.name === object);
   const members = named('StatefulSet', engine.cluster);

@@ -1,26 +1,17 @@
 // Writes the API reference as Markdown, from the jsii assembly: node scripts/reference.mjs [.jsii|-] [typescript|python] > API.md
 import { readFileSync } from 'node:fs';
 import { LANGUAGES } from '../docs/site/languages.mjs';
+import { typesByTopic } from '../docs/site/topics.mjs';
 
 const { types, name: module } = JSON.parse(readFileSync(process.argv[2] === '-' ? 0 : process.argv[2] ?? '.jsii', 'utf8'));
 const language = LANGUAGES[process.argv[3] ?? 'typescript'];
 const EFFECTS = JSON.parse(readFileSync(new URL('../docs/prop-effects.json', import.meta.url), 'utf8'));
-const CONSTRUCT = 'constructs.Construct';
 
 const isInPackage = (fqn) => fqn?.startsWith(`${module}.`);
-const all = Object.values(types).sort((a, b) => a.name < b.name ? -1 : 1);
-const isConstruct = ({ base }) => base === CONSTRUCT || (isInPackage(base) && isConstruct(types[base]));
+const isDeprecated = ({ docs }) => docs?.deprecated !== undefined;
 
-/** The sections of the reference: a title, and a filter for its types. */
-const SECTIONS = [
-  ['Constructs', (type) => type.kind === 'class' && isConstruct(type)],
-  ['Classes', (type) => type.kind === 'class' && !isConstruct(type)],
-  ['Structs', (type) => type.kind === 'interface' && type.datatype],
-  ['Interfaces', (type) => type.kind === 'interface' && !type.datatype],
-  ['Enums', (type) => type.kind === 'enum'],
-];
-
-const anchor = (name) => name.toLowerCase();
+/** A link to a heading, by the anchor that GitHub gives it. */
+const link = (heading) => `[${heading}](#${heading.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-')})`;
 /** Escapes a `<` that would start an HTML tag, except in inline code. */
 const escapeHtml = (text) => text.replace(/`[^`]*`|<(?=\w)/g, (piece) => piece === '<' ? '&lt;' : piece);
 const inline = (text = '') => escapeHtml(text.replace(/\s*\n\s*/g, ' ').replace(/\|/g, '\\|').trim());
@@ -37,7 +28,7 @@ function typeOf({ fqn, primitive, collection, union }) {
     return union.types.map(typeOf).join(' or ');
   }
   const name = fqn?.split('.').at(-1);
-  return name === undefined ? language.primitive(primitive) : isInPackage(fqn) ? `[${name}](#${anchor(name)})` : name;
+  return name === undefined ? language.primitive(primitive) : isInPackage(fqn) ? link(name) : name;
 }
 
 function description({ summary, remarks, see, deprecated, custom = {} } = {}) {
@@ -67,8 +58,7 @@ function onChange(struct, name, { collection, fqn = collection?.elementtype.fqn 
   return effect ? ` **On change:** ${effect}${types[fqn]?.datatype ? '. Its props can have other effects' : ''}.` : '';
 }
 
-function table(type) {
-  const properties = propertiesOf(type);
+function table(type, properties) {
   if (properties.length === 0) {
     return [];
   }
@@ -82,29 +72,50 @@ const parametersOf = ({ parameters = [] }) => parameters
   .map((parameter, i) => language.parameter(parameter, typeOf(parameter.type), i === parameters.length - 1 && types[parameter.type.fqn]?.datatype))
   .join(', ');
 
-function methods(type) {
-  const inOrder = (type.methods ?? []).sort((a, b) => Number(b.static ?? false) - Number(a.static ?? false) || (a.name < b.name ? -1 : 1));
+function methodItems(type, methods) {
+  const isStatic = (method) => Number(method.static ?? false);
+  const inOrder = methods.toSorted((a, b) => isStatic(b) - isStatic(a) || (a.name < b.name ? -1 : 1));
   return inOrder.flatMap((method) => {
     const returns = method.returns === undefined ? '' : `${language.returns}${typeOf(method.returns.type)}`;
     return [`- **${method.static ? `${type.name}.` : ''}${language.name(method.name)}**(${parametersOf(method)})${returns}`, `  ${description(method.docs)}`.trimEnd()].filter((text) => text !== '');
   });
 }
 
-function entry(type) {
-  const initializer = type.kind === 'class' && type.initializer !== undefined && !type.abstract ? [`\`${language.create}${type.name}\`(${parametersOf(type.initializer)})`, ''] : [];
-  const members = (type.members ?? []).map(({ name, docs }) => `- \`${name}\` ${description(docs)}`);
-  const constants = (type.properties ?? []).filter((property) => property.static)
-    .map(({ name, docs }) => `- **${type.name}.${name}** ${description(docs)}`);
-  const { summary, remarks, see, deprecated } = type.docs ?? {};
-  const paragraphs = [deprecation(deprecated), summary && inline(summary).replace(/:\.$/, ':'), remarks && prose(remarks), see && `See ${see}`]
-    .filter(Boolean).flatMap((text) => [text, '']);
-  return [`### ${type.name}`, '', ...paragraphs, ...initializer, ...table(type), ...constants, ...methods(type), ...members, ''];
+/** The properties, constants, methods and enum members of a type that pass a filter. */
+function members(type, filter) {
+  const only = (list = []) => list.filter(filter);
+  const constants = only(type.properties).filter((property) => property.static);
+  return [
+    ...table(type, only(propertiesOf(type))),
+    ...constants.map(({ name, docs }) => `- **${type.name}.${name}** ${description(docs)}`),
+    ...methodItems(type, only(type.methods)),
+    ...only(type.members).map(({ name, docs }) => `- \`${name}\` ${description(docs)}`),
+  ];
 }
 
-const sections = SECTIONS.map(([title, isIn]) => [title, all.filter(isIn)]).filter(([, of]) => of.length > 0);
+function entry(type) {
+  const { summary, remarks, see, deprecated } = type.docs ?? {};
+  const hasInitializer = type.kind === 'class' && type.initializer !== undefined && !type.abstract;
+  const paragraphs = [
+    deprecation(deprecated),
+    summary && inline(summary).replace(/:\.$/, ':'),
+    remarks && prose(remarks),
+    see && `See ${see}`,
+    hasInitializer && `\`${language.create}${type.name}\`(${parametersOf(type.initializer)})`,
+    isInPackage(type.base) && `Extends ${link(types[type.base].name)}.`,
+  ].filter(Boolean).flatMap((text) => [text, '']);
+  const current = members(type, (member) => !isDeprecated(member));
+  const outdated = members(type, isDeprecated);
+  const last = outdated.length > 0 ? ['**Deprecated members**', '', ...outdated, ''] : [];
+  return [`### ${type.name}`, '', ...paragraphs, ...current, '', ...last];
+}
+
+const topics = typesByTopic(types);
 const lines = [
   '# API reference', '',
-  ...sections.flatMap(([title, of]) => [`**${title}:** ${of.map(({ name }) => `[${name}](#${anchor(name)})`).join(' · ')}`, '']),
-  ...sections.flatMap(([title, of]) => [`## ${title}`, '', ...of.flatMap(entry)]),
+  ...topics.map(({ title, main }) => `- **${link(title)}**${main.length > 0 ? ': ' : ''}${main.map(link).join(', ')}`),
+  '',
+  ...topics.flatMap(({ title, types: own }) =>
+    [`## ${title}`, '', own.map(({ name }) => link(name)).join(' · '), '', ...own.flatMap(entry)]),
 ];
 process.stdout.write(`${lines.join('\n').replace(/\n{3,}/g, '\n\n').trimEnd()}\n`);

@@ -13,13 +13,20 @@ describe('API reference, generated from the jsii assembly', () => {
   const folder = mkdtempSync(join(tmpdir(), 'reference-'));
   const file = join(folder, 'jsii.json');
   writeFileSync(file, JSON.stringify({ name: 'cdk8s-patterns', types: assembly() }));
-  const text = execFileSync(process.execPath, [join(ROOT, 'scripts/reference.mjs'), file], { encoding: 'utf8' });
+  const text = execFileSync(process.execPath, [join(ROOT, 'scripts/reference.mjs'), file], {
+    encoding: 'utf8', maxBuffer: Infinity,
+  });
   afterAll(() => rmSync(folder, { recursive: true }));
+
+  const headings = [...text.matchAll(/^#{2,3} (.+)$/gm)].map(([, heading]) => heading);
+  /** The names of the types, by the title of their topic. */
+  const topics = Object.fromEntries(text.split(/^## /m).slice(1)
+    .map((topic) => [topic.split('\n')[0], [...topic.matchAll(/^### (\w+)$/gm)].map(([, name]) => name)]));
 
   /** The row of a prop or the item of a method, given as `Type.member`, or the whole section of a type. */
   function entryOf(path: string): string {
     const [type, member] = path.split('.');
-    const section = text.split(/^### /m).find((part) => part.startsWith(`${type}\n`)) ?? '';
+    const section = text.split(/^#{2,3} /m).find((part) => part.startsWith(`${type}\n`)) ?? '';
     const starts = [`| \`${member}\` |`, `- **${path}**`, `- **${member}**`];
     return member === undefined ? section : section.split(/\n(?! )/).find((entry) => starts.some((start) => entry.startsWith(start))) ?? '';
   }
@@ -29,9 +36,51 @@ describe('API reference, generated from the jsii assembly', () => {
     expect(titles.sort()).toEqual([...PUBLIC].sort());
   });
 
-  test('has only valid links', () => {
-    const anchors = [...text.matchAll(/^### (\w+)$/gm)].map(([, title]) => title.toLowerCase());
-    expect([...text.matchAll(/\]\(#(\w+)\)/g)].map(([, anchor]) => anchor).filter((anchor) => !anchors.includes(anchor))).toEqual([]);
+  test('has only valid links, to anchors that are unique', () => {
+    const anchors = headings.map((heading) => heading.toLowerCase().replace(/[^\w -]/g, '').replace(/ /g, '-'));
+    const links = [...text.matchAll(/\]\(#([^)]+)\)/g)].map(([, anchor]) => anchor);
+    expect(links.filter((anchor) => !anchors.includes(anchor))).toEqual([]);
+    expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
+  });
+
+  test('starts with a table of contents, and has no empty topic', () => {
+    const contents = [...text.split(/^## /m)[0].matchAll(/^- \*\*\[(.+?)\]/gm)].map(([, title]) => title);
+    expect(contents).toEqual(Object.keys(topics));
+    expect(contents.filter((title) => topics[title].length === 0)).toEqual([]);
+  });
+
+  test('starts a topic with its main construct, followed by its props', () => {
+    expect(topics['Apps and jobs'].slice(0, 2)).toEqual(['StatelessWebApp', 'StatelessWebAppProps']);
+  });
+
+  test.each([
+    ['Scheduling', 'Pods and containers'],
+    ['IConnectable', 'Connections and NetworkPolicies'],
+    ['RabbitmqQueue', 'RabbitMQ'],
+    ['RandomSecretProps', 'Variables, files and Secrets'],
+    ['Durability', 'Databases and brokers'],
+    ['EndpointSpec', 'Appendix: types for authors of engines'],
+    ['BackupFacts', 'Appendix: types for authors of engines'],
+    ['Overlap', 'Appendix: deprecated types'],
+    ['DeprecatedWebAppProps', 'Appendix: deprecated types'],
+  ])('has %s in the topic "%s"', (type, topic) => {
+    expect(topics[topic]).toContain(type);
+  });
+
+  test('ends with the appendices', () => {
+    expect(Object.keys(topics).slice(-2).filter((title) => title.startsWith('Appendix: '))).toHaveLength(2);
+  });
+
+  test('has the deprecated members of a type after all others', () => {
+    const isSorted = (type: string) => {
+      const members = entryOf(type).split(/\n(?! )/).filter((line) => /^(\| `|- )/.test(line));
+      return !members.map((member) => Number(member.includes('**Deprecated:**'))).join('').includes('10');
+    };
+    expect(PUBLIC.filter((type) => !isSorted(type))).toEqual([]);
+  });
+
+  test('links a class to its base class', () => {
+    expect(entryOf('ReplicatedDatabase')).toContain('Extends [ReplicatedWorkload](#replicatedworkload).');
   });
 
   test('has the type, description and default of each prop', () => {

@@ -3,27 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { docstringExamples } from './examples.mjs';
 import { LANGUAGES } from './languages.mjs';
 import { ROOT, read } from './manual.mjs';
-
-/** The titles of the folders of `lib`. Types of other folders are on the page `other`. */
-export const TOPICS = {
-  app: 'Apps and jobs',
-  migration: 'Migrations',
-  replicated: 'Databases and brokers',
-  'cloudnative-pg': 'CloudNativePG',
-  engines: 'Engines',
-  backup: 'Backups',
-  exposure: 'Exposure',
-  network: 'Connections',
-  config: 'Configuration',
-  pod: 'Pods',
-  workload: 'Workloads',
-  storage: 'Storage',
-  other: 'Defaults, profiles, patches',
-};
-
-function topicOf({ locationInModule }) {
-  return locationInModule.filename.split('/').slice(0, -1).findLast((folder) => folder in TOPICS) ?? 'other';
-}
+import { TOPICS, typesByTopic } from './topics.mjs';
 
 /** The shortest example that creates the type, as Markdown. */
 function exampleOf(name, language, examples) {
@@ -43,19 +23,23 @@ function assemblyIn(language, examples) {
   return JSON.stringify(JSON.parse(read('.jsii')), (key, value) => key === 'remarks' ? withBlocks(value) : value);
 }
 
+/** Splits API.md into its table of contents and a page for each topic. */
 export function referencePages(language, examples) {
-  const types = Object.values(JSON.parse(read('.jsii')).types);
-  const topics = new Map(types.map((type) => [type.name.toLowerCase(), topicOf(type)]));
+  const pageOf = new Map(typesByTopic(JSON.parse(read('.jsii')).types)
+    .flatMap(({ id, types }) => types.map(({ name }) => [name, `${id}.md#${name.toLowerCase()}`])));
+  TOPICS.forEach(({ id, title }) => pageOf.set(title, `${id}.md`));
   const options = { cwd: ROOT, input: assemblyIn(language, examples), encoding: 'utf8', maxBuffer: Infinity };
-  const entries = execFileSync(process.execPath, ['scripts/reference.mjs', '-', language], options)
-    .replace(/^## .*$/gm, '').replaceAll('](docs/', '](../../docs/')
-    .replace(/\]\(#(\w+)\)/g, (_, anchor) => `](${topics.get(anchor)}.md#${anchor})`)
-    .split(/^### /m).slice(1).map((text) => ({ name: text.match(/^\w+/)[0], text }));
-  return Object.entries(TOPICS).map(([topic, heading]) => {
-    const title = `${heading} (${LANGUAGES[language].title})`;
-    const languages = Object.entries(LANGUAGES).map(([id, other]) => id === language ? `**${other.title}**` : `[${other.title}](../${id}/${topic}.md)`);
-    const sections = entries.filter(({ name }) => topics.get(name.toLowerCase()) === topic)
-      .map(({ name, text }) => `## ${text}${exampleOf(name, language, examples)}`);
-    return { path: `api/${language}/${topic}.md`, title, text: `# ${title}\n\n${languages.join(' · ')}\n\n${sections.join('')}` };
+  const chapters = execFileSync(process.execPath, ['scripts/reference.mjs', '-', language], options)
+    .replaceAll('](docs/', '](../../docs/')
+    .replace(/\[([^[\]]+)\]\(#[\w-]+\)/g, (_, heading) => `[${heading}](${pageOf.get(heading)})`)
+    .split(/^##? .+\n\n/m).slice(1);
+  return [{ id: 'index', title: 'API reference' }, ...TOPICS].map((topic, i) => {
+    const title = `${topic.title} (${LANGUAGES[language].title})`;
+    const languages = Object.entries(LANGUAGES)
+      .map(([id, other]) => id === language ? `**${other.title}**` : `[${other.title}](../${id}/${topic.id}.md)`);
+    const [contents, ...entries] = chapters[i].split(/^### /m);
+    const sections = entries.map((text) => `## ${text}${exampleOf(text.match(/^\w+/)[0], language, examples)}`);
+    const text = `# ${title}\n\n${languages.join(' · ')}\n\n${contents}${sections.join('')}`;
+    return { path: `api/${language}/${topic.id}.md`, title, text };
   });
 }

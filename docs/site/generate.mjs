@@ -4,7 +4,7 @@ import { dirname, posix } from 'node:path';
 import { referencePages } from './api.mjs';
 import { EXAMPLE, translatedExamples } from './examples.mjs';
 import { LANGUAGES } from './languages.mjs';
-import { PACKAGE, PAGES, REPOSITORY, ROOT, chapters } from './manual.mjs';
+import { HOME, PACKAGE, PAGES, PARTS, PROJECT, REPOSITORY, ROOT } from './manual.mjs';
 
 /** Code, which stays as it is, or the file of a relative link. */
 const CODE_OR_LINK = /^```[\s\S]*?^```$|`[^`\n]*`|\]\((?!\w+:)([^)#]+)/gm;
@@ -35,7 +35,7 @@ function withPythonTabs(text) {
 
 /** @see https://llmstxt.org */
 function llmsIndex() {
-  const sections = [{ title: 'Overview', pages: [PAGES[0]] }, ...chapters(), { title: 'API reference', pages: reference }]
+  const sections = [{ title: 'Overview', pages: [HOME] }, ...PARTS, PROJECT, { title: 'API reference', pages: reference }]
     .map(({ title, pages }) => `## ${title}\n\n${pages.map((page) => `- [${page.title}](${page.path})\n`).join('')}`);
   return [`# ${PACKAGE.name}\n`, `> ${PACKAGE.description}\n`, ...sections].join('\n');
 }

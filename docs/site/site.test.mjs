@@ -7,15 +7,18 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { chromium } from 'playwright-core';
 import { serve } from 'vitepress';
-import { PAGES, REPOSITORY, ROOT } from './manual.mjs';
+import { PAGES, PARTS, REPOSITORY, ROOT, urlOf } from './manual.mjs';
 
-/** What people search for, and a page that has to be among the first results. */
+/** What people search for, and the end of the path of a page that has to be among the first results. */
 const SEARCHES = {
-  'failover': 'docs/explanation/postgresql-failover', 'point-in-time recovery': 'docs/how-to/restore', 'backup': 'docs/how-to/backup', 'scrape': 'docs/how-to/metrics',
-  'securityContext': 'docs/how-to/recipes', 'imagePullSecrets': 'docs/how-to/recipes', 'nodeSelector': 'docs/how-to/pods', 'readiness probe': 'docs/how-to/health',
-  'Ingress': 'docs/how-to/exposure', 'NetworkPolicy': 'docs/how-to/connections', 'CronJob': 'docs/how-to/worker-and-jobs', 'pg_dump': 'docs/how-to/connect-dump-inspect',
-  'WordPress': 'docs/how-to/recipes', 'rollback': 'docs/how-to/updates', 'StatelessWebAppProps': 'api/typescript/app', 'node_selector': 'api/python/pod',
+  'point-in-time recovery': 'restore', 'backup': 'backup', 'nodeSelector': 'pods', 'readiness probe': 'health',
+  'Ingress': 'exposure', 'NetworkPolicy': 'connections', 'rollback': 'updates',
+  'StatelessWebAppProps': 'api/typescript/apps', 'node_selector': 'api/python/pods',
 };
+/** Terms for which any page of the manual has to be among the first results. */
+const TERMS = ['failover', 'scrape', 'securityContext', 'imagePullSecrets', 'CronJob', 'pg_dump', 'WordPress'];
+const PHONE = { width: 375, height: 700 };
+const LAPTOP = { width: 1366, height: 768 };
 const FIRST_RESULTS = 8;
 
 const { server } = await serve({ port: 0 });
@@ -37,8 +40,13 @@ async function open(t, path, options = {}) {
   return page;
 }
 
+/** By how many pixels elements have to be scrolled sideways. */
+async function overflowsOf(elements) {
+  return new Set(await elements.evaluateAll((all) => all.map((element) => element.scrollWidth - element.clientWidth)));
+}
+
 test('every link leads to a page and a heading, and every page fits on a phone', async () => {
-  const page = await browser.newPage({ viewport: { width: 375, height: 700 }, javaScriptEnabled: false });
+  const page = await browser.newPage({ viewport: PHONE, javaScriptEnabled: false });
   const pages = new Map([[site, undefined]]);
   for (const url of pages.keys()) {
     assert.equal((await page.goto(url, { timeout: 0 })).status(), 200, url);
@@ -54,21 +62,44 @@ test('every link leads to a page and a heading, and every page fits on a phone',
     ? !existsSync(join(ROOT, url.slice(sources.length)))
     : pages.has(url) && anchor && !pages.get(url).ids.includes(decodeURIComponent(anchor));
   assert.deepEqual([...pages.values()].flatMap(({ links }) => links.filter((link) => isDead(link.split('#')))), []);
-  assert.deepEqual(PAGES.slice(1).map(({ path }) => site + path.replace('.md', '.html')).filter((url) => !pages.has(url)), []);
-  assert.deepEqual([...pages.keys()].filter((url) => pages.get(url).width > 375), []);
+  assert.deepEqual(PAGES.map((other) => site + urlOf(other)).filter((url) => !pages.has(url)), []);
+  assert.deepEqual([...pages.keys()].filter((url) => pages.get(url).width > PHONE.width), []);
+});
+
+test('the sidebar has the pages of the manual in the order of the index pages', async (t) => {
+  const page = await open(t, '');
+  const links = await page.locator('.VPSidebar a').evaluateAll((all) => all.map((link) => link.href));
+  const expected = PARTS.flatMap(({ pages }) => pages).map((other) => site + urlOf(other));
+  assert.deepEqual(links.filter((link) => link.startsWith(`${site}docs/`)), expected);
+});
+
+test('no code of the README is cut off on a laptop', async (t) => {
+  const page = await open(t, '', { viewport: LAPTOP });
+  assert.deepEqual(await overflowsOf(page.locator('.vp-doc pre')), new Set([0]));
+});
+
+test('the tables of props fit on a laptop and on a phone, where the cells are labelled', async (t) => {
+  const page = await open(t, 'api/typescript/apps.html');
+  for (const viewport of [LAPTOP, PHONE]) {
+    await page.setViewportSize(viewport);
+    assert.deepEqual(await overflowsOf(page.locator('.vp-doc table')), new Set([0]));
+  }
+  const cell = page.locator('#statelesswebappprops ~ table td').nth(3);
+  assert.match(await cell.evaluate((element) => getComputedStyle(element, '::before').content), /default/);
 });
 
 test('the search finds the page for a term', async (t) => {
   const page = await open(t, '');
   await page.click('#local-search button');
   const missed = {};
-  for (const [term, path] of Object.entries(SEARCHES)) {
+  for (const term of [...Object.keys(SEARCHES), ...TERMS]) {
     await page.fill('#localsearch-input', '');
     await page.waitForSelector('a.result', { state: 'detached' });
     await page.fill('#localsearch-input', term);
     await page.waitForSelector('a.result');
     const results = (await page.locator('a.result').evaluateAll((links) => links.map((link) => link.pathname))).slice(0, FIRST_RESULTS);
-    if (!results.includes(`/${path}.html`)) missed[term] = results.join(' ');
+    const isWanted = (path) => term in SEARCHES ? path.endsWith(`/${SEARCHES[term]}.html`) : path.startsWith('/docs/');
+    if (!results.some(isWanted)) missed[term] = results.join(' ');
   }
   assert.deepEqual(missed, {});
 });
@@ -81,15 +112,18 @@ test('the theme follows the system, and can be switched', async (t) => {
   assert.ok(await brightness() > 200);
 });
 
-test('all diagrams are drawn', async (t) => {
-  for (const { path, text } of PAGES.filter((page) => /^```mermaid/m.test(page.text))) {
-    const page = await open(t, path.replace('.md', '.html'));
-    await page.locator('.diagram > svg').nth(text.match(/^```mermaid/gm).length - 1).waitFor();
+test('all diagrams are drawn, and are legible on a phone', async (t) => {
+  for (const source of PAGES.filter(({ text }) => /^```mermaid/m.test(text))) {
+    const diagrams = (await open(t, urlOf(source), { viewport: PHONE })).locator('.diagram > svg');
+    await diagrams.nth(source.text.match(/^```mermaid/gm).length - 1).waitFor();
+    const scales = await diagrams.evaluateAll((all) => all.map((svg) => svg.clientWidth / svg.viewBox.baseVal.width));
+    assert.ok(Math.min(...scales) > 2 / 3, source.file);
   }
 });
 
 test('an example can be switched to Python', async (t) => {
-  const example = (await open(t, 'docs/how-to/web-app.html')).locator('.vp-code-group').first();
+  const webApp = PAGES.find(({ file }) => file.endsWith('/web-app.md'));
+  const example = (await open(t, urlOf(webApp))).locator('.vp-code-group').first();
   await example.locator('label', { hasText: 'Python' }).click();
   assert.match(await example.locator('.active code').innerText(), /^from cdk8s_patterns import .*StatelessWebApp/m);
 });

@@ -35,7 +35,8 @@ function withPythonTabs(text) {
 
 /** @see https://llmstxt.org */
 function llmsIndex() {
-  const sections = [{ title: 'Overview', pages: [HOME] }, ...PARTS, PROJECT, { title: 'API reference', pages: reference }]
+  const api = { title: 'API reference', pages: reference };
+  const sections = [{ title: 'Overview', pages: [HOME] }, ...PARTS, PROJECT, api]
     .map(({ title, pages }) => `## ${title}\n\n${pages.map((page) => `- [${page.title}](${page.path})\n`).join('')}`);
   return [`# ${PACKAGE.name}\n`, `> ${PACKAGE.description}\n`, ...sections].join('\n');
 }

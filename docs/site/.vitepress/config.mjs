@@ -57,7 +57,8 @@ export default {
   themeConfig: {
     nav: [
       { text: 'Manual', link: itemOf(PARTS[0].index).link, activeMatch: '/docs/' },
-      ...languages.map(([id, { title }]) => ({ text: `${title} API`, link: `/api/${id}/`, activeMatch: `/api/${id}/` })),
+      ...languages.map(([id, { title }]) =>
+        ({ text: `${title} API`, link: `/api/${id}/`, activeMatch: `/api/${id}/` })),
     ],
     sidebar: {
       '/': manualSidebar,

@@ -58,7 +58,7 @@ export interface ReplicatedWorkloadProps {
   readonly confirmDataDeletion?: boolean;
 
   /**
-   * The source of the passwords of the system users, such as the superuser. The engine's page in the docs lists the keys that an existing Secret
+   * The source of the passwords of the system users, such as the superuser. docs/how-to/passwords.md lists the keys that an existing Secret
    * needs. If you switch a running cluster to another Secret, that Secret must hold the current passwords.
    *
    * @default Credentials.generated()

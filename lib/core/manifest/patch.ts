@@ -27,7 +27,7 @@ const FIXED = ['apiVersion', 'kind', 'status'];
 /**
  * The escape hatch for fields that have no prop: a strategic merge patch, as with `kubectl patch`, of an object that the library creates.
  *
- *     Patch.of(api).merge({ spec: { template: { spec: { shareProcessNamespace: true } } } });
+ *     Patch.of(api).merge({ spec: { template: { spec: { setHostnameAsFQDN: true } } } });
  */
 export class Patch {
   /** Returns the patch of an object of the library, or of a construct's default child: `Patch.of(api)` is `Patch.of(api.deployment)`. */

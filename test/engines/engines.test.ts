@@ -32,12 +32,15 @@ function changesOf(sample: EngineSample): [string, Partial<ClusterProps>][] {
   return [...CHANGED, ...durabilities, ...sample.changed];
 }
 
-describe.each(sampleOf(ENGINES, 3))('a cluster of $what', (sample) => {
-  const built = (props: Partial<ClusterProps> = {}, id?: string): any[] => objectsOf(aCluster(sample, aChart(), props, id));
-
+// never a sample: `-u` would delete the snapshots of the others
+describe.each(ENGINES)('a cluster of $what', (sample) => {
   test('has these objects, names and construct ids', () => {
     expect(identities(aCluster(sample, aChart()))).toMatchSnapshot();
   });
+});
+
+describe.each(sampleOf(ENGINES, 3))('a cluster of $what', (sample) => {
+  const built = (props: Partial<ClusterProps> = {}, id?: string): any[] => objectsOf(aCluster(sample, aChart(), props, id));
 
   test.each(changesOf(sample))('can be updated with another %s without changes of names or immutable fields', (_, props) => {
     expect(immutable(built(props))).toEqual(immutable(built()));

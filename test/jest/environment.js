@@ -3,6 +3,7 @@
 const { mapSourcePosition } = require('@cspotcode/source-map-support');
 const { TestEnvironment } = require('jest-environment-node');
 
+const AT = '\n    at ';
 const inSources = (stack) => stack.replace(/([^ (]+\.ts):(\d+):(\d+)/g, (_, source, line, column) => {
   const position = mapSourcePosition({ source, line: Number(line), column: column - 1 });
   return `${source}:${position.line}:${position.column + 1}`;
@@ -19,10 +20,14 @@ module.exports = class extends TestEnvironment {
   async setup() {
     await super.setup();
     if (this.shares) {
-      // jest sets this for each file, and has no source maps of what ts-node compiles
+      // jest has no source maps of what ts-node compiles
       const format = Error.prepareStackTrace;
       require('ts-node/register');
-      Error.prepareStackTrace = (error, frames) => inSources(format(error, frames));
+      // jest's own maps of a file remain from an earlier test that loaded it in the sandbox
+      const mapped = (error, frame) =>
+        frame.getFileName() in require.cache ? inSources(`${frame}`) : format(error, [frame]).split(AT).at(-1);
+      Error.prepareStackTrace = (error, frames) =>
+        [Error.prototype.toString.call(error), ...frames.map((frame) => mapped(error, frame))].join(AT);
       this.global.requireShared = require;
       // shared modules print to the console of the test file, with its mocks
       this.ownConsole = globalThis.console;

@@ -40,14 +40,16 @@ function run(example: string, chart: cdk8s.Chart, visit: Visitor): void {
     ...cdk8s, ...library, chart, console: { log: () => {} }, api: aWebApp(chart), orders: /\borders\b/.test(example) && aDatabase(chart),
     BrokerEngine: factoriesOf('BrokerEngine', visit), DatabaseEngine: factoriesOf('DatabaseEngine', visit),
   };
-  const { props } = Check.prototype;
-  Check.prototype.props = function (this: Check, prop, value, struct, factories): any {
-    return props.call(this, prop, visited(value, { fqn: `cdk8s-patterns.${struct}` }, visit), struct, factories);
+  // the method behind all checks of props
+  const prototype = Check.prototype as any;
+  const { struct } = prototype;
+  prototype.struct = function (this: Check, prop: string, value: unknown, name: string, options: object): unknown {
+    return struct.call(this, prop, visited(value, { fqn: `cdk8s-patterns.${name}` }, visit), name, options);
   };
   try {
     new Function(...Object.keys(names), example)(...Object.values(names));
   } finally {
-    Check.prototype.props = props;
+    prototype.struct = struct;
   }
 }
 

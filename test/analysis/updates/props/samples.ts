@@ -45,6 +45,7 @@ export const SAMPLES: { [path: string]: Sample | undefined } = {
   'RabbitmqEngineProps.managementPage': { build: broker },
   'RabbitmqEngineProps.parameters': { build: broker, values: [{ heartbeat: '30' }] },
   'RabbitmqEngineProps.tls': { build: broker, values: [TLS] },
+  'RabbitmqEngineProps.virtualHost': { build: broker, beside: { virtualHosts: [{ name: 'a' }, { name: 'b' }] }, values: ['b'] },
   'RabbitmqEngineProps.tlsBetweenMembers': { build: broker, beside: { tls: TLS } },
   'StatefulAppProps.config': withConfig(aStatefulApp),
   'StatefulAppProps.maxUnavailable': { beside: { members: 5 } },

@@ -14,4 +14,6 @@ export function runs(all: number): number {
 }
 
 /** A test that needs all cases of a sweep. */
-export const testIfFull = IS_FULL ? test : test.skip;
+export function testIfFull(name: string, body: () => void): void {
+  (IS_FULL ? test : test.skip)(name, body);
+}

@@ -6,7 +6,7 @@ beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => jest.restoreAllMocks());
 
 describe('hostile values for backups and restores', () => {
-  ['backup', 'restoreFrom'].forEach(testBackupProp);
+  sampleOf(['backup', 'restoreFrom'], 2).forEach(testBackupProp);
 });
 
 describe.each(sampleOf(ENGINES, 3))('hostile values for the props of $what', ({ pattern, engine }) => {

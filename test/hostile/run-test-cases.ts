@@ -5,12 +5,13 @@ import { aCluster, aStore } from '../backup/given';
 import { MemoEngine } from '../engines/memo';
 import { aBroker, aChart, aDatabase, aStatefulApp, aWebApp, objectsOf } from '../given';
 import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
+import { IS_FULL, sampleOf } from '../sweep';
 import { Value, assembly } from './assembly';
 import { TestCase, TestCases } from './test-cases';
 import { APPS, problemWith } from './problems';
 
 /** `HOSTILE=1` tests all values, which takes many minutes. `npm run test:all` tests every 61st one. */
-const STRIDE = Number(process.env.HOSTILE ?? (process.env.SWEEPS === 'full' ? 61 : 499));
+const STRIDE = Number(process.env.HOSTILE ?? (IS_FULL ? 61 : 499));
 /** The same for types that are covered at another place. */
 const STRIDE_COVERED = STRIDE === 1 ? 1 : 8 * STRIDE - 1;
 
@@ -76,7 +77,8 @@ export const create = (name: string, props: any) => (chart: Chart): unknown =>
 export function testConstruct(name: string, otherProps: object = {}, skipped: string[] = []): void {
   const props = propsOf(name);
   const isTested = (prop: string) => name === REPRESENTATIVE || !programProps.includes(prop) || ALSO_TESTED.includes(`${name}.${prop}`);
-  for (const prop of testCases.props(api[props.type.fqn!]).filter((one) => isTested(one.name) && !skipped.includes(one.name))) {
+  const tested = testCases.props(api[props.type.fqn!]).filter((one) => isTested(one.name) && !skipped.includes(one.name));
+  for (const prop of sampleOf(tested, 11)) {
     test(`${name}.${prop.name} is rejected with a proper error, or part of the output`, () => {
       const path = `${name}.${prop.name}`;
       const valid = { ...testCases.valid(props), ...DEPENDENCIES[name], ...DEPENDENCIES[path], ...otherProps };
@@ -102,7 +104,7 @@ export function testBackupProp(name: string): void {
 /** Tests the result of an engine's `bind`. `valid` returns its other fields. */
 export function testEngineSpec(valid: (cluster: library.ClusterFacts) => Partial<library.EngineSpec>): void {
   const spec = Object.values(api).find(({ name }) => name === 'EngineSpec')!;
-  for (const prop of testCases.props(spec)) {
+  for (const prop of sampleOf(testCases.props(spec), 11)) {
     test(`EngineSpec.${prop.name} is rejected with a proper error, or part of the output`, () => {
       const build = (value: any) => (chart: Chart) =>
         aBroker(chart, (cluster) => ({ ...valid(cluster), [prop.name]: value }), DEPENDENCIES[`EngineSpec.${prop.name}`]);
@@ -178,7 +180,7 @@ export function methodArguments(): Call[] {
 
 /** Tests the arguments of methods. */
 export function testMethods(): void {
-  test.each(methodArguments())('$path is rejected with a proper error, or part of the output', ({ path, parameter, call }) => {
+  test.each(sampleOf(methodArguments(), 11))('$path is rejected with a proper error, or part of the output', ({ path, parameter, call }) => {
     expect(check(testCases.on(parameter, path), (value) => call(value, (other) => testCases.valid(other)))).toEqual([]);
   });
 }

@@ -36,9 +36,9 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
   }, TIMEOUT);
   afterAll(() => project.remove());
 
-  test('compile', () => {
+  testIfFull('compile', () => {
     expect(project.typeErrors()).toEqual([]);
-  }, TIMEOUT);
+  });
 
   test.each(programs.entryPoints)('synthesise without a breaking change: %s', (entryPoint) => {
     expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(`${release} ${entryPoint}` === UNRECORDED);

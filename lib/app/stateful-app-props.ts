@@ -24,8 +24,8 @@ export interface StatefulAppProps extends ProgramProps {
   readonly ports?: Port[];
 
   /**
-   * Whether members are started and scaled down in parallel or in order. It is immutable in an existing StatefulSet: docs/how-to/stateful-app.md describes
-   * how to change it.
+   * Whether members are started and scaled down in parallel or in order. It is immutable in an existing StatefulSet: docs/how-to/stateful-app.md
+   * describes how to change it.
    *
    * @default PodManagementPolicy.PARALLEL
    */

@@ -64,7 +64,8 @@ class PostgresImage(WithImage):
 
 
 class MysqlImage(WithImage):
-    COMPLETE = {'mysqld': 'echo "plugin-dir    ROOT/bin/"', 'mysql': '', 'find': '', 'grep': '', 'bin/group_replication.so': '', 'bin/mysql_clone.so': ''}
+    COMPLETE = {'mysqld': 'echo "plugin-dir    ROOT/bin/"', 'mysql': '', 'find': '', 'grep': '',
+                'bin/group_replication.so': '', 'bin/mysql_clone.so': ''}
 
     def test_is_accepted_if_it_is_complete_or_hides_the_folder_of_plugins(self):
         for scripts in (self.COMPLETE, {**self.COMPLETE, 'mysqld': 'exit 1'}):

@@ -1,4 +1,4 @@
-// Jest loads all modules anew for each file, which takes longer than most tests. This environment has the function
+// Jest loads all modules again for each file, which takes longer than most tests. This environment has the function
 // `requireShared`, which loads a module with Node itself, so once for each worker. shared-modules.ts uses it.
 const { mapSourcePosition } = require('@cspotcode/source-map-support');
 const { TestEnvironment } = require('jest-environment-node');

@@ -89,8 +89,9 @@ describe('the first app, by the code and the commands of the README, on one node
 
     await type(fail);
 
-    expect([before, await members()]).toEqual([expect.any(String), expect.objectContaining({ length: 3 })]);
-    expect(new Set((await members()).map(({ spec }) => spec.nodeName)).size).toBe(1);
+    const nodes = (await members()).map(({ spec }) => spec.nodeName);
+    expect(before).toMatch(/^feeds-\d$/);
+    expect(nodes).toEqual(Array(3).fill(nodes[0]));
     await waitFor('another primary', 60, async () => ![before, undefined].includes(await primary()));
     await waitFor('a write', 60, () => categories({ title: `after the failover ${Date.now()}` }));
     expect(await categories()).toContainEqual(expect.objectContaining({ title: 'before the failover' }));

@@ -1,6 +1,7 @@
 import { createHash } from 'crypto';
 import * as fc from 'fast-check';
 import { digest } from '../../lib/core';
+import { runs } from '../sweep';
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
 
@@ -24,5 +25,5 @@ test('is the hash of sorted JSON, in which long strings are their hashes', () =>
     const before = JSON.stringify(value);
     expect(digest([value])).toBe(reference([value]));
     expect(JSON.stringify(value)).toBe(before);
-  }), { seed: 20_263, numRuns: 2000 });
+  }), { seed: 20_263, numRuns: runs(2000) });
 });

@@ -42,7 +42,7 @@ describe.each(ENGINES)('a cluster of $what', (sample) => {
 describe.each(sampleOf(ENGINES, 3))('a cluster of $what', (sample) => {
   const built = (props: Partial<ClusterProps> = {}, id?: string): any[] => objectsOf(aCluster(sample, aChart(), props, id));
 
-  test.each(changesOf(sample))('can be updated with another %s without changes of names or immutable fields', (_, props) => {
+  test.each(sampleOf(changesOf(sample), 3))('can be updated with another %s without changes of names or immutable fields', (_, props) => {
     expect(immutable(built(props))).toEqual(immutable(built()));
     expect(names(built(props))).toEqual(names(built()));
   });

@@ -11,7 +11,7 @@ import { TestCase, TestCases } from './test-cases';
 import { APPS, problemWith } from './problems';
 
 /** `HOSTILE=1` tests all values, which takes many minutes. `npm run test:all` tests every 61st one. */
-const STRIDE = Number(process.env.HOSTILE ?? (IS_FULL ? 61 : 499));
+const STRIDE = Number(process.env.HOSTILE ?? (IS_FULL ? 61 : 997));
 /** The same for types that are covered at another place. */
 const STRIDE_COVERED = STRIDE === 1 ? 1 : 8 * STRIDE - 1;
 

@@ -5,6 +5,7 @@ import { load } from 'js-yaml';
 import { parse } from 'yaml';
 import { PatternApp } from '../../../lib';
 import { toYaml, writeYaml } from '../../../lib/core/manifest';
+import { runs } from '../../sweep';
 
 fc.configureGlobal({ seed: 20_260, endOnFailure: true });
 
@@ -39,7 +40,7 @@ test('a PatternApp writes any JSON value as js-yaml does', () => {
     const app = new PatternApp();
     new Verbatim(new Chart(app, 'chart'), manifest);
     expect(app.synthYaml()).toBe(toYaml(manifest));
-  }), { numRuns: 2000, examples: [[{ '': { '': 'e_8' } }]] });
+  }), { numRuns: runs(2000), examples: [[{ '': { '': 'e_8' } }]] });
 });
 
 test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2 parsers', () => {
@@ -48,12 +49,12 @@ test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2
     for (const version of ['1.1', '1.2'] as const) {
       expect(parse(writeYaml({ value }), { version })).toEqual({ value });
     }
-  }), { numRuns: 2000, examples: [['e_8'], ['e8']] });
+  }), { numRuns: runs(2000), examples: [['e_8'], ['e8']] });
 });
 
 test('names and paths are quoted as js-yaml quotes them', () => {
   const name = fc.oneof(fc.stringMatching(/^[a-zA-Z/][\w./-]{0,5}$/), fc.constantFrom('true', 'False', 'null', 'YES', 'no', 'oN', 'off', 'NaN', 'inf', 'a'.repeat(252)));
-  fc.assert(fc.property(name, (value) => writeYaml({ [value]: value }) === toYaml({ [value]: value })), { numRuns: 1000 });
+  fc.assert(fc.property(name, (value) => writeYaml({ [value]: value }) === toYaml({ [value]: value })), { numRuns: runs(1000) });
 });
 
 test.each([
@@ -64,7 +65,7 @@ test.each([
   fc.assert(fc.property(fc.stringMatching(form), (value) => {
     const object = { value, nested: [value, { [value.replace(/\n/g, '')]: value }] };
     expect(writeYaml(object)).toBe(toYaml(object));
-  }), { numRuns: 1000 });
+  }), { numRuns: runs(1000) });
 });
 
 test('multi-line and long keys are read back', () => {

@@ -1,7 +1,7 @@
 import { App } from 'cdk8s';
-import { Shop } from '../apps/shop/shop';
-import { objectsOf, withoutDigest } from './given';
-import { brokenReferences } from '../lib/replicated/references';
+import { Shop } from '../../apps/shop/shop';
+import { objectsOf, withoutDigest } from '../given';
+import { brokenReferences } from '../../lib/replicated/references';
 
 /** The objects of the shop, after a change. */
 function shop(change: (objects: any[]) => any[] = (objects) => objects): any[] {

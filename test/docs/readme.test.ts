@@ -3,12 +3,12 @@ import { join } from 'path';
 import * as cdk8s from 'cdk8s';
 import * as ts from 'typescript';
 import { parse, parseAllDocuments } from 'yaml';
-import * as library from '../lib';
-import { containersOf, podTemplateOf } from '../lib/analysis/objects';
-import { aChart, aDatabase } from './given';
-import { MANUAL, blocksOf } from './markdown';
+import * as library from '../../lib';
+import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
+import { aChart, aDatabase } from '../given';
+import { MANUAL, blocksOf } from '../markdown';
 
-const ROOT = join(__dirname, '..');
+const ROOT = join(__dirname, '..', '..');
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
 const readme = read('README.md');
 

@@ -2,11 +2,11 @@ import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
 import { setFlagsFromString } from 'v8';
 import { runInNewContext } from 'vm';
-import { PatternApp } from '../lib';
-import { everything } from './everything';
-import { aChart } from './given';
+import { PatternApp } from '../../lib';
+import { everything } from '../everything';
+import { aChart } from '../given';
 
-const LIB = join(__dirname, '..', 'lib');
+const LIB = join(__dirname, '..', '..', 'lib');
 
 describe('no state outlives its app', () => {
   test('a discarded app is collected', async () => {

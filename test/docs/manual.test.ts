@@ -1,8 +1,8 @@
 import { readFileSync, readdirSync } from 'fs';
 import { basename, join } from 'path';
-import { MANUAL } from './markdown';
+import { MANUAL } from '../markdown';
 
-const ROOT = join(__dirname, '..');
+const ROOT = join(__dirname, '..', '..');
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
 const MAX_WORDS = 45_000;
 

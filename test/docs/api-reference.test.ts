@@ -2,10 +2,10 @@ import { execFileSync } from 'child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
-import { assembly } from './hostile/assembly';
-import { SEARCH_TERMS } from './search-terms';
+import { assembly } from '../hostile/assembly';
+import { SEARCH_TERMS } from '../search-terms';
 
-const ROOT = join(__dirname, '..');
+const ROOT = join(__dirname, '..', '..');
 /** The exports of `lib/index.ts`. */
 const PUBLIC = readFileSync(join(ROOT, 'lib/index.ts'), 'utf8').match(/\b[A-Z]\w*\b/g)!;
 

@@ -5,14 +5,14 @@ import {
   Autoscaling, AzureDiskSku, ClaimRetention, Connection, DatabaseEngine, Durability, EbsVolumeType, Expose, Health, HostSpread, ImagePullPolicy,
   IngressController, PatternApp, PodManagementPolicy, PostgresVersion, Probe, ReplicatedDatabaseProps, Resources, Rollout, StatefulAppProps,
   StatelessWebAppProps, StorageClass, Tls, UpdateStrategy, Volume,
-} from '../lib';
-import { brokenReferences } from '../lib/replicated/references';
-import { toYaml } from '../lib/core/manifest';
-import { ENGINES } from './engines/list';
-import { ClusterProps, EngineSample, aCluster } from './engines/sample';
-import { aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, postgresql } from './given';
-import { KUBERNETES_MINORS, schemaErrors } from './schemas/kubernetes-schema';
-import { runs } from './sweep';
+} from '../../lib';
+import { brokenReferences } from '../../lib/replicated/references';
+import { toYaml } from '../../lib/core/manifest';
+import { ENGINES } from '../engines/list';
+import { ClusterProps, EngineSample, aCluster } from '../engines/sample';
+import { aChart, aDatabase, aStatefulApp, aWebApp, objectsOf, postgresql } from '../given';
+import { KUBERNETES_MINORS, schemaErrors } from './kubernetes-schema';
+import { runs } from '../sweep';
 
 fc.configureGlobal({ seed: 20_260, endOnFailure: true });
 

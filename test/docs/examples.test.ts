@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSy
 import { dirname, join } from 'path';
 import * as cdk8s from 'cdk8s';
 import * as ts from 'typescript';
-import * as library from '../lib';
-import { aChart, aDatabase, aWebApp, objectsOf } from './given';
-import { MANUAL } from './markdown';
-import { sampleOf } from './sweep';
+import * as library from '../../lib';
+import { aChart, aDatabase, aWebApp, objectsOf } from '../given';
+import { MANUAL } from '../markdown';
+import { sampleOf } from '../sweep';
 
-const ROOT = join(__dirname, '..');
+const ROOT = join(__dirname, '..', '..');
 const { compilerOptions } = ts.parseConfigFileTextToJson('tsconfig.json', readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')).config;
 /** Names that examples can use without an import. */
 const KNOWN: { [name: string]: unknown } = { ...cdk8s, ...library };

@@ -3,15 +3,15 @@ import { readFileSync, readdirSync } from 'fs';
 import { dirname, join } from 'path';
 import { ApiObject, ApiObjectMetadataDefinition, App, Chart, Lazy, Size } from 'cdk8s';
 import { Node } from 'constructs';
-import { Blog } from '../apps/blog/blog';
-import { Events } from '../apps/events/events';
-import { Pipeline } from '../apps/pipeline/pipeline';
-import { Shop } from '../apps/shop/shop';
-import { Ordering, Patch, PatternApp, PatternDefaults, PersistentFolder, Volume } from '../lib';
-import { everything } from './everything';
-import { aChart, aDatabase, aMigration, aScheduledJob, aWebApp, objectOf, objectsOf } from './given';
-import { inFolder, synthesised } from './output';
-import { sampleOf } from './sweep';
+import { Blog } from '../../../apps/blog/blog';
+import { Events } from '../../../apps/events/events';
+import { Pipeline } from '../../../apps/pipeline/pipeline';
+import { Shop } from '../../../apps/shop/shop';
+import { Ordering, Patch, PatternApp, PatternDefaults, PersistentFolder, Volume } from '../../../lib';
+import { everything } from '../../everything';
+import { aChart, aDatabase, aMigration, aScheduledJob, aWebApp, objectOf, objectsOf } from '../../given';
+import { inFolder, synthesised } from '../../output';
+import { sampleOf } from '../../sweep';
 
 const aConfigMap = (chart: Chart, id: string, props: object = {}) =>
   new ApiObject(chart, id, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: id }, ...props });
@@ -142,7 +142,7 @@ test('the library uses no private member of cdk8s or constructs, except to read 
   const declared = names(theirs('.d.ts'), /private (?:static )?(?:readonly )?(\w+)\??;/g);
 
   // the compiler rejects other uses: these are uses through `any` or an index
-  const uses = read(join(__dirname, '../lib'), '.ts').flatMap(({ file, text }) => [
+  const uses = read(join(__dirname, '../../../lib'), '.ts').flatMap(({ file, text }) => [
     ...[...names(text, /\b(_[a-z]\w+)/g)].filter((name) => internal.has(name)),
     ...[...names(text, /(?:as any\)\??\.|\w\[')(\w+)/g)].filter((name) => declared.has(name)),
   ].map((name) => `${file}: ${name}`));

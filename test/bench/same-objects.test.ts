@@ -1,4 +1,4 @@
-import { checkSameObjects } from '../bench/same-objects';
+import { checkSameObjects } from '../../bench/same-objects';
 
 const object = (name: string, data = '{ port: "80" }') =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: shop }\ndata: ${data}\n`;

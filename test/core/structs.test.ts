@@ -1,9 +1,9 @@
 import { execFileSync } from 'child_process';
 import { readFileSync } from 'fs';
 import { join } from 'path';
-import { testIfFull } from './sweep';
+import { testIfFull } from '../sweep';
 
-const ROOT = join(__dirname, '..');
+const ROOT = join(__dirname, '..', '..');
 
 describe('props of the public API', () => {
   testIfFull('are the same in the list for the check of unknown props, which `npm run structs` generates', () => {

@@ -1,6 +1,6 @@
 import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
-import { ClusterDns, Connection, Peer, StatelessWebAppProps } from '../lib';
-import { HOME, aChart, aDatabase, aWebApp, objectOf, objectsOf } from './given';
+import { ClusterDns, Connection, Peer, StatelessWebAppProps } from '../../../lib';
+import { HOME, aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../../given';
 
 describe('objects that were rendered before a later change', () => {
   test.each<[string, (app: ReturnType<typeof aWebApp>) => unknown]>([

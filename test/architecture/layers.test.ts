@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, readdirSync } from 'fs';
 import { dirname, join, normalize } from 'path';
 
-const LIB = join(__dirname, '..', 'lib');
+const LIB = join(__dirname, '..', '..', 'lib');
 
 /** The folders with an index. A folder may import only those before it. */
 const LAYERS = [

@@ -1,8 +1,8 @@
 import { App, Size } from 'cdk8s';
-import { Shop } from '../apps/shop/shop';
-import { HostSpread, ImagePullPolicy, PostgresVersion } from '../lib';
-import { objectsOf } from './given';
-import { KUBERNETES_MINORS, schemaErrors } from './schemas/kubernetes-schema';
+import { Shop } from '../../apps/shop/shop';
+import { HostSpread, ImagePullPolicy, PostgresVersion } from '../../lib';
+import { objectsOf } from '../given';
+import { KUBERNETES_MINORS, schemaErrors } from './kubernetes-schema';
 
 const SHOPS = [
   ['the shop', {}],

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'util';
 import * as cdk8s from 'cdk8s';
-import * as library from '../lib';
-import { aChart } from './given';
-import type { Value } from './hostile/assembly';
-import { api } from './hostile/run-test-cases';
-import { TestCases } from './hostile/test-cases';
-import { Usage, usagesOf } from './struct-usages';
-import { sampleOf, testIfFull } from './sweep';
+import * as library from '../../lib';
+import { aChart } from '../given';
+import type { Value } from '../hostile/assembly';
+import { api } from '../hostile/run-test-cases';
+import { TestCases } from '../hostile/test-cases';
+import { Usage, usagesOf } from '../struct-usages';
+import { sampleOf, testIfFull } from '../sweep';
 
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => jest.restoreAllMocks());

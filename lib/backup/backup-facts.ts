@@ -77,6 +77,13 @@ export interface BackupFacts {
    * @default - only `retentionCount` applies
    */
   readonly retentionDays?: number;
+
+  /**
+   * Whether a cluster without data restores the latest state in `location`, and continues there.
+   *
+   * @default - it must not: if `location` has backups, it waits
+   */
+  readonly autoRecover?: boolean;
 }
 
 /** The prop `restoreFrom` of a cluster, as engines receive it. It applies only to a cluster without data. */
@@ -94,6 +101,13 @@ export interface RestoreFacts {
    * @default - the target is the latest state
    */
   readonly target?: string;
+
+  /**
+   * The name of the backup from which the recovery starts, as the engine lists it.
+   *
+   * @default - the newest usable backup before the target
+   */
+  readonly backup?: string;
 
   /** Whether the cluster stays read-only, and keeps replaying the archive. */
   readonly standby: boolean;

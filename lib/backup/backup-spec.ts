@@ -63,6 +63,27 @@ export interface BackupSpec {
   readonly standby?: boolean;
 
   /**
+   * Whether a cluster without data can restore its own path, and continue there: `backup.autoRecover`.
+   *
+   * @default false
+   */
+  readonly autoRecover?: boolean;
+
+  /**
+   * Whether a restore can start from the backup that `restoreFrom.backup` names.
+   *
+   * @default false
+   */
+  readonly namedBackups?: boolean;
+
+  /**
+   * Whether the command of `backupJob` takes the argument `list`, for `cdk8s-patterns backups`.
+   *
+   * @default false
+   */
+  readonly listing?: boolean;
+
+  /**
    * Whether the members get `/etc/backup`, egress to the stores, their identity, and permission to report the status.
    *
    * @default false

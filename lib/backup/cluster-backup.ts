@@ -16,11 +16,19 @@ export interface ClusterBackup extends BackupSchedule {
   readonly store: BackupStore;
 
   /**
-   * The folder of this cluster in the store. It must be empty at first, so a cluster that is recreated with the same name needs a new path.
+   * The folder of this cluster in the store. A new cluster that finds backups there needs `autoRecover`, or another path.
    *
    * @default - `<namespace>/<name>`
    */
   readonly path?: string;
+
+  /**
+   * Automatic disaster recovery: a cluster without data restores the latest state in `path`, instead of `restoreFrom`,
+   * and continues to back up there. Set it only if no other cluster with this `path` can be running.
+   *
+   * @default false
+   */
+  readonly autoRecover?: boolean;
 
   /**
    * The Secret with the key `passphrase`, for encryption before the upload. Keep a copy outside of the Kubernetes cluster: no backup can be restored
@@ -129,6 +137,7 @@ export function resolveBackup(scope: Construct, name: string, given: ClusterBack
     () => drillScheduleOf(check, props.drill),
     () => scratchClassOf(scope, props.scratchStorage),
     () => check.each(['differentialSchedule', 'incrementalSchedule'] as const, (prop) => props[prop] === undefined || checkSchedule(check, `backup.${prop}`, props[prop]!)),
+    () => check.boolean('backup.autoRecover', props.autoRecover ?? false),
     () => check.that(namespace !== undefined || stated.path !== undefined,
       'backup.path defaults to <namespace>/<name>, and the chart has no namespace: set the path, or give the chart a namespace'),
   );
@@ -136,7 +145,8 @@ export function resolveBackup(scope: Construct, name: string, given: ClusterBack
   Object.entries({ differentialSchedule, incrementalSchedule, 'drill.schedule': drillSchedule })
     .forEach(([prop, cron]) => cron && warnOfClockChanges(check, `backup.${prop}`, cron, schedule.timeZone));
   const { retentionDays, retentionCount } = schedule;
-  return { ...schedule, props, access, drillSchedule, scratchClassName, facts: { location: access.location, retentionDays, retentionCount } };
+  const facts = { location: access.location, retentionDays, retentionCount, autoRecover: props.autoRecover || undefined };
+  return { ...schedule, props, access, drillSchedule, scratchClassName, facts };
 }
 
 function drillScheduleOf(check: Check, given: RestoreDrill | undefined): string | undefined {

@@ -77,7 +77,7 @@ export const STRUCTS = {
     required: ['storageAccount', 'container'],
   },
   BackupFacts: {
-    props: ['location', 'retentionCount', 'retentionDays'],
+    props: ['location', 'retentionCount', 'retentionDays', 'autoRecover'],
     required: ['location', 'retentionCount'],
     struct: { location: 'BackupLocation' },
   },
@@ -103,7 +103,7 @@ export const STRUCTS = {
   BackupSpec: {
     props: [
       'storeTypes', 'backupJob', 'drillJob', 'cloudIdentity', 'differential', 'incremental', 'continuous', 'recoveryTargets', 'standby',
-      'membersUseStore', 'controllerUsesStore',
+      'autoRecover', 'namedBackups', 'listing', 'membersUseStore', 'controllerUsesStore',
     ],
     required: ['storeTypes', 'backupJob'],
     struct: { backupJob: 'BackupJobSpec', drillJob: 'BackupJobSpec' },
@@ -160,7 +160,7 @@ export const STRUCTS = {
   },
   ClusterBackup: {
     props: [
-      'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'path', 'passphrase', 'differentialSchedule',
+      'schedule', 'timeZone', 'retention', 'deadline', 'suspend', 'store', 'path', 'autoRecover', 'passphrase', 'differentialSchedule',
       'incrementalSchedule', 'resources', 'scratchStorage', 'drill',
     ],
     required: ['store'],
@@ -681,12 +681,12 @@ export const STRUCTS = {
     struct: { resources: 'Resources' },
   },
   RestoreFacts: {
-    props: ['location', 'targetType', 'target', 'standby'],
+    props: ['location', 'targetType', 'target', 'backup', 'standby'],
     required: ['location', 'targetType', 'standby'],
     struct: { location: 'BackupLocation' },
   },
   RestoreSource: {
-    props: ['store', 'path', 'passphrase', 'target', 'standby'],
+    props: ['store', 'path', 'passphrase', 'target', 'backup', 'standby'],
     required: ['store', 'path'],
   },
   Right: {

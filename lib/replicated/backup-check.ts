@@ -4,7 +4,10 @@ import { checkCommand } from '../pod';
 import type { Cluster } from './cluster';
 import { checkFiles } from './spec-check';
 
-const FLAGS = ['cloudIdentity', 'differential', 'incremental', 'continuous', 'standby', 'membersUseStore', 'controllerUsesStore'] as const;
+const FLAGS = [
+  'cloudIdentity', 'differential', 'incremental', 'continuous', 'standby', 'autoRecover', 'namedBackups', 'listing',
+  'membersUseStore', 'controllerUsesStore',
+] as const;
 
 /** Checks the engine's `backup`, and refuses the parts of the props `backup` and `restoreFrom` that the engine doesn't support. */
 export function checkBackupSupport(check: Check, cluster: Cluster): void {
@@ -19,7 +22,9 @@ export function checkBackupSupport(check: Check, cluster: Cluster): void {
     () => backup && checkStore(check, 'backup.store', product, spec, backup.access),
     () => restoreFrom && checkStore(check, 'restoreFrom.store', product, spec, restoreFrom.access),
     () => checkFeatures(check, cluster, spec),
-    () => backup && restoreFrom && checkTogether(check, backup.access, restoreFrom.access),
+    () => backup && restoreFrom && checkTogether(check, backup.access, restoreFrom.access, spec.autoRecover),
+    () => check.that(!backup?.facts.autoRecover || !restoreFrom?.facts.standby,
+      'backup.autoRecover is true, and a standby takes its data only from restoreFrom: set it when you promote the cluster'),
   );
 }
 
@@ -31,7 +36,7 @@ function checkStore(check: Check, prop: string, product: string, spec: BackupSpe
 }
 
 function checkFeatures(check: Check, { backup, restoreFrom, engine: { product } }: Cluster, spec: BackupSpec): void {
-  const { differentialSchedule, incrementalSchedule, drill, scratchStorage } = backup?.props ?? {};
+  const { differentialSchedule, incrementalSchedule, drill, scratchStorage, autoRecover } = backup?.props ?? {};
   const { standby, targetType = RecoveryTargetType.LATEST } = restoreFrom?.facts ?? {};
   const hasDrill = backup?.drillSchedule !== undefined;
   const features: [prop: string, isGiven: unknown, isSupported: unknown, feature: string][] = [
@@ -39,6 +44,8 @@ function checkFeatures(check: Check, { backup, restoreFrom, engine: { product } 
     ['backup.incrementalSchedule', incrementalSchedule, spec.incremental, 'incremental backups'],
     ['backup.drill', hasDrill && drill, spec.drillJob, 'restore drills'],
     ['backup.scratchStorage', scratchStorage, spec.backupJob.scratch || (hasDrill && spec.drillJob?.scratch), 'scratch storage for its Jobs'],
+    ['backup.autoRecover', autoRecover, spec.autoRecover, 'automatic recovery from its own path'],
+    ['restoreFrom.backup', restoreFrom?.facts.backup, spec.namedBackups, 'the choice of a backup by its name'],
     ['restoreFrom.standby', standby, spec.standby, 'standby clusters'],
     ['restoreFrom.target', targetType !== RecoveryTargetType.LATEST, spec.recoveryTargets?.includes(targetType), `recovery to a ${targetType}`],
   ];
@@ -47,9 +54,12 @@ function checkFeatures(check: Check, { backup, restoreFrom, engine: { product } 
 }
 
 /** Checks the store of a cluster's backups against the store that it is restored from. */
-export function checkTogether(check: Check, own: StoreAccess, source: StoreAccess): void {
+export function checkTogether(check: Check, own: StoreAccess, source: StoreAccess, canAutoRecover = false): void {
+  const [path, sourcePath] = [own.location.path, source.location.path];
+  const inPlace = canAutoRecover && path === sourcePath ? ', or replace restoreFrom by backup.autoRecover to continue from the latest state' : '';
   check.that(!overlap(own.location, source.location),
-    `backup.path '${own.location.path}' overlaps restoreFrom.path '${source.location.path}', so the cluster would write into the backups of its source: set another backup.path`);
+    `backup.path '${path}' overlaps restoreFrom.path '${sourcePath}', so the cluster would write into the backups of its source: `
+    + `set another backup.path${inPlace}`);
   check.that(own.identity === undefined || source.identity === undefined || JSON.stringify(own.identity) === JSON.stringify(source.identity),
     'backup.store and restoreFrom.store have different accounts, and a pod has only one identity: use the same account, or credentials for one store');
 }

@@ -13,6 +13,7 @@ export const COMPLETE: BackupSpec = {
   storeTypes: [BackupStoreType.S3, BackupStoreType.GCS, BackupStoreType.AZURE],
   recoveryTargets: Object.values(RecoveryTargetType),
   cloudIdentity: true, differential: true, incremental: true, continuous: true, standby: true, membersUseStore: true,
+  autoRecover: true, namedBackups: true, listing: true,
   backupJob: { command: ['python3', '/etc/backup-job/backup.py'], programs: { 'backup.py': 'print()\n' }, ports: ['memo'] },
   drillJob: { command: ['memo', 'verify'], scratch: true, sidecars: [{ name: 'server', command: ['memo', 'serve'] }] },
 };

@@ -24,7 +24,8 @@ test.each<[string, () => unknown, string]>([
   ['a retention of nothing', backup({ retention: { count: 0 } }), 'backup.retention.count must be a whole number from 1 to 36500, got 0'],
   ['a schedule of a disabled drill', backup({ drill: { enabled: false, schedule: '0 0 * * *' } }), 'backup.drill.schedule is \'0 0 * * *\', and the drill isn\'t enabled: leave one of them out'],
   ['the path of the source', restore({ path: 'shop/orders' }),
-    'backup.path \'shop/orders\' overlaps restoreFrom.path \'shop/orders\', so the cluster would write into the backups of its source: set another backup.path'],
+    'backup.path \'shop/orders\' overlaps restoreFrom.path \'shop/orders\', so the cluster would write into the backups of its source: set another backup.path, '
+    + 'or replace restoreFrom by backup.autoRecover to continue from the latest state'],
   ['a path inside that of the source', restore({ path: 'shop' }),
     'backup.path \'shop/orders\' overlaps restoreFrom.path \'shop\', so the cluster would write into the backups of its source: set another backup.path'],
   ['a standby with a target', restore({ standby: true, target: RecoveryTarget.transaction('7') }),
@@ -35,6 +36,18 @@ test.each<[string, () => unknown, string]>([
   ['an unsupported type', backup({ incrementalSchedule: '0 * * * *' }, MINIMAL), 'memo doesn\'t support incremental backups: leave backup.incrementalSchedule out'],
   ['an unsupported drill', backup({ drill: {} }, MINIMAL), 'memo doesn\'t support restore drills: leave backup.drill out'],
   ['an unsupported target', restore({ target: RecoveryTarget.transaction('7') }, MINIMAL), 'memo doesn\'t support recovery to a transaction: leave restoreFrom.target out'],
+  ['an unsupported recovery from the own path', backup({ autoRecover: true }, MINIMAL),
+    'memo doesn\'t support automatic recovery from its own path: leave backup.autoRecover out'],
+  ['an unsupported name of a backup', restore({ backup: 'first' }, MINIMAL),
+    'memo doesn\'t support the choice of a backup by its name: leave restoreFrom.backup out'],
+  ['a path as the name of a backup', restore({ backup: '../first' }),
+    'restoreFrom.backup must be at most 128 letters, digits, \'-\', \'_\', \'.\' and \':\', got \'../first\': '
+    + 'use a name that `cdk8s-patterns backups` lists'],
+  ['a standby that recovers from its own path',
+    () => aCluster({ backup: { store, autoRecover: true }, restoreFrom: { store, path: 'old', standby: true } }),
+    'backup.autoRecover is true, and a standby takes its data only from restoreFrom: set it when you promote the cluster'],
+  ['an automatic recovery from snapshots', backup({ store: BackupStore.snapshots(), autoRecover: true }),
+    'backup.autoRecover doesn\'t apply to volume snapshots, got true: leave it out, or use an object store'],
   ['an unsupported standby', restore({ standby: true }, MINIMAL), 'memo doesn\'t support standby clusters: leave restoreFrom.standby out'],
 ])('rejects %s', (_, build, error) => {
   expect(build).toThrow(`] ${error}`);

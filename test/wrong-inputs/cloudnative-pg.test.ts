@@ -72,7 +72,7 @@ const INVALID: Row[] = [
   ['a snapshot store', backup({ store: BackupStore.snapshots() }),
     'backup.store is BackupStore.snapshots(), and CloudNativePG has no retention policy for snapshots: use an object store such as BackupStore.s3()'],
   ['a restore point', restore({ target: RecoveryTarget.restorePoint('a') }),
-    'restoreFrom.target is a restore-point, and CloudNativePG can\'t find the base backup for it: use RecoveryTarget.time()'],
+    'restoreFrom.target is a restore-point, and CloudNativePG can\'t find the base backup for it: use RecoveryTarget.time(), or set restoreFrom.backup'],
   ['a standby with a generated password', restore({ standby: true }),
     'the password of \'orders\' is generated, and a standby has the passwords of its source: use Credentials.fromSecret() with a copy of the source\'s Secret'],
   ['a pooler without pods', cluster({ pooler: { replicas: 0 } }), 'pooler.replicas must be a whole number of at least 1, got 0'],

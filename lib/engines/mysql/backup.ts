@@ -23,6 +23,9 @@ export function backupSpec(passwords: AppSecret, marker: string, port: string): 
   return {
     storeTypes: [BackupStoreType.S3],
     continuous: true,
+    autoRecover: true,
+    namedBackups: true,
+    listing: true,
     membersUseStore: true,
     recoveryTargets: [RecoveryTargetType.TIME, RecoveryTargetType.TRANSACTION],
     backupJob: { ...job('full_backup.py'), ports: [port], variables: secretVariables(passwords, passwordKeys(['actor', 'replication'])) },

@@ -24,6 +24,9 @@ export function backupSpec(cluster: ClusterFacts, member: MemberProps): BackupSp
   return {
     storeTypes: [BackupStoreType.S3],
     recoveryTargets: [RecoveryTargetType.TIME],
+    autoRecover: true,
+    namedBackups: true,
+    listing: true,
     controllerUsesStore: true,
     backupJob: job('backup', member.secret),
     drillJob: { ...job('drill', member.secret), user: member.image.user, sidecars: [scratchServer(cluster, member)] },

@@ -36,7 +36,9 @@ export function emitBackups(scope: Construct, settings: Settings): BackupObjects
     () => restoreFrom && barmanStore(check, 'restoreFrom.store', props.restoreFrom!.store, restoreFrom.access.location),
     () => renderResources(sidecarResources(scope, props.backup)),
     () => backup && checkBackup(check, backup.props),
-    () => restoreFrom && CNPG.checkSupport(check, 'restoreFrom.', props.restoreFrom!, { store: true, path: true, target: true, standby: true, passphrase: NO_PASSPHRASE }),
+    () => restoreFrom && CNPG.checkSupport(check, 'restoreFrom.', props.restoreFrom!, {
+      store: true, path: true, target: true, backup: true, standby: true, passphrase: NO_PASSPHRASE,
+    }),
     () => backup && restoreFrom && checkTogether(check, backup.access, restoreFrom.access),
   );
   scope.node.addValidation({ validate: () => formatConflicts(scope, settings) });
@@ -83,6 +85,7 @@ function checkBackup(check: Check, backup: ClusterBackup): void {
     retention: backup.retention?.count === undefined || 'keeps backups by age, not by count: use only retention.days',
     timeZone: ['Etc/UTC', 'UTC'].includes(backup.timeZone!) || 'has no time zones: leave it out, and give the schedule in UTC',
     drill: backup.drill?.enabled === false || 'has no restore drill: leave it out',
+    autoRecover: backup.autoRecover === false || 'archives only to an empty path: use restoreFrom, and another backup.path',
     differentialSchedule: onlyFull,
     incrementalSchedule: onlyFull,
     passphrase: NO_PASSPHRASE,

@@ -14,6 +14,7 @@ import type { Settings } from './settings';
 
 /** The name of the only entry in `externalClusters`. */
 const SOURCE = 'source';
+const TARGET_FIELDS: { [type: string]: string } = { 'time': 'targetTime', 'transaction': 'targetXID', 'restore-point': 'targetName' };
 
 /** Returns the fields of the `Cluster` that determine its first data. @see https://cloudnative-pg.io/docs/devel/bootstrap */
 export function bootstrapFields(scope: Construct, settings: Settings, jobs: OperatorPods): object {
@@ -46,13 +47,14 @@ function initdbFields(initdb: PostgresInitdb): object {
 }
 
 function recoveryFields(check: Check, settings: Settings, application: object): object {
-  const { location, targetType, target, standby } = settings.restoreFrom!.facts;
+  const { location, targetType, target, backup: backupID, standby } = settings.restoreFrom!.facts;
   // the operator needs the ID of a base backup for any other target
-  check.that([RecoveryTargetType.LATEST, RecoveryTargetType.TIME].includes(targetType),
-    `restoreFrom.target is a ${targetType}, and CloudNativePG can't find the base backup for it: use RecoveryTarget.time()`);
+  check.that(backupID !== undefined || [RecoveryTargetType.LATEST, RecoveryTargetType.TIME].includes(targetType),
+    `restoreFrom.target is a ${targetType}, and CloudNativePG can't find the base backup for it: use RecoveryTarget.time(), or set restoreFrom.backup`);
   warnAboutDefaultDatabase(check, settings, settings.props);
+  const recoveryTarget = (target ?? backupID) && { backupID, ...target && { [TARGET_FIELDS[targetType]]: target } };
   return {
-    bootstrap: { recovery: { ...application, source: SOURCE, recoveryTarget: target && { targetTime: target } } },
+    bootstrap: { recovery: { ...application, source: SOURCE, recoveryTarget } },
     externalClusters: [{ name: SOURCE, plugin: pluginFor(sourceStoreName(settings), location, false) }],
     replica: standby ? { enabled: true, source: SOURCE } : undefined,
   };

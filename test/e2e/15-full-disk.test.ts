@@ -1,10 +1,11 @@
 import { CATCHES_UP, OUTAGE_BUDGET, NO_PAUSE } from './time-budgets';
-import { start, restartApp } from './start-app';
-import { createNamespaces, list, sleep, waitFor } from './cluster';
+import { start } from './start-app';
+import { list, resetNamespaces, sleep, waitFor } from './cluster';
 import { SELECTOR, engine, settled } from './engine';
 import { Settled } from './engine-under-test';
 import { Ledger, expectNoLoss, rowSummary } from './ledger';
 import { gaps, print, scenariosWith } from './scenario';
+import { withOwnApp } from './shared-app';
 import { SMALL_CLASS, SmallDisks } from './small-disks';
 
 const { smallDisk, primaryLabel } = engine;
@@ -25,13 +26,15 @@ const ordinal = (member: string): number => Number(member.split('-').at(-1));
 
 const labelled = async (): Promise<string | undefined> => (await list('pods', `${SELECTOR},${primaryLabel}`)).at(0)?.metadata.name;
 
+withOwnApp();
+
 describe('full disks', () => {
   let disks: SmallDisks;
   let ledger: Ledger;
 
   beforeAll(async () => {
     if (!smallDisk) return;
-    await createNamespaces();
+    await resetNamespaces();
     disks = await SmallDisks.make(smallDisk.mebibytes);
     await start({ ...smallDisk.options, storageClass: SMALL_CLASS });
     ledger = await Ledger.open();
@@ -40,9 +43,8 @@ describe('full disks', () => {
   afterAll(async () => {
     if (!smallDisk) return;
     await ledger?.close();
-    await createNamespaces();
+    await resetNamespaces();
     await disks?.remove();
-    await restartApp();
   });
 
   /** Fills disks until `shows` returns, frees them, and waits for the recovery. */

@@ -6,6 +6,7 @@ import { Ledger, rowSummary } from './ledger';
 import { PowerFailure, NO_POWER_FAILURE, POWER_CLASS, canFailPower, failPowerUnderLoad, expectSurvival } from './power-failure';
 import { resetBackOff } from './restart-back-off';
 import { print, repeats, scenarioIf, withinBudget } from './scenario';
+import { withOwnApp } from './shared-app';
 import { spreadMembers } from './volumes';
 
 const TIMES = repeats(10);
@@ -23,6 +24,8 @@ const majority: Choice = async ({ primary }) => {
 
 const all: Choice = async () => 'all';
 
+withOwnApp();
+
 describe('power failure of nodes, with the loss of all unsynced writes', () => {
   let ledger: Ledger;
 
@@ -33,10 +36,7 @@ describe('power failure of nodes, with the loss of all unsynced writes', () => {
     ledger = await Ledger.open({ perSecond: PER_SECOND, outside: true });
   });
 
-  afterAll(async () => {
-    await ledger?.close();
-    if (canFailPower()) await restartApp();
-  });
+  afterAll(() => ledger?.close());
 
   async function survive(name: string, choice: Choice): Promise<void> {
     const failures: PowerFailure[] = [];

@@ -1,8 +1,10 @@
-import { apply, createNamespaces, get, list, sleep } from './cluster';
+import { apply, get, list, resetNamespaces, sleep } from './cluster';
 import { engine, memberPods, restore, rollout } from './engine';
+import { IS_DEFAULT_SERIES } from './engines/images';
 import { Ledger } from './ledger';
 import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './previous-version';
-import { gaps, print, scenario, scenarioIf } from './scenario';
+import { gaps, print, scenarioIf } from './scenario';
+import { withOwnApp } from './shared-app';
 import { switchoverCount } from './switchovers';
 import { startManifests } from './start-app';
 import { expectUpdated, update } from './update';
@@ -12,12 +14,17 @@ const CONTROLLER = `${engine.cluster}-controller`;
 /** Several reconcile loops of the controller. */
 const OBSERVED_SECONDS = 15;
 
+if (IS_DEFAULT_SERIES) withOwnApp();
+
 describe('an upgrade of the library', () => {
+  const scenario = (name: string, body: () => Promise<void>): void =>
+    scenarioIf(IS_DEFAULT_SERIES, 'the apps of the releases have the default series', name, body);
+
   // afterwards the app has the current version
   PREVIOUS.forEach((previous) => scenario(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
     const [before, now] = [synthPrevious(previous), engine.synth({})];
     expect(namesIn(now)).toEqual(expect.arrayContaining(namesIn(before)));
-    await createNamespaces();
+    await resetNamespaces();
     await startManifests(before);
     const had = await persistentObjects();
     const ledger = await Ledger.open();

@@ -1,10 +1,10 @@
 import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
-import { apply, createNamespaces, exec, kubectl, waitFor } from './cluster';
+import { apply, exec, kubectl, resetNamespaces, waitFor } from './cluster';
 import { engine, memberName, memberPods, restore, settled } from './engine';
 import { IMAGES } from './engines/images';
 import { installPrograms, startPod } from './load';
 import { print, scenarioIf } from './scenario';
-import { restartApp } from './start-app';
+import { discardApp } from './shared-app';
 import { waitForNoReason, waitForReason } from './wait-reason';
 
 const { driver } = engine.clients;
@@ -32,7 +32,7 @@ describe('an image that lacks a program', () => {
   const uids = async (): Promise<string[]> => (await memberPods()).map(({ metadata }) => metadata.uid);
   let path: string;
 
-  afterAll(() => driver in CASES && restartApp());
+  afterAll(discardApp);
 
   scenario('stops the rolling update with the reason, until it is reverted', async () => {
     await settled();
@@ -48,7 +48,7 @@ describe('an image that lacks a program', () => {
   });
 
   scenario('ends the members of a new cluster with the reason, and leaves their volumes empty', async () => {
-    await createNamespaces();
+    await resetNamespaces();
     await installPrograms();
 
     await apply(without(path));

@@ -94,11 +94,21 @@ export async function createNamespaces(): Promise<void> {
   await createNamespace(OUTSIDE, 'privileged');
 }
 
+/** Like `createNamespaces`, when nothing of the previous app matters: its pods get no time for switchovers and shutdowns. */
+export async function resetNamespaces(): Promise<void> {
+  if ((await find(`namespace/${NAMESPACE}`))?.metadata.labels?.[OWNED] === 'true') {
+    // a cascading deletion would start the pods' own grace periods. Whatever fails here is deleted the slow way
+    await tryKubectl(['delete', 'cronjobs,jobs,statefulsets,deployments,replicasets', '--all', '--cascade=orphan', '--timeout=30s']);
+    await tryKubectl(['delete', 'pods', '--all', '--grace-period=1', '--wait=false']);
+  }
+  await createNamespaces();
+}
+
 /** Deletes both namespaces with their objects, if the suite created them. */
 export async function deleteNamespaces(): Promise<void> {
-  for (const name of [NAMESPACE, OUTSIDE]) {
+  await Promise.all([NAMESPACE, OUTSIDE].map(async (name) => {
     const namespace = await find(`namespace/${name}`);
-    if (!namespace) continue;
+    if (!namespace) return;
     if (namespace.metadata.labels?.[OWNED] !== 'true') throw new Error(`the namespace ${name} wasn't created by this suite: delete it yourself`);
     // the namespace controller retries after half of the pods' grace period, which is five minutes for a database: delete the pods first
     await kubectl(['-n', name, 'delete', 'statefulsets,deployments,jobs,pods', '--all', '--cascade=foreground', '--timeout=150s'], { seconds: 180 })
@@ -107,7 +117,7 @@ export async function deleteNamespaces(): Promise<void> {
         throw error;
       });
     await kubectl(['delete', 'namespace', name, '--wait', '--timeout=180s'], { seconds: 200 });
-  }
+  }));
 }
 
 /** Prints the objects, Events and logs that help to debug a failed scenario. */

@@ -1,7 +1,10 @@
 // The end-to-end suite: it needs KUBECONFIG, and the images that README.md names.
+const { passedFiles } = require('./suite-report');
 const { compilerOptions } = require('../../tsconfig.json');
 
 const ENGINE = process.env.E2E_ENGINE ?? 'postgresql';
+// all files of the engine, as .ci/suite runs them
+const SUITE = process.env.E2E === 'suite';
 const SMOKE = ['01', '02', '04', '09', '10', '11'];
 
 // the scenarios for every engine, those of the engine, and those of apps, which use the shop with PostgreSQL
@@ -10,8 +13,10 @@ const FOLDERS = ['.', ENGINE, ...(ENGINE === 'postgresql' ? ['app'] : [])];
 const OWN_APPS = ['updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'traefik', 'readme'];
 // they, `mutation` and `operations` run only when they are named on the command line
 const ARGUMENTS = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
-const APART = ['mutation', 'operations', ...OWN_APPS].find((folder) => ARGUMENTS.some((argument) => argument.includes(folder)));
-const FILES = APART ? [`${APART}/*`] : process.env.E2E === 'smoke' ? SMOKE.map((n) => `${n}-*`) : ['*'];
+const isNamed = (folder) => ARGUMENTS.some((argument) => argument.includes(folder));
+const APART = SUITE ? undefined : ['mutation', 'operations', ...OWN_APPS].find(isNamed);
+const SCENARIOS = process.env.E2E === 'smoke' ? SMOKE.map((n) => `${n}-*`) : ['*'];
+const FILES = SUITE ? ['*', 'operations/*', 'mutation/*'] : APART ? [`${APART}/*`] : SCENARIOS;
 
 // over websockets, kubectl may discard the first output of a command ("Unknown stream id 1, discarding message")
 process.env.KUBECTL_REMOTE_COMMAND_WEBSOCKETS ??= 'false';
@@ -20,13 +25,16 @@ module.exports = {
   rootDir: __dirname,
   testEnvironment: 'node',
   testMatch: FOLDERS.flatMap((folder) => FILES.map((name) => `<rootDir>/${folder === '.' ? '' : `${folder}/`}${name}.test.ts`)),
+  testPathIgnorePatterns: SUITE ? passedFiles(process.env.E2E_RESULTS).map((file) => `<rootDir>/${file}`) : [],
+  reporters: SUITE ? ['default', ['<rootDir>/suite-report.js', { file: process.env.E2E_RESULTS }]] : ['default'],
   // `npm run typecheck` checks the types
   transform: { '^.+\\.ts$': ['ts-jest', { tsconfig: { ...compilerOptions, isolatedModules: true } }] },
   globalSetup: ['updates', 'readme'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/set-up.ts',
   globalTeardown: '<rootDir>/tear-down.ts',
   // the files share one app
+  setupFilesAfterEnv: OWN_APPS.includes(APART) ? [] : ['<rootDir>/before-each-file.ts'],
   maxWorkers: 1,
-  testSequencer: '<rootDir>/sort-by-name.js',
+  testSequencer: '<rootDir>/file-order.js',
   // ten repetitions of a fault with a slow recovery take an hour
-  testTimeout: 90 * 60 * 1000,
+  testTimeout: (SUITE ? 15 : 90) * 60 * 1000,
 };

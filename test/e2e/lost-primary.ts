@@ -15,7 +15,7 @@ export async function losePrimary(ledger: Ledger, label: string, fault: (primary
 }
 
 /** Minimum number of results for a median. */
-const ENOUGH = 5;
+export const RESULTS_FOR_MEDIAN = 5;
 
 const medianOf = (values: number[]): number => [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)];
 
@@ -24,6 +24,6 @@ export function expectShortPause(rows: Rows, found: Gap[], { budget, median = bu
   expectNoLoss(rows);
   for (const seconds of [found.map(({ service }) => service), found.map(({ members }) => members)]) {
     expect(Math.max(...seconds)).toBeLessThanOrEqual(budget);
-    if (seconds.length >= ENOUGH) expect(medianOf(seconds)).toBeLessThanOrEqual(median);
+    if (seconds.length >= RESULTS_FOR_MEDIAN) expect(medianOf(seconds)).toBeLessThanOrEqual(median);
   }
 }

@@ -3,10 +3,11 @@ import { expectPasses, expectDetected } from './mutation';
 import { engine, replaced, restore, rolled } from './engine';
 import { deleteGracefully } from './faults';
 import { Gap, Ledger } from './ledger';
-import { expectShortPause, losePrimary } from './lost-primary';
+import { RESULTS_FOR_MEDIAN, expectShortPause, losePrimary } from './lost-primary';
 import { gaps, print, repeats, scenario } from './scenario';
 
-const TIMES = repeats(5);
+/** Also in a run with each fault once: the missing switchover shows only in the median. */
+const TIMES = Math.max(RESULTS_FOR_MEDIAN, repeats(5));
 
 const withoutPreStop = (object: any): void => {
   if (object.kind === 'StatefulSet') for (const container of object.spec.template.spec.containers) delete container.lifecycle;

@@ -3,11 +3,11 @@ import type { TimeBudget } from './time-budgets';
 import { printDiagnostics } from './cluster';
 import { engine } from './engine';
 
-/** Whether this is the short run, with each fault once. */
-export const SMOKE = process.env.E2E === 'smoke';
+/** Whether this is a run with each fault once: the short one, or that of .ci/suite. */
+const ONCE = process.env.E2E === 'smoke' || process.env.E2E === 'suite';
 
-/** How often a scenario repeats its fault: E2E_REPEATS, once in the short run, or `times`. */
-export const repeats = (times: number): number => Number(process.env.E2E_REPEATS ?? (SMOKE ? 1 : times));
+/** How often a scenario repeats its fault: E2E_REPEATS, once in such a run, or `times`. */
+export const repeats = (times: number): number => Number(process.env.E2E_REPEATS ?? (ONCE ? 1 : times));
 export const REPEATS = repeats(5);
 
 const ENGINE = process.env.E2E_ENGINE;

@@ -1,8 +1,9 @@
 import { start } from './start-app';
-import { createNamespaces, find, kubectl, printDiagnostics } from './cluster';
+import { createNamespaces, find, kubectl, list, printDiagnostics } from './cluster';
 import { engine } from './engine';
 import { POWER_CLASS } from './power-failure';
 import { pullImages } from './pull-images';
+import { isDiscarded } from './shared-app';
 import { SHARED_CLASS } from './volumes';
 
 /** Starts the app once for all files. With E2E_KEEP, an existing one is reused. */
@@ -10,7 +11,9 @@ export default async function setUp(): Promise<void> {
   await kubectl(['version']); // fails fast if there is no cluster
   if (await find(`storageclass/${POWER_CLASS}`)) process.env.E2E_CAN_CUT_POWER = 'yes';
   if (await find(`storageclass/${SHARED_CLASS}`)) process.env.E2E_HAS_SHARED_CLASS = 'yes';
-  const kept = process.env.E2E_KEEP && await find(`statefulset/${engine.cluster}`);
+  const schedulable = (await list('nodes')).filter(({ spec }) => !spec.unschedulable);
+  process.env.E2E_SCHEDULABLE_NODES = schedulable.map(({ metadata }) => metadata.name).join(',');
+  const kept = process.env.E2E_KEEP && await find(`statefulset/${engine.cluster}`) && !await isDiscarded();
   if (!kept) {
     await createNamespaces();
     await pullImages(engine.synth({}));

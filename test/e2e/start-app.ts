@@ -1,6 +1,6 @@
 import { UP } from './time-budgets';
 import { startClient } from './clients';
-import { apply, createNamespaces, find, isReady, list, waitFor } from './cluster';
+import { apply, find, isReady, list, resetNamespaces, waitFor } from './cluster';
 import { engine, rolled } from './engine';
 import type { AppOptions } from './engine-under-test';
 import { installPrograms } from './load';
@@ -41,6 +41,6 @@ export async function startManifests(manifests: string, members?: number): Promi
 
 /** Deletes the app and starts it with other options, for immutable fields such as the StorageClass. */
 export async function restartApp<Options extends AppOptions>(options?: Options): Promise<void> {
-  await createNamespaces();
+  await resetNamespaces();
   await start(options);
 }

@@ -3,6 +3,7 @@ import { get, kubectl, list, sleep, waitFor } from '../cluster';
 import { MEMBERS, memberPods, settled } from '../engine';
 import { deleteGracefully } from '../faults';
 import { print, scenarioIf } from '../scenario';
+import { withOwnApp } from '../shared-app';
 import type { ShopOptions } from '../shop-under-test';
 import { restartApp } from '../start-app';
 import { waitForReason } from '../wait-reason';
@@ -23,15 +24,13 @@ async function tieVolume(member: string, zones: string[]): Promise<void> {
   await kubectl(['patch', `persistentvolume/${volumeName}`, '--type=merge', '-p', JSON.stringify({ spec: { nodeAffinity: { required: { nodeSelectorTerms } } } })]);
 }
 
+withOwnApp();
+
 describe('zonal disks, with two members in one zone', () => {
   beforeAll(async () => {
     if (!hasSharedClass()) return;
     await restartApp<ShopOptions>({ storageClass: SHARED_CLASS, hostSpread: HostSpread.REQUIRED });
     await spreadMembers();
-  });
-
-  afterAll(async () => {
-    if (hasSharedClass()) await restartApp();
   });
 
   scenarioIf(hasSharedClass(), NO_SHARED_CLASS, 'the volume of a healthy member is kept while its node is tainted', async () => {

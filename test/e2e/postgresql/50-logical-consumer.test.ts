@@ -4,7 +4,7 @@ import { replaced, rolled, rollout, settled, switchOver } from '../engine';
 import { deleteByForce } from '../faults';
 import { expectNoLoss, rowSummary } from '../ledger';
 import { print, scenario } from '../scenario';
-import { restartApp } from '../start-app';
+import { discardApp } from '../shared-app';
 import { underLoad } from '../under-load';
 import { TOOLS, psql, startTools, synthDatabase, uriOf } from './database-under-test';
 import { valueOf } from './superuser';
@@ -27,7 +27,7 @@ const ledgerIds = async (): Promise<string[]> => (await psql('select id from led
 
 describe('a connected logical consumer, an idle slot and a pg_cron job under constant writes', () => {
   // slots are never dropped, so the next scenario needs a new database
-  const ledger = underLoad({ perSecond: 30, after: async () => process.env.E2E_KEEP ?? restartApp() });
+  const ledger = underLoad({ perSecond: 30, after: async () => process.env.E2E_KEEP ?? discardApp() });
   let earlier: Set<string>;
 
   async function survive(name: string, event: () => Promise<unknown>): Promise<void> {

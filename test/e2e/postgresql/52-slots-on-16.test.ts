@@ -1,10 +1,11 @@
 import { PostgresLogicalSlot, PostgresVersion } from '../../../lib';
-import { apply, createNamespaces, kubectl, waitFor } from '../cluster';
+import { apply, kubectl, resetNamespaces, waitFor } from '../cluster';
 import { engine, replaced, settled, switchOver } from '../engine';
 import { deleteByForce } from '../faults';
 import { runOperation } from '../operation';
 import { scenarioIf } from '../scenario';
-import { restartApp, startManifests } from '../start-app';
+import { withOwnApp } from '../shared-app';
+import { startManifests } from '../start-app';
 import { underLoad } from '../under-load';
 import { primaryOf, synthDatabase } from './database-under-test';
 import { asSuperuser, valueOf } from './superuser';
@@ -25,15 +26,16 @@ async function permanentOnAllMembers(name: string): Promise<void> {
   for (const member of (await settled()).members) await waitFor(`${name} on ${member}`, SECONDS, async () => Number(await valueOf(member, sql)) === 1);
 }
 
+withOwnApp();
+
 describe('logical slots of PostgreSQL 16 under constant writes', () => {
   const ledger = HAS_IMAGE ? underLoad({
     perSecond: 30,
     before: async () => {
-      await createNamespaces();
+      await resetNamespaces();
       await startManifests(manifests([slot('live')]));
       await permanentOnAllMembers('live');
     },
-    after: () => restartApp(),
   }) : undefined;
   const scenario = (name: string, body: () => Promise<void>): void => scenarioIf(HAS_IMAGE, 'E2E_POSTGRES_16 is not set', name, body);
   const consumed = new Set<string>();

@@ -2,6 +2,7 @@ import { restartApp } from '../../start-app';
 import { expectPasses, expectDetected } from '../../mutation';
 import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../power-failure';
 import { scenarioIf } from '../../scenario';
+import { withOwnApp } from '../../shared-app';
 
 /** Flushes the logs once per second or less. */
 const withoutFlush = (object: any): void => {
@@ -10,11 +11,9 @@ const withoutFlush = (object: any): void => {
     .replace('innodb_flush_log_at_trx_commit=1', 'innodb_flush_log_at_trx_commit=0');
 };
 
-describe('mutation of scenario 21: power failure of all nodes', () => {
-  afterAll(async () => {
-    if (canFailPower()) await restartApp();
-  });
+withOwnApp();
 
+describe('mutation of scenario 21: power failure of all nodes', () => {
   scenarioIf(canFailPower(), NO_POWER_FAILURE, 'detects members that acknowledge writes before they are flushed', async () => {
     await restartApp({ storageClass: POWER_CLASS });
     await expectPasses('logs flushed at each commit', await failAllNodes());

@@ -2,6 +2,7 @@ import { restartApp } from '../../start-app';
 import { expectPasses, expectDetected } from '../../mutation';
 import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../power-failure';
 import { scenarioIf } from '../../scenario';
+import { withOwnApp } from '../../shared-app';
 
 /** Syncs every two minutes, which is the default of NATS. */
 const withoutSync = (object: any): void => {
@@ -9,11 +10,9 @@ const withoutSync = (object: any): void => {
   object.data['nats.conf'] = object.data['nats.conf'].replace('sync_interval: always', 'sync_interval: "2m"');
 };
 
-describe('mutation of scenario 21: power failure of all nodes', () => {
-  afterAll(async () => {
-    if (canFailPower()) await restartApp();
-  });
+withOwnApp();
 
+describe('mutation of scenario 21: power failure of all nodes', () => {
   scenarioIf(canFailPower(), NO_POWER_FAILURE, 'detects members that acknowledge messages before they are synced', async () => {
     await restartApp({ storageClass: POWER_CLASS });
     await expectPasses('sync_interval: always', await failAllNodes());

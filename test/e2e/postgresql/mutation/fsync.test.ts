@@ -5,6 +5,7 @@ import { expectPasses, expectDetected } from '../../mutation';
 import { memberHosts, settled } from '../../engine';
 import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../power-failure';
 import { scenarioIf } from '../../scenario';
+import { withOwnApp } from '../../shared-app';
 import { query } from '../../shop';
 import { withoutController } from '../controller';
 import { patroni } from '../patroni';
@@ -20,11 +21,9 @@ async function withoutFsync(members: number): Promise<void> {
     (await Promise.all(memberHosts(members).map((host) => query<{ fsync: string }>(host, 'show fsync')))).every(([row]) => row.fsync === 'off'));
 }
 
-describe('mutation of scenario 21: power failure of all nodes', () => {
-  afterAll(async () => {
-    if (canFailPower()) await restartApp();
-  });
+withOwnApp();
 
+describe('mutation of scenario 21: power failure of all nodes', () => {
   for (const members of [1, 3]) {
     scenarioIf(canFailPower(), NO_POWER_FAILURE, `detects ${members === 1 ? 'a single server' : `${members} members`} without fsync`, async () => {
       await restartApp({ storageClass: POWER_CLASS, members });

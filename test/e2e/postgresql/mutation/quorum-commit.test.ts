@@ -1,10 +1,10 @@
 import { expectRecovery, killAll, standbysFirst } from '../../kill-all';
-import { restartApp } from '../../start-app';
 import { KubeObject, waitFor } from '../../cluster';
 import { expectPasses, expectDetected } from '../../mutation';
 import { memberHosts, settled } from '../../engine';
 import { Ledger } from '../../ledger';
 import { scenario } from '../../scenario';
+import { discardApp } from '../../shared-app';
 import { query } from '../../shop';
 import { spreadMembers } from '../../volumes';
 import { withoutController } from '../controller';
@@ -38,7 +38,7 @@ async function loseThePrimary(primary: KubeObject): Promise<() => void> {
 }
 
 describe('mutation of scenario 12: loss of the primary and its volume after its standbys', () => {
-  afterAll(() => restartApp());
+  afterAll(discardApp);
 
   scenario('detects a database without synchronous replication', async () => {
     await spreadMembers();

@@ -4,7 +4,8 @@ import os
 import signal
 import sys
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Optional, TypeVar
 
 import accounts
 import group
@@ -23,6 +24,7 @@ import transaction_limit
 from bootstrap_marker import Marker, data_holders, needed_patch
 from log_once import LogOnce
 from maintenance import Maintenance
+from member_status import Counters, Status, Statuses
 from probes import ProbeServer
 from renewal import Renewal
 from scale_down import is_scaled_down
@@ -42,22 +44,28 @@ UNRESPONSIVE_SECONDS, STATUS_VALID_SECONDS = 10, 20
 SCRAPED_SECONDS, COUNT_SECONDS = 600, 2
 FAILURES = (OSError, http.client.HTTPException, ValueError, KeyError)
 
+Sample = TypeVar('Sample')
+
 
 class Actor:
-    def __init__(self, me, namespace):
+    def __init__(self, me: str, namespace: str) -> None:
         self.me, self.namespace, self.cluster = me, namespace, me.rsplit('-', 1)[0]
         self.marker, self.session = Marker(namespace, self.cluster), Session(lambda: command(connect_timeout=LOGIN_SECONDS))
-        self.sessions = {}
-        self.clone_thread, self.clone = ThreadPoolExecutor(1), None
+        self.sessions: dict[str, Session] = {}
+        self.clone_thread = ThreadPoolExecutor(1)
+        self.clone: Optional[Future] = None
         self.log = LogOnce()
-        self.labelled, self.due = None, 0
-        self.group_size = None
-        self.last_status, self.responded_at = (None, 0), time.monotonic()
-        self.scraped_at, self.counters = None, (None, 0)
+        # the role and the view ID
+        self.labelled: Optional[tuple[Optional[str], Optional[str]]] = None
+        self.due, self.responded_at = 0.0, time.monotonic()
+        self.group_size: Optional[int] = None
+        self.last_status: tuple[Optional[Status], float] = None, 0
+        self.counters: tuple[Optional[Counters], float] = None, 0
+        self.scraped_at: Optional[float] = None
         self.renewal = Renewal()
         self.recovery = StalledRecovery(self.session.line)
 
-    def reconcile(self):
+    def reconcile(self) -> float:
         """Runs one reconcile loop. Returns the seconds until the next one."""
         mine = self.local_status()
         now = time.monotonic()
@@ -92,7 +100,8 @@ class Actor:
             return PAUSE_SECONDS
         self.group_size = 0
         hosts = group.declared()
-        statuses, marker, scaled_down = self.statuses(hosts, mine), None, {}
+        statuses, marker = self.statuses(hosts, mine), None
+        scaled_down: Statuses = {}
         if not healing.any_online(statuses):
             marker = self.marker.read()
             # a scaled-down member may still be the primary: its preStop hook waits for a successor
@@ -104,17 +113,17 @@ class Actor:
         self.act(step, mine, {**statuses, **scaled_down}, hosts)
         return GROUP_CHECK_SECONDS
 
-    def readiness(self):
+    def readiness(self) -> tuple[bool, str]:
         """Returns whether the member is ready, and its state."""
         mine = recent(self.last_status)
         return (healing.is_online(mine), mine['state']) if mine else (False, 'no response')
 
-    def metrics(self):
+    def metrics(self) -> str:
         """Returns the metrics of the last check, and enables the collection of counters."""
         self.scraped_at = time.monotonic()
         return metrics.text(recent(self.last_status), recent(self.counters))
 
-    def collect_counters(self, now):
+    def collect_counters(self, now: float) -> None:
         """Queries the counters, if Prometheus has scraped recently."""
         if self.scraped_at is None or now - self.scraped_at > SCRAPED_SECONDS or now - self.counters[1] < REFRESH_SECONDS:
             return
@@ -124,7 +133,7 @@ class Actor:
         except (OSError, ValueError) as error:
             self.log('cannot collect metrics: %s' % error)
 
-    def limit_transactions(self, mine):
+    def limit_transactions(self, mine: Status) -> None:
         size = transaction_limit.needed_cache_size(mine)
         try:
             if size:
@@ -132,13 +141,13 @@ class Actor:
         except OSError as error:
             self.log('cannot set max_binlog_cache_size: %s' % error)
 
-    def reload_tls(self):
+    def reload_tls(self) -> None:
         try:
             self.renewal.on_change(group.reload_tls)
         except (OSError, ValueError) as error:
             self.log('cannot reload the certificates: %s' % error)
 
-    def local_status(self):
+    def local_status(self) -> Optional[Status]:
         try:
             return group.session_status(self.session)
         except (OSError, ValueError) as error:
@@ -147,28 +156,28 @@ class Actor:
             password_rotation.load(accounts.VARIABLES)
             return None
 
-    def statuses(self, hosts, mine):
+    def statuses(self, hosts: dict[str, str], mine: Status) -> Statuses:
         """Queries all members in parallel, because statuses from different moments may be inconsistent."""
         others = {name: host for name, host in hosts.items() if name != self.me}
         with ThreadPoolExecutor(max(len(others), 1)) as pool:
             results = dict(zip(others, pool.map(self.remote_status, others.values())))
         return {name: mine if name == self.me else results[name] for name in hosts}
 
-    def remote_status(self, host):
+    def remote_status(self, host: str) -> Optional[Status]:
         """Returns the status of another member, or None. The session is reused until this member has joined."""
         try:
             return group.session_status(self.sessions.setdefault(host, Session(lambda: command(host, connect_timeout=CONNECT_SECONDS))))
         except (OSError, ValueError):
             return None
 
-    def unconfirmed(self, mine):
+    def unconfirmed(self, mine: Status) -> Optional[str]:
         """Returns why a clone may not replace the member's data yet, or None."""
         if healing.empty(mine):
             return None
         found = peers.find_statefulset(self.me)
         return healing.clone_request(found['metadata'], self.me, mine) if found else 'waiting for the StatefulSet before cloning'
 
-    def is_cloning(self):
+    def is_cloning(self) -> bool:
         """Returns whether a clone is running. It ends with a restart of the server, or with an error."""
         if self.clone is None or not self.clone.done():
             return self.clone is not None
@@ -176,12 +185,12 @@ class Actor:
         self.clone = None
         return False
 
-    def close_sessions(self):
+    def close_sessions(self) -> None:
         for session in self.sessions.values():
             session.end()
         self.sessions.clear()
 
-    def act(self, step, mine, statuses, hosts):
+    def act(self, step: healing.Step, mine: Status, statuses: Statuses, hosts: dict[str, str]) -> None:
         if step.what == 'join' and healing.needs_clone(mine, statuses):
             why = self.unconfirmed(mine)
             if why:
@@ -189,7 +198,8 @@ class Actor:
             else:
                 self.clone = self.clone_thread.submit(group.clone, hosts[healing.donor(statuses)])
         elif step.what == 'join':
-            group.join(statuses[step.why]['name'], [hosts[name] for name, status in statuses.items() if status and healing.is_online(status)])
+            online = healing.online_members(statuses)
+            group.join(online[step.why]['name'], [hosts[name] for name in online])
         elif step.what == 'bootstrap':
             marker = self.marker.create(mine['uuid'], self.me)
             if not marker or marker.get('founder') != mine['uuid']:
@@ -199,18 +209,18 @@ class Actor:
             else:
                 group.bootstrap(marker['name'], hosts.values())
         elif step.what == 'restart' and self.marker.claim(self.me):
-            group.bootstrap(mine['name'] or self.marker.read()['name'], hosts.values())
+            group.bootstrap(mine['name'] or (self.marker.read() or {})['name'], hosts.values())
         elif step.what == 'kill':
             shutdown.request_restart()
 
-    def publish_role(self, mine):
+    def publish_role(self, mine: Optional[Status]) -> None:
         """Sets the role label: immediately when the role changes, otherwise periodically."""
-        now = (roles.role(mine), mine and mine['view'])
+        now = (roles.role(mine), mine['view'] if mine else None)
         if now == self.labelled and time.monotonic() < self.due:
             return
         self.labelled = now
         try:
-            if now[0] == roles.PRIMARY:
+            if mine and now[0] == roles.PRIMARY:
                 self.publish_primary(mine)
             else:
                 roles.put(self.namespace, self.me, now[0])
@@ -219,7 +229,7 @@ class Actor:
             self.due = time.monotonic() + AFTER_FAILURE_SECONDS
             print('cannot set the role label: %s' % error, flush=True)
 
-    def publish_primary(self, mine):
+    def publish_primary(self, mine: Status) -> None:
         hosts = group.declared()
         found = roles.holders(self.namespace, self.cluster)
         kept_by = next((name for name, view_id in found.items() if name != self.me and not self.may_take(mine, view_id, hosts.get(name))), None)
@@ -235,25 +245,25 @@ class Actor:
         if data_holders(marker) - set(mine['group']):
             # the kubelet updates members.json up to a minute after a scale-down, and all members may be killed before that
             number = peers.declared_members(self.me)
-            hosts = [name for name in hosts if not is_scaled_down(name, number)]
-        changed = needed_patch(marker, mine, hosts)
+            hosts = {name: host for name, host in hosts.items() if not is_scaled_down(name, number)}
+        changed = marker and needed_patch(marker, mine, hosts)
         if changed:
             self.marker.change(changed)
         for name in roles.stale_replicas(self.namespace, self.cluster, mine['group']):
             roles.put(self.namespace, name, None)
 
     @staticmethod
-    def may_take(mine, view_id, host):
-        return roles.may_take(mine['view'], view_id, lambda: host and group.is_primary(group.query_status(host)))
+    def may_take(mine: Status, view_id: str, host: Optional[str]) -> bool:
+        return roles.may_take(mine['view'], view_id, lambda: host is not None and group.is_primary(group.query_status(host)))
 
 
-def recent(sample):
+def recent(sample: tuple[Optional[Sample], float]) -> Optional[Sample]:
     """Returns the value of a (value, time) pair, or None if it is outdated."""
     value, when = sample
     return None if time.monotonic() - when > STATUS_VALID_SECONDS else value
 
 
-def main():
+def main() -> None:
     # process 1 has no default handler for SIGTERM
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     # the kubelet starts the server only after this sidecar
@@ -263,7 +273,7 @@ def main():
     Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status)).start()
     password_rotation.Rotation(sys.argv[1], accounts.VARIABLES, accounts.change_passwords, max_bytes=group.MAX_PASSWORD_BYTES).start()
     while True:
-        pause = GROUP_CHECK_SECONDS
+        pause: float = GROUP_CHECK_SECONDS
         try:
             pause = actor.reconcile()
         except FAILURES as error:

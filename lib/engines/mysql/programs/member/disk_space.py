@@ -8,11 +8,13 @@ https://dev.mysql.com/doc/refman/8.4/en/full-disk.html
 """
 import os
 import time
+from typing import Optional
 
 import group
 import healing
 import signals
 from log_once import LogOnce
+from member_status import Status
 
 # Free bytes below which the disk counts as full, and that a start needs for temporary tables and new logs.
 FULL, ENOUGH = 1 << 20, 64 << 20
@@ -22,11 +24,11 @@ PAUSE_SECONDS = 1
 
 
 class DiskWatch:
-    def __init__(self, me, path):
+    def __init__(self, me: str, path: str) -> None:
         self.me, self.path = me, path
-        self.since = None
+        self.since: Optional[float] = None
 
-    def should_kill(self):
+    def should_kill(self) -> bool:
         """Returns whether to kill the server because its disk has been full for a while."""
         now = time.monotonic()
         if free(self.path) >= FULL:
@@ -39,7 +41,7 @@ class DiskWatch:
         print('killing the server: the disk is full, and the other members have a quorum', flush=True)
         return True
 
-    def wait(self):
+    def wait(self) -> None:
         """Waits until there is enough space to start the server."""
         log = LogOnce()
         while free(self.path) < ENOUGH:
@@ -47,14 +49,14 @@ class DiskWatch:
             signals.pause(PAUSE_SECONDS)
 
 
-def free(path):
+def free(path: str) -> int:
     found = os.statvfs(path)
     # some file systems report no size
     return found.f_bavail * found.f_frsize if found.f_blocks else ENOUGH
 
 
-def may_kill(me, mine, seconds):
-    """Returns whether a member with this status (healing.py) may be killed after its disk has been full for `seconds`."""
+def may_kill(me: str, mine: Optional[Status], seconds: float) -> bool:
+    """Returns whether a member with this status may be killed after its disk has been full for `seconds`."""
     if mine is None or not healing.is_online(mine):
         return False
     others = [name for name, state in mine['group'].items() if state == 'ONLINE' and name != me]

@@ -8,13 +8,14 @@ import reports
 import restore_request
 import settings
 from log_once import LogOnce
+from member_status import Status
 from scheduled_events import ScheduledEvents
 
 PAUSE_SECONDS = 1
 
 
 class Maintenance(threading.Thread):
-    def __init__(self, me: str, namespace: str, status: Callable[[], Optional[dict]]) -> None:
+    def __init__(self, me: str, namespace: str, status: Callable[[], Optional[Status]]) -> None:
         """`status()` returns the last status of the local server."""
         super().__init__(daemon=True)
         self.me, self.namespace, self.status = me, namespace, status

@@ -1,6 +1,6 @@
 """The preStop hook of a MySQL member (hooks.py)."""
-import collections
 import time
+from typing import NamedTuple, Optional
 
 import accounts
 import group
@@ -11,8 +11,8 @@ import peers
 import roles
 import scale_down
 import shutdown
+from member_status import Status
 
-Observation = collections.namedtuple('Observation', 'step mine leaving')
 # The group rejects a switchover while a member is recovering.
 TRIES = 20
 LABEL_SECONDS = 1
@@ -23,19 +23,27 @@ BEFORE_SYNC_SECONDS = 0.6
 AFTER_SYNC_SECONDS = 1.2
 
 
+class Observation(NamedTuple):
+    step: Optional[str]
+    mine: Optional[Status]
+    # Whether each pod is terminating.
+    leaving: dict[str, bool]
+
+
 class Member(hooks.Member):
-    def __init__(self, name, domain):
+    def __init__(self, name: str, domain: str) -> None:
         """`domain`: the DNS name of the headless Service."""
         super().__init__(name)
         self.domain = domain
 
-    def observe(self, declared, away):
+    def observe(self, declared: Optional[int], away: bool) -> Observation:
         password_rotation.load(accounts.VARIABLES)
         terminating, _, primary = peers.see(self.name)
         mine = group.query_status()
         if mine is None:
             return Observation(None, mine, terminating)
-        primary_status = scale_down_status(group.query_status('%s.%s' % (primary, self.domain))) if primary else None
+        other = group.query_status('%s.%s' % (primary, self.domain)) if primary else None
+        primary_status = scale_down_status(other) if other else None
         if away:
             leader, following = scale_down.primary_and_followers(self.name, scale_down_status(mine), (primary, primary_status))
             if leader is None and scale_down.is_force_deleted(self.name, terminating) and mine['majority']:
@@ -52,9 +60,11 @@ class Member(hooks.Member):
         stops_writes = not away and step is None and group.is_writable(mine)
         return Observation('hand over' if stops_writes else step, mine, terminating)
 
-    def switchover(self, seen, away):
+    def switchover(self, seen: Observation, away: bool) -> None:
+        if seen.mine is None:
+            return
         successors = [name for name, state in sorted(seen.mine['group'].items())
-                 if name != self.name and state == 'ONLINE' and not seen.leaving.get(name, True)]
+                      if name != self.name and state == 'ONLINE' and not seen.leaving.get(name, True)]
         if successors:
             force_deleted = scale_down.is_force_deleted(self.name, seen.leaving)
             if not force_deleted:
@@ -65,7 +75,7 @@ class Member(hooks.Member):
         if not away and group.is_primary(group.query_status()):
             group.set_read_only()
 
-    def promote(self, successor, mine):
+    def promote(self, successor: str, mine: Status) -> None:
         """Moves the primary label before the switchover, because kube-proxy needs about as long as the election. If the group may reject the
         switchover because a member is recovering, the label moves afterwards."""
         early = set(mine['group'].values()) == {'ONLINE'}
@@ -88,7 +98,7 @@ class Member(hooks.Member):
             time.sleep(1)
 
 
-def label(name, role, view=None):
+def label(name: str, role: str, view: Optional[str] = None) -> None:
     """Sets a role label. A failure is only logged, because each member's sidecar sets its label too."""
     try:
         roles.put(kube_api.read('namespace'), name, role, view, LABEL_SECONDS)
@@ -96,7 +106,7 @@ def label(name, role, view=None):
         print('%s is not labelled: %s' % (name, error), flush=True)
 
 
-def scale_down_status(status):
+def scale_down_status(status: Status) -> dict:
     """Converts a status to the form that scale_down.py needs."""
-    return status and {'leads': group.is_primary(status), 'works': group.is_writable(status),
-                       'follows': [name for name, state in status['group'].items() if state == 'ONLINE' and name != status['primary']]}
+    return {'leads': group.is_primary(status), 'works': group.is_writable(status),
+            'follows': [name for name, state in status['group'].items() if state == 'ONLINE' and name != status['primary']]}

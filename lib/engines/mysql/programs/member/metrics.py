@@ -2,8 +2,11 @@
 
 Metrics of the server have the same names as in mysqld_exporter.
 """
+from typing import Optional, Union
+
 import group
 import healing
+from member_status import Counters, Status
 
 METRICS = (
     ('mysql_up', 'gauge', 'Whether the server responds.'),
@@ -20,14 +23,14 @@ METRICS = (
 )
 
 
-def text(mine, counts):
-    """`mine`: the member's status (healing.py), or None if its server doesn't respond. `counts`: its counters (group.py), or None."""
+def text(mine: Optional[Status], counts: Optional[Counters]) -> str:
+    """`mine` is None if the server doesn't respond."""
     found = {**of_group(mine), **(of_server(counts) if mine and counts else {})}
     return ''.join('# HELP %s %s\n# TYPE %s %s\n%s%s %d\n' % (name, description, name, kind, name, *found[name])
                    for name, kind, description in METRICS if name in found)
 
 
-def of_group(mine):
+def of_group(mine: Optional[Status]) -> dict[str, tuple[str, int]]:
     """Returns the labels and the value of each metric, by name."""
     if mine is None:
         return {name: ('', 0) for name in ('mysql_up', 'mysql_group_primary', 'mysql_group_online')}
@@ -40,9 +43,9 @@ def of_group(mine):
     }
 
 
-def of_server(counts):
+def of_server(counts: Counters) -> dict[str, tuple[str, int]]:
     """A member outside of the group has no queue metrics."""
-    found = {
+    found: dict[str, Union[int, str, None]] = {
         'mysql_group_certification_queue': counts['certification'],
         'mysql_group_applier_queue': counts['applier'],
         'mysql_group_conflicts_total': counts['conflicts'],

@@ -8,7 +8,7 @@ only the member that was the primary then knows its status.
 """
 import json
 import time
-from typing import Iterable
+from typing import Any, Iterable
 
 import group
 import sql
@@ -67,7 +67,7 @@ class ScheduledEvents:
             self.peers_due = time.monotonic() + PEER_SECONDS
         return found
 
-    def query(self, text: str):
+    def query(self, text: str) -> Any:
         return json.loads(self.session.line(text, QUERY_SECONDS))
 
     def execute(self, statements: str) -> None:

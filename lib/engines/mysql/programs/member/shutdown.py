@@ -5,6 +5,7 @@ server has stopped, and removed before the server starts. A flag is written to t
 the API server to start. That includes an empty member, whose lost volume may have had the flag.
 """
 import os
+from typing import Optional
 
 import group
 import gtids
@@ -21,25 +22,25 @@ RECORDED = '/data/ended'
 LEAVE_SECONDS, TRIES, PAUSE_SECONDS = 10, 5, 1
 
 
-def begin():
+def begin() -> None:
     with open(BEGUN, 'w'):
         pass
 
 
-def begun():
+def begun() -> bool:
     return os.path.exists(BEGUN)
 
 
-def request_restart():
+def request_restart() -> None:
     with open(RESTART_REQUESTED, 'w'):
         pass
 
 
-def restart_requested():
+def restart_requested() -> bool:
     return os.path.exists(RESTART_REQUESTED)
 
 
-def leave():
+def leave() -> Optional[str]:
     """Leaves the group. Returns the member's final GTID set, or None if it may still change."""
     try:
         group.leave(LEAVE_SECONDS)
@@ -52,7 +53,7 @@ def leave():
     return gtids.union(mine['executed'], mine['received']) or None
 
 
-def write_record(name, gtid_set):
+def write_record(name: str, gtid_set: str) -> None:
     """Writes the shutdown record. If the API server stays unavailable, there is none, and the other members wait for this one."""
     with open(RECORDED, 'w') as file:
         os.fsync(file.fileno())
@@ -65,16 +66,17 @@ def write_record(name, gtid_set):
         print('cannot write the shutdown record: %s' % error, flush=True)
 
 
-def remove_record(name, data):
+def remove_record(name: str, data: str) -> None:
     """Removes the shutdown record before the server starts. Waits for the API server if there may be a record."""
     if os.path.isdir(data) and not os.path.exists(RECORDED):
         return
     marker = marker_of(name)
     print('removing the shutdown record from the ConfigMap %s, if there is one' % marker.name, flush=True)
-    retry(lambda: marker.object() and marker.change({RECORD_PREFIX + name: None}), seconds=PAUSE_SECONDS, pause=signals.pause)
+    retry(lambda: marker.change({RECORD_PREFIX + name: None}) if marker.object() else None,
+          seconds=PAUSE_SECONDS, pause=signals.pause)
     if os.path.exists(RECORDED):
         os.remove(RECORDED)
 
 
-def marker_of(name):
+def marker_of(name: str) -> Marker:
     return Marker(kube_api.read('namespace'), name.rsplit('-', 1)[0])

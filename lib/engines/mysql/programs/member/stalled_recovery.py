@@ -4,6 +4,8 @@ After a power failure, a member of MySQL 9.7 never connected to a donor, and STO
 """
 from typing import Callable, Optional
 
+from member_status import Status
+
 # Longer than the pause between two attempts to connect to a donor.
 STALLED_SECONDS = 90
 # One transaction, such as an ALTER TABLE, can take hours to arrive or to apply. A worker that waits for the rest of one isn't busy.
@@ -20,7 +22,7 @@ class StalledRecovery:
         self.executed: Optional[str] = None
         self.since = 0.0
 
-    def needs_restart(self, mine: dict, now: float) -> bool:
+    def needs_restart(self, mine: Status, now: float) -> bool:
         """Whether the member has been recovering without any work for too long, and the group has a quorum without it."""
         executed = mine['executed'] if mine['state'] == 'RECOVERING' else None
         if executed is None or executed != self.executed or int(self.query(BUSY_THREADS)) > 0:

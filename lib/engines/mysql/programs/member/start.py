@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import Optional
 
 import accounts
 import group
@@ -40,7 +41,7 @@ NO_TIME_ZONE = '--default-time-zone=SYSTEM'
 STOP_SECONDS, IDLE_SECONDS = 110, 30
 
 
-def initialize():
+def initialize() -> None:
     if os.path.isdir(DATA):
         return
     shutil.rmtree(INITIALIZING, ignore_errors=True)
@@ -49,7 +50,7 @@ def initialize():
     os.rename(INITIALIZING, DATA)
 
 
-def remove_stale_files():
+def remove_stale_files() -> None:
     """Removes the files of a killed server. Its PID may be reused by a thread of the next server, which would then refuse to start. This is safe
     because only this process starts servers, and it has locked the volume."""
     for file in (SOCKET + '.lock', SOCKET, PID, shutdown.RESTART_REQUESTED):
@@ -57,7 +58,7 @@ def remove_stale_files():
             os.unlink(file)
 
 
-def write_statements(config):
+def write_statements(config: Path) -> None:
     passwords = {key: os.environ[variable] for variable, key in accounts.VARIABLES.items()}
     zone = settings.options(config).get('default_time_zone')
     additional = [*time_zones.statements(time_zones.read()), *(['SET GLOBAL time_zone = ' + sql.quoted(zone)] if zone else [])]
@@ -65,20 +66,21 @@ def write_statements(config):
         file.write(accounts.statements(passwords, additional))
 
 
-def command(name, config):
+def command(name: str, config: Path) -> list[str]:
     host = '%s.%s' % (name, os.environ['DOMAIN'])
     return ['mysqld', '--defaults-file=%s' % config, '--datadir=' + DATA, '--init-file=' + STATEMENTS, NO_TIME_ZONE,
             '--server-id=%d' % (int(name.rsplit('-', 1)[1]) + 1), '--report-host=' + host, '--report-port=%d' % PORT,
             '--loose-group-replication-local-address=%s:%d' % (host, PORT)]
 
 
-def main():
+def main() -> None:
     signals.catch()
     name = os.environ['HOSTNAME']
     volume_lock.hold(LOCK)
     password_rotation.reset(accounts.VARIABLES, VOLUME, group.MAX_PASSWORD_BYTES)
     shutdown.remove_record(name, DATA)
-    code, gtid_sets, disk, config = RESTART, [], DiskWatch(name, VOLUME), settings.Settings()
+    code, disk, config = RESTART, DiskWatch(name, VOLUME), settings.Settings()
+    gtid_sets: list[Optional[str]] = []
     shutil.rmtree(TEMPORARY, ignore_errors=True)
     disk.wait()
     os.makedirs(TEMPORARY, exist_ok=True)
@@ -89,7 +91,7 @@ def main():
         backup_restore.restore(Path(DATA))
     os.environ['MYSQLD_PARENT_PID'] = str(os.getpid())
 
-    def should_restart():
+    def should_restart() -> bool:
         if restore_request.is_pending(DATA):
             print('restarting the container to restore a backup', flush=True)
             sys.exit(0)
@@ -105,7 +107,7 @@ def main():
         write_statements(config.file)
         code = supervise.supervise(command(name, config.file), lambda: os.path.exists(PID), STOP_SECONDS, IDLE_SECONDS,
                                    before_stop=lambda: gtid_sets.append(shutdown.leave() if shutdown.begun() else None), ends=should_restart)
-    if code == 0 and any(gtid_sets):
+    if code == 0 and gtid_sets and gtid_sets[0]:
         shutdown.write_record(name, gtid_sets[0])
     sys.exit(code)
 

@@ -7,13 +7,14 @@ committed, so only the primary has it.
 from typing import Optional
 
 import group
+from member_status import Status
 
 BLOCK = 4096
 # The default of max_binlog_cache_size. The server rounds values down to whole blocks.
 UNLIMITED = (1 << 64) - BLOCK
 
 
-def needed_cache_size(status: dict) -> Optional[int]:
+def needed_cache_size(status: Status) -> Optional[int]:
     """Returns the new value of max_binlog_cache_size, or None. A value that the user has set is kept."""
     limit = status['transaction_limit'] // BLOCK * BLOCK
     if group.is_writable(status):

@@ -1,29 +1,36 @@
 """The bootstrap marker: a ConfigMap that records, outside of the volumes, that a group was bootstrapped. Only one member can create it."""
 import urllib.error
 import uuid
+from typing import Collection, Mapping, Optional
 
 import kube_api
+from member_status import Status
 from objects import find
 
 RECORD_PREFIX = 'ended-'
 
+# The data of the ConfigMap (healing.py), and changes of it, in which None removes a key.
+MarkerData = dict[str, str]
+Patch = Mapping[str, Optional[str]]
+
 
 class Marker:
-    def __init__(self, namespace, cluster):
+    def __init__(self, namespace: str, cluster: str) -> None:
         self.folder, self.name = '/api/v1/namespaces/%s/configmaps' % namespace, cluster + '-founded'
         self.path = '%s/%s' % (self.folder, self.name)
-        self.version, self.data = None, None
+        self.version: Optional[str] = None
+        self.data: Optional[MarkerData] = None
 
-    def object(self):
+    def object(self) -> Optional[dict]:
         return find(self.path)
 
-    def read(self):
+    def read(self) -> Optional[MarkerData]:
         found = self.object()
-        self.version = found and found['metadata']['resourceVersion']
+        self.version = found['metadata']['resourceVersion'] if found else None
         self.data = found and found.get('data') or None
         return self.data
 
-    def create(self, founder, member, name=None):
+    def create(self, founder: str, member: str, name: Optional[str] = None) -> Optional[MarkerData]:
         """Creates the marker and returns it. If another member was faster, returns that member's marker."""
         data = {'founder': founder, 'members': member, 'name': name or str(uuid.uuid4())}
         try:
@@ -33,11 +40,11 @@ class Marker:
                 raise
         return self.read()
 
-    def change(self, data, version=None):
+    def change(self, data: Patch, version: Optional[str] = None) -> None:
         metadata = {'metadata': {'resourceVersion': version}} if version else {}
         kube_api.call('PATCH', self.path, {'data': data, **metadata}, 'application/merge-patch+json')
 
-    def claim(self, member):
+    def claim(self, member: str) -> bool:
         """Records which member restarts the group. Returns False if the marker has changed since it was read. A missing marker needs no claim."""
         try:
             if self.version:
@@ -50,17 +57,17 @@ class Marker:
             return False
 
 
-def data_holders(marker):
+def data_holders(marker: Optional[MarkerData]) -> set[str]:
     """Returns the members that may have had data."""
     return set((marker or {}).get('members', '').split())
 
 
-def shutdown_records(marker):
+def shutdown_records(marker: Optional[MarkerData]) -> dict[str, str]:
     """Returns the GTID set of each member that has a shutdown record (shutdown.py)."""
     return {key[len(RECORD_PREFIX):]: gtid_set for key, gtid_set in (marker or {}).items() if key.startswith(RECORD_PREFIX)}
 
 
-def needed_patch(marker, status, declared):
+def needed_patch(marker: MarkerData, status: Status, declared: Collection[str]) -> Optional[Patch]:
     """Returns the patch that the primary has to apply to the marker, or None.
 
     It adds members that are ONLINE, and removes those that are neither declared nor in the group. It also clears an accepted loss, the claim of a

@@ -1,8 +1,10 @@
 """The status of the group as one server reports it, and the statements that change the group."""
 import json
 import os
+from typing import Iterable, Optional
 
 import sql
+from member_status import Counters, Status
 
 MEMBERS = '/etc/member/members.json'
 # Values of group_replication_clone_threshold. With the second, a joining member never clones by itself: it would count for the quorum while its
@@ -52,33 +54,33 @@ STOP_SECONDS, START_SECONDS = 120, 300
 MAX_PASSWORD_BYTES = {'replication': 32}
 
 
-def declared():
+def declared() -> dict[str, str]:
     """Returns the host of each declared member, by name."""
     with open(MEMBERS) as file:
         return json.load(file)
 
 
-def query_status(host=None):
-    """Returns a member's status (healing.py), or None if it doesn't respond."""
+def query_status(host: Optional[str] = None) -> Optional[Status]:
+    """Returns a member's status, or None if it doesn't respond."""
     try:
         return parse_status(json.loads(sql.run(STATUS, host)))
     except (OSError, ValueError):
         return None
 
 
-def session_status(session, timeout=4):
+def session_status(session: sql.Session, timeout: float = 4) -> Status:
     """Returns the status of a session's server. Raises OSError if it doesn't respond."""
     return parse_status(json.loads(session.line(STATUS, timeout)))
 
 
-def session_counters(session, timeout):
+def session_counters(session: sql.Session, timeout: float) -> Counters:
     """Returns the counters of a session's server. Raises OSError if it doesn't respond."""
     return json.loads(session.line(COUNTERS, timeout))
 
 
-def parse_status(result):
-    """Converts the result of the status query to a status (healing.py)."""
-    mine = next((member for member in result['members'] if member[0] == result['uuid']), [None, None, 'OFFLINE', ''])
+def parse_status(result: dict) -> Status:
+    """Converts the result of the status query to a status."""
+    mine: list = next((member for member in result['members'] if member[0] == result['uuid']), [None, None, 'OFFLINE', ''])
     counted = [state in ('ONLINE', 'RECOVERING') for _, _, state, _ in result['members']]
     return {
         'uuid': result['uuid'], 'state': mine[2], 'role': mine[3], 'majority': sum(counted) * 2 > len(counted),
@@ -88,36 +90,37 @@ def parse_status(result):
         'purged': result['purged'].replace('\n', ''), 'cloning': bool(result['cloning']), 'expel_timeout': result['expel_timeout'],
         'partial_clone': bool(result['cloning']) and not result['cloned'] and mine[2] != 'ONLINE',
         'view': result['view'], 'read_only': bool(result['read_only']), 'offline': bool(result['offline']),
-        **{key: result[key] for key in ('transaction_limit', 'cache_size', 'bootstrap_settings')},
+        'transaction_limit': result['transaction_limit'], 'cache_size': result['cache_size'],
+        'bootstrap_settings': result['bootstrap_settings'],
     }
 
 
-def is_primary(status):
-    return bool(status) and status['state'] == 'ONLINE' and status['majority'] and status['role'] == 'PRIMARY'
+def is_primary(status: Optional[Status]) -> bool:
+    return status is not None and status['state'] == 'ONLINE' and status['majority'] and status['role'] == 'PRIMARY'
 
 
-def is_writable(status):
+def is_writable(status: Optional[Status]) -> bool:
     """A new primary is read-only until it has applied its queue."""
-    return is_primary(status) and not status['read_only']
+    return status is not None and is_primary(status) and not status['read_only']
 
 
-def expel_timeout(mine):
+def expel_timeout(mine: Status) -> int:
     """Returns the expel timeout that a member of this group should have."""
     return 0 if sum(state != 'RECOVERING' for state in mine['group'].values()) > 1 else SOLE_MEMBER_EXPEL_SECONDS
 
 
-def has_shrunk(before, mine):
+def has_shrunk(before: Optional[int], mine: Status) -> bool:
     """Returns whether a member has left since the previous check. `before`: the size of the group then, or None at the first check."""
     now = len(mine['group'])
     return now < before if before is not None else now == 1
 
 
-def all_online(mine):
+def all_online(mine: Status) -> bool:
     """Returns whether no member is unreachable or recovering. Otherwise the group rejects configuration changes."""
     return set(mine['group'].values()) == {'ONLINE'}
 
 
-def drop_stale_connections():
+def drop_stale_connections() -> None:
     """Drops XCom's connections to members that have left.
 
     Such a connection backs off for up to ten seconds, and is reused when a member with the same name returns. Until it reconnects, each write waits
@@ -127,13 +130,13 @@ def drop_stale_connections():
     sql.run('select group_replication_set_write_concurrency(group_replication_get_write_concurrency());' * KEPT_CONFIGURATIONS, timeout=20)
 
 
-def join(name, hosts):
+def join(name: str, hosts: Iterable[str]) -> None:
     """`hosts`: only members that are in the group. A seed that is itself about to join would delay this by ten seconds."""
     # a sidecar that was killed during a bootstrap has left bootstrap_group on
     start(name, hosts, 'set global group_replication_bootstrap_group = off; set persist group_replication_clone_threshold = %d;' % NEVER_CLONE)
 
 
-def clone(host):
+def clone(host: str) -> None:
     """Clones the data of a donor, without a timeout. The server restarts afterwards. A donor serves one clone at a time."""
     leave()
     sql.run('set persist group_replication_clone_threshold = %d; ' % CLONE_BEGUN + clone_from(host, os.environ['REPLICATION_PASSWORD']), timeout=None)
@@ -144,18 +147,18 @@ def clone_from(host: str, password: str) -> str:
             % (sql.quoted(host + ':3306'), sql.quoted(host), sql.quoted(password)))
 
 
-def finish_join(expel_seconds):
+def finish_join(expel_seconds: int) -> None:
     """Ends the offline mode of an expelled member, sets the expel timeout, and clears the flag of a clone."""
     sql.run('set global offline_mode = off; set global group_replication_member_expel_timeout = %d;'
             'set persist group_replication_clone_threshold = %d' % (expel_seconds, NEVER_CLONE))
 
 
-def reload_tls():
+def reload_tls() -> None:
     """Reloads the certificate files. Open connections aren't affected."""
     sql.run('alter instance reload tls')
 
 
-def bootstrap(name, hosts):
+def bootstrap(name: str, hosts: Iterable[str]) -> None:
     """Bootstraps a new group, or restarts a group that all members have left."""
     try:
         start(name, hosts, 'set global group_replication_bootstrap_group = on;')
@@ -163,7 +166,7 @@ def bootstrap(name, hosts):
         sql.run('set global group_replication_bootstrap_group = off')
 
 
-def start(name, hosts, setting):
+def start(name: str, hosts: Iterable[str], setting: str) -> None:
     leave()
     # the name is persisted, so that data of another group is recognized after a restart
     sql.run(set_credentials(os.environ['REPLICATION_PASSWORD'])
@@ -179,15 +182,15 @@ def set_credentials(password: str) -> str:
             % sql.quoted(password))
 
 
-def leave(seconds=STOP_SECONDS):
+def leave(seconds: int = STOP_SECONDS) -> None:
     sql.run('stop group_replication', timeout=seconds)
 
 
-def set_primary(uuid):
+def set_primary(uuid: str) -> None:
     """Switches over to the member with this server UUID."""
     sql.run('select group_replication_set_as_primary(%s)' % sql.quoted(uuid), timeout=30)
 
 
-def set_read_only():
+def set_read_only() -> None:
     """Rejects further writes. Waits for running commits."""
     sql.run('set global super_read_only = on', timeout=20)

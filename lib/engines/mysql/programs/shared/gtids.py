@@ -2,11 +2,13 @@
 
 They are compared here instead of by GTID_SUBSET, so that decisions are pure functions.
 """
+Intervals = list[tuple[int, int]]
+Parsed = dict[tuple[str, str], Intervals]
 
 
-def parse(text):
+def parse(text: str) -> Parsed:
     """Returns the intervals of each source, which is a UUID and a tag."""
-    found = {}
+    found: Parsed = {}
     for part in text.replace('\n', '').replace(' ', '').split(','):
         uuid, *rest = part.split(':')
         tag = ''
@@ -19,8 +21,8 @@ def parse(text):
     return {source: merged(intervals) for source, intervals in found.items()}
 
 
-def merged(intervals):
-    joined = []
+def merged(intervals: Intervals) -> Intervals:
+    joined: Intervals = []
     for first, last in sorted(intervals):
         if joined and first <= joined[-1][1] + 1:
             joined[-1] = (joined[-1][0], max(joined[-1][1], last))
@@ -29,7 +31,7 @@ def merged(intervals):
     return joined
 
 
-def union(*texts):
+def union(*texts: str) -> str:
     return ','.join(text for text in texts if text)
 
 
@@ -39,11 +41,11 @@ def compact(*texts: str) -> str:
                     for source, intervals in sorted(parse(union(*texts)).items()))
 
 
-def contains(big, small):
+def contains(big: str, small: str) -> bool:
     """Returns whether `small` is a subset of `big`."""
     return includes(parse(big), small)
 
 
-def includes(parsed: dict, small: str) -> bool:
+def includes(parsed: Parsed, small: str) -> bool:
     return all(any(first <= start and end <= last for first, last in parsed.get(source, []))
                for source, intervals in parse(small).items() for start, end in intervals)

@@ -9,18 +9,6 @@ of the group, the remaining members have to leave too. Leaving takes half a minu
 If a majority responds, a shutdown record (shutdown.py) replaces the status of a member that is down. Members that check before and after that
 member starts may choose differently, so a member first claims the restart in the marker, which fails if the marker has changed.
 
-The status of a member, or None if it doesn't respond:
-
-    uuid, state, role   the server's UUID, state and role as MySQL reports them; OFFLINE outside of a group
-    majority            whether it reaches a majority of its group
-    group               the state of each member of its group, by name
-    view                the view ID: `bootstrap time:counter`
-    name                the name of its group, or '' if it never had one
-    executed, received  the transactions that it has applied, and those that it has received
-    purged              the transactions that are no longer in its binary logs
-    partial_clone       whether a clone has begun and isn't complete
-    expel_timeout       its group_replication_member_expel_timeout, which a sole member raises before others join (group.py)
-
 The bootstrap marker is the data of a ConfigMap, or None if that is missing:
 
     founder, name       the UUID of the server that bootstrapped the group, and the name of the group
@@ -29,18 +17,23 @@ The bootstrap marker is the data of a ConfigMap, or None if that is missing:
     history             a new UUID after each accepted loss: the group may reuse the lost GTIDs, so its backups need another path
     restarts            the member that is about to restart the group
 """
-import collections
+from typing import Literal, Mapping, NamedTuple, Optional
 
 import gtids
 from approval import request
-from bootstrap_marker import data_holders, shutdown_records
+from bootstrap_marker import MarkerData, data_holders, shutdown_records
+from member_status import Holdings, Status, Statuses
 
-Step = collections.namedtuple('Step', 'what why')
 OUTSIDE = ('OFFLINE', 'ERROR')
 REINITIALIZE = 'delete its PersistentVolumeClaim and its pod, so that it clones the data of the group'
 
 
-def decide(me, statuses, marker, scaled_down):
+class Step(NamedTuple):
+    what: Literal['none', 'wait', 'alarm', 'join', 'bootstrap', 'restart', 'kill']
+    why: str
+
+
+def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_down: Statuses) -> Step:
     """Returns the next step of the member `me`: none, wait, alarm (requires manual action), join, bootstrap, restart (the group), or kill (its
     server). The reason of `join` is the member to join through.
 
@@ -56,7 +49,7 @@ def decide(me, statuses, marker, scaled_down):
     all_members = {**scaled_down, **statuses}
     if mine['state'] == 'ONLINE':
         return minority_step(me, statuses, all_members)
-    online = {name: status for name, status in all_members.items() if status and is_online(status)}
+    online = online_members(all_members)
     if online:
         return join_step(me, mine, online)
     unresponsive = sorted(name for name, status in statuses.items() if status is None)
@@ -64,50 +57,54 @@ def decide(me, statuses, marker, scaled_down):
     unknown = [name for name in unresponsive if name not in records]
     if unknown or len(unresponsive) * 2 >= len(statuses):
         return Step('wait', 'no majority, and no response from ' + ' '.join(unknown or unresponsive))
-    busy = sorted(name for name, status in all_members.items() if status and status['state'] not in OUTSIDE)
+    busy = sorted((name, status['state']) for name, status in all_members.items() if status and status['state'] not in OUTSIDE)
     if busy:
-        return Step('wait', 'no majority, and %s is %s' % (busy[0], all_members[busy[0]]['state']))
-    return restart_step(me, {**statuses, **records}, marker, unresponsive)
+        return Step('wait', 'no majority, and %s is %s' % busy[0])
+    return restart_step(me, {name: status or records[name] for name, status in statuses.items()}, marker, unresponsive)
 
 
-def any_online(statuses):
+def online_members(statuses: Statuses) -> dict[str, Status]:
+    return {name: status for name, status in statuses.items() if status and is_online(status)}
+
+
+def any_online(statuses: Statuses) -> bool:
     """Returns whether there is a group with a quorum. Otherwise the decision needs the marker."""
-    return any(status and is_online(status) for status in statuses.values())
+    return bool(online_members(statuses))
 
 
-def is_online(status):
+def is_online(status: Status) -> bool:
     return status['state'] == 'ONLINE' and status['majority']
 
 
-def empty(status):
+def empty(status: Holdings) -> bool:
     """Returns whether a member has no transactions, or only an incomplete clone."""
     return status['partial_clone'] or not (status['executed'] or status['received'])
 
 
-def transactions(status):
+def transactions(status: Holdings) -> str:
     return '' if status['partial_clone'] else gtids.union(status['executed'], status['received'])
 
 
-def needs_clone(mine, statuses):
+def needs_clone(mine: Status, statuses: Statuses) -> bool:
     """Returns whether a member is empty, or no online member has the binary logs that it needs. An empty group has nothing to clone."""
-    online = [status for status in statuses.values() if status and is_online(status)]
+    online = online_members(statuses).values()
     if not mine['partial_clone'] and all(empty(status) for status in online):
         return False
     return empty(mine) or not any(gtids.contains(transactions(mine), status['purged']) for status in online)
 
 
-def clone_request(statefulset, name, status):
+def clone_request(statefulset: dict, name: str, status: Status) -> Optional[str]:
     """Returns the request to confirm that a clone replaces a member's data, or None. `statefulset` is the object's metadata."""
     loss = 'the data of %s, which can\'t catch up any more and is copied from another member,' % name
     return None if empty(status) else request(statefulset, loss, name, 'copy', status['executed'])
 
 
-def donor(statuses):
+def donor(statuses: Statuses) -> str:
     """Returns the member to clone from: a replica if possible, to keep the load off the primary."""
-    return min((status['role'] == 'PRIMARY', name) for name, status in statuses.items() if status and is_online(status))[1]
+    return min((status['role'] == 'PRIMARY', name) for name, status in online_members(statuses).items())[1]
 
 
-def join_step(me, mine, online):
+def join_step(me: str, mine: Status, online: Mapping[str, Status]) -> Step:
     """Returns the step of a member outside of a group that has a quorum."""
     groups = {(status['name'], status['view'].partition(':')[0]) for status in online.values()}
     if len(groups) > 1:
@@ -128,7 +125,7 @@ def join_step(me, mine, online):
     return Step('join', min(online))
 
 
-def minority_step(me, statuses, all_members):
+def minority_step(me: str, statuses: Statuses, all_members: Statuses) -> Step:
     """Returns the step of a member whose group has lost its quorum. The quorum may return, unless a majority has left the group."""
     out = [status for status in statuses.values() if status and status['state'] in OUTSIDE]
     if all(statuses.values()) and len(out) * 2 > len(statuses) and not any_online(all_members):
@@ -137,12 +134,13 @@ def minority_step(me, statuses, all_members):
     return Step('wait', '%s has lost the majority, and is about to leave the group' % me)
 
 
-def recorded_status(gtid_set):
+def recorded_status(gtid_set: str) -> Holdings:
     """Returns the status of a member that is down, from its shutdown record."""
     return {'uuid': '', 'state': 'OFFLINE', 'name': '', 'executed': gtid_set, 'received': '', 'partial_clone': False}
 
 
-def restart_step(me, statuses, marker, unresponsive):
+def restart_step(me: str, statuses: Mapping[str, Holdings], marker: Optional[MarkerData],
+                 unresponsive: list[str]) -> Step:
     """Returns the step when no member is in a group, and each responds or has a shutdown record."""
     with_data = sorted(name for name in statuses if not empty(statuses[name]))
     if not with_data:
@@ -161,7 +159,7 @@ def restart_step(me, statuses, marker, unresponsive):
     candidates = [name for name in up_to_date if name not in unresponsive]
     if not candidates:
         return Step('wait', 'no response from %s, which stopped with transactions that no other member has' % up_to_date[0])
-    first = marker['restarts'] if (marker or {}).get('restarts') in candidates else candidates[0]
+    first = marker['restarts'] if marker and marker.get('restarts') in candidates else candidates[0]
     if me != first:
         return Step('wait', '%s restarts the group' % first)
     if statuses[me]['state'] == 'ERROR':
@@ -169,13 +167,13 @@ def restart_step(me, statuses, marker, unresponsive):
     return Step('restart', '%s is the most up-to-date member' % me)
 
 
-def missing(statuses, marker):
+def missing(statuses: Mapping[str, Holdings], marker: Optional[MarkerData]) -> list[str]:
     """Returns the members that may have had data, and have none now. Without a marker, these are all empty members."""
     names = set(statuses) if marker is None else data_holders(marker)
     return sorted(name for name in names if name not in statuses or empty(statuses[name]))
 
 
-def describe_loss(lost, statuses):
+def describe_loss(lost: list[str], statuses: Mapping[str, Holdings]) -> str:
     """Returns the start of the message about lost data, with the alternative to giving it up."""
     gone, away = ([name for name in lost if (name in statuses) == declared] for declared in (True, False))
     parts = ['the data of %s is gone' % ' and '.join(gone)] if gone else []
@@ -183,7 +181,7 @@ def describe_loss(lost, statuses):
     return '%s: it may be the newest. %so' % (', and '.join(parts), 'Declare as many members as before, or, t' if away else 'T')
 
 
-def bootstrap_step(me, statuses, marker):
+def bootstrap_step(me: str, statuses: Mapping[str, Holdings], marker: Optional[MarkerData]) -> Step:
     if marker is None:
         # the lowest ordinal
         first = min(statuses, key=lambda name: int(name.rsplit('-', 1)[1]))

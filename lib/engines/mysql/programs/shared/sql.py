@@ -3,6 +3,7 @@ import os
 import select
 import subprocess
 import time
+from typing import Any, Callable, Mapping, Optional
 
 SOCKET = '/run/mysqld/mysqld.sock'
 USER, ROOT = 'actor', 'root'
@@ -12,15 +13,18 @@ LOGIN_SECONDS = 15
 # In binary mode, the client interprets no backslash commands in the names of users' objects.
 OPTIONS = ('--batch', '--raw', '--skip-column-names', '--unbuffered', '--binary-mode', '--default-character-set=utf8mb4')
 
+# By environment variable.
+Passwords = Mapping[str, str]
 
-def command(host=None, user=USER, connect_timeout=2):
+
+def command(host: Optional[str] = None, user: str = USER, connect_timeout: int = 2) -> list[str]:
     """`host`: a host name, or the path of a socket. By default, the member's own server."""
     host = host or SOCKET
     address = ['--protocol=socket', '--socket=' + host] if host.startswith('/') else ['--host=' + host]
     return ['mysql', '--no-defaults', *address, '--ssl-mode=REQUIRED', '--user=' + user, '--connect-timeout=%d' % connect_timeout, *OPTIONS]
 
 
-def environment(user=USER, passwords=os.environ):
+def environment(user: str = USER, passwords: Passwords = os.environ) -> dict[str, str]:
     """Raises OSError if the password is unknown, as in a controller that started while the Secret was missing."""
     password = passwords.get(('superuser' if user == ROOT else user).upper() + '_PASSWORD')
     if password is None:
@@ -28,13 +32,14 @@ def environment(user=USER, passwords=os.environ):
     return dict(os.environ, MYSQL_PWD=password)
 
 
-def run(text, host=None, timeout=4, user=USER, passwords=os.environ):
+def run(text: str, host: Optional[str] = None, timeout: Optional[int] = 4, user: str = USER,
+        passwords: Passwords = os.environ) -> str:
     """Runs statements, and returns their output. `timeout` can be None. Raises OSError with the server's error, in which passwords are redacted."""
     try:
         done = subprocess.run(command(host, user, (timeout or LOGIN_SECONDS) // 2), input=text, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                               encoding='utf-8', errors='surrogateescape', timeout=timeout, env=environment(user, passwords))
     except subprocess.TimeoutExpired:
-        raise OSError('no response within %d s' % timeout) from None
+        raise OSError('no response within %s s' % timeout) from None
     if done.returncode != 0:
         raise OSError(redacted(done.stderr.strip(), passwords))
     return done.stdout.strip('\n')
@@ -43,10 +48,13 @@ def run(text, host=None, timeout=4, user=USER, passwords=os.environ):
 class Session:
     """A persistent connection. A login for each of several checks a second would keep the server busy."""
 
-    def __init__(self, start=command, user=USER, passwords=os.environ):
-        self.start, self.user, self.passwords, self.process = start, user, passwords, None
+    def __init__(self, start: Callable[[], list[str]] = command, user: str = USER,
+                 passwords: Passwords = os.environ) -> None:
+        self.start, self.user, self.passwords = start, user, passwords
+        # the client with its pipes, or None
+        self.process: Any = None
 
-    def line(self, text, timeout=4):
+    def line(self, text: str, timeout: float = 4) -> str:
         """Returns the result of a query with one row. A login gets more time, because repeating it would add load to a busy node."""
         if self.process is None:
             timeout = max(timeout, LOGIN_SECONDS)
@@ -59,7 +67,7 @@ class Session:
             self.end()
             raise
 
-    def read(self, until):
+    def read(self, until: float) -> str:
         found = b''
         while not found.endswith(b'\n'):
             if not select.select([self.process.stdout], [], [], max(until - time.monotonic(), 0))[0]:
@@ -73,7 +81,7 @@ class Session:
             raise OSError(text)
         return text
 
-    def end(self):
+    def end(self) -> None:
         if self.process is None:
             return
         self.process.kill()
@@ -83,14 +91,14 @@ class Session:
         self.process = None
 
 
-def redacted(text, passwords=os.environ):
+def redacted(text: str, passwords: Passwords = os.environ) -> str:
     for name, value in passwords.items():
         if name.endswith('_PASSWORD') and value:
             text = text.replace(value, '***')
     return text
 
 
-def quoted(text):
+def quoted(text: str) -> str:
     return "'%s'" % text.replace('\\', '\\\\').replace("'", "''")
 
 

@@ -164,8 +164,9 @@ export class Controller extends Construct {
     const existing = logins.filter((login) => !login.generated).map(({ secretName }) => secretName);
     const pods = memberNames(cluster.name, cluster.members);
     return [
-      // the annotation that reports what the cluster is waiting for
-      { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get', 'patch'], names: [cluster.name] },
+      { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [cluster.name] },
+      // the annotation that reports what the cluster is waiting for. The subresource can't change the pod template
+      { apiGroup: 'apps', resource: 'statefulsets/status', verbs: ['patch'], names: [cluster.name] },
       // creates the same report as an Event, and reads why the StatefulSet can't create pods
       { apiGroup: '', resource: 'events', verbs: ['create', 'list'] },
       ...(secrets.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['get'], names: secrets }] : []),

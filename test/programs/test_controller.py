@@ -192,7 +192,7 @@ class CompleteLoop(unittest.TestCase):
     def test_the_controller_reports_what_it_waits_for(self):
         self.pods[2]['metadata']['deletionTimestamp'] = 'now'
         self.assertEqual(['provision', 'wait "orders-2 is terminating"'], self.loops(4))
-        self.assertEqual([('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders'), ('POST', 'events')], self.requests[:2])
+        self.assertEqual([('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status'), ('POST', 'events')], self.requests[:2])
 
 
 if __name__ == '__main__':

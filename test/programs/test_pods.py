@@ -76,7 +76,8 @@ class PodRequests(unittest.TestCase):
         self.pods.statefulset['metadata']['annotations'][approval.APPROVED] = 'orders-1.0'
         self.pods.withdraw_approval()
         [(method, path, body, _)] = self.requests()
-        self.assertEqual(('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders', {'metadata': {'annotations': {approval.APPROVED: None}}}),
+        self.assertEqual(('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status',
+                          {'metadata': {'annotations': {approval.APPROVED: None}}}),
                          (method, path, body))
 
     def test_the_controller_returns_the_creation_time_of_existing_claims(self):

@@ -14,7 +14,7 @@ class StatusReport(unittest.TestCase):
 
     def call(self, method, path, body, content_type=None):
         if method == 'PATCH':
-            self.assertEqual(('/apis/apps/v1/namespaces/ns/statefulsets/orders', 'application/merge-patch+json'), (path, content_type))
+            self.assertEqual(('/apis/apps/v1/namespaces/ns/statefulsets/orders/status', 'application/merge-patch+json'), (path, content_type))
             [(key, text)] = body['metadata']['annotations'].items()
             self.assertEqual('cdk8s-patterns/why', key)
             self.patches.append(text)

@@ -3,6 +3,7 @@ import urllib.parse
 
 import image_check
 import kube_api
+import status_report
 from approval import APPROVED
 from objects import find
 from revisions import Revisions
@@ -74,8 +75,7 @@ class Pods:
     def annotate(self, key, value):
         """Sets an annotation of the StatefulSet, or removes it if `value` is None."""
         if self.annotation(key) != value:
-            kube_api.call('PATCH', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, self.statefulset['metadata']['name']),
-                          {'metadata': {'annotations': {key: value}}}, kube_api.MERGE_PATCH)
+            status_report.annotate(self.namespace, self.statefulset['metadata']['name'], key, value, kube_api.call)
 
 
 def pod_state(pod, revision):

@@ -33,8 +33,7 @@ class StatusReport:
         message = reason and reason[:MAX_LENGTH]
         if not (persists or message is None) or metadata.get('annotations', {}).get(ANNOTATION) == message:
             return
-        path = '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, metadata['name'])
-        self.call('PATCH', path, {'metadata': {'annotations': {ANNOTATION: message}}}, kube_api.MERGE_PATCH)
+        annotate(self.namespace, metadata['name'], ANNOTATION, message, self.call)
         if message is None:
             self.event(statefulset, 'Normal', 'Settled', 'the cluster is in its desired state')
         else:
@@ -62,6 +61,15 @@ class StatusReport:
             'type': kind, 'reason': reason, 'message': message, 'source': {'component': self.component},
             'firstTimestamp': timestamp(first), 'lastTimestamp': timestamp(now), 'count': count + 1,
         })
+
+
+def annotate(namespace: str, statefulset: str, key: str, value: Optional[str], call: Callable) -> None:
+    """Patches the subresource `status`, which accepts annotations and ignores `spec`.
+
+    With the permission to patch the StatefulSet itself, the controller could mount any Secret in the members.
+    """
+    path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (namespace, statefulset)
+    call('PATCH', path, {'metadata': {'annotations': {key: value}}}, kube_api.MERGE_PATCH)
 
 
 def timestamp(seconds: float) -> str:

@@ -23,3 +23,8 @@ class HttpClient(unittest.TestCase):
     def test_an_error_has_the_chosen_field_of_the_response(self):
         with self.assertRaisesRegex(OSError, 'HTTP Error 400: bad policy'):
             request(urllib.error.HTTPError('', 400, '', {}, io.BytesIO(b'{"reason": "bad policy"}')), message_key='reason')
+
+    def test_an_error_keeps_its_status_if_its_body_is_incomplete(self):
+        for failure in (TimeoutError('timed out'), http.client.IncompleteRead(b'')):
+            with self.subTest(failure), self.assertRaisesRegex(urllib.error.HTTPError, 'HTTP Error 404: Not Found'):
+                request(urllib.error.HTTPError('', 404, 'Not Found', {}, mock.Mock(read=mock.Mock(side_effect=failure))))

@@ -36,6 +36,20 @@ class PasswordRotation(unittest.TestCase):
             password_rotation.load(VARIABLES)
             return os.environ['ADMIN']
 
+    def test_a_container_with_all_variables_starts_without_the_api_server(self):
+        password_rotation.await_secret('orders-system', VARIABLES, self.fail)
+        self.call.assert_not_called()
+
+    def test_a_container_without_a_variable_waits_until_the_secret_has_all_keys(self):
+        del os.environ['REPLICATION']
+        partial, whole = ({'data': {key: base64.b64encode(b'new') for key in keys}} for keys in (['admin'], VARIABLES.values()))
+        self.call.side_effect, pauses = [OSError('not found')] * 60 + [{}, partial, whole], []
+        password_rotation.await_secret('orders-system', VARIABLES, pauses.append)
+        self.assertEqual(['new', 'new'], [os.environ[variable] for variable in VARIABLES])
+        self.assertEqual([0.2] * 50 + [5] * 12, pauses)
+        self.assertEqual(['not found', "it has no 'admin'", "it has no 'replication'"],
+                         [line.partition('orders-system: ')[2] for line in self.printed.getvalue().splitlines()])
+
     def test_a_changed_password_is_applied_once_and_reaches_the_other_processes(self):
         for admin in ('a', ' nëw ', ' nëw '):
             self.poll(admin=admin.encode())

@@ -9,6 +9,7 @@ Secret.
 """
 import base64
 import contextlib
+import itertools
 import os
 import subprocess
 import sys
@@ -28,8 +29,34 @@ HAD_PASSWORDS = 'had-passwords'
 PERIOD_SECONDS = 5
 # Short, because `poll` can be part of a loop that has more urgent work.
 TIMEOUT_SECONDS = 1
+# Between the requests for a missing Secret: the first pauses are short, the others are PERIOD_SECONDS.
+SHORT_PAUSE_SECONDS, SHORT_PAUSES = 0.2, 50
 
 Passwords = Dict[str, str]
+
+
+def fetch(secret_name: str) -> Dict[str, bytes]:
+    path = '/api/v1/namespaces/%s/secrets/%s' % (kube_api.read('namespace'), secret_name)
+    data = kube_api.call('GET', path, timeout=TIMEOUT_SECONDS).get('data') or {}
+    return {key: base64.b64decode(value) for key, value in data.items()}
+
+
+def await_secret(secret_name: str, variables: Dict[str, str], pause: Callable[[float], None]) -> None:
+    """Sets optional variables that the container lacks, as soon as the Secret has them all.
+
+    On the first apply, members start together with the Job that generates the Secret. The kubelet would try a required variable again only
+    after 10 to 15 seconds.
+    """
+    log = LogOnce()
+    for attempt in itertools.count():
+        if all(variable in os.environ for variable in variables):
+            return
+        try:
+            entries = fetch(secret_name)
+            os.environ.update({variable: os.fsdecode(entries[key]) for variable, key in variables.items()})
+        except (OSError, KeyError, ValueError) as error:
+            log('waiting for the Secret %s: %s' % (secret_name, 'it has no %s' % error if isinstance(error, KeyError) else error))
+            pause(SHORT_PAUSE_SECONDS if attempt < SHORT_PAUSES else PERIOD_SECONDS)
 
 
 def reset(variables: Dict[str, str], volume: Optional[str] = None, max_bytes: Optional[Dict[str, int]] = None) -> None:
@@ -116,8 +143,7 @@ class Rotation:
 
     def read(self) -> Passwords:
         """Returns the valid passwords of the Secret. The controller reports the others."""
-        path = '/api/v1/namespaces/%s/secrets/%s' % (kube_api.read('namespace'), self.secret_name)
-        data = kube_api.call('GET', path, timeout=TIMEOUT_SECONDS).get('data') or {}
-        values = {key: base64.b64decode(data.get(key, '')) for key in self.variables.values()}
+        entries = fetch(self.secret_name)
+        values = {key: entries.get(key, b'') for key in self.variables.values()}
         return {variable: values[key].decode() for variable, key in self.variables.items()
                 if not violation(values[key], max_bytes=self.max_bytes.get(key))}

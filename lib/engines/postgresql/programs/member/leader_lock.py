@@ -8,6 +8,7 @@ own switchover does the same, but waits a full second. After a force deletion, N
 wait two seconds for its response before an election. So the hook then requests a failover to a member with every acknowledged write, which acquires
 the lock without querying other members.
 """
+import contextlib
 import os
 import re
 import socket
@@ -29,10 +30,13 @@ TIMEOUT_SECONDS = 20
 CHECKS_PER_SECOND = 5
 # In a full shutdown, pods are deleted one after the other. The server continues to serve during this delay.
 RECHECK_SECONDS = 1.5
+# Each loop of Patroni sets the label again. A loop this long before the release keeps the next one until after the stop.
+WAKE_SECONDS = 0.3
 # Patroni responds only after the promotion, and keeps the request if the client doesn't wait.
 REQUEST_SECONDS = 0.5
-# This patch changes nothing, but wakes Patroni's loop.
-WAKE_UP = {'hand_over': None}
+# kube-proxy adds the new primary one second after it has removed the old one (role_label.py), and the failover takes less. Open
+# connections continue to write for this part of that second.
+DRAIN_SECONDS = 0.3
 
 
 def switchover(member, seen, away):
@@ -45,11 +49,15 @@ def switchover(member, seen, away):
             return  # the other members were force-deleted too: their names belong to new pods
     else:
         checkpoint(programs, member.folder)
-        time.sleep(RECHECK_SECONDS)
+        time.sleep(RECHECK_SECONDS - WAKE_SECONDS)
+        with contextlib.suppress(OSError):
+            patroni_api.wake()
+        time.sleep(WAKE_SECONDS)
         seen = member.observe(peers.declared_members(me), away)
         if seen.step != 'hand over':
             return  # the other members are terminating now, or no longer stream
         role_label.release(kube_api.read('namespace'), me)
+        time.sleep(DRAIN_SECONDS)
     disconnect_consumers(member, seen.status)
     stop(programs, data)
     end = end_of_wal(programs, data)
@@ -111,4 +119,4 @@ def request_failover(name):
         return
     except OSError as error:
         print('the failover to %s was rejected: %s' % (name, error))
-    patroni_api.call('localhost', 'PATCH', '/config', WAKE_UP)
+    patroni_api.wake()

@@ -35,6 +35,7 @@ from control_file import system_identifier
 from patroni_state import Store
 from renewal import Renewal
 from retries import retry
+from server_exit import ServerExit
 
 DYNAMIC_CONFIG = 'patroni.dynamic.json'
 BEGUN = '.begun'  # suffix of a file beside the data directory: its initialisation started on an empty volume
@@ -123,7 +124,8 @@ def run_patroni(programs: str, folder: str) -> int:
     sql = system_passwords.local_sql(programs + '/psql')
     rotation = password_rotation.Rotation(
         os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, lambda _, new: system_passwords.rotate(sql, new))
-    tasks = [lambda: memory_limit.apply(folder, int(os.environ['PROCESS_MEMORY_KIB']) * 1024), rotation.poll]
+    limit = int(os.environ['PROCESS_MEMORY_KIB']) * 1024
+    tasks = [ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
     if os.environ.get('BACKUP_AGENT'):
         from backup_agent import BackupAgent  # only shipped with `backup`
         tasks.append(BackupAgent(sql).poll)
@@ -145,6 +147,7 @@ def main():
     programs, folder, config = sys.argv[1:]
     if not os.path.exists(STARTED):
         image_check.exit_if(requirements.lacking(programs, uses_backups=Path(config).with_name('repository.py').exists()))
+    password_rotation.await_secret(os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, signals.pause)
     volume_lock.hold(folder + LOCK)
     if os.path.exists(STARTED):
         unlabel()

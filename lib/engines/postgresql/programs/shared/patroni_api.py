@@ -23,6 +23,11 @@ def call(host, method, path, body=None, timeout=3):
     return http_client.request(method, 'http://%s:%d%s' % (host, PORT, path), body, headers=login(), timeout=timeout)
 
 
+def wake(timeout: float = 3) -> None:
+    """Starts the next loop of the local Patroni now, by a patch that changes nothing. Only for the holder of the leader lock."""
+    call('localhost', 'PATCH', '/config', {'hand_over': None}, timeout)
+
+
 def status(host, timeout=3):
     """Returns a member's response to GET /patroni, or None if there is none."""
     try:

@@ -1,0 +1,84 @@
+import { apply, sleep } from '../cluster';
+import { expectNoLoss, rowSummary } from '../ledger';
+import { deleteClusters } from '../operators/cloudnative-pg';
+import { prepareNamespaces } from '../real/set-up';
+import { p95, print, repeats, scenario } from '../scenario';
+import { Contender, OURS, THEIRS } from './contenders';
+import { FAULTS, POINT, firstWrite, idleUsage, pauses, pgbench, startPgbench } from './measurements';
+
+const RUNS = repeats(20);
+const INSTALLATIONS = Math.min(RUNS, 3);
+const PGBENCH_RUNS = Math.min(RUNS, 7);
+const IDLE_SECONDS = 60;
+/** For the work that follows an installation. */
+const SETTLE_SECONDS = 10;
+
+const results = new Map<string, Map<Contender, number[]>>();
+
+function record(row: string, database: Contender, ...values: number[]): void {
+  const cells = results.get(row) ?? results.set(row, new Map()).get(row)!;
+  cells.set(database, [...cells.get(database) ?? [], ...values]);
+}
+
+function median(values: number[]): number {
+  const sorted = [...values].sort((a, b) => a - b);
+  return (sorted[Math.floor((sorted.length - 1) / 2)] + sorted[Math.floor(sorted.length / 2)]) / 2;
+}
+
+function printTable(): void {
+  const figure = (value: number): string => value.toFixed(value < 20 ? 1 : 0);
+  const cell = (values: number[]): string => (values.length > 1 ? `${figure(median(values))} (${figure(p95(values))})` : values.map(figure).join());
+  print(POINT, `| median (95th percentile) | ${OURS.title} | ${THEIRS.title} | ratio | runs |`);
+  for (const [row, cells] of results) {
+    const [ours, theirs] = [cells.get(OURS) ?? [], cells.get(THEIRS) ?? []];
+    const ratio = ours.length > 0 && theirs.length > 0 ? (median(ours) / median(theirs)).toFixed(2) : '';
+    print(POINT, `| ${row} | ${cell(ours)} | ${cell(theirs)} | ${ratio} | ${Math.max(ours.length, theirs.length)} |`);
+  }
+}
+
+async function reset(): Promise<void> {
+  await deleteClusters();
+  await prepareNamespaces();
+}
+
+describe('the same props with both classes', () => {
+  afterAll(async () => {
+    printTable();
+    await deleteClusters();
+  });
+
+  for (const database of [OURS, THEIRS]) {
+    scenario(`${database.title} starts, idles, and loses no acknowledged row in a failover`, async () => {
+      for (let i = 0; i < INSTALLATIONS; i++) {
+        await reset();
+        const seconds = await firstWrite(database);
+        print(POINT, `${database.title}: first write after ${seconds.toFixed(1)} s`);
+        record('apply to first write, s', database, seconds);
+      }
+      await database.healthyPrimary();
+      await sleep(SETTLE_SECONDS);
+      const { millicores, mebibytes } = await idleUsage(database, IDLE_SECONDS);
+      record('idle, millicores', database, millicores);
+      record('idle, MiB', database, mebibytes);
+      const { seconds, rows } = await pauses(database, RUNS);
+      for (const name of Object.keys(FAULTS)) record(`${name}: writes pause, s`, database, ...seconds[name]);
+      print(POINT, `${database.title}: ${rowSummary(rows)}`);
+      expectNoLoss(rows);
+    });
+  }
+
+  scenario('both run pgbench in turn', async () => {
+    await reset();
+    await startPgbench();
+    for (const database of [OURS, THEIRS]) await apply(database.manifests());
+    for (const database of [OURS, THEIRS]) await database.healthyPrimary();
+    for (const database of [OURS, THEIRS]) await pgbench(database, '--initialize', '--scale=10', '--quiet');
+    for (let i = 0; i < PGBENCH_RUNS; i++) {
+      for (const database of i % 2 === 0 ? [OURS, THEIRS] : [THEIRS, OURS]) {
+        const output = await pgbench(database, '--client=8', '--time=10');
+        expect(output).toContain('number of failed transactions: 0 ');
+        record('pgbench, transactions a second', database, Number(/^tps = ([\d.]+)/m.exec(output)![1]));
+      }
+    }
+  });
+});

@@ -33,7 +33,7 @@ class ReconcileLoop(unittest.TestCase):
                 mock.patch.object(controller, 'StatusReport') as report, \
                 mock.patch.object(controller, 'decide', side_effect=steps), contextlib.redirect_stdout(io.StringIO()) as printed:
             runs = controller.Controller('want.json', 'ns', hooks.Engine('ns'))
-            runs.pods.statefulset = {'metadata': {}, 'status': {}}
+            runs.name, runs.pods.statefulset = 'orders', {'metadata': {}, 'status': {}}
             runs.observe = lambda want: {'pods': {}}
             runs.act = lambda want, step, argument: self.reject(step, rejected)
             for _ in steps:
@@ -192,7 +192,7 @@ class CompleteLoop(unittest.TestCase):
     def test_the_controller_reports_what_it_waits_for(self):
         self.pods[2]['metadata']['deletionTimestamp'] = 'now'
         self.assertEqual(['provision', 'wait "orders-2 is terminating"'], self.loops(4))
-        self.assertEqual([('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status'), ('POST', 'events')], self.requests[:2])
+        self.assertEqual([('POST', 'events'), ('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status')], self.requests[:2])
 
 
 if __name__ == '__main__':

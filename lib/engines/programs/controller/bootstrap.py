@@ -7,13 +7,11 @@ without data may have the wrong volume mounted.
 from typing import Dict
 
 from hooks import Step
+from state import Marker, Want
 
 
-def rebootstrap(want: dict, marker: dict, claims: Dict[str, str]) -> Step:
-    """Returns the step 'bootstrap', or the reason to wait.
-
-    `marker` has its creation time, `made`, and whether the bootstrap has `finished`. `claims` has the creation time of each claim.
-    """
+def rebootstrap(want: Want, marker: Marker, claims: Dict[str, str]) -> Step:
+    """Returns the step 'bootstrap', or the reason to wait. `claims` has the creation time of each claim."""
     declared = ['data-' + name for name in want['members']]
     others = ', '.join(sorted(set(claims) - set(declared)))
     if others:

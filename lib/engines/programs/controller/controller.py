@@ -4,6 +4,8 @@ It adds what the server and the StatefulSet lack: cluster-wide settings, provisi
 upkeep of Secrets, and status reports. The engine's part is engine.py (hooks.py). Each loop decides one step from the observed state, so the
 controller can be restarted at any time.
 """
+import collections
+import functools
 import http.client
 import json
 import os
@@ -11,7 +13,8 @@ import signal
 import subprocess
 import sys
 import time
-from typing import Any, List, Optional, Tuple
+import traceback
+from typing import Any, Counter, List, Optional, Tuple, cast
 
 import hooks
 import image_check
@@ -22,6 +25,7 @@ from order import DELETES, decide
 from pods import Pods
 from secret_store import SecretStore
 from secret_uris import SecretUris
+from state import Seen, Want
 from status_report import StatusReport
 from system_secret import SystemSecret
 from volumes import Volumes
@@ -31,6 +35,8 @@ PAUSE_SECONDS = 3
 PROVISION_RETRY_SECONDS = 15
 # An apply changes the StatefulSet before it replaces the controller, and only the new controller can check the new settings.
 NEW_REVISION_SECONDS = 15
+# A step that succeeds this often, with no wait in between, has no effect.
+MAX_REPEATS = 5
 # Touched after every loop, for the probes.
 HEARTBEAT = '/tmp/beat'
 FAILURES = (OSError, http.client.HTTPException, subprocess.SubprocessError, ValueError, KeyError)
@@ -46,6 +52,11 @@ def failure_message(template: str, argument: Any, error: Exception) -> str:
     return '%s: %s' % (template % name if '%s' in template else template, str(error) or repr(error))
 
 
+def describe(step: str, argument: Any) -> str:
+    """The digest of a provisioning is derived from passwords."""
+    return step if step == 'provision' else '%s %s' % (step, json.dumps(argument))
+
+
 class Controller:
     def __init__(self, path: str, namespace: str, engine: hooks.Engine) -> None:
         self.path, self.namespace, self.engine = path, namespace, engine
@@ -54,7 +65,7 @@ class Controller:
         self.secrets = SecretStore(namespace, is_valid_password)
         self.uris, self.system_secret = SecretUris(self.secrets), SystemSecret(engine.MAX_PASSWORD_BYTES)
         self.log = LogOnce()
-        self.status: Optional[StatusReport] = None
+        self.repeats: Counter[str] = collections.Counter()
         self.revision: Optional[str] = None
         self.evict_after = 0.0
         self.backups: Any = None
@@ -63,11 +74,32 @@ class Controller:
         # the digest, the time of the next attempt, and the message
         self.provision_failure: Tuple[Optional[str], float, Optional[str]] = (None, 0, None)
 
+    @functools.cached_property
+    def name(self) -> str:
+        with open(self.path) as file:
+            return json.load(file)['name']
+
+    @functools.cached_property
+    def status(self) -> StatusReport:
+        return StatusReport(self.namespace, self.name + '-controller')
+
+    def loop(self) -> None:
+        """Reconciles once. A loop that fails takes no step, so its error is the reason to wait, whichever hook or request has raised it."""
+        try:
+            self.reconcile()
+        except Exception as error:
+            is_expected = isinstance(error, FAILURES) and not isinstance(error, KeyError)
+            message = 'the controller can\'t reconcile: %s' % (str(error) or repr(error) if is_expected else '%r: see its log' % error)
+            self.log(message if is_expected else traceback.format_exc())
+            try:
+                self.status.waiting(self.pods.statefulset_for_report(self.name), message)
+            except FAILURES as failure:
+                self.log('can\'t report that: %s' % failure, 'report')
+
     def reconcile(self) -> None:
         """Observes the cluster, runs one step, and reports the status."""
         self.secrets.refresh()
         want = declared(self.path, self.secrets.entries)
-        self.status = self.status or StatusReport(self.namespace, want['name'] + '-controller')
         self.volumes.reconcile(want)
         problems = self.reconcile_secrets(want)
         seen = self.observe(want)
@@ -77,10 +109,19 @@ class Controller:
         if self.has_new_revision() and step == 'evict':
             return
         step, argument = self.run(want, step, argument)
+        self.report(step, argument)
+        self.status.problems(self.pods.statefulset, problems)
+
+    def report(self, step: str, argument: Any) -> None:
         if step in ('wait', 'done'):
+            self.repeats.clear()
             self.log('wait %s' % json.dumps(argument) if step == 'wait' else 'done')
             self.status.waiting(self.pods.statefulset, argument)
-        self.status.problems(self.pods.statefulset, problems)
+            return
+        described = describe(step, argument)
+        self.repeats[described] += 1
+        if self.repeats[described] >= MAX_REPEATS:
+            self.status.waiting(self.pods.statefulset, 'this step is repeated without effect, see the logs of the members: ' + described)
 
     def has_new_revision(self) -> bool:
         """Whether the pod template has just changed, while this process was running."""
@@ -89,7 +130,7 @@ class Controller:
             self.evict_after = time.monotonic() + NEW_REVISION_SECONDS
         return time.monotonic() < self.evict_after
 
-    def image_problems(self, want: dict, seen: dict) -> List[hooks.Problem]:
+    def image_problems(self, want: Want, seen: Seen) -> List[hooks.Problem]:
         """An update replaces the controller first, so its own image shows the problem before a member stops for it."""
         if self.lacking_in_image is None:
             self.lacking_in_image = self.engine.lacking_in_image(want)
@@ -97,39 +138,39 @@ class Controller:
         messages = filter(None, [image_check.message(self.lacking_in_image), *of_pods])
         return [hooks.Problem('ImageIncomplete', message, holds_rollout=True) for message in sorted(set(messages))]
 
-    def postponed_changes(self, want: dict, seen: dict) -> List[hooks.Problem]:
+    def postponed_changes(self, want: Want, seen: Seen) -> List[hooks.Problem]:
         """Clients that already have a new password are rejected until it is provisioned."""
         if self.engine.provisioned in (None, want['digest']) or not self.engine.available(seen) or self.engine.can_provision(seen):
             return []
         return [hooks.Problem('ProvisioningPostponed', 'changed passwords are applied when enough members are healthy')]
 
-    def reconcile_secrets(self, want: dict) -> List[hooks.Problem]:
+    def reconcile_secrets(self, want: Want) -> List[hooks.Problem]:
         system = want.get('system')
         problems = self.system_secret.load(system, self.secrets.entries(system['secretName'])) if system else []
         return problems + self.uris.reconcile(want)
 
-    def check_backups(self, want: dict, seen: dict) -> List[hooks.Problem]:
+    def check_backups(self, want: Want, seen: Seen) -> List[hooks.Problem]:
         if 'backupStatus' not in want:
             return []
         from backup_monitor import BackupMonitor  # only clusters with backups have it
         self.backups = self.backups or BackupMonitor(want['name'], want['backupStatus'])
         return self.backups.check(seen, lambda reason, message: self.status.event(self.pods.statefulset, 'Normal', reason, message))
 
-    def observe(self, want: dict) -> dict:
+    def observe(self, want: Want) -> Seen:
         pods = self.pods.observe(want)
         members = self.engine.observe(want, pods['pods'])
-        return {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned}
+        return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned})
 
-    def provision_error(self, want: dict) -> Optional[str]:
+    def provision_error(self, want: Want) -> Optional[str]:
         """Returns the message of a recent failure to provision the same declaration, or None."""
         digest, retry_at, message = self.provision_failure
         return message if digest == want['digest'] and time.monotonic() < retry_at else None
 
-    def run(self, want: dict, step: str, argument: Any) -> hooks.Step:
+    def run(self, want: Want, step: str, argument: Any) -> hooks.Step:
         """Logs and runs a step. Returns the step, or a wait with the error if it fails. Repeated attempts are logged once."""
         if step not in ('wait', 'done') and (step, argument) != self.failed_step:
             self.log(None)
-            self.log(step if step == 'provision' else '%s %s' % (step, json.dumps(argument)))
+            self.log(describe(step, argument))
         try:
             self.act(want, step, argument)
         except FAILURES as error:
@@ -144,7 +185,7 @@ class Controller:
             self.failed_step = None
         return step, argument
 
-    def act(self, want: dict, step: str, argument: Any) -> None:
+    def act(self, want: Want, step: str, argument: Any) -> None:
         if step in DELETES or step in self.engine.DELETES:
             self.pods.withdraw_approval()
         if step == 'evict':
@@ -167,10 +208,7 @@ def main() -> None:
     namespace = kube_api.read('namespace')
     controller = Controller(sys.argv[1], namespace, Engine(namespace).as_hooks())
     while True:
-        try:
-            controller.reconcile()
-        except FAILURES as error:
-            controller.log('trying again: %s' % (str(error) or repr(error)))
+        controller.loop()
         with open(HEARTBEAT, 'w'):
             pass
         time.sleep(PAUSE_SECONDS)

@@ -1,19 +1,20 @@
 """The desired state, `want`: the controller's JSON file, with the passwords from the Secrets of the clients."""
 import hashlib
 import json
-from typing import Callable, Dict, Iterable, Iterator, List, Optional, Tuple
+from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Tuple, cast
 
 from password_rules import MIN_LENGTH, violation
+from state import Database, Login, Want
 
 
-def declared(path: str, read: Callable) -> dict:
+def declared(path: str, read: Callable) -> Want:
     """Returns the desired state. `read(name)` returns the entries of a Secret, or None.
 
     Each database and each user gets `password`, which is None if it is invalid, and `waits`, whether its Secret is unusable. `unfit` lists the
     problems of these Secrets. `digest` changes with everything that is provisioned, passwords included.
     """
     with open(path) as file:
-        want = {'databases': [], 'secrets': [], **json.load(file), 'unfit': []}
+        want = cast(Want, {'databases': [], 'secrets': [], **json.load(file), 'unfit': []})
     for database in want['databases']:
         database.setdefault('users', [])
     for user, login in logins(want):
@@ -25,26 +26,31 @@ def declared(path: str, read: Callable) -> dict:
     return want
 
 
-def logins(want: dict) -> Iterator[Tuple[str, dict]]:
+def logins(want: Want) -> Iterator[Tuple[str, Login]]:
     """Yields the name and the declaration of each owner and each additional user."""
     for database in want['databases']:
         yield database['owner'], database
         yield from ((user['name'], user) for user in database['users'])
 
 
-def provisionable(want: dict) -> List[dict]:
+def provisionable(want: Want) -> List[Database]:
     """Returns the databases, with their users, that don't wait for a Secret."""
     return [{**database, 'users': [user for user in database.get('users', []) if not user['waits']]}
             for database in want['databases'] if not database['waits']]
 
 
-def hosts(want: dict, names: Iterable[str]) -> Dict[str, str]:
+def lacks_database(want: Want, existing: Collection[str]) -> bool:
+    """Whether a declared database was dropped, or isn't provisioned yet."""
+    return any(database['name'] not in existing for database in want['databases'] if not database['waits'])
+
+
+def hosts(want: Want, names: Iterable[str]) -> Dict[str, str]:
     """Returns the DNS names of the declared members and of `names`, which can include members that a scale-down is removing."""
     _, _, domain = want['hosts'][0].partition('.')
     return {**dict(zip(want['members'], want['hosts'])), **{name: '%s.%s' % (name, domain) for name in names if name not in want['members']}}
 
 
-def check_secret(user: str, login: dict, entries: Optional[Dict[str, bytes]]) -> Tuple[Optional[str], Optional[str], bool]:
+def check_secret(user: str, login: Login, entries: Optional[Dict[str, bytes]]) -> Tuple[Optional[str], Optional[str], bool]:
     """Returns the password or None, the problem or None, and whether provisioning waits for the Secret."""
     secret = login['secretName']
     if entries is None:

@@ -1,8 +1,10 @@
 """Describes the problems of members for `cdk8s-patterns/why`, with the messages of the kubelet, the scheduler and the API server."""
-from typing import Callable, List, Optional
+from typing import Any, Callable, List, Optional
+
+from state import Seen
 
 
-def pod_problem(name: str, seen: dict) -> Optional[str]:
+def pod_problem(name: str, seen: Seen) -> Optional[str]:
     """Returns the problem of a pod, as the words that follow its name, or None."""
     pod = seen['pods'].get(name)
     if pod is None:
@@ -15,7 +17,7 @@ def pod_problem(name: str, seen: dict) -> Optional[str]:
     return pod['stuck'] and 'can\'t start (%s)' % pod['stuck']
 
 
-def member_problem(name: str, seen: dict, diagnose: Callable[[str, dict], str]) -> str:
+def member_problem(name: str, seen: Seen, diagnose: Callable[[str, Any], str]) -> str:
     """Returns the problem of a member and what to do. `diagnose` is called for a member that responds."""
     problem = pod_problem(name, seen)
     if problem:
@@ -27,7 +29,7 @@ def member_problem(name: str, seen: dict, diagnose: Callable[[str, dict], str]) 
     return diagnose(name, seen)
 
 
-def unreachable(names: List[str], seen: dict) -> str:
+def unreachable(names: List[str], seen: Seen) -> str:
     """Lists members that don't respond, each with the problem of its pod."""
     described = [name + (', which %s,' % pod_problem(name, seen) if pod_problem(name, seen) else '') for name in names]
     return '%s %s respond' % (listed(described), 'doesn\'t' if len(names) == 1 else 'don\'t')

@@ -10,6 +10,7 @@ from hooks import Engine, Problem, Step
 from placement import advice, free_node
 from scale_down import ordinal
 from secret_store import KNOWN, LOST, REJECTED, RENEWABLE
+from state import Seen, Want
 
 # The steps of all engines that delete data, each with what it deletes.
 DELETES = {'free_node': 'the volume of %s, which has no data,'}
@@ -17,7 +18,7 @@ DELETES = {'free_node': 'the volume of %s, which has no data,'}
 Candidates = Iterator[Optional[Step]]
 
 
-def decide(engine: Engine, want: dict, seen: dict, problems: Sequence[Problem] = (), provision_error: Optional[str] = None) -> Step:
+def decide(engine: Engine, want: Want, seen: Seen, problems: Sequence[Problem] = (), provision_error: Optional[str] = None) -> Step:
     """Returns the next step. `provision_error` is a recent failure, after which provisioning pauses.
 
     Problems, failed provisioning and deletions that require confirmation block no other step. They are reported with the next wait.
@@ -36,7 +37,7 @@ def decide(engine: Engine, want: dict, seen: dict, problems: Sequence[Problem] =
     return wait('; '.join(filter(None, messages))) or ('done', None)
 
 
-def confirmation(engine: Engine, seen: dict, step: str, argument: Any) -> Optional[str]:
+def confirmation(engine: Engine, seen: Seen, step: str, argument: Any) -> Optional[str]:
     """Returns the message that requests the confirmation of a step, or None."""
     loss = {**DELETES, **engine.DELETES}.get(step)
     if loss is None:
@@ -48,7 +49,7 @@ def confirmation(engine: Engine, seen: dict, step: str, argument: Any) -> Option
     return request(seen['statefulset'], description, step, argument)
 
 
-def candidates(engine: Engine, want: dict, seen: dict, held: bool, provision_failed: bool) -> Candidates:
+def candidates(engine: Engine, want: Want, seen: Seen, held: bool, provision_failed: bool) -> Candidates:
     """Yields the steps in the order of their urgency, and None for each step that isn't needed."""
     yield restore_secret(seen, KNOWN)
     yield missing_secret(seen, LOST)
@@ -58,7 +59,7 @@ def candidates(engine: Engine, want: dict, seen: dict, held: bool, provision_fai
         yield from while_unavailable(engine, want, seen)
 
 
-def while_unavailable(engine: Engine, want: dict, seen: dict) -> Candidates:
+def while_unavailable(engine: Engine, want: Want, seen: Seen) -> Candidates:
     """Healing waits neither for a missing pod nor for the StatefulSet."""
     # replacing a broken pod loses nothing: its volume remains, and the engine decides which member can become the primary
     yield None if unsettled(want, seen) else evict(broken_pods(engine, seen))
@@ -66,7 +67,7 @@ def while_unavailable(engine: Engine, want: dict, seen: dict) -> Candidates:
     yield engine.heal(want, seen)
 
 
-def while_available(engine: Engine, want: dict, seen: dict, held: bool, provision_failed: bool) -> Candidates:
+def while_available(engine: Engine, want: Want, seen: Seen, held: bool, provision_failed: bool) -> Candidates:
     yield engine.record_state(want, seen)
     yield free_node(want, seen)
     yield engine.switchover(want, seen)
@@ -94,13 +95,13 @@ def evict(pods: List[str]) -> Optional[Step]:
     return ('evict', pods[0]) if pods else None
 
 
-def restore_secret(seen: dict, state: str) -> Optional[Step]:
+def restore_secret(seen: Seen, state: str) -> Optional[Step]:
     """Known passwords are restored at once, because starting pods wait for them. New passwords need a cluster that can accept them."""
     names = sorted(name for name, (found, _) in seen['gone'].items() if found == state)
     return ('restore_secret', names[0]) if names else None
 
 
-def missing_secret(seen: dict, state: str) -> Optional[Step]:
+def missing_secret(seen: Seen, state: str) -> Optional[Step]:
     """Reports a Secret that can't be restored. Without the system passwords the controller can't log in, and no new pod starts."""
     for name, (found, rejection) in sorted(seen['gone'].items()):
         if found == state:
@@ -109,11 +110,11 @@ def missing_secret(seen: dict, state: str) -> Optional[Step]:
     return None
 
 
-def provision(engine: Engine, want: dict, seen: dict) -> Optional[Step]:
+def provision(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
     return ('provision', want['digest']) if seen['provisioned'] != want['digest'] and engine.can_provision(seen) else None
 
 
-def unsettled(want: dict, seen: dict) -> Optional[str]:
+def unsettled(want: Want, seen: Seen) -> Optional[str]:
     """Returns why the StatefulSet is still creating or deleting pods, or None."""
     removed = sorted(set(seen['pods']) - set(want['members']))
     if removed:
@@ -125,30 +126,30 @@ def unsettled(want: dict, seen: dict) -> Optional[str]:
     return '; '.join('%s %s' % (name, pod_problem(name, seen) or 'has no pod yet') for name in missing + terminating) or None
 
 
-def scale_down_status(want: dict, seen: dict, removed: List[str]) -> str:
+def scale_down_status(want: Want, seen: Seen, removed: List[str]) -> str:
     """Describes what the preStop hooks of removed members wait for (scale_down.py)."""
     if seen['leader'] in removed:
         return '%s is the primary and is being removed: it switches over as soon as %s follows it' % (seen['leader'], ' or '.join(want['members']))
     return 'scaling down, these members stop when they are no longer needed: ' + ', '.join(removed)
 
 
-def unhealthy(engine: Engine, seen: dict) -> str:
+def unhealthy(engine: Engine, seen: Seen) -> str:
     """Describes the members that aren't ready or healthy."""
     names = sorted(name for name, pod in seen['pods'].items() if not (pod['ready'] and engine.healthy(seen['members'].get(name))))
     return '; '.join(member_problem(name, seen, engine.diagnose) for name in names)
 
 
-def outdated_pods(seen: dict) -> List[str]:
+def outdated_pods(seen: Seen) -> List[str]:
     """Returns the pods of older revisions, the highest ordinal first."""
     return sorted((name for name, pod in seen['pods'].items() if pod['outdated']), key=ordinal, reverse=True)
 
 
-def broken_pods(engine: Engine, seen: dict) -> List[str]:
+def broken_pods(engine: Engine, seen: Seen) -> List[str]:
     """Returns the outdated pods that are neither ready nor healthy. A replica that only lags is healthy, and can catch up first."""
     return [name for name in outdated_pods(seen)
             if not seen['pods'][name]['ready'] and name != seen['leader'] and not engine.healthy(seen['members'].get(name))]
 
 
-def update_order(seen: dict) -> List[str]:
+def update_order(seen: Seen) -> List[str]:
     """The primary is last, so that a rolling update needs only one switchover."""
     return sorted(outdated_pods(seen), key=lambda name: name == seen['leader'])

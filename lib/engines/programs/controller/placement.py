@@ -7,51 +7,54 @@ Only fields of the API decide. The scheduler's message is written for people: a 
 controller sees neither nodes nor PersistentVolumes, so it can't tell a node that is gone for good from one that returns, nor a volume of a node from
 one of a zone. So it never deletes a claim that may have data: `advice` names the command that does it manually.
 """
+from typing import Any, Callable, Dict, Optional
+
+from hooks import Step
+from state import Claim, Seen, Want
 
 
-def free_node(want, seen):
+def free_node(want: Want, seen: Seen) -> Optional[Step]:
     """Returns the step that frees a node, `('free_node', member)`, or None. A pure function."""
-    for name in pending(want, seen):
-        empty = [other for other in want['members'] if occupies(other, name, seen) and replaceable(other, name, seen)]
+    for name, claim in pending(want, seen).items():
+        empty = [other for other in want['members'] if occupies(other, name, claim, seen) and replaceable(other, claim, seen)]
         if empty:
             return 'free_node', empty[-1]
     return None
 
 
-def advice(want, seen, healthy):
+def advice(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[str]:
     """Returns what can be done manually about a member that can't be scheduled, or None. A pure function."""
-    for name in pending(want, seen):
+    for name, claim in pending(want, seen).items():
         others = [other for other in want['members'] if other != name]
         if seen['leader'] and others and all(healthy(seen['members'].get(other)) for other in others):
-            node = seen['pods'][name]['claim']['node']
+            node = claim['node']
             return 'the volume of %s is kept, as its node%s may return: if the volume can\'t be used any more, replace it: %s' % (
                 name, ' ' + node if node else '', delete_command(name, seen))
-        empty = [other for other in others if replaceable(other, name, seen)]
+        empty = [other for other in others if replaceable(other, claim, seen)]
         if empty:
             return '%s has no data, and may occupy the node that %s needs: if so, move it: %s' % (empty[-1], name, delete_command(empty[-1], seen))
     return None
 
 
-def pending(want, seen):
-    """Returns the declared members that have a volume and can't be scheduled."""
-    pods = seen['pods']
-    return [name for name in want['members'] if name in pods and pods[name]['pending'] and pods[name]['claim'] and pods[name]['claim']['bound']]
+def pending(want: Want, seen: Seen) -> Dict[str, Claim]:
+    """Returns the claim of each declared member that has a volume and can't be scheduled."""
+    claims = {name: seen['pods'][name]['claim'] for name in want['members'] if name in seen['pods'] and seen['pods'][name]['pending']}
+    return {name: claim for name, claim in claims.items() if claim and claim['bound']}
 
 
-def occupies(other, name, seen):
+def occupies(other: str, name: str, claim: Claim, seen: Seen) -> bool:
     """Whether a member runs on the node of another member's volume, and the two can't share a node."""
-    pods = seen['pods']
-    node = pods[name]['claim']['node']
+    pods, node = seen['pods'], claim['node']
     return node is not None and pods[name]['own_node'] and other in pods and pods[other]['node'] == node
 
 
-def replaceable(other, name, seen):
-    """Whether a member has no data, and a newer claim than `name`. An older volume without readable data may be damaged."""
+def replaceable(other: str, claim: Claim, seen: Seen) -> bool:
+    """Whether a member has no data, and a newer claim than `claim`. An older volume without readable data may be damaged."""
     pod, member = seen['pods'].get(other), seen['members'].get(other)
     return bool(member and member['empty'] and pod and pod['node'] and not pod['leaving'] and pod['claim']
-                and pod['claim']['created'] > seen['pods'][name]['claim']['created'])
+                and pod['claim']['created'] > claim['created'])
 
 
-def delete_command(name, seen):
+def delete_command(name: str, seen: Seen) -> str:
     """Returns the command that replaces a member's volume. The StatefulSet recreates the claim and the pod."""
     return 'kubectl --namespace %s delete pvc/data-%s pod/%s --wait=false' % (seen['statefulset']['namespace'], name, name)

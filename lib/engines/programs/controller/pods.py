@@ -1,5 +1,6 @@
 """Observes, evicts and deletes the pods of the members, for all engines."""
 import urllib.parse
+from typing import Dict, Iterable, List, Optional, Tuple, cast
 
 import image_check
 import kube_api
@@ -7,6 +8,7 @@ import status_report
 from approval import APPROVED
 from objects import find
 from revisions import Revisions
+from state import Claim, Pod, Want, Workload
 
 # The node for which the volume of a claim was provisioned. @see https://kubernetes.io/docs/reference/labels-annotations-taints/
 SELECTED_NODE = 'volume.kubernetes.io/selected-node'
@@ -18,67 +20,81 @@ MAX_TERMINATION_MESSAGE = 400
 
 
 class Pods:
-    def __init__(self, namespace):
+    def __init__(self, namespace: str) -> None:
         self.namespace = namespace
         self.core = '/api/v1/namespaces/' + namespace
-        self.statefulset = None
-        self.uids = {}
+        self.statefulset: dict = {}
+        self.uids: Dict[str, Tuple[str, str]] = {}
         self.revisions = Revisions(namespace)
 
-    def observe(self, want):
+    def observe(self, want: Want) -> Workload:
         """Returns whether the StatefulSet has `settled`, its `declared` replicas, its `pods`, and why missing pods are `refused`."""
-        self.statefulset = statefulset = kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, want['name']))
+        self.statefulset = statefulset = self.get_statefulset(want['name'])
         status, labels = statefulset['status'], statefulset['spec']['selector']['matchLabels']
         selector = urllib.parse.quote(','.join('%s=%s' % label for label in labels.items()))
         found = kube_api.call('GET', '%s/pods?labelSelector=%s' % (self.core, selector))['items']
         pods = self.with_claims({pod['metadata']['name']: pod_state(pod, self.required_revision(pod)) for pod in found})
-        return {'statefulset': statefulset['metadata'], 'settled': status.get('observedGeneration') == statefulset['metadata']['generation'],
-                'declared': statefulset['spec']['replicas'], 'pods': pods, 'refused': self.rejections(want, pods)}
+        return cast(Workload, {
+            'statefulset': statefulset['metadata'], 'settled': status.get('observedGeneration') == statefulset['metadata']['generation'],
+            'declared': statefulset['spec']['replicas'], 'pods': pods, 'refused': self.rejections(want, pods)})
 
-    def required_revision(self, pod: dict) -> str:
+    def get_statefulset(self, name: str) -> dict:
+        return kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, name))
+
+    def statefulset_for_report(self, name: str) -> dict:
+        """If the StatefulSet can't be read, it may still be annotated. Its annotations are then unknown."""
+        try:
+            return self.get_statefulset(name)
+        except OSError:
+            return {'metadata': {'name': name, 'uid': self.statefulset.get('metadata', {}).get('uid')}}
+
+    def required_revision(self, pod: dict) -> Optional[str]:
         """The revision that a pod has to run: its own, if the newest one requires no restart."""
         own, newest = pod['metadata']['labels'].get('controller-revision-hash'), self.statefulset['status'].get('updateRevision')
         return own if self.revisions.are_equivalent(own, newest) else newest
 
-    def with_claims(self, pods):
+    def with_claims(self, pods: Dict[str, Pod]) -> Dict[str, Pod]:
         """Adds the claims to the pods. They are read only while a pod can't be scheduled."""
         needed = any(pod['pending'] for pod in pods.values())
-        claims = {name: needed and find('%s/persistentvolumeclaims/data-%s' % (self.core, name)) for name in pods}
+        claims = {name: find('%s/persistentvolumeclaims/data-%s' % (self.core, name)) if needed else None for name in pods}
         self.uids = {name: (claim['metadata']['uid'], pods[name]['uid']) for name, claim in claims.items() if claim}
-        return {name: {**pod, 'claim': claims[name] and claim_state(claims[name])} for name, pod in pods.items()}
+        return {name: {**pod, 'claim': claim_state(claims[name])} for name, pod in pods.items()}
 
-    def rejections(self, want, pods):
+    def rejections(self, want: Want, pods: Dict[str, Pod]) -> Dict[str, str]:
         """Returns why missing pods can't be created, such as a quota or a webhook, from the Events of the StatefulSet. For reports only."""
         absent = [name for name in want['members'] if name not in pods]
         if not absent:
             return {}
         fields = 'involvedObject.kind=StatefulSet,involvedObject.name=%s,reason=FailedCreate' % want['name']
-        return creation_errors(kube_api.call('GET', '%s/events?fieldSelector=%s' % (self.core, urllib.parse.quote(fields)))['items'], absent)
+        try:
+            return creation_errors(kube_api.call('GET', '%s/events?fieldSelector=%s' % (self.core, urllib.parse.quote(fields)))['items'], absent)
+        except OSError:
+            return {}  # healing must not wait for a detail of a report
 
-    def evict(self, name):
+    def evict(self, name: str) -> None:
         """Uses the Eviction API, so that the PodDisruptionBudget applies."""
         kube_api.call('POST', '%s/pods/%s/eviction' % (self.core, name), {
             'apiVersion': 'policy/v1', 'kind': 'Eviction', 'metadata': {'name': name, 'namespace': self.namespace}})
 
-    def free_node(self, name):
+    def free_node(self, name: str) -> None:
         """Deletes the observed claim and pod, by their UIDs. The StatefulSet recreates both."""
         for path, uid in zip(('persistentvolumeclaims/data-' + name, 'pods/' + name), self.uids[name]):
             kube_api.call('DELETE', '%s/%s' % (self.core, path), {'preconditions': {'uid': uid}})
 
-    def withdraw_approval(self):
+    def withdraw_approval(self) -> None:
         """Removes the confirmation of a deletion, which is valid only once."""
         self.annotate(APPROVED, None)
 
-    def annotation(self, key):
+    def annotation(self, key: str) -> Optional[str]:
         return (self.statefulset['metadata'].get('annotations') or {}).get(key)
 
-    def annotate(self, key, value):
+    def annotate(self, key: str, value: Optional[str]) -> None:
         """Sets an annotation of the StatefulSet, or removes it if `value` is None."""
         if self.annotation(key) != value:
             status_report.annotate(self.namespace, self.statefulset['metadata']['name'], key, value, kube_api.call)
 
 
-def pod_state(pod, revision):
+def pod_state(pod: dict, revision: Optional[str]) -> Pod:
     metadata = pod['metadata']
     conditions = {condition['type']: condition for condition in pod.get('status', {}).get('conditions', [])}
     scheduled = conditions.get('PodScheduled', {})
@@ -94,6 +110,7 @@ def pod_state(pod, revision):
         # for reports only: the wording depends on the version of the scheduler
         'unschedulable': scheduled.get('message', '') if scheduled.get('status') == 'False' else None,
         'pending': scheduled.get('status') == 'False' and scheduled.get('reason') == 'Unschedulable', 'own_node': needs_own_node(pod),
+        'claim': None,
     }
 
 
@@ -101,7 +118,7 @@ def termination_message(container: dict) -> str:
     return ' '.join(container.get('lastState', {}).get('terminated', {}).get('message', '').split())[:MAX_TERMINATION_MESSAGE]
 
 
-def start_failure(container):
+def start_failure(container: dict) -> Optional[str]:
     """Returns why a container doesn't start, with its last termination message, or None. For reports only."""
     if image_check.reported_by(container):
         return 'its image is incomplete'  # the controller reports the details once for all pods
@@ -112,26 +129,28 @@ def start_failure(container):
     return '%s: %s' % (waiting['reason'], last if last and waiting['reason'] == 'CrashLoopBackOff' else waiting.get('message', ''))
 
 
-def needs_own_node(pod):
+def needs_own_node(pod: dict) -> bool:
     """Whether a pod can't share a node with one that has the same labels."""
     anti_affinity = (pod.get('spec', {}).get('affinity') or {}).get('podAntiAffinity') or {}
     return any(term['topologyKey'] == HOST and selects(term.get('labelSelector') or {}, pod['metadata']['labels'])
                for term in anti_affinity.get('requiredDuringSchedulingIgnoredDuringExecution') or [])
 
 
-def selects(selector, labels):
+def selects(selector: dict, labels: Dict[str, str]) -> bool:
     """Whether a selector has only `matchLabels`, and matches."""
     return not selector.get('matchExpressions') and bool(selector.get('matchLabels')) and selector['matchLabels'].items() <= labels.items()
 
 
-def claim_state(claim):
+def claim_state(claim: Optional[dict]) -> Optional[Claim]:
     """Returns when a claim was created, whether it is bound, and the node that the scheduler selected for its volume, if any."""
+    if claim is None:
+        return None
     metadata = claim['metadata']
     return {'created': metadata['creationTimestamp'], 'bound': bool(claim.get('spec', {}).get('volumeName')),
             'node': (metadata.get('annotations') or {}).get(SELECTED_NODE)}
 
 
-def creation_errors(events, absent):
+def creation_errors(events: List[dict], absent: List[str]) -> Dict[str, str]:
     """Returns the error in the newest Event of each missing pod."""
     errors = {}
     for event in sorted(events, key=lambda event: event.get('lastTimestamp') or ''):
@@ -141,7 +160,7 @@ def creation_errors(events, absent):
     return errors
 
 
-def claimed(namespace, claims):
+def claimed(namespace: str, claims: Iterable[str]) -> Dict[str, str]:
     """Returns the creation time of each claim that exists."""
     found = {name: find('/api/v1/namespaces/%s/persistentvolumeclaims/%s' % (namespace, name)) for name in claims}
     return {name: claim['metadata']['creationTimestamp'] for name, claim in found.items() if claim}

@@ -28,5 +28,5 @@ class Revisions:
         """The pod template of a revision, without the name of the members' programs. A revision never changes."""
         if self.templates.get(name) is None:
             revision = find(self.path + name)
-            self.templates[name] = revision and MEMBER_PROGRAMS.sub('"', json.dumps(revision['data'], sort_keys=True))
+            self.templates[name] = MEMBER_PROGRAMS.sub('"', json.dumps(revision['data'], sort_keys=True)) if revision else None
         return self.templates[name]

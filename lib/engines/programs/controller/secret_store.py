@@ -11,6 +11,7 @@ from typing import Callable, Dict, List, Optional, Tuple
 
 import generated_secrets
 import kube_api
+from state import GeneratedSecret
 
 # States of a missing Secret: its passwords are in memory, can be replaced, can't be replaced, or the API server has rejected the Secret.
 KNOWN, RENEWABLE, LOST, REJECTED = 'known', 'renewable', 'lost', 'refused'
@@ -49,10 +50,10 @@ class SecretStore:
 
     def patch(self, name: str, values: Dict[str, str]) -> None:
         """Changes entries of a Secret. Fails with 409 if the Secret has changed since it was read."""
-        metadata = {'resourceVersion': self.get(name)['metadata']['resourceVersion']}
+        metadata = {'resourceVersion': (self.get(name) or {})['metadata']['resourceVersion']}
         self.cache[name] = self.call('PATCH', self.path(name), {'metadata': metadata, 'stringData': values}, kube_api.MERGE_PATCH)
 
-    def missing(self, generated: List[dict]) -> Dict[str, Tuple[str, Optional[str]]]:
+    def missing(self, generated: List[GeneratedSecret]) -> Dict[str, Tuple[str, Optional[str]]]:
         """Returns the state and the last rejection of each missing Secret, and remembers the passwords of the others."""
         states = {}
         for spec in generated:
@@ -63,16 +64,16 @@ class SecretStore:
                 self.passwords[spec['name']] = {key: entries[key].decode() for key in spec['passwords']}
         return states
 
-    def state(self, spec: dict) -> Tuple[str, Optional[str]]:
-        when, rejection = self.rejections.get(spec['name'], (None, None))
+    def state(self, spec: GeneratedSecret) -> Tuple[str, Optional[str]]:
+        when, rejection = self.rejections.get(spec['name'], (0, ''))
         if rejection and self.now() - when < RETRY_SECONDS:
             return REJECTED, rejection
         return KNOWN if spec['name'] in self.passwords else RENEWABLE if spec['renewable'] else LOST, None
 
-    def restore(self, spec: dict) -> None:
+    def restore(self, spec: GeneratedSecret) -> None:
         """Recreates a Secret with its previous passwords, or with new passwords if they aren't known."""
         try:
-            generated_secrets.create(spec, self.namespace, self.passwords.get(spec['name']), self.call)
+            generated_secrets.create(dict(spec), self.namespace, self.passwords.get(spec['name']), self.call)
         except urllib.error.HTTPError as error:
             self.rejections[spec['name']] = (self.now(), str(error))
             raise

@@ -9,6 +9,7 @@ import derived_keys
 from declaration import is_valid_password, logins
 from hooks import Problem
 from secret_store import SecretStore
+from state import Want
 
 ADVICE = 'derive it from the password at its source, or remove the key'
 
@@ -19,7 +20,7 @@ class SecretUris:
         # the entries of each Secret before its last update
         self.replaced: Dict[str, Dict[str, str]] = {}
 
-    def reconcile(self, want: dict) -> List[Problem]:
+    def reconcile(self, want: Want) -> List[Problem]:
         """Updates stale keys, and returns a problem for each Secret that keeps one."""
         templates = {spec['name']: spec['strings'] for spec in want['secrets']}
         obstacles = {login['secretName']: self.update(want['name'], login['secretName'], user, templates.get(login['secretName'], {}))
@@ -30,10 +31,12 @@ class SecretUris:
     def update(self, cluster: str, name: str, user: str, templates: Dict[str, str]) -> Optional[str]:
         """Returns why a stale key remains, or None."""
         entries = self.valid_entries(name, user)
-        changes = entries and {**derived_keys.stale_urls(entries, cluster), **derived_keys.stale(entries, templates, self.store.namespace)}
+        if not entries:
+            return None
+        changes = {**derived_keys.stale_urls(entries, cluster), **derived_keys.stale(entries, templates, self.store.namespace)}
         if not changes:
             return None
-        obstacle = write_protection(self.store.get(name))
+        obstacle = write_protection(self.store.get(name) or {})
         if obstacle:
             return '%s: %s' % (obstacle, ADVICE)
         if not templates and self.replaced.get(name) == entries:

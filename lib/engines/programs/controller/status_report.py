@@ -1,11 +1,13 @@
 """Reports why the controller waits: in an annotation of the StatefulSet, and as Events.
 
-A reason is reported when two consecutive loops find it, because most waits are over by then. The annotation also keeps a restarted controller
-from repeating it. It is in no manifest and no pod template, so an apply doesn't remove it, and it restarts no pod.
+A reason is reported when two consecutive loops find it, because most waits are over by then. If it keeps changing, the latest one is
+reported every few loops. The annotation also keeps a restarted controller from repeating it. It is in no manifest and no pod template, so an
+apply doesn't remove it, and it restarts no pod.
 """
+import contextlib
 import secrets
 import time
-from typing import Callable, Dict, List, Optional
+from typing import Callable, Dict, List, Optional, Tuple
 
 import kube_api
 from hooks import Problem
@@ -14,6 +16,8 @@ from hooks import Problem
 ANNOTATION = 'cdk8s-patterns/why'
 # An Event that recurs sooner is only counted.
 REPEAT_SECONDS = 600
+# Consecutive loops with different reasons.
+MAX_UNREPORTED = 5
 # The API server accepts 1,024 characters in an Event.
 MAX_LENGTH = 1000
 
@@ -23,35 +27,43 @@ class StatusReport:
         """`component` is the source of the Events."""
         self.namespace, self.component, self.call, self.now = namespace, component, call, now
         self.previous_reason: Optional[str] = None
+        self.unreported = 0
+        # the type, the reason and the message of the Event for the current annotation, until the API server has accepted it
+        self.unsent: Optional[Tuple[str, str, str]] = None
         self.previous_problems: List[Problem] = []
         self.events: Dict[tuple, tuple] = {}
 
     def waiting(self, statefulset: dict, reason: Optional[str]) -> None:
         """Sets the annotation, or removes it if `reason` is None."""
         persists, self.previous_reason = reason == self.previous_reason, reason
+        self.unreported = 0 if persists or reason is None else (self.unreported + 1) % MAX_UNREPORTED
         metadata = statefulset['metadata']
         message = reason and reason[:MAX_LENGTH]
-        if not (persists or message is None) or metadata.get('annotations', {}).get(ANNOTATION) == message:
-            return
-        annotate(self.namespace, metadata['name'], ANNOTATION, message, self.call)
-        if message is None:
-            self.event(statefulset, 'Normal', 'Settled', 'the cluster is in its desired state')
-        else:
-            self.event(statefulset, 'Warning', 'Waiting', message)
+        changes = not self.unreported and metadata.get('annotations', {}).get(ANNOTATION) != message
+        if changes:
+            self.unsent = ('Warning', 'Waiting', message) if message else ('Normal', 'Settled', 'the cluster is in its desired state')
+        # the Event is first, because a restarted controller that finds the annotation creates none
+        if self.unsent:
+            with contextlib.suppress(OSError):
+                self.event(statefulset, *self.unsent)
+                self.unsent = None
+        if changes:
+            annotate(self.namespace, metadata['name'], ANNOTATION, message, self.call)
 
     def problems(self, statefulset: dict, problems: List[Problem]) -> None:
         """Creates an Event for each problem. Events expire, so it is repeated while the problem persists."""
         previous, self.previous_problems = self.previous_problems, problems
         for problem in problems:
             if problem in previous:
-                self.event(statefulset, 'Warning', problem.reason, problem.message[:MAX_LENGTH])
+                with contextlib.suppress(OSError):  # the next loop tries again
+                    self.event(statefulset, 'Warning', problem.reason, problem.message[:MAX_LENGTH])
 
     def event(self, statefulset: dict, kind: str, reason: str, message: str) -> None:
         now = self.now()
         first, last, count = self.events.get((reason, message), (now, None, 0))
         due = last is None or now - last >= REPEAT_SECONDS
-        self.events[reason, message] = (first, now if due else last, count + 1)
         if not due:
+            self.events[reason, message] = (first, last, count + 1)
             return
         metadata = statefulset['metadata']
         self.call('POST', '/api/v1/namespaces/%s/events' % self.namespace, {
@@ -61,6 +73,7 @@ class StatusReport:
             'type': kind, 'reason': reason, 'message': message, 'source': {'component': self.component},
             'firstTimestamp': timestamp(first), 'lastTimestamp': timestamp(now), 'count': count + 1,
         })
+        self.events[reason, message] = (first, now, count + 1)
 
 
 def annotate(namespace: str, statefulset: str, key: str, value: Optional[str], call: Callable) -> None:

@@ -6,6 +6,7 @@ from typing import Dict, List, Optional
 from hooks import Problem
 from password_rules import violation
 from pods import Pods
+from state import System
 
 # Prefix of the variable with the password before the last change, for servers that haven't applied the change yet.
 PREVIOUS = 'PREVIOUS_'
@@ -19,7 +20,7 @@ class SystemSecret:
         self.max_bytes = max_bytes
         self.accepted: Dict[str, bytes] = {}
 
-    def load(self, system: dict, entries: Optional[Dict[str, bytes]]) -> List[Problem]:
+    def load(self, system: System, entries: Optional[Dict[str, bytes]]) -> List[Problem]:
         """Updates the environment from the entries of the Secret. A password that is missing or becomes invalid keeps its value."""
         name, variables = system['secretName'], system['variables']
         if entries is None:

@@ -6,10 +6,13 @@ Hooks that act can be interrupted at any time: a step is complete when its effec
 
 The programs run in the engine's image, and need only Python 3.8 and its standard library.
 """
-from typing import Any, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Dict, Generic, List, Mapping, NamedTuple, Optional, Tuple, TypeVar
 
 # The name of a step and its argument: ('evict', 'orders-2'), or ('wait', reason).
 Step = Tuple[str, Any]
+# An engine's extensions of the types in state.py.
+Want = TypeVar('Want')
+Seen = TypeVar('Seen')
 
 
 class Problem(NamedTuple):
@@ -28,7 +31,7 @@ class Observation(NamedTuple):
     step: Optional[str]
 
 
-class Engine:
+class Engine(Generic[Want, Seen]):
     """The engine's part of the reconcile loop. Each loop observes the cluster and runs one step."""
 
     # The engine's own steps, each with the start of the message for its failure. %s is the member.
@@ -44,11 +47,11 @@ class Engine:
     def __init__(self, namespace: str) -> None:
         self.namespace = namespace
 
-    def lacking_in_image(self, want: dict) -> List[str]:
+    def lacking_in_image(self, want: Want) -> List[str]:
         """Returns what members need and the controller's image lacks, if they share it. Then no member is replaced. Called once."""
         return []
 
-    def observe(self, want: dict, pods: dict) -> dict:
+    def observe(self, want: Want, pods: Dict[str, Any]) -> Mapping[str, Any]:
         """Returns the engine's part of `seen`. `pods` is the state of the pods (pods.py).
 
         `members` has the status of each member, at least whether it is `empty`, or None if it doesn't respond. `leader` is the member to replace
@@ -56,50 +59,50 @@ class Engine:
         """
         return {'members': {name: {'empty': False} for name in pods}, 'leader': None}
 
-    def available(self, seen: dict) -> bool:
+    def available(self, seen: Seen) -> bool:
         """Whether the cluster accepts administrative commands. Otherwise `heal` is the only hook that can return a step."""
         return True
 
-    def heal(self, want: dict, seen: dict) -> Step:
+    def heal(self, want: Want, seen: Seen) -> Step:
         """Returns the step for an unavailable cluster, such as a bootstrap or a failover, or the reason to wait."""
         return 'wait', 'there is no primary'
 
-    def healthy(self, member: Optional[dict]) -> bool:
+    def healthy(self, member: Any) -> bool:
         """Whether a member is healthy. A rolling update continues only if all members are."""
         return member is not None
 
-    def diagnose(self, name: str, seen: dict) -> str:
+    def diagnose(self, name: str, seen: Seen) -> str:
         """Describes the problem of a member that responds, but isn't healthy or ready."""
         return name + ' is running but not ready: check its readiness probe'
 
-    def problems(self, want: dict, seen: dict) -> List[Problem]:
+    def problems(self, want: Want, seen: Seen) -> List[Problem]:
         """Returns what the user has to correct, such as settings that the server rejects. Also called for an unavailable cluster."""
         return []
 
-    def record_state(self, want: dict, seen: dict) -> Optional[Step]:
+    def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the most urgent step: it persists state that is needed later and can't be observed then."""
         return None
 
-    def switchover(self, want: dict, seen: dict) -> Optional[Step]:
+    def switchover(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns a step that replaces a primary that runs but can't serve."""
         return None
 
-    def reconcile(self, want: dict, seen: dict) -> Optional[Step]:
+    def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns a step that precedes provisioning and rolling updates, such as changing settings or rejoining a member, or a reason to wait."""
         return None
 
-    def can_provision(self, seen: dict) -> bool:
+    def can_provision(self, seen: Seen) -> bool:
         """Whether writes are confirmed with the declared durability, so that `provision` wouldn't block."""
         return True
 
-    def provision(self, want: dict) -> None:
+    def provision(self, want: Want) -> None:
         """Creates and updates declared objects, such as databases and users. Must be idempotent. An OSError is reported, and blocks no healing."""
 
-    def reinitialize(self, want: dict, seen: dict) -> Optional[Step]:
+    def reinitialize(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns a step for a member whose data is unusable. Called when no pod is being created or deleted, and no broken pod is outdated."""
         return None
 
-    def finish(self, want: dict, seen: dict) -> Optional[Step]:
+    def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns a step or a reason to wait, when all pods are up to date and all members are healthy."""
         return None
 

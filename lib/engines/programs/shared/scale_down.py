@@ -28,7 +28,7 @@ def before_stopping(me: str, status: dict, leaving: Dict[str, bool], primary: Pr
             return SWITCHOVER
         return LINGER if recorded not in (me, None) and status['works'] else None
     name, other = primary
-    return LINGER if leaving.get(name) and other and other['leads'] and other['works'] else None
+    return LINGER if name and leaving.get(name) and other and other['leads'] and other['works'] else None
 
 
 def is_force_deleted(me: str, leaving: Dict[str, bool]) -> bool:
@@ -49,7 +49,7 @@ def primary_and_followers(me: str, status: dict, primary: Primary) -> Tuple[Opti
 
 def is_scaled_down(name: str, declared: Optional[int]) -> bool:
     """Whether a scale-down removes a member. With zero replicas, all members stop together instead."""
-    return bool(declared) and ordinal(name) >= declared
+    return declared is not None and 0 < declared <= ordinal(name)
 
 
 def before_removal(me: str, declared: Optional[int], leader: Optional[str], followers: Collection[str], terminating: Collection[str],

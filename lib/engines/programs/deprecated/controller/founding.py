@@ -1,8 +1,10 @@
 """Deprecated: use bootstrap.py."""
+from typing import Any
+
 import bootstrap
 from hooks import Step
 
 
-def found_anew(want: dict, mark: dict, claims: dict) -> Step:
+def found_anew(want: Any, mark: Any, claims: dict) -> Step:
     step, argument = bootstrap.rebootstrap(want, mark, claims)
     return 'found' if step == 'bootstrap' else step, argument

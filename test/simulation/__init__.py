@@ -1,0 +1,1 @@
+"""A deterministic simulation of the controllers: docs/explanation/simulation.md."""

@@ -1,0 +1,53 @@
+"""The checks of CI: the fixed seeds pass, a seed replays exactly, and each mutation is convicted. Each runs in its own process."""
+from __future__ import annotations
+
+import json
+import os
+import runpy
+import subprocess
+import sys
+from typing import Iterator
+
+from simulation.loader import Mutation
+from simulation.variants import HERE
+
+ENGINES = sorted(file.parent.name for file in HERE.glob('models/*/__init__.py'))
+SEEDS = 500
+REPLAYED = '0:20'
+# The most histories for a mutation. If a change of the model needs more, search with --seeds, and record the seed in the mutation.
+SEARCHED = 3000
+
+
+def mutations(engine: str) -> list[Mutation]:
+    """Not imported: the package of a model imports the programs, which a mutation has to precede."""
+    return runpy.run_path(str(HERE / 'models' / engine / 'mutations.py'))['MUTATIONS']
+
+
+def summary(*arguments: str, hash_seed: str = 'random') -> dict:
+    done = subprocess.run([sys.executable, str(HERE), *arguments], env={**os.environ, 'PYTHONHASHSEED': hash_seed},
+                          capture_output=True, text=True)
+    return json.loads(done.stdout) if done.stdout else {'failures': done.stderr, 'failed': 1}
+
+
+def results(engine: str) -> Iterator[tuple[bool, str]]:
+    fixed = summary(engine)
+    yield not fixed['failed'], '%d seeds: %s' % (SEEDS, fixed['failures'] or fixed['coverage']['outcome'])
+    digests = [summary(engine, '--seeds', REPLAYED, '--traces', hash_seed=seed).get('digest') for seed in ('1', '2')]
+    yield digests[0] is not None and digests[0] == digests[1], 'the same traces with another PYTHONHASHSEED'
+    for mutation in mutations(engine):
+        found = summary(engine, '--mutation', mutation.name)
+        conviction = found.get('conviction')
+        # a history that fails with the rule too says nothing about it
+        convicted = conviction and not summary(engine, '--seeds', '%d:%d' % (conviction['seed'], conviction['seed'] + 1))['failed']
+        yield bool(convicted), 'the mutation %r: %s' % (mutation.name, conviction or found['failures'] or 'no history fails')
+
+
+def run(engines: list[str]) -> bool:
+    """The last line is `N passed, N failed`."""
+    passed = failed = 0
+    for engine in engines:
+        for is_ok, text in results(engine):
+            print('%-7s %s, %s' % ('ok' if is_ok else 'FAILED', engine, text), flush=True)
+            passed, failed = passed + is_ok, failed + (not is_ok)
+    print('%d passed, %d failed' % (passed, failed))
+    return not failed

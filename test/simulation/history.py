@@ -1,0 +1,137 @@
+"""One history: the real controller runs while faults occur, then while they last, and then until the cluster has converged."""
+from __future__ import annotations
+
+import os
+import re
+from typing import Any
+
+import controller
+import engine
+import generated_secrets
+from simulation.api_server import NAMESPACE
+from simulation.faults import Faults
+from simulation.world import API, CONTROLLER, Restart, World
+
+WHY = 'cdk8s-patterns/why'
+PAUSE_SECONDS = 3
+START_SECONDS = 90
+# A trouble that lasts this long, in undisturbed loops, is a stall.
+STALL_SECONDS, STALL_LOOPS = 45, 10
+# How long a user lets the same `why` stand before following its advice, and how often.
+PATIENCE_SECONDS, MAX_INTERVENTIONS = 90, 8
+CONFIRM = re.compile(r'kubectl --namespace \S+ annotate statefulset \S+ --overwrite (\S+)=([\w.-]+)')
+REPLACE = re.compile(r'kubectl --namespace \S+ delete pvc/data-(\S+) pod/')
+
+
+class History:
+    def __init__(self, world: World) -> None:
+        self.world, self.cluster = world, world.cluster
+        self.faults = world.faults = Faults(world)
+        self.process: Any = None
+        self.trouble: str | None = None
+        # what the controller hasn't explained yet, since when, and for how many loops
+        self.unexplained: tuple[Any, float, int] = (None, 0, 0)
+        self.reported: set[str] = set()
+        world.before_tick = self.faults.tick
+        for spec in world.want['secrets']:
+            world.api.put('secrets', spec['name'], {'stringData': generated_secrets.contents(spec, NAMESPACE)})
+
+    def run(self) -> str:
+        """Returns the outcome, or raises Violation."""
+        world, random = self.world, self.world.random
+        world.note('props: %s; faults: %s' % (world.props, ', '.join(sorted(set(self.faults.names)))))
+        if world.chance(0.85):
+            self.loop()
+            while self.trouble and world.now < START_SECONDS:
+                self.loop()
+        self.faults.rate, world.noise = random.choice((0.1, 0.2, 0.35)), random.choice((0, 0, 0.01, 0.04))
+        until = world.now + random.choice((15, 30, 60, 90))
+        while world.now < until:
+            self.loop()
+        self.faults.rate = world.noise = 0
+        world.note('NO NEW FAULTS')
+        until = world.now + random.choice((0, 0, 30))
+        while self.trouble and (world.now < until or self.unexplained[2] and world.now < until + 2 * STALL_SECONDS):
+            self.loop()
+        world.note('THE FAULTS END')
+        self.faults.end()
+        return self.converge()
+
+    def converge(self) -> str:
+        world, interventions = self.world, 0
+        until, why, since = world.now + world.model.CONVERGENCE_SECONDS, self.why(), world.now
+        self.loop()
+        while self.trouble or self.why() or self.faults.replace_controller_at is not None:
+            if self.why() != why:
+                why, since = self.why(), world.now
+            is_due = world.now - since >= (PAUSE_SECONDS if CONFIRM.search(why or '') else PATIENCE_SECONDS) or world.now >= until
+            if why and is_due and interventions < MAX_INTERVENTIONS:
+                since = world.now
+                if self.intervene(why):
+                    until, interventions = world.now + world.model.CONVERGENCE_SECONDS, interventions + 1
+            if world.now >= until:
+                world.violate('convergence', '%s; why: %s' % (self.trouble, why))
+            self.loop()
+        return 'converged after a manual command' if interventions else 'converged'
+
+    def intervene(self, why: str) -> bool:
+        """Runs a command that `why` names. The invariants apply to it too."""
+        confirm, replace = CONFIRM.search(why), REPLACE.search(why)
+        if confirm:
+            self.world.note('MANUAL ' + confirm[0])
+            self.world.count('manual confirmation')
+            self.world.api.patch('statefulsets', self.cluster.name, {'metadata': {'annotations': {confirm[1]: confirm[2]}}})
+        elif replace and replace[1] in self.cluster.pods and any(pod.unschedulable for pod in self.cluster.pods.values()):
+            self.world.note('MANUAL ' + replace[0])
+            self.world.count('manual replacement of a claim')
+            self.cluster.volumes[replace[1]].deleted = True
+            self.cluster.terminate(self.cluster.pods[replace[1]])
+        else:
+            return self.world.model.resolve(why)
+        return True
+
+    def why(self) -> str | None:
+        return self.cluster.annotation(WHY)
+
+    def loop(self) -> None:
+        world, faults = self.world, self.faults
+        if faults.controller_down or (faults.replace_controller_at is not None and world.now >= faults.replace_controller_at):
+            self.process = faults.replace_controller_at = None
+        if not faults.controller_down:
+            self.process = self.process or self.start_controller()
+            try:
+                world.count('loops all')
+                self.process.loop()
+            except Restart:
+                self.process = None
+        self.trouble = world.model.trouble() or self.cluster.trouble()
+        self.check_explanation()
+        world.sleep(PAUSE_SECONDS)
+
+    def start_controller(self) -> Any:
+        world = self.world
+        world.note('the controller starts')
+        os.environ.clear()
+        os.environ.update(world.variant.env)
+        process = controller.Controller(world.variant.want_file, NAMESPACE, engine.Engine(NAMESPACE).as_hooks())
+        act = process.act
+
+        def counted(want: Any, step: str, argument: Any) -> None:
+            world.count('step ' + step)
+            world.model.before_step(step, argument)
+            act(want, step, argument)
+        process.act = counted
+        return process
+
+    def check_explanation(self) -> None:
+        """Every stall has a `why`, and an Event with the same message."""
+        world, why = self.world, self.why()
+        self.reported.update(event['message'] for event in world.api.events)
+        world.api.events.clear()
+        if why in self.reported or not (self.trouble and self.process and world.connected(CONTROLLER, API)):
+            self.unexplained = (None, 0, 0)
+            return
+        state, (before, since, loops) = (self.trouble, world.glitches, self.process), self.unexplained
+        self.unexplained = (state, since, loops + 1) if state == before else (state, world.now, 1)
+        if state == before and loops >= STALL_LOOPS and world.now - since >= STALL_SECONDS:
+            world.violate('why', 'for %d s there is no %s, although %s' % (world.now - since, 'Event' if why else 'why', self.trouble))

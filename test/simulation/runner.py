@@ -1,0 +1,105 @@
+"""Runs histories, and prints a summary as JSON.
+
+    python3 test/simulation postgresql --seeds 0:1000     the seeds from 0 to 999
+    python3 test/simulation postgresql --replay 17        the trace of one history
+    python3 test/simulation postgresql --mutation NAME    without a safety rule, until a history fails; also with --replay
+    python3 test/simulation                               the checks of CI, for all engines; `--checks` for one
+"""
+from __future__ import annotations
+
+import argparse
+import collections
+import hashlib
+import importlib
+import json
+import sys
+import time
+import traceback
+from typing import Any, Counter
+
+from simulation import checks, seams
+from simulation.variants import Variants
+from simulation.world import End, Violation, World
+
+MAX_LISTED_FAILURES = 20
+
+
+class Runner:
+    def __init__(self, engine: str, mutation: str | None) -> None:
+        self.engine, self.variants = engine, Variants(engine)
+        self.mutation = {one.name: one for one in checks.mutations(engine)}[mutation] if mutation else None
+        seams.install(engine, self.mutation)
+        self.model = importlib.import_module('simulation.models.' + engine).Model
+        self.model.install()
+        self.history = importlib.import_module('simulation.history').History
+        self.coverage: Counter[str] = collections.Counter()
+
+    def run(self, seed: int, traces: bool) -> tuple[World, Violation | None]:
+        world = World(seed, self.variants, self.model, self.coverage, traces)
+        try:
+            outcome = self.history(world).run()
+        except End as end:
+            outcome = str(end)
+        except Violation as violation:
+            return world, violation
+        except Exception as error:
+            world.note(traceback.format_exc())
+            return world, Violation('exception', repr(error))
+        finally:
+            world.model.close()
+        world.count('outcome ' + outcome)
+        world.note(outcome)
+        return world, None
+
+    def replay(self, seed: int) -> bool:
+        world, violation = self.run(seed, traces=True)
+        print('\n'.join([*(world.trace or []), *(['VIOLATION %s' % violation] if violation else [])]))
+        return violation is None
+
+    def convicts(self, violation: Violation) -> bool:
+        """An exception shows a faulty mutation, not a missing rule."""
+        return self.mutation is not None and violation.invariant != 'exception' and self.mutation.invariant in (None, violation.invariant)
+
+    def summary(self, seeds: range, traces: bool) -> dict[str, Any]:
+        started, failures, digest, histories, conviction = time.process_time(), [], hashlib.sha256(), 0, None
+        for seed in seeds:
+            world, violation = self.run(seed, traces)
+            histories += 1
+            digest.update(repr((world.now, world.random.random(), world.trace)).encode())
+            if violation:
+                self.coverage['violation ' + violation.invariant] += 1
+                failures.append({'seed': seed, 'violation': str(violation)})
+                if self.convicts(violation):
+                    conviction = failures[-1]
+                    break
+        coverage: dict[str, dict[str, int]] = {}
+        for key, number in sorted(self.coverage.items()):
+            section, _, name = key.partition(' ')
+            coverage.setdefault(section, {})[name] = number
+        return {'engine': self.engine, 'histories': histories, 'failed': len(failures), 'failures': failures[:MAX_LISTED_FAILURES],
+                **({'conviction': conviction} if self.mutation else {}), 'cpuSeconds': round(time.process_time() - started, 1),
+                'digest': digest.hexdigest()[:16], 'coverage': coverage}
+
+
+def main() -> bool:
+    parser = argparse.ArgumentParser('python3 test/simulation', description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument('engine', nargs='?', choices=checks.ENGINES)
+    parser.add_argument('--seeds', type=lambda text: range(*map(int, text.split(':'))), metavar='FROM:TO')
+    parser.add_argument('--replay', type=int, metavar='SEED')
+    parser.add_argument('--mutation', metavar='NAME')
+    parser.add_argument('--traces', action='store_true', help='the digest covers the traces too')
+    parser.add_argument('--checks', action='store_true')
+    options = parser.parse_args()
+    if options.checks or not options.engine:
+        return checks.run([options.engine] if options.engine else checks.ENGINES)
+    runner = Runner(options.engine, options.mutation)
+    if options.replay is not None:
+        return runner.replay(options.replay)
+    first = runner.mutation.seed if runner.mutation else 0
+    summary = runner.summary(options.seeds or range(first, first + (checks.SEARCHED if runner.mutation else checks.SEEDS)), options.traces)
+    print(json.dumps(summary, indent=1))
+    return not summary['failed']
+
+
+if __name__ == '__main__':
+    sys.exit(0 if main() else 1)

@@ -1,0 +1,49 @@
+"""Replaces what all programs use of their surroundings: the clock, randomness, the environment, threads and the API server."""
+from __future__ import annotations
+
+import importlib
+import logging  # noqa: F401 (it reads the clock when it is imported)
+import os
+import secrets
+import sys
+import time
+from typing import Any
+
+from simulation.api_server import NAMESPACE
+from simulation.loader import Mutation, Programs
+from simulation.world import EPOCH, World
+
+
+def install(engine: str, mutation: Mutation | None) -> None:
+    """Call it before any program is imported: some bind these functions as default arguments."""
+    programs = Programs(engine, log)
+    if mutation:
+        programs.mutate(mutation)
+    sys.meta_path.insert(0, programs)
+    replace(time, time=lambda: EPOCH + World.active.now, monotonic=lambda: World.active.now,
+            sleep=lambda seconds: World.active.sleep(seconds))
+    replace(secrets, token_hex=token, token_urlsafe=token, token_bytes=lambda size=32: token(size).encode()[:size])
+    replace(os, environ={})
+    replace(importlib.import_module('kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
+    replace(importlib.import_module('observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
+
+
+def replace(target: Any, **attributes: Any) -> None:
+    """Fails if an attribute no longer exists, which would leave the real one in use under its new name."""
+    for name, value in attributes.items():
+        getattr(target, name)
+        setattr(target, name, value)
+
+
+def call(method: str, path: str, body: Any = None, content_type: str = 'application/json', timeout: float = 5) -> Any:
+    return World.active.api.call(method, path, body, content_type, timeout)
+
+
+def token(size: int = 32) -> str:
+    return '%0*x' % (size * 2, World.active.random.getrandbits(size * 8))
+
+
+def log(*words: Any, **_: Any) -> None:
+    world = World.active
+    if world.trace is not None:
+        world.note('%s: %s' % (world.actor, ' '.join(map(str, words))))

@@ -22,8 +22,8 @@ const PORTS = [443, 6443];
 
 export const API_SERVER = new ProfileFact<ApiServer | undefined>('apiServer', undefined, checkApiServer);
 
-/** The API server as a peer of a construct's pods. Defaults to all addresses, because it has no pods that a policy could select. */
-export function apiServerOf(construct: IConstruct): { readonly peer: Peer; readonly ports: number[] } {
+/** The addresses of the API server, if they are known, and its ports. It has no pods that a policy could select. */
+export function apiServerOf(construct: IConstruct): { readonly cidrs?: string[]; readonly ports: number[] } {
   const defaults = Defaults.of(construct);
   const [ofProfile, ofDefaults] = [API_SERVER.scopeOf(construct), defaults.scopeOf('apiServer', 'cidrs')].map((scope) => scope?.node.scopes.length ?? 0);
   // the nearer scope takes precedence
@@ -31,7 +31,7 @@ export function apiServerOf(construct: IConstruct): { readonly peer: Peer; reado
   if (ofProfile > ofDefaults) {
     API_SERVER.note(construct, 'egress to the API server', cidrs);
   }
-  return { peer: cidrs === undefined ? Peer.anywhere() : Peer.cidrs(cidrs), ports };
+  return { cidrs, ports };
 }
 
 /** `prop`: its name in error messages. */

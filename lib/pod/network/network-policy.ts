@@ -47,6 +47,8 @@ export class NetworkPolicy extends Construct {
   /** Keyed by content, which removes duplicates. */
   private readonly ingress = new Map<string, PolicyRule>();
   private readonly egress = new Map<string, PolicyRule>();
+  /** The rule for an API server whose addresses aren't known. Cilium's entity replaces it. */
+  private readonly anyApiServer = new Map<string, PolicyRule>();
   private readonly names = new Map<string, NameRule>();
   private readonly nodes: EntityRule[] = [];
   private hasEntities = false;
@@ -125,8 +127,9 @@ export class NetworkPolicy extends Construct {
    * @internal
    */
   public _allowApiServer(): void {
-    const { peer, ports } = apiServerOf(this);
-    this.allowNode(NodeEntity.API_SERVER, peer, ports);
+    const { cidrs, ports } = apiServerOf(this);
+    const [peer, rules] = cidrs === undefined ? [Peer.anywhere(), this.anyApiServer] : [Peer.cidrs(cidrs), this.egress];
+    this.allowNode(NodeEntity.API_SERVER, peer, ports, rules);
   }
 
   /**
@@ -175,12 +178,12 @@ export class NetworkPolicy extends Construct {
    * @internal
    */
   public get _egressCount(): number {
-    return this.egress.size + this.names.size;
+    return this.egress.size + this.anyApiServer.size + this.names.size;
   }
 
-  private allowNode(entity: NodeEntity, peer: Peer, numbers: number[]): void {
+  private allowNode(entity: NodeEntity, peer: Peer, numbers: number[], rules = this.egress): void {
     const ports = numbers.map((port) => ({ port }));
-    this.add(this.egress, { peer, ports });
+    this.add(rules, { peer, ports });
     this.nodes.push({ entity, ports });
     this._allowNodes();
   }
@@ -217,7 +220,8 @@ export class NetworkPolicy extends Construct {
   }
 
   private renderRules(direction: Direction): ReturnType<typeof renderRule>[] {
-    return [...sorted(this[direction]).filter(({ peer }) => peer._entity === undefined), ...meshRules(this, direction)]
+    const rules = direction === 'egress' && !this.hasEntities ? new Map([...this.anyApiServer, ...this.egress]) : this[direction];
+    return [...sorted(rules).filter(({ peer }) => peer._entity === undefined), ...meshRules(this, direction)]
       .map((rule) => renderRule(this, direction, rule));
   }
 

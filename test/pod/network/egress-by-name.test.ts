@@ -1,5 +1,5 @@
 import { App, Chart } from 'cdk8s';
-import { Account, ClusterDns, Connection, EgressByName, Peer } from '../../../lib';
+import { Account, ClusterDns, Connection, EgressByName, Peer, ReplicatedDatabase } from '../../../lib';
 import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
@@ -81,6 +81,17 @@ describe('access to nodes with Cilium', () => {
     const chart = database(pluginFirst);
     expect(['orders', 'orders-controller', 'orders-credentials'].map((name) => nodesOf(chart, name))).toEqual([toApiServer, toApiServer, toApiServer]);
     expect(objectsOf(chart).flatMap((object) => schemaErrors(object, KUBERNETES_MINORS[0]))).toEqual([]);
+  });
+
+  test.each([true, false])('they reach no other address on its ports (plugin set first: %s)', (pluginFirst) => {
+    const policies = objectsOf(database(pluginFirst)).filter(({ kind }) => kind === 'NetworkPolicy');
+    expect(policies.flatMap(({ spec }) => spec.egress).filter(({ to }) => to === undefined)).toEqual([]);
+  });
+
+  test('a declared rule for all addresses on the same ports remains', () => {
+    const chart = database(true);
+    (chart.node.findChild('orders') as ReplicatedDatabase).networkPolicy.allowTo(Peer.anywhere(), [443, 6443]);
+    expect(objectOf(chart, 'NetworkPolicy', 'orders').spec.egress.filter(({ to }: any) => to === undefined)).toHaveLength(1);
   });
 
   test('pods with cloud credentials can reach the metadata server on their node, with IPv4 and IPv6', () => {

@@ -4,7 +4,7 @@ import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { SharedPrograms, emitVersionedFiles, referenceTo } from '../pod/config';
 import { Labels } from '../core';
-import { Kube, emit } from '../core/manifest';
+import { Kube, Names, emit } from '../core/manifest';
 import { ImagePull, Metadata, PodTemplate, Probe, Scheduling, Security, resolveSecurity } from '../pod';
 import { SNAPSHOT_GROUP, snapshotSuffix } from '../pod/storage';
 import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, commonPrograms, memberNames } from '../workload';
@@ -33,6 +33,8 @@ interface SnapshotJobProps extends SnapshotTargets {
   readonly app?: { readonly image: string; readonly security?: Security; readonly metrics?: Metrics };
   /** Whether the owner has created the ConfigMap of the status. */
   readonly hasStatus?: boolean;
+  /** Whether the owner's controller starts backups too. */
+  readonly onDemand?: boolean;
 }
 
 const MOUNT_PATH = '/etc/backup';
@@ -73,22 +75,27 @@ export class SnapshotJob extends Construct {
 
   private emitBackup(scope: Construct): ApiObject {
     const { groups, backup: { schedule, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds } } = this.props;
-    const { pod, job } = new JobWorkload(scope, 'Workload', {
+    const workload = new JobWorkload(scope, 'Workload', {
       ...this.toolPod(scope, 'volume_snapshots.py', this.backupPermissions()),
       run: { deadlineSeconds, retries: RETRIES },
       repeat: this.repeat(schedule),
     });
-    this.mountPrograms(scope, pod, { groups, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds });
-    return job;
+    this.mountPrograms(scope, workload.pod, { groups, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds });
+    if (this.props.onDemand) {
+      workload.addOnDemand();
+    }
+    return workload.job;
   }
 
   private emitDrill(scope: Construct, { schedule, storageClassName }: ResolvedSnapshotDrill): void {
     const { name, backup: { deadlineSeconds } } = this.props;
+    Names.of(this).claim(this, { kind: 'batch/Job', name: `${name}-verify`, creator: 'a Job creates' });
     const { pod } = new JobWorkload(scope, 'Workload', {
       ...this.toolPod(scope, 'snapshot_drill.py', [
         { apiGroup: SNAPSHOT_GROUP, resource: 'volumesnapshots', verbs: ['list'] },
         { apiGroup: 'batch', resource: 'cronjobs', verbs: ['get'], names: [`${name}-verify`] },
-        { apiGroup: 'batch', resource: 'jobs', verbs: ['create', 'get', 'delete'] },
+        // server-side apply creates the Job, so `create` can be limited to its name
+        { apiGroup: 'batch', resource: 'jobs', verbs: ['get', 'create', 'patch', 'delete'], names: [`${name}-verify`] },
         this.statusPermission('patch'),
         EVENTS,
       ]),

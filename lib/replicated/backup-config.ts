@@ -2,6 +2,7 @@ import type { Construct } from 'constructs';
 import { BACKUP_PATH, StoreAccess, longestInterval } from '../backup';
 import { emitFiles } from '../pod/config';
 import { Kube, emit } from '../core/manifest';
+import { BuiltInEngine } from '../engines';
 import type { IConnectable } from '../pod/network';
 import type { PodTemplate } from '../pod';
 import { Permission, ResolvedAccount, memberHosts } from '../workload';
@@ -40,10 +41,15 @@ export function emitBackupConfig(scope: Construct, cluster: Cluster): void {
   emit(scope, 'Status', Kube.ConfigMap, { metadata: { name: statusName(cluster), labels: cluster.labels.all }, props: {}, fields: ['data'] });
 }
 
-/** Returns the permissions that a program needs to report the status of backups. */
-function statusPermissions(cluster: Cluster): Permission[] {
-  return [
-    { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
+/** Returns the permission that a program needs to report the status of backups. */
+export function reportsStatus(cluster: Cluster): Permission {
+  return { apiGroup: '', resource: 'configmaps', verbs: ['patch'], names: [statusName(cluster)] };
+}
+
+/** The programs of a custom engine that use a store may rely on these. A built-in engine declares what it needs. */
+function customPermissions(cluster: Cluster): Permission[] {
+  return cluster.engine instanceof BuiltInEngine ? [] : [
+    { ...reportsStatus(cluster), verbs: ['get', 'patch'] },
     // the roles of the members
     { apiGroup: '', resource: 'pods', verbs: ['list'] },
   ];
@@ -51,7 +57,7 @@ function statusPermissions(cluster: Cluster): Permission[] {
 
 /** Returns the ServiceAccount of pods with these permissions that use these stores, if any. */
 export function accountWith(cluster: Cluster, own: Permission[], stores: StoreAccess[]): ResolvedAccount {
-  const permissions = [...own, ...stores.length > 0 ? statusPermissions(cluster) : []];
+  const permissions = [...own, ...stores.length > 0 ? customPermissions(cluster) : []];
   const identity = stores.find((store) => store.identity !== undefined)?.identity;
   return { annotations: {}, ...identity, permissions, callsApiServer: permissions.length > 0 };
 }

@@ -7,7 +7,7 @@ import { Check, Labels, sizeQuantity } from '../core';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { ContainerKind, PodTemplate, ResolvedResources, Volumes, defaultGroups, mountConfigurations, resolveHelpers, resolveResources } from '../pod';
 import { Account, JobWorkload, MIN_TOOL_MEMORY, commonPrograms } from '../workload';
-import { accountWith, connectStores, emitBackupConfig, isSuspended } from './backup-config';
+import { accountWith, connectStores, emitBackupConfig, isSuspended, reportsStatus } from './backup-config';
 import { Cluster, toolPodOptions } from './cluster';
 
 interface BackupJobProps {
@@ -53,7 +53,8 @@ export function emitSnapshotBackup(scope: Construct, cluster: Cluster): { [suffi
   }
   const props = { name, metadata, imagePull, scheduling: toolPodOptions(cluster).scheduling, ...memberTargets(name, members, [storage.claim.name]) };
   const hasStatus = cluster.restoreFrom !== undefined;
-  return { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup, hasStatus }).cronJob };
+  const onDemand = cluster.spec.controller !== undefined;
+  return { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup, hasStatus, onDemand }).cronJob };
 }
 
 /** The CronJob of one type of backup, or of the drill. */
@@ -79,6 +80,9 @@ class BackupJob extends Construct {
     this.mountScratch(workload.pod);
     connectStores(cluster, workload, [cluster.backup!.access]);
     this.allowTraffic(workload.networkPolicy, ofMembers);
+    if (props.type === 'full' && cluster.spec.controller !== undefined) {
+      workload.addOnDemand();
+    }
     this.cronJob = workload.job;
   }
 
@@ -94,7 +98,7 @@ class BackupJob extends Construct {
     const helpers = resolveHelpers(`${this.prop}.`, this.spec, { scope: this, name, labels, image, env, files, mounts: volumes.mounts.bind(volumes) }, cluster.plain);
     const workload = new JobWorkload(this, 'Workload', {
       name, labels, user,
-      account: accountWith(cluster, permissions, [access]),
+      account: accountWith(cluster, [...permissions, reportsStatus(cluster)], [access]),
       pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName, supplementalGroups: defaultGroups(this) },
       terminationGrace: Duration.seconds(30),
       container: {
@@ -106,7 +110,7 @@ class BackupJob extends Construct {
       },
       helpers: helpers.map(({ options }) => options),
       run: { deadlineSeconds, retries: isDrill ? 0 : BACKUP_RETRIES, keepForSeconds: scratch ? KEEP_WITH_SCRATCH.toSeconds() : undefined },
-      // a missed run starts late instead of being skipped, which is also how the controller requests the first backup
+      // a missed run starts late instead of being skipped
       repeat: { schedule, timeZone, startingDeadlineSeconds: longestInterval(schedule), concurrencyPolicy: 'Forbid', suspend: isSuspended(cluster), ...HISTORY },
     });
     volumes.addTo(workload.pod);

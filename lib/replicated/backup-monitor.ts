@@ -5,7 +5,7 @@ import type { Files } from '../pod/config';
 import type { Labels } from '../core';
 import type { NetworkPolicy } from '../pod/network';
 import type { ContainerPort } from '../pod';
-import type { Permission } from '../workload';
+import { ON_DEMAND_INTERVAL, Permission, onDemandName } from '../workload';
 import { isSuspended, statusName } from './backup-config';
 import type { Cluster } from './cluster';
 
@@ -31,17 +31,16 @@ export class BackupMonitor {
     this.ports = cluster.metrics && [BACKUP_METRICS];
     this.permissions = [
       { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
+      { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get'], names: [cronJob] },
       // an earlier lastScheduleTime starts a run. With permission to create Jobs instead, the controller could mount any Secret
-      { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get', 'patch'], names: [cronJob] },
-      // a run is repeated only if its Job is gone, whose name isn't known at synthesis
-      { apiGroup: 'batch', resource: 'jobs', verbs: ['delete'] },
+      { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get', 'patch'], names: [onDemandName(cronJob)] },
     ];
     this.config = {
       cronJob,
       // a new location clears the results, and starts a backup
       location: store ? `${store.endpoint}/${store.bucket}/${store.path}` : 'volume snapshots',
       suspended: store ? isSuspended(cluster) : suspend,
-      fullIntervalSeconds: longestInterval(schedule),
+      onDemand: { cronJob: onDemandName(cronJob), intervalSeconds: ON_DEMAND_INTERVAL.toSeconds() },
       maximumAgeSeconds: this.ages,
       drill: this.ages.drill !== undefined,
       archive: this.ages.archive !== undefined,

@@ -7,7 +7,7 @@ import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_M
 import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, Probe, resolveSecurity, volumeName } from '../pod';
 import { Permission, ProtectedSecret, StatelessWorkload, memberHosts, memberNames } from '../workload';
-import { accountWith, connectStores, storesOf } from './backup-config';
+import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { BackupMonitor } from './backup-monitor';
 import { Cluster, permissionsOf, toolPodOptions } from './cluster';
 import { Login, inObjectName, isAdditionalUser } from './login';
@@ -48,7 +48,8 @@ export class Controller extends Construct {
     this.name = `${cluster.name}-controller`;
     this.labels = new Labels(this, { instance: cluster.name, component: 'controller', product, partOf, extra });
     this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(cluster);
-    this.permissions = [...this.allPermissions(), ...this.backups?.permissions ?? []];
+    const ofBackups = this.backups?.permissions ?? storesOf(cluster, 'controllerUsesStore').map(() => reportsStatus(cluster));
+    this.permissions = [...this.allPermissions(), ...ofBackups];
     const sources = this.emitFiles();
     const workload = this.createWorkload();
     workload.pod.addVolume({ name: 'controller', projected: { sources } }, { volume: 'controller', path: PATH, readOnly: true });

@@ -1,4 +1,4 @@
-import { containersOf, podTemplateOf, selects } from '../analysis/objects';
+import { containersOf, podTemplateOf, selects, withoutOnDemand } from '../analysis/objects';
 
 /** Things outside of the checked objects that these may refer to. */
 export interface Given {
@@ -45,7 +45,7 @@ class References {
   private readonly secrets: Map<string, string[] | undefined>;
 
   public constructor(private readonly objects: any[], private readonly given: Given) {
-    this.pods = objects.filter((object) => podTemplateOf(object) !== undefined).map((object) => ({
+    this.pods = withoutOnDemand(objects).filter((object) => podTemplateOf(object) !== undefined).map((object) => ({
       of: nameOf(object),
       kind: object.kind,
       namespace: object.metadata.namespace,

@@ -17,6 +17,7 @@ export * from './scaling/keda';
 export * from './member-names';
 export * from './member-storage';
 export * from './metrics';
+export * from './on-demand';
 export * from './program-pod';
 export * from './scaling/queue-scaling';
 export * from './quorum';

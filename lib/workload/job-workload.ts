@@ -8,6 +8,7 @@ import type { PodTemplate } from '../pod';
 import { Connector } from './connector';
 import { patchedExemptions, workloadExemptions } from './exemptions';
 import { emitNamedByTemplate } from './hashed-job';
+import { emitOnDemand } from './on-demand';
 import { ProgramPodProps, emitAccount, createPodTemplate } from './program-pod';
 import { setOrdered } from './workload';
 
@@ -65,6 +66,12 @@ export class JobWorkload extends Construct {
     Object.entries(this.exemptions()).forEach(([key, value]) => this.job.metadata.addAnnotation(key, value));
   }
 
+  /** Creates a second CronJob, by which a program starts the same Job. Call it when the pod template is complete. */
+  public addOnDemand(): void {
+    const metadata = { labels: this.labels.all, annotations: this.exemptions() };
+    emitOnDemand(this, this.job, metadata, () => this.cronJobSpec());
+  }
+
   private exemptions(): { [key: string]: string } {
     return exemptionAnnotations(workloadExemptions(this.pod, this.props));
   }
@@ -77,10 +84,14 @@ export class JobWorkload extends Construct {
     }
     return emit(this, 'Resource', Kube.CronJob, {
       metadata,
-      props: (): Fields<k8s.KubeCronJobProps> => ({ spec: { ...repeat, jobTemplate: { metadata: { labels: labels.all }, spec: this.spec() } } }),
+      props: (): Fields<k8s.KubeCronJobProps> => ({ spec: this.cronJobSpec() }),
       exemptions: patchedExemptions,
       afterPatches: this.props.afterPatches,
     });
+  }
+
+  private cronJobSpec(): k8s.CronJobSpec {
+    return { ...this.props.repeat!, jobTemplate: { metadata: { labels: this.labels.all }, spec: this.spec() } };
   }
 
   private spec(): k8s.JobSpec {

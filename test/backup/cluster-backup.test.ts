@@ -1,5 +1,6 @@
 import { Size } from 'cdk8s';
 import { Account, AppSecret, BackupStore, ClusterBackup, Metrics, PatternDefaults, Peer, RecoveryTarget, ReplicatedDatabase, StorageClass } from '../../lib';
+import { withoutOnDemand } from '../../lib/analysis/objects';
 import { brokenReferences } from '../../lib/replicated/references';
 import { aChart, objectOf, objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
@@ -8,7 +9,8 @@ import { CIDRS, COMPLETE, MINIMAL, PASSPHRASE, aCluster, aStore } from './given'
 const store = aStore();
 const withBackup = (backup: Partial<ClusterBackup> = {}) => aCluster({ backup: { store, ...backup } });
 const configOf = (cluster: ReplicatedDatabase): any => JSON.parse(objectOf(cluster, 'ConfigMap', `${cluster.name}-backup-config`).data['config.json']);
-const cronJobsOf = (cluster: ReplicatedDatabase): any[] => objectsOf(cluster).filter(({ kind }) => kind === 'CronJob');
+const cronJobsOf = (cluster: ReplicatedDatabase): any[] =>
+  withoutOnDemand(objectsOf(cluster)).filter(({ kind }) => kind === 'CronJob');
 const podOf = (cluster: ReplicatedDatabase, name: string): any => objectOf(cluster, 'CronJob', name).spec.jobTemplate.spec.template.spec;
 const volumeOf = ({ volumes }: any, name: string): any => volumes.find((volume: any) => volume.name === name);
 const ALL_TYPES = { differentialSchedule: '0 14 * * *', incrementalSchedule: '30 * * * *' };
@@ -59,7 +61,8 @@ describe('a cluster with backups', () => {
 
   test('gives the store only to the pods that the engine names', () => {
     const users = objectsOf(aCluster({ backup: { store } }, MINIMAL)).filter((object) => /s3-keys|203\.0\.113/.test(JSON.stringify(object)));
-    expect(users.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual(['CronJob orders-backup', 'NetworkPolicy orders-backup']);
+    expect(users.map(({ kind, metadata }) => `${kind} ${metadata.name}`))
+      .toEqual(['CronJob orders-backup', 'NetworkPolicy orders-backup', 'CronJob orders-backup-now']);
   });
 
   test('lets no program create Jobs or pods', () => {

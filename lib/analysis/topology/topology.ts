@@ -1,4 +1,4 @@
-import { KubeObject, displayName, isMap, isStandard, podTemplateOf } from '../objects';
+import { KubeObject, displayName, isMap, isStandard, podTemplateOf, withoutOnDemand } from '../objects';
 import { ObjectSet, idOf, inNamespace, mapsIn, namespaceOf } from '../updates';
 import { operatorObjects } from './cloudnative-pg';
 import { ClusterOptions, ClusterShape, clusterShape } from './cluster-shape';
@@ -22,7 +22,8 @@ const RUNS_PODS = /"(replicas|instances|members|containers|image|nodeSets|number
 /** `namespace` is that of objects without one. Of equal objects, the last one counts, as in an apply. */
 export function topologyOf(manifests: KubeObject[], options: ClusterOptions = {}, namespace = 'default'): Topology {
   const given = manifests.map((object) => ({ ...inNamespace(object, namespace), spec: isMap(object.spec) ? object.spec : {} }));
-  const declared = withoutCreated(given).filter(({ metadata }) => !/^test/.test(metadata.annotations?.['helm.sh/hook']));
+  const declared = withoutOnDemand(withoutCreated(given))
+    .filter(({ metadata }) => !/^test/.test(metadata.annotations?.['helm.sh/hook']));
   const unique = new Map(declared.flatMap((object) => operatorObjects(object) ?? object).map((object) => [idOf(object), object]));
   const objects = new ObjectSet(sortedBy(unique.values(), ({ kind, metadata }) => `${metadata.namespace} ${metadata.name} ${kind}`));
   const workloads = objects.workloads.map((object) => workloadOf(object, objects));

@@ -203,13 +203,15 @@ function membersOf({ memberNames, memberHosts }: ClusterFacts): string {
   return `${JSON.stringify(Object.fromEntries(memberNames.map((name, i) => [name, memberHosts[i]])), undefined, 2)}\n`;
 }
 
-function rights({ name, possibleMemberNames }: ClusterFacts, marker: string, systemSecret: string): Right[] {
+function rights({ name, possibleMemberNames, backup, restoreFrom }: ClusterFacts, marker: string, systemSecret: string): Right[] {
   return [
     { resource: 'pods', verbs: ['list'] },
     // independent of the number of members: a scaled-down primary moves its label to its successor
-    { resource: 'pods', verbs: ['get', 'patch'], names: possibleMemberNames },
+    { resource: 'pods', verbs: ['patch'], names: possibleMemberNames },
     { resource: 'configmaps', verbs: ['create'] },
     { resource: 'configmaps', verbs: ['get', 'patch'], names: [marker] },
+    // the results of archiving and of a restore
+    ...backup ?? restoreFrom ? [{ resource: 'configmaps', verbs: ['patch'], names: [`${name}-backup-status`] }] : [],
     // the sidecar applies changed passwords
     { resource: 'secrets', verbs: ['get'], names: [systemSecret] },
     // a terminating member checks whether it was scaled down

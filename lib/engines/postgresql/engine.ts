@@ -280,11 +280,12 @@ function volumes({ memory }: ClusterFacts): MemberVolume[] {
 /** Returns the RBAC rules that Patroni needs to store its state in Kubernetes. @see https://patroni.readthedocs.io/en/latest/kubernetes.html */
 function rights({ name, possibleMemberNames }: ClusterFacts, systemSecret: string): Right[] {
   return [
+    // RBAC can't limit these to names: Patroni selects by labels, and recreates a deleted leader lock by a POST
     { resource: 'configmaps', verbs: ['create', 'list', 'watch'] },
-    { resource: 'configmaps', verbs: ['get', 'patch', 'update'], names: patroniConfigMaps(name) },
+    { resource: 'configmaps', verbs: ['get', 'patch'], names: patroniConfigMaps(name) },
     { resource: 'pods', verbs: ['list', 'watch'] },
     // all possible members: a removed member updates its status and role label until it has stopped
-    { resource: 'pods', verbs: ['get', 'patch', 'update'], names: possibleMemberNames },
+    { resource: 'pods', verbs: ['patch'], names: possibleMemberNames },
     // a terminating member checks whether it is removed by a scale-down
     { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
     // a member applies changed system passwords without a restart

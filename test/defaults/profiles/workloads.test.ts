@@ -28,7 +28,8 @@ describe('assigned user IDs', () => {
 
   test('get the name that an engine needs', () => {
     const named = workloads.filter(({ spec }) => spec.containers[0].volumeMounts.some(({ mountPath }: any) => mountPath === '/etc/passwd'));
-    expect(named.map(({ name }) => name).sort()).toEqual(['orders', 'orders-backup', 'orders-controller', 'orders-drill']);
+    expect(named.map(({ name }) => name).sort())
+      .toEqual(['orders', 'orders-backup', 'orders-backup-now', 'orders-controller', 'orders-drill']);
     const [shell, ...args]: string[] = named[0].spec.initContainers[0].command;
     expect(String(execFileSync(shell, args.map((arg) => arg.replace(/ > \S+$/, ''))))).toContain(`\npostgres:x:${process.getuid!()}:${process.getgid!()}:`);
   });

@@ -138,7 +138,7 @@ describe('the permissions of Patroni', () => {
       ['statefulsets', 'orders'],
       ['secrets', 'orders-system'],
     ]);
-    expect(named.map(({ verbs }: any) => verbs)).toEqual([['get', 'patch', 'update'], ['get', 'patch', 'update'], ['get'], ['get']]);
+    expect(named.map(({ verbs }: any) => verbs)).toEqual([['get', 'patch'], ['patch'], ['get'], ['get']]);
   });
 
   test('allow no deletions, and of the Secrets only reading the system passwords', () => {

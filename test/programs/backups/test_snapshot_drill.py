@@ -16,18 +16,21 @@ def backup(at: int, *suffixes: str, ready: bool = True) -> List[dict]:
 
 
 class Drill(unittest.TestCase):
-    def drill(self, snapshots: List[dict], end: str = 'Complete', maximum_age: float = 1e12) -> None:
+    def drill(self, snapshots: List[dict], end: str = 'Complete', maximum_age: float = 1e12, uid: str = 'own') -> None:
         """Records the snapshots of each Job by mount path, and each deletion."""
         self.steps: list = []
 
-        def call(method: str, _: str, body: Optional[dict] = None, **__: object) -> dict:
+        def call(method: str, path: str, body: Optional[dict] = None, *_: str, **__: object) -> dict:
+            if method != 'GET':
+                self.assertIn('/jobs/q-verify?', path)
             if body:
                 pod = body['spec']['template']['spec']
                 sources = {volume['name']: volume['ephemeral']['volumeClaimTemplate']['spec']['dataSource']['name'] for volume in pod['volumes']}
                 self.steps.append({mount['mountPath']: sources[mount['name']] for mount in pod['containers'][0]['volumeMounts']})
             elif method == 'DELETE':
                 self.steps.append(method)
-            return {'items': snapshots, 'metadata': {'name': 'verify'}, 'status': {'conditions': [{'type': end, 'status': 'True'}]},
+            return {'items': snapshots, 'metadata': {'uid': 'own' if body else uid},
+                    'status': {'conditions': [{'type': end, 'status': 'True'}]},
                     'spec': {'jobTemplate': {'metadata': {}, 'spec': {'template': {'spec': {'containers': [{}]}}}}}}
 
         with mock.patch.multiple(kube_api, call=call, read=lambda _: 'shop'), contextlib.redirect_stdout(io.StringIO()):
@@ -35,12 +38,15 @@ class Drill(unittest.TestCase):
 
     def test_each_member_of_the_newest_complete_backup_is_verified(self) -> None:
         self.drill(backup(1, '-a-0') + backup(2, '-a-0', '-a-1', '-b-1-0', '-b-1-1') + backup(3, '-a-0', ready=False))
-        self.assertEqual([{'/restore/a': 'q-2-a-0', '/restore/b-1': 'q-2-b-1-0'}, 'DELETE',
+        self.assertEqual(['DELETE', {'/restore/a': 'q-2-a-0', '/restore/b-1': 'q-2-b-1-0'}, 'DELETE',
                           {'/restore/a': 'q-2-a-1', '/restore/b-1': 'q-2-b-1-1'}, 'DELETE'], self.steps)
 
     def test_a_failed_job_fails_the_drill_and_is_kept_for_its_logs(self) -> None:
-        self.assertRaisesRegex(OSError, 'q-1 failed: see kubectl logs job/verify', self.drill, backup(1, ''), 'Failed')
-        self.assertEqual([{'/restore': 'q-1'}], self.steps)
+        self.assertRaisesRegex(OSError, 'q-1 failed: see kubectl logs job/q-verify', self.drill, backup(1, ''), 'Failed')
+        self.assertEqual(['DELETE', {'/restore': 'q-1'}], self.steps)
+
+    def test_the_job_of_a_concurrent_drill_does_not_count(self) -> None:
+        self.assertRaisesRegex(OSError, 'another drill', self.drill, backup(1, ''), uid='other')
 
     def test_an_outdated_backup_fails_the_drill(self) -> None:
         self.assertRaisesRegex(OSError, 'older than', self.drill, backup(1, ''), maximum_age=3600)

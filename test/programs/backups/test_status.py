@@ -6,7 +6,8 @@ from unittest import mock
 
 from programs import backup_job, backup_monitor, backup_status, http_client, kube_api
 
-CONFIG = {'drill': True, 'archive': True, 'cronJob': 'orders-backup', 'suspended': False, 'fullIntervalSeconds': 940, 'location': 'a',
+CONFIG = {'drill': True, 'archive': True, 'cronJob': 'orders-backup', 'suspended': False, 'location': 'a',
+          'onDemand': {'cronJob': 'orders-backup-now', 'intervalSeconds': 940},
           'maximumAgeSeconds': {'backup': 5000, 'archive': 600}}
 POD = {'uid': 'u', 'ready': True, 'outdated': False, 'leaving': False}
 READY = {'settled': True, 'provisioned': 'abc', 'pods': {'orders-0': POD}}
@@ -22,14 +23,15 @@ class BackupStatus(unittest.TestCase):
         self.clock = stack.enter_context(mock.patch('time.time', return_value=1000))
         self.data, self.event = {}, mock.Mock()
         self.monitor = backup_monitor.BackupMonitor('orders', dict(CONFIG))
-        self.cron_job, self.requests, self.deleted, self.claims = {}, [], [], {}
+        self.cron_job, self.scheduled, self.requests, self.claims = {}, {}, [], {}
 
     def call(self, method, path, body=None, content_type=None):
-        if path.endswith('/cronjobs/orders-backup/status'):
+        if path.endswith('/cronjobs/orders-backup-now/status'):
             self.requests += [body['status']] if body else []
             return self.cron_job
-        if method == 'DELETE':
-            return self.deleted.append(path.rpartition('/jobs/')[2])
+        if path.endswith('/cronjobs/orders-backup/status'):
+            self.assertEqual('GET', method)
+            return self.scheduled
         if '/persistentvolumeclaims/' in path:
             return {'metadata': {'creationTimestamp': self.claims.get(path[-1], 'a')}}
         self.data.update(body['data'] if body else {})
@@ -84,11 +86,11 @@ class BackupStatus(unittest.TestCase):
         self.monitor.config['location'] = 'b'
         self.assertEqual(([], 1), (self.problems(), len(self.requests)))
 
-    def test_only_the_finished_job_of_the_last_run_is_replaced(self):
-        self.cron_job = {'status': {'lastScheduleTime': '2026-11-24T02:00:00Z', 'active': [{}]}}
-        self.assertEqual(([], []), (self.problems(), self.deleted))
-        del self.cron_job['status']['active']
-        self.assertEqual(([], ['orders-backup-29924760'], 1), (self.problems(), self.deleted, len(self.requests)))
+    def test_no_backup_is_requested_while_the_scheduled_cron_job_runs_or_is_suspended(self):
+        for self.scheduled in ({'status': {'active': [{}]}}, {'spec': {'suspend': True}}):
+            self.assertEqual(([], []), (self.problems(), self.requests))
+        self.scheduled = {'spec': {'suspend': False}, 'status': {'lastScheduleTime': '2026-11-24T02:00:00Z'}}
+        self.assertEqual(([], 1), (self.problems(), len(self.requests)))
 
     def test_the_first_backup_is_repeated_with_growing_pauses_until_a_job_succeeds(self):
         minutes = []

@@ -22,7 +22,7 @@ Status = Dict[str, Optional[dict]]
 class BackupMonitor:
     def __init__(self, cluster: str, config: dict) -> None:
         self.scope, self.config = StatusScope(cluster), config
-        self.first = FirstBackup(config['cronJob'], config['fullIntervalSeconds'])
+        self.first = FirstBackup(config['cronJob'], config['onDemand'])
         self.tasks = [task for task in SUBJECTS if task == 'backup' or config.get(task)]
         self.recorded: Optional[Status] = None
         # what the engine reported last: it knows nothing during a failover

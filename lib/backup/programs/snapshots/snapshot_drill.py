@@ -1,9 +1,11 @@
 """Restores the newest backup into temporary volumes, one member at a time, and runs the user's command on them.
 
-The command runs in a Job from the template of the suspended CronJob `<name>-verify`. Its volumes are ephemeral, so they are deleted with it.
+The command runs in the Job `<name>-verify`, from the suspended CronJob of that name. Its volumes are ephemeral, so they are deleted with it.
 """
 import copy
+import secrets
 import time
+import urllib.error
 from typing import Dict, List, Optional
 
 import kube_api
@@ -25,12 +27,12 @@ def drill(settings: dict) -> str:
     verify = settings['name'] + '-verify'
     template = kube_api.call('GET', batch_path('cronjobs/' + verify), timeout=30)['spec']['jobTemplate']
     for volumes in by_member(newest, backups[newest]):
-        job = kube_api.call('POST', batch_path('jobs'), job_for(verify, template, volumes, settings.get('storageClass')), timeout=30)
-        name, snapshots = job['metadata']['name'], ', '.join(part['name'] for part in volumes.values())
-        print('the Job %s verifies %s' % (name, snapshots), flush=True)
-        if not succeeds(name):
-            raise OSError('the verification of %s failed: see kubectl logs job/%s' % (snapshots, name))
-        kube_api.call('DELETE', batch_path('jobs/%s?propagationPolicy=Background' % name), timeout=30)
+        uid = replace_job(job_for(verify, template, volumes, settings.get('storageClass')))
+        snapshots = ', '.join(part['name'] for part in volumes.values())
+        print('the Job %s verifies %s' % (verify, snapshots), flush=True)
+        if not succeeds(verify, uid):
+            raise OSError('the verification of %s failed: see kubectl logs job/%s' % (snapshots, verify))
+    delete_job(verify)
     if time.time() - complete[newest] > settings['maximumAgeSeconds']:
         raise OSError('the newest backup, %s, is intact, but older than the schedule allows' % newest)
     return '%s is restored and verified' % newest
@@ -46,8 +48,8 @@ def by_member(backup: str, parts: List[dict]) -> List[Dict[str, dict]]:
 
 
 def job_for(name: str, template: dict, volumes: Dict[str, dict], storage_class: Optional[str]) -> dict:
-    job = copy.deepcopy(template)
-    job['metadata']['generateName'] = name + '-'
+    job = {'apiVersion': 'batch/v1', 'kind': 'Job', **copy.deepcopy(template)}
+    job['metadata']['name'] = name
     pod = job['spec']['template']['spec']
     for i, (path, part) in enumerate(volumes.items()):
         claim = {
@@ -59,10 +61,29 @@ def job_for(name: str, template: dict, volumes: Dict[str, dict], storage_class: 
     return job
 
 
-def succeeds(job: str) -> bool:
+def replace_job(job: dict) -> str:
+    """Returns the UID of the new Job. Unlike a POST, an apply has the name in its path, so a Role can restrict it."""
+    name = job['metadata']['name']
+    delete_job(name)
+    path = batch_path('jobs/%s?fieldManager=drill-%s' % (name, secrets.token_hex(4)))
+    return kube_api.call('PATCH', path, job, 'application/apply-patch+yaml', timeout=30)['metadata']['uid']
+
+
+def delete_job(name: str) -> None:
+    try:
+        kube_api.call('DELETE', batch_path('jobs/%s?propagationPolicy=Background' % name), timeout=30)
+    except urllib.error.HTTPError as error:
+        if error.code != 404:
+            raise
+
+
+def succeeds(name: str, uid: str) -> bool:
     """Waits for the end of a Job, which its own deadline guarantees."""
     while True:
-        status = retry(lambda: kube_api.call('GET', batch_path('jobs/' + job)), attempts=API_ATTEMPTS).get('status', {})
+        job = retry(lambda: kube_api.call('GET', batch_path('jobs/' + name)), attempts=API_ATTEMPTS)
+        if job['metadata']['uid'] != uid:
+            raise OSError('another drill has replaced the Job %s' % name)
+        status = job.get('status', {})
         ends = {condition['type'] for condition in status.get('conditions', []) if condition['status'] == 'True'} & {'Complete', 'Failed'}
         if ends:
             return ends == {'Complete'}

@@ -12,5 +12,6 @@ export const COMMANDS: CommandEntry[] = [
   { name: 'diff', summary: 'Shows what an update restarts, loses or cuts off, and what Kubernetes rejects', load: () => import('./diff/command') },
   { name: 'picture', summary: 'Draw workloads, connections and data as Mermaid or SVG', load: () => import('./topology/picture') },
   { name: 'capacity', summary: 'Add up resources and costs, and simulate the loss of a node or zone', load: () => import('./topology/capacity') },
+  { name: 'backups', summary: 'List the backups of a database or broker, and the times it can be restored to', load: () => import('./backups/command') },
   { name: 'prove', summary: 'Test failover and durability of a database or broker on your cluster', load: () => import('./prove/command') },
 ];

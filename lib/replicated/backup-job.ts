@@ -4,6 +4,7 @@ import { Construct } from 'constructs';
 import { BackupJobSpec, SnapshotJob, backupPrograms, longestInterval, memberTargets } from '../backup';
 import { Configuration, emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
 import { Check, Labels, sizeQuantity } from '../core';
+import { BuiltInEngine } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { ContainerKind, PodTemplate, ResolvedResources, Volumes, defaultGroups, mountConfigurations, resolveHelpers, resolveResources } from '../pod';
 import { Account, JobWorkload, MIN_TOOL_MEMORY, commonPrograms } from '../workload';
@@ -84,6 +85,10 @@ class BackupJob extends Construct {
       workload.addOnDemand();
     }
     this.cronJob = workload.job;
+    // the command `backups` has the programs of the built-in engines itself
+    if (props.type === 'full' && cluster.spec.backup!.listing && !(cluster.engine instanceof BuiltInEngine)) {
+      this.cronJob.metadata.addAnnotation('cdk8s-patterns/lists-backups', 'true');
+    }
   }
 
   private createWorkload(): JobWorkload {

@@ -1,0 +1,79 @@
+import { randomBytes } from 'crypto';
+import type { KubeObject } from '../../analysis/objects';
+import { Command, ExitCode, InputError, Invocation } from '../command';
+import { ClusterReader } from '../input/cluster';
+import { SOURCES_HELP, readManifests } from '../input/read';
+import { KUBECTL_OPTIONS, Kubectl } from '../kubectl';
+import { connect, secondsOf, untilStopped } from '../session';
+import { listerOf } from './lister';
+import { isSound, listingText, parseListing } from './listing';
+import { POLICIES, RUN, listingObjects } from './listing-pod';
+import { ListingRun } from './listing-run';
+import { Location, PROPS, findLocation, storeSources } from './location';
+
+const RESOURCES = ['ConfigMap', 'CronJob.batch', 'Deployment.apps', 'StatefulSet.apps', ...Object.keys(POLICIES)];
+/** The folder of each prop's keys in the volume of the stores. */
+const FOLDERS: { [prop: string]: string } = { backup: 'store/', restoreFrom: 'source/' };
+
+export const command: Command = {
+  usage: ['[MANIFESTS...]', '--cluster'],
+  options: {
+    'cluster': { description: 'Read the configuration from the cluster, instead of manifests' },
+    'instance': { value: 'NAME', description: 'The database or broker, if there are several' },
+    'of': { choices: PROPS, description: 'The prop whose path is listed, instead of the first that is set' },
+    'namespace': { value: 'NAME', short: 'n', description: 'The namespace, instead of that of the manifests or the context' },
+    'format': { choices: ['text', 'json'], default: 'text', description: 'The format of the listing' },
+    'timeout': { value: 'TIME', default: '5m', description: 'Stop and clean up after this time' },
+    'dry-run': { description: 'Print the objects as JSON, and create nothing' },
+    ...KUBECTL_OPTIONS,
+  },
+  details: [
+    `${SOURCES_HELP} The default is dist.`,
+    'A temporary pod reads the store. With manifests, the namespace needs only the Secrets of the store.',
+    'The check fails if the path has no backup, or a problem.',
+  ].join('\n'),
+
+  async run(invocation) {
+    const { options, print, warn } = invocation;
+    const seconds = secondsOf(options, 'timeout');
+    const location = findLocation(objectsOf(invocation), options.instance, options.of);
+    const name = `${location.name}-list-${randomBytes(3).toString('hex')}`;
+    const objects = listingObjects(location, await listerOf(location), name, seconds);
+    if (options['dry-run']) {
+      const items = [objects.account ?? [], objects.pod, objects.parts].flat();
+      print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
+      return ExitCode.OK;
+    }
+    const namespace = options.namespace ?? location.namespace ?? new Kubectl(options).defaultNamespace();
+    const run = new ListingRun(connect(invocation, namespace), objects);
+    await run.checkSecrets(secretsOf(location));
+    const leftovers: string[] = [];
+    const listing = parseListing(await untilStopped(invocation, (signal) => run.log(signal)
+      .catch((error) => Promise.reject(error === signal.reason ? new InputError(error.message) : error))
+      .finally(async () => {
+        leftovers.push(...await run.cleanUp());
+        leftovers.forEach((error) => warn(`error: ${error}`));
+      })));
+    print(options.format === 'json' ? JSON.stringify(listing, undefined, 2) : listingText(listing));
+    if (leftovers.length > 0) {
+      return ExitCode.ERROR;
+    }
+    return isSound(listing) ? ExitCode.OK : ExitCode.FAILED;
+  },
+};
+
+function objectsOf({ args, options, warn }: Invocation): KubeObject[] {
+  if (!options.cluster) {
+    return (args.length > 0 ? args : ['dist']).flatMap((source) => readManifests(source, warn).objects);
+  }
+  if (args.length > 0) {
+    throw new InputError(`backups needs either --cluster or manifests, got both: leave out '${args[0]}' or --cluster`);
+  }
+  const kubectl = new Kubectl(options);
+  return new ClusterReader(kubectl).list(RESOURCES, options.namespace ?? kubectl.defaultNamespace(), `!${RUN}`);
+}
+
+function secretsOf({ user, prop }: Location): string[] {
+  const secrets = storeSources(user).flatMap(({ secret }) => secret ?? []);
+  return [...new Set(secrets.filter(({ items }) => items?.[0].path.startsWith(FOLDERS[prop])).map(({ name }) => name))];
+}

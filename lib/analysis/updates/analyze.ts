@@ -2,6 +2,7 @@ import type { KubeObject } from '../objects';
 import { EFFECTS } from './catalog';
 import { Finding, withoutContent } from './finding';
 import { idOf } from './object-set';
+import { backups } from './rules/backups';
 import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
 import { configuration } from './rules/configuration';
 import { customResources } from './rules/custom-resources';
@@ -21,7 +22,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
   rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
-  pruningProtection,
+  pruningProtection, backups,
 ];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] =

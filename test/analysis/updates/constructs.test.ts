@@ -1,7 +1,8 @@
 import { App, Chart, Size } from 'cdk8s';
-import { DatabaseEngine, FileSource, PostgresVersion } from '../../../lib';
+import { DatabaseEngine, FileSource, PostgresVersion, RecoveryTarget, RestoreSource } from '../../../lib';
 import { matchers } from '../../../lib/cli/jest';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
+import { PASSPHRASE, aStore } from '../../backup/given';
 import { folderWith } from '../../cli/invoke';
 import { aChart, aDatabase, aStatefulApp, aWebApp, postgresql } from '../../given';
 
@@ -33,6 +34,37 @@ describe('the errors and warnings for changed props', () => {
     const { findings } = analyzeUpdate(before, shop(props).toJson());
     warn.mockRestore();
     expect(findings.filter(({ severity }) => severity !== 'note').map(({ severity, rule }) => `${severity} ${rule}`)).toEqual(expected);
+  });
+});
+
+describe('the findings for the backups of an existing database', () => {
+  const store = aStore();
+  const source = (props: Partial<RestoreSource> = {}) => ({ restoreFrom: { store, path: 'old', ...props } });
+  const earlier = { target: RecoveryTarget.time('2026-11-24T03:46:12Z') };
+  const database = (props: object): any[] => Chart.of(aDatabase(aChart(), { databases: [{ name: 'orders' }], ...props })).toJson();
+  const rulesOf = (before: any[], after: any[]) => [...new Set(analyzeUpdate(before, after).findings
+    .filter(({ object }) => object.kind === 'StatefulSet').map(({ rule }) => rule))];
+
+  test.each<[string, object, object, string[]]>([
+    ['another target', source(), source(earlier), ['change-ignored']],
+    ['another backup', source(), source({ backup: '20261124-020000F' }), ['change-ignored']],
+    ['another path', source(), source({ path: 'older' }), ['change-ignored']],
+    ['a first source', {}, source(), ['change-ignored', 'restart']],
+    ['no source any more', source(), {}, ['restart']],
+    ['another path of a standby', source({ standby: true }), source({ standby: true, path: 'older' }), ['config-reloaded']],
+    ['a promotion', source({ standby: true }), source(), ['config-reloaded']],
+    ['autoRecover', { backup: { store } }, { backup: { store, autoRecover: true } }, ['config-reloaded']],
+    ['a passphrase', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE } }, ['change-ignored', 'restart']],
+    ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart']],
+  ])('%s', (_, before, after, expected) => {
+    expect(rulesOf(database(before), database(after))).toEqual(expected);
+  });
+
+  test.each([[0, []], [3, ['change-ignored']]])('another target in a cluster with %i ready members', (readyReplicas, expected) => {
+    const live = database(source()).map((object) => object.kind !== 'StatefulSet' ? object
+      : { ...object, metadata: { ...object.metadata, uid: '1' }, status: { readyReplicas } });
+
+    expect(rulesOf(live, database(source(earlier)))).toEqual(expected);
   });
 });
 

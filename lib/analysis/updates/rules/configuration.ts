@@ -3,7 +3,8 @@ import { Finding, finding, kubectl, listed } from '../finding';
 import { componentOf, hasController } from '../library-objects';
 import { idOf } from '../object-set';
 import { Provider, Reference, keysOf, providersIn, referencesIn } from '../references';
-import { Update, templateChanges } from '../update';
+import { Change, Update, templateChanges } from '../update';
+import { changesOnlyRestore } from './backups';
 import { isKept } from './removals';
 
 const LONG_RUNNING = ['DaemonSet', 'Deployment', 'StatefulSet'];
@@ -74,7 +75,8 @@ function* removedKeys(before: Links, after: Links): Iterable<Finding> {
 
 function* changedValues(update: Update, { references }: Links): Iterable<Finding> {
   const starting = new Set([...update.added, ...update.changes.filter((change) => templateChanges(change).length > 0).map(({ after }) => after)]);
-  for (const { before, after } of update.changes.filter((change) => CONFIG.test(idOf(change.after)) && !change.before.immutable)) {
+  const isRead = (change: Change) => CONFIG.test(idOf(change.after)) && !change.before.immutable && !changesOnlyRestore(change);
+  for (const { before, after } of update.changes.filter(isRead)) {
     const [old, next] = [before, after].map(({ data, binaryData }) => ({ ...data, ...binaryData }));
     const changed = Object.keys(next).filter((key) => old[key] !== next[key]).map((key) => `key ${key}`);
     const readers = (references.get(idOf(after)) ?? []).filter(({ from, part, read }) =>

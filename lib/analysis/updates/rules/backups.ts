@@ -1,0 +1,51 @@
+import type { KubeObject } from '../../objects';
+import { differences } from '../differences';
+import { Finding, finding } from '../finding';
+import { componentOf } from '../library-objects';
+import { ObjectSet, idFor, namespaceOf } from '../object-set';
+import type { Change, Update } from '../update';
+
+/** Changes of `restoreFrom` and `backup.passphrase` that an existing database or broker doesn't follow. */
+export function* backups({ type, after, status }: Change, update: Update): Iterable<Finding> {
+  if (type !== 'StatefulSet') {
+    return;
+  }
+  const [old, next] = [update.before, update.after].map((objects) => configOf(after, objects));
+  // a restore that has failed uses the corrected source
+  const mayHaveData = status === undefined || status.readyReplicas > 0;
+  if (mayHaveData && isIgnored(old.restoreFrom, next.restoreFrom)) {
+    yield finding('change-ignored', after, 'restoreFrom applies only to a cluster without data, so nothing is restored',
+      { solution: 'restore into a cluster with another name (docs/how-to/restore.md)' });
+  }
+  const [from, to] = [old, next].map(({ backup }) => backup?.location);
+  const isSamePath = from && to && ['endpoint', 'bucket', 'path'].every((field) => from[field] === to[field]);
+  if (mayHaveData && isSamePath && !from.passphraseFile !== !to.passphraseFile) {
+    const change = to.passphraseFile ? 'added' : 'removed';
+    yield finding('change-ignored', after, `backup.passphrase is ${change}, and a path keeps its encryption, so backups stop`,
+      { solution: 'set another backup.path in the same apply' });
+  }
+}
+
+/** Whether a ConfigMap changes only in a `restoreFrom` that running members don't read. */
+export function changesOnlyRestore({ before, after }: Change): boolean {
+  const [{ restoreFrom: from, ...old }, { restoreFrom: to, ...next }] = [before, after].map(configIn);
+  return isIgnored(from, to) && differences(old, next).length === 0;
+}
+
+/** A standby reads its source until it is promoted. */
+function isIgnored(old: any, next: any): boolean {
+  return Boolean(next) && !old?.standby && differences(old, next).length > 0;
+}
+
+function configOf(members: KubeObject, objects: ObjectSet): any {
+  return configIn(objects.get(idFor('ConfigMap', namespaceOf(members), `${members.metadata.name}-backup-config`)));
+}
+
+function configIn(configMap: KubeObject | undefined): any {
+  try {
+    const isOfLibrary = componentOf(configMap!) && configMap!.metadata.name.endsWith('-backup-config');
+    return isOfLibrary ? { ...JSON.parse(configMap!.data['config.json']) } : {};
+  } catch {
+    return {};
+  }
+}

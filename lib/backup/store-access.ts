@@ -50,12 +50,13 @@ export function resolveAccess(scope: Construct, prop: string, { store, path, pas
   const at = `${prop}.store`;
   check.given(at, store, 'use one such as BackupStore.s3()');
   check.instance(at, store, BackupStore, 'a factory such as BackupStore.s3()');
-  const { props, props: { prefix, credentials, ca }, address } = store._objectStore(check, at);
+  const { props, props: { prefix, credentials, ca, caConfigMap }, address } = store._objectStore(check, at);
   const [identity, connection, ...sources] = check.all(
     () => identityOf(check, at, props, address),
     () => connectionTo(check, at, props, address),
     () => project(scope, `${at}.credentials`, credentials, KEYS[address.type], folder),
     () => project(scope, `${at}.ca`, ca, ['ca.crt'], folder),
+    () => projectCa(check, at, props, address, folder),
     () => project(scope, `${prop}.passphrase`, passphrase, ['passphrase'], folder),
   );
   check.all(() => checkPath(check, `${prop}.path`, path), () => prefix === undefined || checkPath(check, `${at}.prefix`, prefix));
@@ -68,7 +69,7 @@ export function resolveAccess(scope: Construct, prop: string, { store, path, pas
       ...address,
       path: prefix === undefined ? path : `${prefix}/${path}`,
       credentialsFolder: credentials && mounted,
-      caFile: ca && `${mounted}/ca.crt`,
+      caFile: (ca ?? caConfigMap) && `${mounted}/ca.crt`,
       passphraseFile: passphrase && `${mounted}/passphrase`,
     },
   };
@@ -95,6 +96,18 @@ function project(scope: Construct, prop: string, secret: AppSecret | undefined, 
   check.that(keys.every((key) => secret.keys.includes(key)), `${prop} needs ${keys.join(' and ')}, and the Secret '${secret.name}' has ${secret.keys.join(', ')}: add the missing key`);
   // optional, so that a missing Secret fails the backups, and doesn't keep a member from starting
   return [{ secret: { name: secret.name, items: keys.map((key) => ({ key, path: `${folder}/${key}` })), optional: true } }];
+}
+
+function projectCa(
+  check: Check, prop: string, { ca, caConfigMap: name }: ObjectStoreProps, { tls, endpoint }: StoreAddress, folder: string,
+): k8s.VolumeProjection[] {
+  if (name === undefined) {
+    return [];
+  }
+  check.objectName(`${prop}.caConfigMap`, name);
+  check.that(ca === undefined, `${prop} has ca and caConfigMap, and uses one CA file: leave one of them out`);
+  check.that(tls, `${prop}.caConfigMap is given, and the endpoint ${endpoint} has no TLS: use https, or leave it out`);
+  return [{ configMap: { name, items: [{ key: 'ca.crt', path: `${folder}/ca.crt` }], optional: true } }];
 }
 
 function identityOf(

@@ -53,6 +53,14 @@ export interface ObjectStoreProps {
   readonly ca?: AppSecret;
 
   /**
+   * The name of an existing ConfigMap with the CA of the endpoint as `ca.crt`, instead of `ca`: `kube-root-ca.crt`, or a
+   * bundle of trust-manager.
+   *
+   * @default - none
+   */
+  readonly caConfigMap?: string;
+
+  /**
    * The CIDR blocks of the endpoint, for the egress rules of the NetworkPolicies.
    *
    * @default - its host, if it is an IP address or `EgressByName` is used; otherwise all public IPv4 addresses

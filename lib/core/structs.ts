@@ -73,7 +73,7 @@ export const STRUCTS = {
     props: ['name', 'retain', 'parameters', 'sku'],
   },
   AzureStoreProps: {
-    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'storageAccount', 'container'],
+    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'caConfigMap', 'cidrs', 'pods', 'podPort', 'storageAccount', 'container'],
     required: ['storageAccount', 'container'],
   },
   BackupFacts: {
@@ -296,7 +296,7 @@ export const STRUCTS = {
     props: ['name', 'retain', 'parameters', 'diskType', 'replicaZones'],
   },
   GcsStoreProps: {
-    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'bucket'],
+    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'caConfigMap', 'cidrs', 'pods', 'podPort', 'bucket'],
     required: ['bucket'],
   },
   GkeIngressOptions: {
@@ -453,7 +453,7 @@ export const STRUCTS = {
     required: ['peer'],
   },
   ObjectStoreProps: {
-    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort'],
+    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'caConfigMap', 'cidrs', 'pods', 'podPort'],
   },
   Panel: {
     props: ['title', 'lines', 'unit'],
@@ -725,7 +725,9 @@ export const STRUCTS = {
     required: ['host', 'bucket'],
   },
   S3StoreProps: {
-    props: ['prefix', 'endpoint', 'credentials', 'account', 'ca', 'cidrs', 'pods', 'podPort', 'bucket', 'region', 'pathStyle'],
+    props: [
+      'prefix', 'endpoint', 'credentials', 'account', 'ca', 'caConfigMap', 'cidrs', 'pods', 'podPort', 'bucket', 'region', 'pathStyle',
+    ],
     required: ['bucket', 'region'],
   },
   ScalingBehavior: {

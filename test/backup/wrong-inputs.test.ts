@@ -1,5 +1,5 @@
 import { App, Chart } from 'cdk8s';
-import { Account, BackupStore, ClusterBackup, RecoveryTarget, RestoreSource } from '../../lib';
+import { Account, AppSecret, BackupStore, ClusterBackup, RecoveryTarget, RestoreSource } from '../../lib';
 import { aBroker, aChart } from '../given';
 import { COMPLETE, MINIMAL, PASSPHRASE, aCluster, aStore } from './given';
 
@@ -17,6 +17,10 @@ test.each<[string, () => unknown, string]>([
   ['a password in the endpoint', backup({ store: aStore({ endpoint: 'https://a:b@example.com' }) }), 'backup.store.endpoint must not contain a user or a password: use credentials'],
   ['an endpoint with a path', backup({ store: aStore({ endpoint: 'https://example.com/b' }) }),
     'backup.store.endpoint must be a URL in lower case without a path, got \'https://example.com/b\': use one such as \'https://minio.example.com:9000\''],
+  ['two CAs', backup({ store: aStore({ ca: AppSecret.existing('ca', ['ca.crt']), caConfigMap: 'bundle' }) }),
+    'backup.store has ca and caConfigMap, and uses one CA file: leave one of them out'],
+  ['a CA without TLS', backup({ store: aStore({ endpoint: 'http://example.com', caConfigMap: 'bundle' }) }),
+    'backup.store.caConfigMap is given, and the endpoint http://example.com has no TLS: use https, or leave it out'],
   ['a path that leaves its prefix', backup({ path: '../a' }),
     'backup.path must be names of letters, digits, \'-\', \'_\' and \'.\' with \'/\' between them, at most 255 characters, got \'../a\': use one such as \'shop/orders\''],
   ['the default path without a namespace', () => aCluster({ backup: { store } }, COMPLETE, new Chart(new App(), 'shop')),

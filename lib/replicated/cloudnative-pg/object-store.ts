@@ -40,11 +40,13 @@ export function barmanStore(check: Check, prop: string, store: BackupStore, loca
   };
 }
 
-function checkAddress(check: Check, prop: string, { endpoint, ca, pathStyle }: Partial<S3StoreProps>, { type, bucket }: BackupLocation): void {
+function checkAddress(check: Check, prop: string, props: Partial<S3StoreProps>, { type, bucket }: BackupLocation): void {
+  const { endpoint, ca, caConfigMap, pathStyle } = props;
   const ownEndpoint = type === BackupStoreType.S3 || 'supports other endpoints only for S3: leave it out';
-  CNPG.checkSupport(check, `${prop}.`, { endpoint, ca, pathStyle }, {
+  CNPG.checkSupport(check, `${prop}.`, { endpoint, ca, caConfigMap, pathStyle }, {
     endpoint: ownEndpoint,
     ca: ownEndpoint,
+    caConfigMap: 'reads a CA only from a Secret: use ca',
     pathStyle: pathStyle === (endpoint !== undefined || bucket.includes('.')) || 'derives the addressing style from the endpoint: leave it out',
   });
 }

@@ -179,6 +179,16 @@ describe('backups', () => {
     expect(ObjectStore).toEqual({ ...objectOf(source, 'ObjectStore', 'orders-backup').spec, retentionPolicy: undefined });
   });
 
+  test.each([
+    [RecoveryTarget.latest(), {}],
+    [RecoveryTarget.transaction('7'), { targetXID: '7' }],
+    [RecoveryTarget.restorePoint('before'), { targetName: 'before' }],
+  ])('are restored from a named backup: %j', (target, fields) => {
+    const restoreFrom = { store: aStore(), path: 'old', backup: '20261124T020000', target };
+    const { Cluster } = specs({ databases: [{ name: 'shop' }], restoreFrom });
+    expect(Cluster.bootstrap.recovery.recoveryTarget).toEqual({ backupID: '20261124T020000', ...fields });
+  });
+
   test('feed a standby, which takes none itself', () => {
     const databases = [{ name: 'orders', credentials: Credentials.fromSecret('copy') }];
     expect(specs({ databases, backup: { store: aStore() }, restoreFrom: { store: aStore(), path: 'eu/orders', standby: true } }))

@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import type { Size } from 'cdk8s';
-import { AppSecret, Variable } from '../pod/config';
+import { AppSecret, KeyOptions, Variable } from '../pod/config';
 import { Check, copyOf } from '../core';
 import type { EndpointSpec } from './endpoint-spec';
 import { Engine } from './engine';
@@ -48,6 +48,6 @@ export function primaryAndReplicas(port: string): EndpointSpec[] {
 }
 
 /** Returns environment variables with values from a Secret. `keys`: the key for each variable. */
-export function secretVariables(secret: AppSecret, keys: { [variable: string]: string }): { [variable: string]: Variable } {
-  return Object.fromEntries(Object.entries(keys).map(([variable, key]) => [variable, Variable.secret(secret, key)]));
+export function secretVariables(secret: AppSecret, keys: { [variable: string]: string }, options?: KeyOptions): { [variable: string]: Variable } {
+  return Object.fromEntries(Object.entries(keys).map(([variable, key]) => [variable, Variable.secret(secret, key, options)]));
 }

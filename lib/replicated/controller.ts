@@ -24,7 +24,11 @@ const READING = ['get', 'list', 'watch'];
 /** A busy node takes seconds to start an exec probe, and a restarted controller has to observe all members again. */
 const TIMEOUT = Duration.seconds(10);
 const LIVENESS = Probe.exec(['sh', '-c', 'find /tmp/beat -mmin -3 | grep -q .'], { period: Duration.seconds(30), timeout: TIMEOUT });
-const READINESS = Probe.exec(['test', '-e', '/tmp/beat'], { timeout: TIMEOUT });
+const HAS_LOOPED = ['test', '-e', '/tmp/beat'];
+/** As long as the liveness probe allows a loop. */
+const STARTUP = Probe.exec(HAS_LOOPED, { period: Duration.seconds(5), failureThreshold: 36, timeout: TIMEOUT });
+/** Rare, because an exec probe costs more CPU time than a loop. The kubelet runs it at once after the startup probe. */
+const READINESS = Probe.exec(HAS_LOOPED, { period: Duration.seconds(30), timeout: TIMEOUT });
 
 /**
  * A single pod that reconciles the cluster with its props: it applies settings, creates databases and users, and runs rolling updates in the order of
@@ -80,6 +84,7 @@ export class Controller extends Construct {
         command: [...tools.interpreter, `${PATH}/controller.py`, `${PATH}/${CONFIG_FILE}`],
         env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
         ports: this.backups?.ports,
+        startup: STARTUP,
         liveness: LIVENESS,
         readiness: READINESS,
         resources: cluster.controllerResources,

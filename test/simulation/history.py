@@ -106,7 +106,7 @@ class History:
                 self.process = None
         self.trouble = world.model.trouble() or self.cluster.trouble()
         self.check_explanation()
-        world.sleep(PAUSE_SECONDS)
+        world.sleep(self.process.pause if self.process else PAUSE_SECONDS)
 
     def start_controller(self) -> Any:
         world = self.world

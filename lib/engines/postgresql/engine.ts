@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, STARTS_WITHIN_A_DAY, ServerTls,
+  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, ServerTls,
   checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, secretVariables,
 } from '..';
 import { PodField, Variable } from '../../pod/config';
@@ -108,8 +108,10 @@ const SERVICE_FILES = { [SERVICE_FILE]: `[${SERVICE}]\ntcp_user_timeout=${TCP_US
 const PATRONI = { name: 'patroni', port: PATRONI_PORT };
 /** Members and the controller use both ports, clients only the first. */
 const PORTS = [{ name: PRODUCT, port: CLIENT_PORT }, PATRONI].map((port) => ({ ...port, betweenMembers: true, forController: true }));
-/** Patroni starts its REST server after the first response of the API server. */
-const STARTUP = Probe.http('/liveness', { port: PATRONI_PORT, ...STARTS_WITHIN_A_DAY });
+/** A new primary gets connections only when it is ready. A member counts as unready after 14 seconds. */
+const PROBED_OFTEN = { port: PATRONI_PORT, period: Duration.seconds(2), failureThreshold: 7 };
+/** Patroni starts its REST server after the first response of the API server. A restart would only delay that. */
+const STARTUP = Probe.http('/liveness', { ...PROBED_OFTEN, failureThreshold: Duration.days(1).toSeconds() / 2 });
 /** Succeeds while Patroni works, however long the server takes to start or to recover. */
 const LIVENESS = Probe.http('/liveness', { port: PATRONI_PORT });
 const USER_NAMES = systemUsers(['SUPERUSER', 'REPLICATION', 'REWIND', 'RESTAPI']);
@@ -142,7 +144,8 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       variables: {
         PATRONI_NAME: Variable.podField(PodField.NAME),
         PATRONI_KUBERNETES_NAMESPACE: Variable.podField(PodField.NAMESPACE),
-        ...secretVariables(passwords, PASSWORD_KEYS),
+        // start.py waits for them, and tries more often than the kubelet
+        ...secretVariables(passwords, PASSWORD_KEYS, { optional: true }),
       },
       folder: memberFolder(config),
       restartFor: JSON.stringify(restartSettings(config)),
@@ -157,7 +160,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       startup: STARTUP,
       liveness: LIVENESS,
       // the primary, or a replica within this lag of the position that the primary published in its last loop
-      readiness: Probe.http(`/read-only?lag=${this.lag.toKibibytes()}kB`, { port: PATRONI_PORT }),
+      readiness: Probe.http(`/read-only?lag=${this.lag.toKibibytes()}kB`, PROBED_OFTEN),
       preStop: [...INTERPRETER, `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
       terminationGrace: Duration.seconds(HELD_SECONDS + STOP_SECONDS),
       rights: rights(cluster, passwords.name),

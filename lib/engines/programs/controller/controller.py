@@ -31,6 +31,8 @@ from system_secret import SystemSecret
 from volumes import Volumes
 
 PAUSE_SECONDS = 3
+# While clients wait for the first provisioning, and how often one process pauses so briefly.
+SHORT_PAUSE_SECONDS, MAX_SHORT_PAUSES = 0.4, 25
 # After provisioning has failed. Other steps run in the meantime, and may remove the cause.
 PROVISION_RETRY_SECONDS = 15
 # An apply changes the StatefulSet before it replaces the controller, and only the new controller can check the new settings.
@@ -68,6 +70,9 @@ class Controller:
         self.repeats: Counter[str] = collections.Counter()
         self.revision: Optional[str] = None
         self.evict_after = 0.0
+        # the time until the next loop
+        self.pause: float = PAUSE_SECONDS
+        self.short_pauses = 0
         self.backups: Any = None
         self.lacking_in_image: Optional[List[str]] = None
         self.failed_step: Optional[hooks.Step] = None
@@ -85,6 +90,7 @@ class Controller:
 
     def loop(self) -> None:
         """Reconciles once. A loop that fails takes no step, so its error is the reason to wait, whichever hook or request has raised it."""
+        self.pause = PAUSE_SECONDS
         try:
             self.reconcile()
         except Exception as error:
@@ -111,6 +117,8 @@ class Controller:
         step, argument = self.run(want, step, argument)
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)
+        if self.short_pauses < MAX_SHORT_PAUSES and self.engine.is_starting(seen):
+            self.pause, self.short_pauses = SHORT_PAUSE_SECONDS, self.short_pauses + 1
 
     def report(self, step: str, argument: Any) -> None:
         if step in ('wait', 'done'):
@@ -211,7 +219,7 @@ def main() -> None:
         controller.loop()
         with open(HEARTBEAT, 'w'):
             pass
-        time.sleep(PAUSE_SECONDS)
+        time.sleep(controller.pause)
 
 
 if __name__ == '__main__':

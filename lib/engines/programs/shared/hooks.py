@@ -95,6 +95,10 @@ class Engine(Generic[Want, Seen]):
         """Whether writes are confirmed with the declared durability, so that `provision` wouldn't block."""
         return True
 
+    def is_starting(self, seen: Seen) -> bool:
+        """Whether clients wait for the first provisioning, and no decision needs time between two checks. The next loop then follows sooner."""
+        return False
+
     def provision(self, want: Want) -> None:
         """Creates and updates declared objects, such as databases and users. Must be idempotent. An OSError is reported, and blocks no healing."""
 

@@ -54,6 +54,11 @@ class Decisions(hooks.Engine):
             return False
         return not is_strict(seen['config']) or any(member and member['state'] == 'streaming' for member in seen['members'].values())
 
+    def is_starting(self, seen):
+        """Failed starts are counted in checks, so they need the usual pause."""
+        failing = any(member and member['failed'] for member in seen['members'].values())
+        return seen['leader'] is not None and seen['provisioned'] is None and not failing
+
     def reinitialize(self, want, seen):
         """Reinitialises a member that can't replicate any more, if a majority is healthy and so has its data."""
         following = [name for name in want['members'] if is_healthy(seen['members'].get(name))]

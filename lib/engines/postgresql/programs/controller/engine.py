@@ -27,6 +27,7 @@ from dynamic_config import CONTROLLER_KEY
 from log_once import LogOnce
 from objects import remove
 from pods import claimed
+from steady_state import RecentAnswer, steady_state
 
 # Patroni's log recommends a reinitialisation in this state too.
 UNREADABLE = 'its data directory is neither empty nor readable by PostgreSQL'
@@ -75,6 +76,7 @@ class Engine(Decisions):
         self.next_advance = {}
         self.copied, self.copy_until = [], 0.0
         self.archivers = Archivers(self.json)
+        self.recent = RecentAnswer()
         self.log = LogOnce()
 
     def lacking_in_image(self, want: dict) -> list[str]:
@@ -84,11 +86,12 @@ class Engine(Decisions):
         self.want, self.leaving = want, sorted(set(pods) - set(want['members']))
         self.query_members()
         config = self.store().config()
-        primary = self.primary_state()
+        sync = self.store().sync()
+        primary = self.recent.get(steady_state(want, self.leader, self.members, sync), self.primary_state)
         mark = self.blocking_marker()
         return {
             'members': self.members, 'leader': self.leader, 'config': config, 'paused': bool(config.get('pause')),
-            'sync': self.store().sync(), 'receivers': config.get(CONTROLLER_KEY, {}).get('receivers') or [],
+            'sync': sync, 'receivers': config.get(CONTROLLER_KEY, {}).get('receivers') or [],
             'sql_error': primary.get('sql_error'), 'damaged': self.lost_files(primary.get('sql_error') is not None),
             'slots': primary['slots'], 'streaming': primary['streaming'], 'databases': primary.get('databases', []),
             'unrecoverable': self.unrecoverable(), 'failing': self.failing(), 'forked': self.forked(),
@@ -228,6 +231,7 @@ class Engine(Decisions):
         return psql.run(self.want['psql'], connection, text, variables)
 
     def provision(self, want):
+        self.recent.forget()
         provisioning.provision(self.sql, declaration.provisionable(want), want)
 
     def maintain_slot(self, argument):
@@ -241,6 +245,7 @@ class Engine(Decisions):
 
     def act(self, step, argument):
         hosts = self.hosts()
+        self.recent.forget()
         if step == 'configure':
             patroni_api.call(hosts[self.leader], 'PATCH', '/config', argument)
         elif step == 'maintain_slot':

@@ -1,0 +1,34 @@
+"""Skips the query of the primary while nothing happens: each new connection costs more CPU time than the rest of a loop."""
+import time
+from typing import Any, Callable, Optional
+
+from patroni_state import is_healthy
+
+# The longest delay until the controller notices a dropped database, an archive error or a primary that rejects connections.
+REUSE_SECONDS = 15
+
+
+def steady_state(want: Any, leader: Optional[str], members: Any, sync: Any) -> Optional[tuple]:
+    """Identifies a state in which all members are healthy and confirm writes, so that no other receiver matters. Otherwise None."""
+    standbys = set(want['members']) - {leader}
+    confirm = not standbys or (sync['leader'] == leader and set(sync['standbys']) == standbys)
+    if not confirm or set(members) != set(want['members']) or not all(map(is_healthy, members.values())):
+        return None
+    return want['digest'], leader, [member['timeline'] for member in members.values()]
+
+
+class RecentAnswer:
+    def __init__(self) -> None:
+        self.state: Optional[tuple] = None
+        self.answer: Any = None
+        self.expiry = 0.0
+
+    def get(self, state: Optional[tuple], query: Callable[[], Any]) -> Any:
+        """Returns the answer of `query`, or the previous one if it was recent, successful and for the same state."""
+        if state is None or state != self.state or time.monotonic() >= self.expiry or self.answer.get('sql_error'):
+            self.answer = query()
+            self.state, self.expiry = state, time.monotonic() + REUSE_SECONDS
+        return self.answer
+
+    def forget(self) -> None:
+        self.state = None

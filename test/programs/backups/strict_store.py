@@ -54,7 +54,7 @@ class StrictStore(http.server.ThreadingHTTPServer):
                 self.objects.pop(name, None)
             return 200, {}, b'<DeleteResult/>'
         if not key:
-            return 200, {}, self.listing(query.get('prefix', ''), query.get('delimiter')).encode()
+            return 200, {}, self.listing(query.get('prefix', ''), query.get('delimiter'), query.get('start-after', '')).encode()
         if method == 'PUT':
             if headers['if-none-match'] and key in self.objects:
                 raise Refused(412, 'PreconditionFailed')
@@ -108,8 +108,8 @@ class StrictStore(http.server.ThreadingHTTPServer):
         del self.uploads[key]
         return 200, {}, b'<CompleteMultipartUploadResult><ETag>"e"</ETag></CompleteMultipartUploadResult>'
 
-    def listing(self, prefix, delimiter):
-        keys = sorted(key for key in self.objects if key.startswith(prefix))
+    def listing(self, prefix, delimiter, after=''):
+        keys = sorted(key for key in self.objects if key.startswith(prefix) and key > after)
         nested = {key for key in keys if delimiter and delimiter in key[len(prefix):]}
         folders = sorted({key[:key.index(delimiter, len(prefix)) + 1] for key in nested})
         file = '<Contents><Key>%s</Key><Size>%d</Size><LastModified>2026-01-01T00:00:00.000Z</LastModified></Contents>'

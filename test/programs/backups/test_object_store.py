@@ -74,7 +74,7 @@ class ObjectStore(unittest.TestCase):
     def test_a_path_belongs_to_the_first_cluster_that_claims_it(self):
         mine, other = ok('{"identity": "me"}'), ok('{"identity": "other"}')
         for responses in ((MISSING, ok(), mine), (mine, mine), (MISSING, error(501, 'NotImplemented'), ok(), mine)):
-            self.store(*responses).claim('me')
+            self.store(*responses, ok('{"check": null}')).claim('me')
         for responses in ((other, other), (MISSING, error(412, 'PreconditionFailed'), other)):
             self.assertRaises(object_store.PathInUse, self.store(*responses).claim, 'me')
 

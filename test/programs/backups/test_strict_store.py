@@ -45,7 +45,7 @@ class ObjectLock(StoreTest):
                 store.upload('a', [content])
                 self.assertTrue(content == b''.join(store.download('a')))
             store.delete('a')
-            self.assertEqual(['a.json', 'owner.json'], store.list())
+            self.assertEqual(['a.json', 'key.json', 'owner.json'], store.list())
 
 
 class Parts(StoreTest):

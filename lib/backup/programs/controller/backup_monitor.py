@@ -37,7 +37,7 @@ class BackupMonitor:
         self.observe(seen.get('archive'))
         try:
             previous, self.recorded = self.recorded, self.scope.read(self.config['location'], seen)
-            for task in ('backup', 'drill'):
+            for task in ('backup', 'drill', 'restore'):
                 success = self.recorded.get(task + '.success')
                 if success and previous is not None and success != previous.get(task + '.success'):
                     event(task.capitalize() + 'Succeeded', '%s: %s' % (timestamp(success['at']), success['message']))

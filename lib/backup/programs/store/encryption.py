@@ -2,7 +2,7 @@
 
 An object is MAGIC, a salt, a nonce, and frames. A frame is FRAME_BYTES of ciphertext and their HMAC. The last frame is shorter, and can be empty.
 The keys of a frame depend on the passphrase, the header and the frame's position. So changed, reordered and missing frames are detected before their
-content is used. Existing backups depend on every constant here.
+content is used. Existing backups depend on every constant here: docs/reference/encryption-format.md.
 """
 import functools
 import hashlib
@@ -25,6 +25,10 @@ ITERATIONS = 600_000
 SALT = os.urandom(SALT_BYTES)
 
 
+class Unreadable(OSError):
+    """A stored object is damaged, or the passphrase doesn't fit. Reading it again doesn't help."""
+
+
 def encrypt(source: Iterable[bytes], passphrase: bytes) -> Iterator[bytes]:
     file, header = reader(source), SALT + os.urandom(NONCE_BYTES)
     yield MAGIC + header
@@ -41,7 +45,7 @@ def decrypt(source: Iterable[bytes], passphrases: List[bytes], name: str) -> Ite
     """Tries each passphrase. `name` is for error messages."""
     file = reader(source)
     if file.read(len(MAGIC)) != MAGIC:
-        raise OSError('%s isn\'t encrypted: if it was stored without a passphrase, restore it without one' % name)
+        raise Unreadable('%s is damaged, or isn\'t encrypted: then restore it without a passphrase' % name)
     header = file.read(SALT_BYTES + NONCE_BYTES)
     for index in itertools.count():
         frame = file.read(FRAME_BYTES + TAG_BYTES)
@@ -49,7 +53,7 @@ def decrypt(source: Iterable[bytes], passphrases: List[bytes], name: str) -> Ite
         keys = (frame_key(passphrase, header, index) for passphrase in passphrases)
         key = next((key for key in keys if hmac.compare_digest(tag(key, ciphertext), frame[-TAG_BYTES:])), None)
         if key is None:
-            raise OSError('%s is damaged%s' % (name, '' if index else ', or was encrypted with another passphrase'))
+            raise Unreadable('%s is damaged%s' % (name, '' if index else ', or was encrypted with another passphrase'))
         yield aes_ctr(key, ciphertext)
         if len(ciphertext) < FRAME_BYTES:
             return

@@ -3,12 +3,14 @@ import contextlib
 import itertools
 import json
 import tempfile
-from typing import Any, BinaryIO, Iterable, Iterator, List, Optional, Tuple
+from typing import Any, BinaryIO, Callable, Dict, Iterable, Iterator, List, Optional, Tuple
 from xml.sax.saxutils import escape
 
 import encryption
+import path_key
 from byte_streams import MEBIBYTE, chunks, reader
-from s3_client import Body, Rejected, S3Client, parse
+from encryption import Unreadable
+from s3_client import Body, Rejected, S3Client, parse, read_secret
 
 # The smallest part of an upload, and the range of a download.
 PART_BYTES = 8 * MEBIBYTE
@@ -24,6 +26,10 @@ GROWING_PARTS = 100
 CONFIG = '/etc/backup/config.json'
 OWNER = 'owner.json'
 PARTIAL_CONTENT, PRECONDITION_FAILED, EMPTY_RANGE, NOT_IMPLEMENTED = 206, 412, 416, 501
+NAMED_PATHS = 10
+
+# Returns keys of objects that `upload` has stored, the most telling first.
+Samples = Callable[[], Iterable[str]]
 
 
 class PathInUse(OSError):
@@ -35,21 +41,44 @@ class Store:
         """`config` is a BackupLocation (backup-facts.ts)."""
         self.config, self.client = config, S3Client(config, attempts, timeout)
         self.prefix = ''.join(part + '/' for part in config['path'].split('/') if part)
+        self.name = '%s/%s' % (config['bucket'], self.prefix[:-1])
+        # set by `claim`: the owner, and the passphrases that fit the path's record
+        self.identity: Optional[str] = None
+        self.recorded: Optional[List[bytes]] = None
+        self.samples: Samples = tuple
 
     def at(self, path: str) -> 'Store':
         return Store({**self.config, 'path': self.prefix + path}, self.client.attempts, self.client.timeout)
 
     def list(self, prefix: str = '', after: str = '') -> List[str]:
         """Returns the sorted keys that start with `prefix` and come after the key `after`."""
-        keys, query = [], {'list-type': 2, 'prefix': self.prefix + prefix, **({'start-after': self.prefix + after} if after else {})}
+        return sorted(self.sizes(prefix, after))
+
+    def sizes(self, prefix: str = '', after: str = '') -> Dict[str, int]:
+        """Returns the stored size of each key of `list`."""
+        found: Dict[str, int] = {}
+        query = {'list-type': 2, 'prefix': self.prefix + prefix, **({'start-after': self.prefix + after} if after else {})}
         while True:
             page = parse(self.client.request('GET', '', query))
-            keys += [key.text[len(self.prefix):] for key in page.findall('{*}Contents/{*}Key') if not key.text.endswith('/')]
+            for entry in page.findall('{*}Contents'):
+                key = entry.findtext('{*}Key', '')
+                if not key.endswith('/'):
+                    found[key[len(self.prefix):]] = int(entry.findtext('{*}Size', '0'))
             if page.findtext('{*}IsTruncated') == 'false':
-                return sorted(keys)
+                return found
             query['continuation-token'] = page.findtext('{*}NextContinuationToken')
             if not query['continuation-token']:
                 raise OSError('the store returned an incomplete list of %s' % query['prefix'])
+
+    def without_backups(self) -> str:
+        """Returns the message for a path that should have backups, with the paths beside it."""
+        paths: List[str] = []
+        with contextlib.suppress(OSError):  # the keys may be limited to this path
+            query = {'list-type': 2, 'prefix': self.prefix[:self.prefix.rfind('/', 0, -1) + 1], 'delimiter': '/'}
+            entries = parse(self.client.request('GET', '', query)).findall('{*}CommonPrefixes/{*}Prefix')
+            paths = [entry.text[:-1] for entry in entries if entry.text and entry.text != self.prefix]
+        return 'the path %s has no backup: use the backup.path of the source%s' % (
+            self.name, '. Beside it are ' + ', '.join(paths[:NAMED_PATHS]) if paths else '')
 
     def delete(self, key: str) -> None:
         with ignore_missing():
@@ -66,13 +95,16 @@ class Store:
             try:
                 return json.loads(body)
             except ValueError:
-                raise OSError('%s%s is damaged: it isn\'t JSON' % (self.prefix, key)) from None
+                raise Unreadable('%s%s is damaged: it isn\'t JSON' % (self.prefix, key)) from None
         return None
 
-    def claim(self, identity: str) -> None:
-        """Reserves the path for one bootstrap of one cluster. Raises PathInUse if it has another owner."""
-        owner = {'identity': identity}
+    def claim(self, identity: str, samples: Samples = tuple) -> None:
+        """Reserves the path for one bootstrap of one cluster, and for its passphrase. Later uploads check both again.
+
+        Raises PathInUse if it has another owner, or WrongKey. `samples` is that of `key_problem`.
+        """
         if self.get_json(OWNER) is None:
+            owner = {'identity': identity}
             try:
                 self.client.request('PUT', self.prefix + OWNER, body=json.dumps(owner).encode(), headers={'if-none-match': '*'})
             except Rejected as error:
@@ -80,9 +112,54 @@ class Store:
                     self.put_json(OWNER, owner)
                 elif error.status != PRECONDITION_FAILED:
                     raise
-        if self.get_json(OWNER) != owner:
-            raise PathInUse('the path %s/%s is in use by another cluster, or by an earlier bootstrap of this one: back up to another path' % (
-                self.config['bucket'], self.prefix))
+        self.identity, self.samples, self.recorded = identity, samples, None
+        self.check_owner()
+        self.record_key(self.passphrases())
+
+    def take_over(self, identity: str) -> None:
+        """Makes a cluster that recovers from this path its owner. The previous owner's next upload fails."""
+        self.put_json(OWNER, {'identity': identity})
+
+    def owner(self) -> Optional[str]:
+        found = self.get_json(OWNER)
+        return found.get('identity') if isinstance(found, dict) else None
+
+    def check_owner(self) -> None:
+        if self.identity is not None and self.owner() != self.identity:
+            raise PathInUse('the path %s/ is in use by another cluster, or by an earlier bootstrap of this one: back up '
+                            'to another path' % self.name)
+
+    def key_problem(self, samples: Samples = tuple) -> Optional[str]:
+        """Returns why the passphrases don't fit this path, or None.
+
+        A path without a record has to open one of the objects that `samples()` names, if it names any.
+        """
+        return self.mismatch(self.key_record(), self.passphrases(), samples)
+
+    def key_record(self) -> Optional[bytes]:
+        with contextlib.suppress(Unreadable):
+            return path_key.sample_of(self.get_json(path_key.KEY))
+        return None
+
+    def mismatch(self, record: Optional[bytes], passphrases: List[bytes], samples: Samples) -> Optional[str]:
+        problem = None
+        for sample in [record] if record is not None else (next(self.ranges(self.prefix + key), b'') for key in samples()):
+            if path_key.opens(sample, passphrases):
+                return None
+            problem = problem or path_key.mismatch(self.name, sample, passphrases)
+        return problem
+
+    def record_key(self, passphrases: List[bytes]) -> None:
+        """The record follows the first line, so that a previous passphrase can be removed with its backups."""
+        if self.identity is None or passphrases == self.recorded:
+            return
+        record = self.key_record()
+        problem = self.mismatch(record, passphrases, self.samples)
+        if problem:
+            raise path_key.WrongKey('nothing is written, because %s, %s' % (problem, path_key.OTHER_PATH))
+        if record is None or not path_key.opens(record, passphrases[:1]):
+            self.put_json(path_key.KEY, path_key.record_for(passphrases))
+        self.recorded = passphrases
 
     def upload(self, key: str, source: Iterable[bytes], size: int = 0, folder: Optional[str] = None) -> int:
         """Stores a stream, encrypted if there is a passphrase, and returns the stored size.
@@ -91,9 +168,11 @@ class Store:
         more than 70 GiB. `folder` has space for one part, and defaults to the temporary folder.
         """
         passphrases = self.passphrases()
+        self.record_key(passphrases)
         file = reader(encryption.encrypt(source, passphrases[0]) if passphrases else source)
         key, first = self.prefix + key, file.read(PART_BYTES)
         if len(first) < PART_BYTES:
+            self.check_owner()
             self.client.request('PUT', key, body=first)
             return len(first)
         upload = {'uploadId': parse(self.client.request('POST', key, {'uploads': ''})).findtext('{*}UploadId')}
@@ -111,6 +190,7 @@ class Store:
             size += length
             etag = self.client.request('PUT', key, {**upload, 'partNumber': number}, body).headers['ETag']
             parts.append('<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>' % (number, escape(etag)))
+        self.check_owner()
         self.client.request('POST', key, upload, ('<CompleteMultipartUpload>%s</CompleteMultipartUpload>' % ''.join(parts)).encode())
         return size
 
@@ -122,7 +202,7 @@ class Store:
             return
         for index, chunk in enumerate(chunks(reader(self.ranges(key)))):
             if index == 0 and chunk.startswith(encryption.MAGIC):
-                raise OSError('%s is encrypted: set the passphrase' % key)
+                raise Unreadable('%s is encrypted: set the passphrase' % key)
             yield chunk
 
     def ranges(self, key: str) -> Iterator[bytes]:
@@ -134,6 +214,8 @@ class Store:
             except Rejected as error:
                 if error.status == EMPTY_RANGE and offset == 0:
                     return
+                if error.code == 'NoSuchKey':
+                    raise Unreadable('%s is missing' % key) from None
                 raise
             yield response.body
             offset, same_version = offset + len(response.body), {'if-match': response.headers['ETag']}
@@ -144,8 +226,7 @@ class Store:
         """The first line encrypts. Further lines are previous passphrases, for older backups."""
         if not self.config.get('passphraseFile'):
             return []
-        with open(self.config['passphraseFile'], 'rb') as file:
-            lines = [line for line in file.read().splitlines() if line]
+        lines = [line for line in read_secret(self.config['passphraseFile']).splitlines() if line]
         if not lines:
             raise OSError('the passphrase of the backups is empty')
         return lines

@@ -19,6 +19,14 @@ TEMPORARY_CODES = ('RequestTimeout', 'ConditionalRequestConflict')
 # The CAs of the image: on Oracle Linux and RHEL, on Debian and Ubuntu, on Alpine, and on SUSE.
 CA_BUNDLES = ('/etc/pki/tls/cert.pem', '/etc/ssl/certs/ca-certificates.crt', '/etc/ssl/cert.pem',
               '/etc/ssl/ca-bundle.pem')
+KEYS_ADVICE = 'correct the keys in the Secret of the store\'s credentials'
+# What to do about an error code.
+ADVICE = {
+    'InvalidAccessKeyId': KEYS_ADVICE, 'SignatureDoesNotMatch': KEYS_ADVICE, 'ExpiredToken': KEYS_ADVICE,
+    'AccessDenied': 'check the store\'s credentials, and their permissions for this bucket and path',
+    'NoSuchBucket': 'correct the store\'s bucket, or create it',
+    'PermanentRedirect': 'correct the store\'s region', 'AuthorizationHeaderMalformed': 'correct the store\'s region',
+}
 
 # A file is sent from its beginning, without being loaded into memory.
 Body = Union[bytes, BinaryIO]
@@ -87,9 +95,18 @@ class S3Client:
         for name in ('access-key-id', 'secret-access-key', 'session-token'):
             path = os.path.join(self.config['credentialsFolder'], name)
             if name != 'session-token' or os.path.exists(path):
-                with open(path) as file:
-                    keys[name] = ''.join(file.read().split())
+                keys[name] = ''.join(read_secret(path).decode().split())
         return keys
+
+
+def read_secret(path: str) -> bytes:
+    """The Secrets are mounted as optional, so a missing one shows only here."""
+    try:
+        with open(path, 'rb') as file:
+            return file.read()
+    except FileNotFoundError:
+        raise FileNotFoundError('the Secret with the key %s is missing, or lacks this key: create it in this namespace'
+                                % os.path.basename(path)) from None
 
 
 def tls_context(ca_file: Optional[str]) -> ssl.SSLContext:
@@ -152,7 +169,7 @@ def checked(method: str, path: str, response: Response) -> Response:
     message = 'the store rejects %s %s: %d %s' % (method, path, status, ': '.join(filter(None, (code, error.findtext('{*}Message')))))
     if status in (200, 408, 429, 500, 502, 503, 504) or code in TEMPORARY_CODES:
         raise Unavailable(message)
-    raise Rejected(message, status, code)
+    raise Rejected(message + (' (%s)' % ADVICE[code] if code in ADVICE else ''), status, code)
 
 
 def parse(response: Response) -> ElementTree.Element:

@@ -35,7 +35,7 @@ export function backupSpec(passwords: AppSecret, marker: string, port: string): 
 
 /** Returns the additional programs of members that archive or restore. */
 export function backupProgramsOfMembers({ backup, restoreFrom }: ClusterFacts): Files {
-  return withImports([...backup ? ['archiver.py'] : [], ...restoreFrom ? ['backup_restore.py'] : []], available());
+  return withImports([...backup ? ['archiver.py'] : [], ...backup ?? restoreFrom ? ['backup_restore.py'] : []], available());
 }
 
 export function checkRecoveryTarget(check: Check, { restoreFrom }: ClusterFacts): void {

@@ -6,15 +6,21 @@ from mysql.test_healing import GROUP
 
 
 class MemoryStore:
+    name = 'backups/shop'
+
     def __init__(self):
         self.objects = {}
         self.put_json, self.get_json, self.delete = self.objects.__setitem__, self.objects.get, self.objects.pop
 
-    def list(self, prefix=''):
-        return sorted(key for key in self.objects if key.startswith(prefix))
+    def list(self, prefix='', after=''):
+        return sorted(key for key in self.objects if key.startswith(prefix) and key > after)
+
+    def sizes(self, prefix=''):
+        return {key: len(self.objects[key]) for key in self.list(prefix)}
 
     def upload(self, key, content, size=0, folder=None):
         self.objects[key] = b''.join(content)
+        return len(self.objects[key])
 
     def download(self, key):
         return [self.objects[key]]

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from mysql import archiver, backup_restore, binlog, data_directory, drill, entered, recovery, repository, restore_request
+from mysql import archiver, backup_restore, binlog, data_directory, drill, entered, recovery, relay_logs, repository, restore_request
 from mysql.backup_fakes import MemoryStore, log
 from mysql.test_healing import GROUP
 
@@ -30,12 +30,12 @@ class BackupTest(unittest.TestCase):
         return archive
 
     def back_up(self, upto):
-        self.repository.add('backups/%d' % upto, [], {'gtids': '%s:1-%d' % (GROUP, upto), 'finished': upto})
+        self.repository.add('backups/19700101T0000%02dZ' % upto, [], {'gtids': '%s:1-%d' % (GROUP, upto), 'finished': upto, 'options': {}})
 
     def replayed(self, **target):
         """Returns the numbers of the transactions in the relay logs."""
-        data, target = self.folder(), recovery.Target(**target)
-        recovery.write_relay_logs(self.repository, recovery.choose_backup(self.repository, target), target, data)
+        data, target = self.folder(), relay_logs.Target(**target)
+        relay_logs.RelayLogs(self.repository, recovery.candidates(self.repository, target, None, {})[0], target, data).write()
         return [one.time // 10**6 for name in (data / 'relay.index').read_text().split()
                 for one in binlog.transactions(io.BytesIO((data / name).read_bytes()), 4)]
 
@@ -110,16 +110,17 @@ class Recovery(BackupTest):
     def test_ends_at_the_target_and_starts_from_a_backup_before_it(self):
         self.back_up(8)
         for target in ({'time': 5 * 10**6}, {'time': 6 * 10**6 - 1}, {'gtid': GROUP + ':5'}):
-            self.assertEqual([1, 2, 3, 4, 5], self.replayed(**target))
+            self.assertEqual([3, 4, 5], self.replayed(**target))
 
     def test_rejects_a_target_outside_of_the_archive(self):
         for target, error in [({'time': 1}, 'before the oldest'), ({'time': 10**9}, 'ends before'), ({'gtid': 'other:5'}, 'ends before')]:
             self.assertRaisesRegex(OSError, error, self.replayed, **target)
 
     def test_finds_a_deleted_segment_and_still_reaches_earlier_targets(self):
-        self.store.delete(self.repository.names('binlogs/')[2] + '.json')
+        for key in self.store.list('binlogs/000000000003'):
+            self.store.delete(key)
         self.assertRaisesRegex(OSError, 'hole before binlogs/0+4', self.replayed)
-        self.assertEqual([1, 2, 3], self.replayed(time=3 * 10**6))
+        self.assertEqual([3], self.replayed(time=3 * 10**6))
 
     def test_expiry_keeps_what_the_remaining_backups_need(self):
         self.back_up(7)
@@ -128,7 +129,7 @@ class Recovery(BackupTest):
         self.assertEqual((2, 8, [7, 8, 9]), (len(self.store.list('backups/')), len(self.store.list('binlogs/')), self.replayed()[-3:]))
 
     def test_time_is_utc_with_microseconds(self):
-        self.assertEqual((86400_500_000, None), recovery.Target.of({'targetType': 'time', 'target': '1970-01-02T00:00:00.5Z'}))
+        self.assertEqual((86400_500_000, None), relay_logs.Target.of({'targetType': 'time', 'target': '1970-01-02T00:00:00.5Z'}))
 
     def test_request_applies_only_to_the_data_directory_that_it_names(self):
         for request, pending in ((b'u1', True), (b'u2', False), (b'', False)):
@@ -149,7 +150,7 @@ class Recovery(BackupTest):
 class DataDirectory(BackupTest):
     def test_is_restored_without_the_identity_of_its_server(self):
         kept, data = {'relay/%s.ibd' % ('t' * 200): bytes(513), 'relay.ibd': b''}, self.folder() / 'data'
-        self.repository.add('backups/1', data_directory.pack(self.folder({**kept, 'auto.cnf': b'x', 'server-key.pem': b'x'})), {})
+        self.repository.add('backups/19700101T000001Z', data_directory.pack(self.folder({**kept, 'auto.cnf': b'x', 'server-key.pem': b'x'})), {})
         data_directory.unpack(self.repository.open(self.repository.names('backups/')[0]), data)
         self.assertEqual(kept, {str(path.relative_to(data)): path.read_bytes() for path in data.rglob('*') if path.is_file()})
 

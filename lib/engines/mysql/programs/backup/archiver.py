@@ -21,7 +21,7 @@ import sql
 from byte_streams import MEBIBYTE
 from log_once import LogOnce
 from object_store import configured
-from repository import HEARTBEAT, SEGMENTS, Repository, read_config
+from repository import HEARTBEAT, SEGMENTS, Repository, number_of, read_config
 
 INDEX = Path('/data/mysql/binlog.index')
 ALIVE = Path('/tmp/archiver-beat')  # checked by the liveness probe
@@ -39,9 +39,9 @@ class Archive:
     def __init__(self, repository: Repository) -> None:
         self.repository = repository
         names = repository.names(SEGMENTS)
-        last = repository.describe(names[-1]) if names else {'number': 0, 'after': '', 'gap': ''}
+        last = repository.last_described(names) or {'after': '', 'gap': ''}
         # `gap`: the set that a full backup needs, because some of it was never archived
-        self.number, self.archived, self.gap = last['number'], last['after'], last['gap']
+        self.number, self.archived, self.gap = number_of(names[-1]) if names else 0, last['after'], last['gap']
         self.file: Optional[Path] = None
         self.position = 0
 

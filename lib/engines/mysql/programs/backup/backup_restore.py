@@ -1,39 +1,94 @@
 """Replaces the empty data directory of the member that bootstraps the group by a restored one (restore_request.py)."""
+import contextlib
+import http.client
 import shutil
 import signal
+import subprocess
 import sys
+import time
 from pathlib import Path
+from typing import Optional
 
+import backup_status
+import gtids
+import kube_api
+import own_path
+import path_history
 import recovery
 import restore_request
 import settings
 import signals
-from object_store import configured
+from bootstrap_marker import Marker
+from log_once import LogOnce
+from object_store import CONFIG, Store
+from relay_logs import Target
 from repository import Repository, read_config
 
 RESTORING, REPLACED = Path('/data/restoring'), Path('/data/tmp/empty')
+# A failed attempt is followed by a pause as long as itself, within these limits, so that a damaged backup isn't
+# downloaded all the time. A change of the props or the Secrets ends the pause.
+MIN_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 5, 300
+# The kubelet replaces this link when it updates the volume.
+VERSION = Path(CONFIG).parent / '..data'
+FAILURES = (OSError, ValueError, KeyError, http.client.HTTPException, subprocess.SubprocessError)
 
 
 def restore(data: Path) -> None:
-    """Exits after a failure, so that the kubelet repeats it."""
+    """Retries until it succeeds, or until the props no longer ask for a restore."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     signals.pause(0)  # exits if SIGTERM has already arrived
-    try:
-        source = read_config()['restoreFrom']
-        repository, target = Repository(configured('restoreFrom')), recovery.Target.of(source)
-        backup = recovery.choose_backup(repository, target)
-        check_options(backup['options'], settings.options(settings.DECLARED))
-        with recovery.recovered(repository, backup, target, RESTORING) as server:
-            print('restored %s and the archive up to %s' % (backup['name'], server.executed()), flush=True)
-    except Exception as error:
-        restore_request.FAILURE.write_text(str(error), 'utf-8')
-        shutil.rmtree(RESTORING, ignore_errors=True)
-        raise
+    log = LogOnce()
+    while True:
+        began, version = time.monotonic(), VERSION.resolve()
+        try:
+            config = read_config()
+            summary = attempt(config)
+            break
+        except FAILURES as error:
+            log('cannot restore the backup: %s' % error)
+            restore_request.FAILURE.write_text(str(error), 'utf-8')
+            shutil.rmtree(RESTORING, ignore_errors=True)
+        until = time.monotonic() + min(max(time.monotonic() - began, MIN_PAUSE_SECONDS), MAX_PAUSE_SECONDS)
+        while time.monotonic() < until and VERSION.resolve() == version:
+            time.sleep(1)
     signals.catch()
-    data.rename(REPLACED)
-    RESTORING.rename(data)
-    shutil.rmtree(REPLACED)
+    if summary:
+        data.rename(REPLACED)
+        RESTORING.rename(data)
+        shutil.rmtree(REPLACED)
+        log(summary)
+        with contextlib.suppress(OSError):  # only for an Event
+            backup_status.record(config['name'], 'restore', summary=summary)
+    restore_request.REQUEST.unlink(missing_ok=True)
     restore_request.FAILURE.unlink(missing_ok=True)
+
+
+def attempt(config: dict) -> Optional[str]:
+    """Restores into RESTORING, and returns a summary. Returns None if there is nothing to restore."""
+    how, why = own_path.before_bootstrap(config)
+    if how == path_history.WAIT:
+        raise OSError(why)
+    if how == path_history.EMPTY:
+        return None
+    recovers, declared = how == path_history.RECOVER, settings.options(settings.DECLARED)
+    source = {**config['backup'], 'targetType': 'latest'} if recovers else config['restoreFrom']
+    repository, target = Repository(Store(source['location'])), Target.of(source)
+    backups = recovery.candidates(repository, target, source.get('backup'), declared_options(declared))
+    marker = Marker(kube_api.read('namespace'), config['name'])
+    marker.read()
+    # before the download, so that the history doesn't grow meanwhile
+    own_path.begin_history(marker, config)
+    with recovery.recovered(repository, backups, target, RESTORING, lambda options: check_options(options, declared)) as result:
+        if recovers and not gtids.contains(result.executed, gtids.union(*repository.ends())):
+            raise OSError('the path %s has grown during the restore: stop the cluster that writes to it' % repository.store.name)
+    return 'restored %s and the archive of %s%s%s' % (
+        result.backup, repository.store.name, path_history.recovered_instead(config) if recovers else '',
+        ''.join('; ' + reason for reason in result.skipped))
+
+
+def declared_options(declared: dict[str, str]) -> dict:
+    return {'lower_case_table_names': int(declared['lower_case_table_names']),
+            'innodb_page_size': int(declared['innodb_page_size'].rstrip('K')) * 1024}
 
 
 def check_options(stored: dict, declared: dict[str, str]) -> None:

@@ -6,6 +6,7 @@ from pathlib import Path
 import backup_job
 import recovery
 from object_store import configured
+from relay_logs import Target
 from repository import HEARTBEAT, Repository, read_config
 from scratch_server import ScratchServer
 from sql import identifier
@@ -17,12 +18,14 @@ TABLES = "select json_arrayagg(json_array(table_schema, table_name)) from inform
 
 
 def drill() -> str:
-    began, target = time.time(), recovery.Target()
+    began, target = time.time(), Target()
     repository = Repository(configured('backup'))
     repository.claim(read_config()['name'])
-    backup = recovery.choose_backup(repository, target)
-    with recovery.recovered(repository, backup, target, DATA) as server:
-        return 'restored %s and the archive: %s' % (backup['name'], verify(server, began))
+    with recovery.recovered(repository, recovery.candidates(repository, target, None, {}), target, DATA) as result:
+        summary = 'restored %s and the archive: %s' % (result.backup, verify(result.server, began))
+    if result.skipped:
+        raise OSError('%s: take a full backup. The drill %s' % ('; '.join(result.skipped), summary))
+    return summary
 
 
 def verify(server: ScratchServer, began: float) -> str:

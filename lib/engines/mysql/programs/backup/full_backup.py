@@ -2,17 +2,20 @@
 import json
 import os
 import shutil
+import sys
 import time
 from pathlib import Path
 
 import backup_job
+import backup_listing
 import data_directory
 import group
 import healing
+import inventory
 import retention
 import sql
 from object_store import configured
-from repository import BACKUPS, Repository, read_config
+from repository import BACKUPS, SEGMENTS, TIME_FORMAT, Repository, number_of, read_config
 from retries import retry
 from scratch_server import ScratchServer
 
@@ -43,8 +46,9 @@ def back_up() -> str:
         # the donor's channels name its relay logs, and have its password
         for channel in server.rows('select channel_name from mysql.slave_master_info'):
             server.rows('reset replica all for channel ' + sql.quoted(channel))
-    size = repository.add(BACKUPS + time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(finished)), data_directory.pack(DATA),
-                          {'gtids': executed, 'finished': finished, 'options': options},
+    segment = max(map(number_of, repository.names(SEGMENTS)), default=0)
+    size = repository.add(BACKUPS + time.strftime(TIME_FORMAT, time.gmtime(finished)), data_directory.pack(DATA),
+                          {'gtids': executed, 'finished': finished, 'options': options, 'segment': segment},
                           data_directory.packed_size(DATA), str(DATA.parent))
     backups = repository.backups()
     expired = retention.expired({backup['name']: backup['finished'] for backup in backups},
@@ -74,4 +78,6 @@ def clone(hosts: list[str]) -> tuple[str, dict]:
 
 
 if __name__ == '__main__':
+    if sys.argv[1:2] == ['list']:
+        backup_listing.run(sys.argv[2:], inventory.read)
     backup_job.run(read_config()['name'], 'backup', back_up)

@@ -1,93 +1,129 @@
-"""Point-in-time recovery: unpacks a full backup, and lets a temporary server apply the archived segments as relay logs."""
-import calendar
+"""Point-in-time recovery: unpacks a full backup, and lets a temporary server apply the archived segments as relay logs.
+
+If a piece is damaged, it tries the next older backup. Every route has to reach the same target.
+"""
 import contextlib
 import shutil
-import time
+import tarfile
 from pathlib import Path
-from typing import Iterator, NamedTuple, Optional
+from typing import Callable, Iterator, NamedTuple, Optional
 
-import binlog
 import data_directory
 import gtids
 import sql
-from repository import Repository
-from scratch_server import ScratchServer
+from relay_logs import NoRoute, RelayLogs, Target
+from repository import BACKUPS, DAMAGE, Repository, damage, time_of
+from scratch_server import DoesNotStart, ScratchServer
 
 # The columns Replica_SQL_Running and Last_Errno of SHOW REPLICA STATUS.
 RUNNING, ERROR_NUMBER = 11, 18
+# A message names no more backups or reasons.
+NAMED = 3
 
 
-class Target(NamedTuple):
-    """Without a time and a GTID, the end of the archive."""
-    time: Optional[int] = None
-    gtid: Optional[str] = None
-
-    @staticmethod
-    def of(source: dict) -> 'Target':
-        if source['targetType'] != 'time':
-            return Target(gtid=source.get('target', '').lower() or None)
-        seconds, _, fraction = source['target'].rstrip('Z').partition('.')
-        return Target(time=calendar.timegm(time.strptime(seconds, '%Y-%m-%dT%H:%M:%S')) * 10**6 + int(fraction.ljust(6, '0')))
-
-    def follows(self, backup: dict) -> bool:
-        if self.gtid:
-            return not gtids.contains(backup['gtids'], self.gtid)
-        return self.time is None or backup['finished'] * 10**6 <= self.time
+class Recovered(NamedTuple):
+    server: ScratchServer
+    backup: str
+    executed: str
+    # Why newer backups weren't used.
+    skipped: list[str]
 
 
-def choose_backup(repository: Repository, target: Target) -> dict:
-    backups = repository.backups()
-    usable = list(filter(target.follows, backups))
+class AfterTarget(OSError):
+    """A backup without a description has turned out to contain the target."""
+
+
+def candidates(repository: Repository, target: Target, named: Optional[str], options: dict) -> list[dict]:
+    """Returns the backups to try, the newest first. A backup without a description has no `gtids` yet.
+
+    `options`: for such a backup, if no other backup has a description.
+    """
+    described = {name: repository.describe(name) for name in reversed(repository.names(BACKUPS))}
+    if not described:
+        raise OSError(repository.store.without_backups())
+    options = next((one['options'] for one in described.values() if one), options)
+    backups = [one or {'name': name, 'gtids': '', 'finished': time_of(name) + 1, 'options': options}
+               for name, one in described.items() if named in (None, name[len(BACKUPS):])]
     if not backups:
-        raise OSError('the store has no full backup at this path')
+        raise OSError('the path %s has no backup %s: set restoreFrom.backup to one such as %s, or leave it out' % (
+            repository.store.name, named, ', '.join(name[len(BACKUPS):] for name in list(described)[:NAMED])))
+    usable = list(filter(target.follows, backups))
     if not usable:
-        raise OSError('the target is before the oldest full backup (%s): choose a later target' % backups[0]['name'])
-    return usable[-1]
-
-
-def write_relay_logs(repository: Repository, backup: dict, target: Target, data: Path) -> str:
-    """Downloads the segments up to the target. Returns the GTID set that the server has to have after them."""
-    expected = backup['gtids']
-    for number, name in enumerate(repository.segments_after(backup), 1):
-        if not gtids.contains(expected, repository.describe(name)['before']):
-            raise OSError('the archive has a hole before %s: only an earlier target can be restored, until there is a new full backup' % name)
-        with open(data / ('relay.%06d' % number), 'w+b') as file, open(data / 'relay.index', 'a') as index:
-            index.write('./relay.%06d\n' % number)
-            shutil.copyfileobj(repository.open(name), file)
-            found, end = until(target, binlog.transactions(file, len(binlog.MAGIC)))
-            expected = gtids.compact(expected, *found)
-            if end:
-                file.truncate(end)
-                return expected
-    if target != Target():
-        raise OSError('the archive ends before the target: choose an earlier target, or the latest state')
-    return expected
-
-
-def until(target: Target, transactions: Iterator[binlog.Transaction]) -> tuple[list[str], Optional[int]]:
-    """Returns the GTIDs up to the target, and its position if it is among these transactions."""
-    found = []
-    for transaction in transactions:
-        if target.time is not None and transaction.time > target.time:
-            return found, transaction.start
-        found.append(transaction.gtid)
-        if transaction.gtid == target.gtid:
-            return found, transaction.end
-    return found, None
+        raise OSError('the target is before the %s backup (%s): choose a later target' % (
+            'named' if named else 'oldest full', backups[-1]['name']))
+    return usable
 
 
 @contextlib.contextmanager
-def recovered(repository: Repository, backup: dict, target: Target, data: Path) -> Iterator[ScratchServer]:
-    """Yields a running server with the state at the target in the directory `data`."""
-    shutil.rmtree(data, ignore_errors=True)
-    data_directory.unpack(repository.open(backup['name']), data)
-    expected = write_relay_logs(repository, backup, target, data)
-    with ScratchServer(data, backup['options']).running() as server:
+def recovered(repository: Repository, backups: list[dict], target: Target, data: Path,
+              check: Callable[[dict], None] = lambda options: None) -> Iterator[Recovered]:
+    """Yields a running server with the state at the target in `data`, from the first of these backups that reaches it.
+
+    `check` raises if the options of a backup don't fit.
+    """
+    reasons: list[str] = []
+    with contextlib.ExitStack() as stack:
+        for backup in backups:
+            check(backup['options'])
+            try:
+                expected = download(repository, backup, backups, target, data)
+                server = stack.enter_context(ScratchServer(data, backup['options']).running())
+                break
+            except NoRoute as error:
+                raise failure(repository, [*reasons[:NAMED], str(error)]) from None
+            except (DoesNotStart, AfterTarget) as error:
+                reasons.append('%s: %s' % (backup['name'], error))
+            except (*DAMAGE, tarfile.TarError) as error:
+                reasons.append(damage(backup['name'], error))
+        else:
+            raise failure(repository, reasons[:NAMED])
         if not gtids.contains(backup['gtids'], expected):
             replay(server, expected)
         if gtids.parse(server.executed()) != gtids.parse(expected):
             raise OSError('the restored data has the transactions %s instead of %s' % (server.executed(), expected))
-        yield server
+        yield Recovered(server, backup['name'], expected, reasons)
+    remove_relay_logs(data)
+
+
+def failure(repository: Repository, reasons: list[str]) -> OSError:
+    """A passphrase that doesn't fit makes every object look damaged."""
+    return OSError(repository.store.key_problem(repository.samples) or '; '.join(reasons))
+
+
+def download(repository: Repository, backup: dict, backups: list[dict], target: Target, data: Path) -> str:
+    """Leaves a backup and its relay logs in `data`. Returns the GTID set at the target."""
+    unpack(repository, backup, data)
+    if not target.follows(backup):
+        raise AfterTarget('the target is before it')
+    logs = RelayLogs(repository, backup, target, data)
+    logs.write()
+    newer = ends_before(repository, backups, logs) if target == Target() else None
+    if newer:
+        raise NoRoute('the archive doesn\'t reach the state of %s: only an earlier target can be restored' % newer)
+    return logs.expected
+
+
+def unpack(repository: Repository, backup: dict, data: Path) -> None:
+    """Adds the `gtids` of a backup that has no description."""
+    shutil.rmtree(data, ignore_errors=True)
+    data_directory.unpack(repository.open(backup['name']), data)
+    if not backup['gtids']:
+        with ScratchServer(data, backup['options']).running() as server:
+            backup['gtids'] = server.executed()
+        remove_relay_logs(data)
+
+
+def ends_before(repository: Repository, backups: list[dict], logs: RelayLogs) -> Optional[str]:
+    """Returns a newer backup that may have more than this route restores: a backup can be ahead of the archive."""
+    known = {backup['name']: backup['gtids'] for backup in backups}
+    for name in repository.names(BACKUPS, logs.backup['name'] + '.~'):
+        executed = known.get(name) or (repository.describe(name) or {}).get('gtids')
+        if not (gtids.contains(logs.expected, executed) if executed else logs.last_time >= (time_of(name) + 1) * 10**6):
+            return name
+    return None
+
+
+def remove_relay_logs(data: Path) -> None:
     for file in [*data.glob('relay.[0-9]*'), *data.glob('relay.index')]:
         file.unlink()
 

@@ -1,14 +1,24 @@
 """The backups of one cluster in an object store.
 
-    backups/<time>.gz, .json      a tar file of a data directory; its `gtids`, when it was `finished`, and the `options` that it needs
-    binlogs/<number>.gz, .json    a segment: a binary log of whole transactions; the GTID sets of the group `before` and `after` it
+    backups/<time>.gz, .json      a tar file of a data directory; its `gtids`, when it was `finished`, the `options` that
+                                  it needs, and the number of the last `segment` at that time
+    binlogs/<number>.gz, .json    a segment: a binary log of whole transactions; the GTID sets of the group `before` and
+                                  `after` it
 
-The JSON is written last and deleted first, so only complete objects count. Files and positions differ between members, and GTIDs have gaps after
-a failover, so only GTID sets can show that the archive is complete.
+The JSON, its description, is written last and deleted first, and has the stored `bytes` and its own `checksum`. An
+upload is atomic, so a restore can use an object whose description is lost. Files and positions differ between members,
+and GTIDs have gaps after a failover, so only GTID sets can show that the archive is complete.
+
+A cluster that recovers from the path continues it. Its group has a new name, so its GTIDs are new, and the sets grow.
 """
+import calendar
+import contextlib
 import gzip
+import hashlib
 import json
+import re
 import secrets
+import time
 import zlib
 from typing import BinaryIO, Iterable, Iterator, Optional, cast
 
@@ -16,12 +26,20 @@ import gtids
 import kube_api
 from bootstrap_marker import Marker
 from byte_streams import reader
+from encryption import Unreadable
 from object_store import CONFIG, Store
 
 BACKUPS, SEGMENTS = 'backups/', 'binlogs/'
+TIME_FORMAT = '%Y%m%dT%H%M%SZ'
+OBJECT = re.compile(r'((?:backups/\d{8}T\d{6}Z|binlogs/\d+)-\w+)\.(?:gz|json)')
+# The types of the fields that every description has.
+FIELDS: dict[str, dict] = {BACKUPS: {'gtids': str, 'finished': (int, float), 'options': dict},
+                           SEGMENTS: {'number': int, 'before': str, 'after': str, 'gap': str}}
 # The primary writes the time into this table before each segment, and a drill reads it.
 HEARTBEAT = 'mysql.cdk8s_patterns_heartbeat'
 GZIP_FORMAT = 31
+# What reading a damaged or missing object raises, unlike an unavailable store.
+DAMAGE = (Unreadable, gzip.BadGzipFile, EOFError, zlib.error, ValueError)
 
 
 def read_config() -> dict:
@@ -29,29 +47,78 @@ def read_config() -> dict:
         return json.load(file)
 
 
+def identity(marker: dict[str, str]) -> str:
+    """Names a history of the group. Another history may use the same GTIDs for other transactions."""
+    return marker.get('history', marker['name'])
+
+
+def number_of(segment: str) -> int:
+    return int(segment[len(SEGMENTS):].partition('-')[0])
+
+
+def time_of(backup: str) -> int:
+    """Returns the second in which a backup was finished."""
+    return calendar.timegm(time.strptime(backup[len(BACKUPS):].partition('-')[0], TIME_FORMAT))
+
+
+def names_in(keys: Iterable[str]) -> list[str]:
+    return sorted({found[1] for found in map(OBJECT.fullmatch, keys) if found})
+
+
+def checksum(description: dict) -> str:
+    fields = sorted(field for field in description.items() if field[0] != 'checksum')
+    return hashlib.sha256(json.dumps(fields, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def damage(name: str, error: Exception) -> str:
+    return str(error) if isinstance(error, Unreadable) else '%s.gz is damaged (%s)' % (name, error)
+
+
 class Repository:
     def __init__(self, store: Store) -> None:
         self.store = store
 
     def claim(self, cluster: str) -> None:
-        """Reserves the path for this history of the group. Another history may use the same GTIDs for other transactions."""
         marker = Marker(kube_api.read('namespace'), cluster).read()
         if not marker:
             raise OSError('the group isn\'t bootstrapped yet')
-        self.store.claim(marker.get('history', marker['name']))
+        self.store.claim(identity(marker), self.samples)
 
-    def names(self, folder: str) -> list[str]:
-        return [key.removesuffix('.json') for key in self.store.list(folder) if key.endswith('.json')]
+    def samples(self) -> Iterator[str]:
+        """Yields objects that show how the path is encrypted: the full backups, and the oldest segment."""
+        yield from (key for key in reversed(self.store.list(BACKUPS)) if key.endswith('.gz'))
+        yield from [key for key in self.store.list(SEGMENTS) if key.endswith('.gz')][:1]
 
-    def describe(self, name: str) -> dict:
-        found = self.store.get_json(name + '.json')
-        if found is None:
-            raise OSError('%s was deleted from the store' % name)
-        return dict(found, name=name)
+    def names(self, folder: str, after: str = '') -> list[str]:
+        """Includes those of which only the object or only the description exists."""
+        return names_in(self.store.list(folder, after))
+
+    def describe(self, name: str) -> Optional[dict]:
+        """Returns None if the description is missing or damaged."""
+        with contextlib.suppress(Unreadable, ValueError, IndexError):
+            found, fields = self.store.get_json(name + '.json'), FIELDS[name.partition('/')[0] + '/']
+            if isinstance(found, dict) and all(isinstance(found.get(key), kind) for key, kind in fields.items()):
+                if found.get('checksum') not in (None, checksum(found)):
+                    return None
+                gtids.compact(*(found[key] for key, kind in fields.items() if kind is str))
+                return dict(found, name=name)
+        return None
 
     def backups(self) -> list[dict]:
-        """Returns the full backups, the oldest first."""
-        return [self.describe(name) for name in self.names(BACKUPS)]
+        """Returns the full backups that have their object and their description, the oldest first."""
+        sizes = self.store.sizes(BACKUPS)
+        described = filter(None, (self.describe(name) for name in names_in(sizes) if name + '.gz' in sizes))
+        return [one for one in described if one.get('bytes') in (None, sizes[one['name'] + '.gz'])]
+
+    def last_described(self, names: list[str]) -> Optional[dict]:
+        return next(filter(None, map(self.describe, reversed(names))), None)
+
+    def ends(self) -> tuple[str, str]:
+        """Returns the GTID sets of the newest full backup and of the archive, as far as they are described."""
+        backup = self.last_described(self.names(BACKUPS)) or {}
+        recent = self.names(SEGMENTS, '%s%012d' % (SEGMENTS, backup.get('segment', 0)))
+        segment = self.last_described(recent) or self.last_described(self.names(SEGMENTS)) or {}
+        return backup.get('gtids', ''), segment.get('after', '')
 
     def add(self, name: str, content: Iterable[bytes], description: dict, size: int = 0,
             folder: Optional[str] = None) -> int:
@@ -61,24 +128,29 @@ class Repository:
         """
         name += '-' + secrets.token_hex(4)
         stored = self.store.upload(name + '.gz', compressed(content), size, folder)
-        self.store.put_json(name + '.json', description)
+        description = {**description, 'bytes': stored}
+        self.store.put_json(name + '.json', {**description, 'checksum': checksum(description)})
         return stored
 
     def open(self, name: str) -> BinaryIO:
         return cast(BinaryIO, gzip.GzipFile(fileobj=reader(self.store.download(name + '.gz')), mode='rb'))
 
-    def segments_after(self, backup: dict) -> list[str]:
+    def segments_after(self, backup: dict, names: Optional[list[str]] = None) -> list[str]:
         """Returns the segments that a backup needs. Two earlier ones are included, because two primaries can write the same number."""
-        names = self.names(SEGMENTS)
+        names = self.names(SEGMENTS) if names is None else names
         low, high = 0, len(names)
         while low < high:
             middle = (low + high) // 2
-            low, high = (middle + 1, high) if gtids.contains(backup['gtids'], self.describe(names[middle])['after']) else (low, middle)
+            # a described segment after it that the backup contains shows that this one isn't needed either
+            found = next(filter(None, map(self.describe, names[middle:high])), None)
+            low, high = (middle + 1, high) if found and gtids.contains(backup['gtids'], found['after']) else (low, middle)
         return names[max(low - 2, 0):]
 
     def expire(self, kept: list[dict]) -> None:
         """Deletes the backups before these, and the segments that none of these needs."""
-        needed = {BACKUPS: [backup['name'] for backup in kept], SEGMENTS: [name for backup in kept for name in self.segments_after(backup)[:1]]}
+        segments = self.names(SEGMENTS)
+        needed = {BACKUPS: [backup['name'] for backup in kept],
+                  SEGMENTS: [name for backup in kept for name in self.segments_after(backup, segments)[:1]]}
         for folder, names in needed.items():
             for key in reversed(self.store.list(folder)):
                 if key < min(names, default=''):

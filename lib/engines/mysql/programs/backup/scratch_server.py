@@ -23,6 +23,10 @@ OPTIONS = (
 STATEMENT_SECONDS = 7 * 86400
 
 
+class DoesNotStart(OSError):
+    """The server has exited before it accepted connections."""
+
+
 class ScratchServer:
     def __init__(self, data: Path, options: dict) -> None:
         """`options`: those that the data requires, by name."""
@@ -46,7 +50,7 @@ class ScratchServer:
             try:
                 while not (socket.exists() and pid.exists()):
                     if process.poll() is not None:
-                        raise OSError('the server doesn\'t start on the copy of the data: see the log')
+                        raise DoesNotStart('the server doesn\'t start on the copy of the data: see the log')
                     time.sleep(0.2)
                 yield self
                 process.terminate()

@@ -10,7 +10,7 @@ import healing
 import hooks
 import reports
 from bootstrap import rebootstrap
-from bootstrap_marker import shutdown_records
+from bootstrap_marker import SOURCE, UNPROVISIONED, shutdown_records
 from diagnosis import listed, member_problem
 
 
@@ -29,6 +29,8 @@ class Decisions(hooks.Engine):
     def diagnose(self, name: str, seen: dict) -> str:
         member = seen['members'][name]
         if healing.is_online(member):
+            if UNPROVISIONED in (seen['marker'] or {}):
+                return name + ' is restored, and gets ready when the declared users have their passwords'
             return name + ' is ONLINE, but not ready: see its readiness probe'
         if name not in seen['declared']:
             return '%s was scaled down, and is %s' % (name, member['state'])
@@ -62,7 +64,8 @@ class Decisions(hooks.Engine):
         reported = [hooks.Problem(reason, message, holds_rollout=reason == reports.SETTING_REJECTED)
                     for name, pod in sorted(seen['pods'].items()) if not pod['outdated']
                     for reason, message in seen['reports'].get(name, {}).items()]
-        return [*changed_bootstrap_settings(want, seen), *reported, *unwritable_tables(seen.get('other_keyless', []))]
+        return [*changed_bootstrap_settings(want, seen), *changed_restore_source(want, seen), *reported,
+                *unwritable_tables(seen.get('other_keyless', []))]
 
     def why_primary_is_unknown(self, seen: dict) -> Optional[str]:
         """Returns the reason if the group may have a primary that the controller doesn't see."""
@@ -136,6 +139,14 @@ def changed_bootstrap_settings(want: dict, seen: dict) -> list[hooks.Problem]:
                    for prop, value in member['bootstrap_settings'].items() if value != want['bootstrapSettings'][prop]}
     return [hooks.Problem('BootstrapSettingChanged', '%s was %s at the bootstrap, and can\'t be changed to %s: declare the previous value again, '
                           'or load a dump into a new cluster' % difference, holds_rollout=True) for difference in sorted(differences)]
+
+
+def changed_restore_source(want: dict, seen: dict) -> list[hooks.Problem]:
+    if not want.get('restoreFrom') or seen['leader'] is None:
+        return []
+    import path_history  # only a cluster with restoreFrom has it
+    message = path_history.changed_source((seen['marker'] or {}).get(SOURCE), want['restoreFrom'])
+    return [hooks.Problem('RestoreSourceChanged', message)] if message else []
 
 
 def unwritable_tables(tables: list[str]) -> list[hooks.Problem]:

@@ -11,7 +11,7 @@ import provisioning
 import reports
 import requirements
 import sql
-from bootstrap_marker import Marker
+from bootstrap_marker import UNPROVISIONED, Marker
 from declaration import hosts, provisionable
 from keyless_tables import TABLES_PER_STEP, KeylessTables
 from objects import remove
@@ -35,6 +35,8 @@ class Engine(decision.Decisions):
         self.orphaned_marker: Optional[dict] = None
         self.sessions: dict[tuple[str, str], sql.Session] = {}
         self.keyless = KeylessTables()
+        # whether the primary's readiness waits for the provisioning
+        self.is_restored = False
         self.password: Optional[str] = None
         # the UIDs of pods that haven't applied a changed password yet, and the names of those that rejected the last login
         self.unchanged: set[str] = set()
@@ -53,6 +55,9 @@ class Engine(decision.Decisions):
         if self.leader is not None:
             self.check_databases(addresses[self.leader])
         marker = Marker(self.namespace, want['name']).object()
+        self.is_restored = bool(want.get('usesBackups')) and UNPROVISIONED in (marker or {}).get('data', {})
+        if self.is_restored:
+            self.provisioned = None
         orphaned = self.confirmed_orphan(want, members, marker)
         return {
             'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': marker and marker.get('data'),
@@ -64,6 +69,8 @@ class Engine(decision.Decisions):
     def provision(self, want: dict) -> None:
         host = hosts(want, [self.leader])[self.leader]
         provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), provisionable(want))
+        if self.is_restored:
+            Marker(self.namespace, want['name']).change({UNPROVISIONED: None})
 
     def act(self, step: str, argument: Any) -> None:
         if step == 'bootstrap':

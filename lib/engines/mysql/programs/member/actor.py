@@ -21,6 +21,7 @@ import roles
 import settings
 import shutdown
 import transaction_limit
+from bootstrap_gate import BootstrapGate
 from bootstrap_marker import Marker, data_holders, needed_patch
 from log_once import LogOnce
 from maintenance import Maintenance
@@ -63,6 +64,7 @@ class Actor:
         self.counters: tuple[Optional[Counters], float] = None, 0
         self.scraped_at: Optional[float] = None
         self.renewal = Renewal()
+        self.gate = BootstrapGate(self.marker)
         self.recovery = StalledRecovery(self.session.line)
 
     def reconcile(self) -> float:
@@ -116,6 +118,8 @@ class Actor:
     def readiness(self) -> tuple[bool, str]:
         """Returns whether the member is ready, and its state."""
         mine = recent(self.last_status)
+        if group.is_primary(mine) and self.gate.is_unprovisioned():
+            return False, 'restored, and waiting for the passwords of the declared users'
         return (healing.is_online(mine), mine['state']) if mine else (False, 'no response')
 
     def metrics(self) -> str:
@@ -201,14 +205,16 @@ class Actor:
             online = healing.online_members(statuses)
             group.join(online[step.why]['name'], [hosts[name] for name in online])
         elif step.what == 'bootstrap':
-            marker = self.marker.create(mine['uuid'], self.me)
+            restores = self.gate.restores()
+            marker = None if restores is None else self.marker.create(mine['uuid'], self.me)
             if not marker or marker.get('founder') != mine['uuid']:
                 return
-            if os.environ.get('RESTORE'):
+            if restores:
                 restore_request.REQUEST.write_text(mine['uuid'])
             else:
+                self.gate.begin_empty()
                 group.bootstrap(marker['name'], hosts.values())
-        elif step.what == 'restart' and self.marker.claim(self.me):
+        elif step.what == 'restart' and self.gate.may_restart(healing.transactions(mine)) and self.marker.claim(self.me):
             group.bootstrap(mine['name'] or (self.marker.read() or {})['name'], hosts.values())
         elif step.what == 'kill':
             shutdown.request_restart()
@@ -270,7 +276,7 @@ def main() -> None:
     image_check.exit_if(requirements.lacking())
     actor = Actor(os.environ['HOSTNAME'], kube_api.read('namespace'))
     ProbeServer(actor.readiness, actor.metrics).start()
-    Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status)).start()
+    Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status), actor.gate.reason).start()
     password_rotation.Rotation(sys.argv[1], accounts.VARIABLES, accounts.change_passwords, max_bytes=group.MAX_PASSWORD_BYTES).start()
     while True:
         pause: float = GROUP_CHECK_SECONDS

@@ -15,10 +15,11 @@ PAUSE_SECONDS = 1
 
 
 class Maintenance(threading.Thread):
-    def __init__(self, me: str, namespace: str, status: Callable[[], Optional[Status]]) -> None:
-        """`status()` returns the last status of the local server."""
+    def __init__(self, me: str, namespace: str, status: Callable[[], Optional[Status]],
+                 waiting: Callable[[], Optional[str]] = lambda: None) -> None:
+        """`status()` returns the last status of the local server, and `waiting()` why it doesn't start the group."""
         super().__init__(daemon=True)
-        self.me, self.namespace, self.status = me, namespace, status
+        self.me, self.namespace, self.status, self.waiting = me, namespace, status, waiting
         self.events, self.log = ScheduledEvents(), LogOnce()
         self.unknown_events: list[str] = []
         self.published: Optional[dict] = None
@@ -42,6 +43,9 @@ class Maintenance(threading.Thread):
             problems[reports.SETTING_REJECTED] = '%s %s: correct the parameters, and apply again' % (self.me, settings.REJECTED.read_text('utf-8'))
         if restore_request.FAILURE.exists():
             problems[reports.RESTORE_FAILED] = '%s can\'t restore the backup: %s' % (self.me, restore_request.FAILURE.read_text('utf-8'))
+        why = self.waiting()
+        if why and not (self.status() or {}).get('group'):
+            problems[reports.BOOTSTRAP_WAITING] = '%s doesn\'t start the group: %s' % (self.me, why)
         if self.unknown_events:
             problems[reports.EVENT_NOT_ENABLED] = ('scheduled events don\'t run, because no member knows whether they were enabled: '
                                                    'run ALTER EVENT with ENABLE or DISABLE for ' + ', '.join(self.unknown_events[:10]))

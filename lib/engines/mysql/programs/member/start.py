@@ -87,7 +87,7 @@ def main() -> None:
     config.begin(TEMPORARY)
     initialize()
     if restore_request.is_pending(DATA):
-        import backup_restore  # only a cluster with restoreFrom has it
+        import backup_restore  # only a cluster with backup or restoreFrom has it
         backup_restore.restore(Path(DATA))
     os.environ['MYSQLD_PARENT_PID'] = str(os.getpid())
 

@@ -8,6 +8,8 @@ from member_status import Status
 from objects import find
 
 RECORD_PREFIX = 'ended-'
+# The keys for `restoreFrom` as it was at the bootstrap, and for restored data until the controller has provisioned it.
+SOURCE, UNPROVISIONED = 'restore-from', 'unprovisioned'
 
 # The data of the ConfigMap (healing.py), and changes of it, in which None removes a key.
 MarkerData = dict[str, str]

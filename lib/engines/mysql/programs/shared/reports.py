@@ -7,6 +7,7 @@ import kube_api
 ANNOTATION = 'cdk8s-patterns/problems'
 # The reasons of the Events.
 SETTING_REJECTED, EVENT_NOT_ENABLED, RESTORE_FAILED = 'SettingRejected', 'ScheduledEventNotEnabled', 'RestoreFailed'
+BOOTSTRAP_WAITING = 'BootstrapWaiting'
 
 
 def publish(namespace: str, pod: str, problems: dict[str, str]) -> None:

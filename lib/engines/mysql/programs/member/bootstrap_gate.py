@@ -1,0 +1,61 @@
+"""The sidecar's checks of the backup path before it starts the group (own_path.py). Without backups, there are none."""
+import os
+import time
+from pathlib import Path
+from typing import Optional
+
+import restore_request
+from bootstrap_marker import UNPROVISIONED, Marker
+
+# Mounted with `backup` or `restoreFrom`. Only then does the member have own_path.py.
+CONFIG = Path('/etc/backup/config.json')
+RETRY_SECONDS = 3
+# A reason is no longer reported if it wasn't found again for this long, because another member has started the group.
+VALID_SECONDS = 60
+
+
+class BootstrapGate:
+    def __init__(self, marker: Marker) -> None:
+        self.marker = marker
+        self.waiting: tuple[Optional[str], float] = None, 0
+
+    def reason(self) -> Optional[str]:
+        """Returns why this member doesn't start the group."""
+        why, since = self.waiting
+        return why if why and time.monotonic() - since < VALID_SECONDS else None
+
+    def restores(self) -> Optional[bool]:
+        """Returns whether the first member restores a backup in place of an empty bootstrap, or None while it waits."""
+        declared = bool(os.environ.get('RESTORE'))
+        if not CONFIG.exists():
+            return declared
+        if self.is_pausing():
+            return None
+        import own_path
+        from path_history import EMPTY
+        how, why = own_path.before_bootstrap()
+        if how == EMPTY and declared:
+            why = 'the pod and its configuration differ in restoreFrom, until both are up to date'
+        self.waiting = why or None, time.monotonic()
+        return None if why else how != EMPTY
+
+    def begin_empty(self) -> None:
+        if CONFIG.exists():
+            import own_path
+            restore_request.REQUEST.unlink(missing_ok=True)
+            own_path.begin_history(self.marker)
+
+    def may_restart(self, transactions: str) -> bool:
+        if not CONFIG.exists():
+            return True
+        if not self.is_pausing():
+            import own_path
+            self.waiting = own_path.before_restart(self.marker.data, transactions), time.monotonic()
+        return self.waiting[0] is None
+
+    def is_unprovisioned(self) -> bool:
+        """Whether the users may still have the passwords of a backup. Only the primary keeps reading the marker."""
+        return UNPROVISIONED in (self.marker.data or {}) and CONFIG.exists()
+
+    def is_pausing(self) -> bool:
+        return self.waiting[0] is not None and time.monotonic() - self.waiting[1] < RETRY_SECONDS

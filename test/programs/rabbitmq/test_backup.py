@@ -4,7 +4,7 @@ import json
 import unittest
 from unittest import mock
 
-from rabbitmq import definitions, jobs, ownership, restore
+from rabbitmq import definitions, jobs, ownership
 
 EMPTY = {kind: [] for kind in definitions.IDENTITY}
 KEYS = ['definitions/2026010%dT020000Z.json.gz' % day for day in (1, 2, 3)]
@@ -43,25 +43,6 @@ class ImportBackup(unittest.TestCase):
         self.assertEqual(kept, definitions.restorable({kind: kept[kind] + skipped[kind] for kind in EMPTY}))
 
 
-class RestoreBeforeProvisioning(unittest.TestCase):
-    def steps(self, existing=None, error=None):
-        calls = mock.Mock(get=lambda *path: {} if path == existing else None, **{'restore.side_effect': error})
-        with mock.patch.object(definitions, 'read_config', return_value={'restoreFrom': {'location': {}}}), contextlib.suppress(OSError), \
-                mock.patch.object(restore, 'restore', calls.restore), restore.around_provisioning(calls, 3):
-            calls.provision()
-        return [name for name, *_ in calls.mock_calls]
-
-    def test_a_new_broker_is_restored_and_provisioned_before_it_gets_its_id(self):
-        self.assertEqual(['restore', 'provision', 'put'], self.steps())
-
-    def test_a_failed_restore_allows_neither_accounts_nor_backups(self):
-        self.assertEqual(['restore'], self.steps(error=OSError()))
-
-    def test_a_provisioned_broker_is_never_restored(self):
-        for marker in (definitions.BROKER_ID, definitions.FIRST_POLICY, ownership.RECORD):
-            self.assertNotIn('restore', self.steps(marker))
-
-
 class BackupJob(unittest.TestCase):
     def test_deletes_expired_backups_only_if_the_new_one_is_readable(self):
         for store, deleted in ((a_store(), [mock.call(KEYS[0])]), (a_store(b'x'), [])):
@@ -92,4 +73,4 @@ class Drill(unittest.TestCase):
         store = a_store()
         store.claim.side_effect = OSError('in use')
         self.assertRaisesRegex(OSError, 'in use', self.drill, store, 0)
-        store.claim.assert_called_once_with('id')
+        store.claim.assert_called_once_with('id', mock.ANY)

@@ -4,9 +4,10 @@ import gzip
 import json
 import re
 import zlib
-from typing import Dict, Optional, Set
+from typing import Dict, List, Optional, Set
 from urllib.parse import urlsplit
 
+from encryption import Unreadable
 from management import USER, Management
 from object_store import Store
 from ownership import RECORD
@@ -16,10 +17,12 @@ KEY_FORMAT = 'definitions/%Y%m%dT%H%M%SZ.json.gz'
 KEY_PATTERN = re.compile(r'definitions/\d{8}T\d{6}Z\.json\.gz')
 # Identifies the bootstrap of a broker. The controller sets it when the broker is restored and provisioned.
 BROKER_ID = ('global-parameters', 'cdk8s-patterns-broker-id')
+# Set before the restore: the `id` that the broker gets, and `restoreFrom` as it was declared then.
+BOOTSTRAP = ('global-parameters', 'cdk8s-patterns-bootstrap')
 # The controller creates this policy in every broker. It isn't imported, so that its absence marks a new broker until the import is complete.
 FIRST_POLICY = ('policies', '/', 'deliveries-without-limit')
 # Global parameters that describe the source broker itself.
-OWN_PARAMETERS = {'cluster_name', 'internal_cluster_id', 'orders', RECORD[1], BROKER_ID[1]}
+OWN_PARAMETERS = {'cluster_name', 'internal_cluster_id', 'orders', RECORD[1], BROKER_ID[1], BOOTSTRAP[1]}
 # The fields that identify a definition of each kind.
 IDENTITY = {
     'users': 'name', 'vhosts': 'name', 'permissions': 'vhost user', 'topic_permissions': 'vhost user exchange', 'global_parameters': 'name',
@@ -39,12 +42,27 @@ def list_backups(store: Store) -> Dict[str, float]:
             for key in store.list('definitions/') if KEY_PATTERN.fullmatch(key)}
 
 
-def newest(store: Store, until: Optional[str] = None) -> str:
-    """Returns the key of the last backup, or of the last one up to an ISO 8601 time in UTC."""
+def samples(store: Store) -> List[str]:
+    """Returns the objects that show how the path is encrypted, the newest first."""
+    return sorted(list_backups(store), reverse=True)
+
+
+def name_of(key: str) -> str:
+    """Returns the name for `restoreFrom.backup`."""
+    return key[len('definitions/'):-len('.json.gz')]
+
+
+def newest(store: Store, until: Optional[str] = None, named: Optional[str] = None) -> str:
+    """Returns the key of the last backup, or of the last one up to an ISO 8601 time in UTC, or of the named one."""
     limit = datetime.datetime.fromisoformat(until[:len('2000-01-01T00:00:00')]) if until else datetime.datetime.max
-    keys = [key for key in list_backups(store) if key <= limit.strftime(KEY_FORMAT)]
+    stored = samples(store)
+    if not stored:
+        raise OSError(store.without_backups())
+    keys = [key for key in stored if key <= limit.strftime(KEY_FORMAT) and named in (None, name_of(key))]
     if not keys:
-        raise OSError('the path %s has no backup%s' % (store.prefix, ' up to ' + until if until else ''))
+        raise OSError('the path %s has no backup%s%s: its backups are from %s to %s' % (
+            store.prefix, ' ' + named if named else '', ' up to ' + until if until else '',
+            name_of(stored[-1]), name_of(stored[0])))
     return max(keys)
 
 
@@ -52,7 +70,7 @@ def load(store: Store, key: str) -> dict:
     try:
         return json.loads(gzip.decompress(b''.join(store.download(key))))
     except (gzip.BadGzipFile, EOFError, zlib.error, ValueError):
-        raise OSError('the backup %s is damaged' % key) from None
+        raise Unreadable('the backup %s is damaged' % key) from None
 
 
 def import_backup(management: Management, store: Store, key: str) -> str:

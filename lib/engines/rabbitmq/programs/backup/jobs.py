@@ -1,4 +1,4 @@
-"""Entry point of the backup Job (`jobs.py backup`) and of the drill (`jobs.py drill`)."""
+"""Entry point of the backup Job (`jobs.py backup`, which takes `list`) and of the drill (`jobs.py drill`)."""
 import gzip
 import json
 import sys
@@ -6,8 +6,10 @@ import time
 from typing import List, Tuple
 
 import backup_job
+import backup_listing
 import definitions
 import retention
+from encryption import Unreadable
 from management import Management
 from object_store import Store
 from retries import retry
@@ -20,7 +22,7 @@ def back_up(config: dict) -> str:
     broker_id, exported = retry(lambda: export(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     settings, key = config['backup'], time.strftime(definitions.KEY_FORMAT, time.gmtime())
     store = Store(settings['location'])
-    store.claim(broker_id)
+    store.claim(broker_id, lambda: definitions.samples(store))
     size = store.upload(key, [gzip.compress(json.dumps(exported).encode())])
     # older backups are deleted only if this one can be read
     definitions.load(store, key)
@@ -52,15 +54,36 @@ def drill(config: dict) -> str:
     if age > config['maximumAgeSeconds']:
         raise OSError('the newest backup %s is %d hours old, more than its schedule allows: check the CronJob of the backups' % (key, age // 3600))
     broker_id, _ = retry(lambda: export(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
-    store.claim(broker_id)
+    store.claim(broker_id, lambda: definitions.samples(store))
     retry(lambda: scratch.get('health', 'checks', 'is-in-service'), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     return definitions.import_backup(scratch, store, key)
 
 
-def main(task: str) -> None:
+def inventory(store: Store) -> dict:
+    """A time restores the last backup before it, so each readable backup has a window up to the next backup."""
+    times, sizes = definitions.list_backups(store), store.sizes('definitions/')
+    keys = sorted(times)
+    backups: List[dict] = []
+    windows: List[dict] = []
+    for key, end in zip(keys, [*(times[key] - 1 for key in keys[1:]), *(times[key] for key in keys[-1:])]):
+        backup = {'name': definitions.name_of(key), 'finished': backup_listing.timestamp(times[key]), 'bytes': sizes.get(key, 0)}
+        try:
+            definitions.load(store, key)
+            continued = windows.pop() if backups and 'problem' not in backups[-1] else {'from': backup['finished']}
+            windows.append({**continued, 'to': backup_listing.timestamp(end)})
+        except Unreadable as error:
+            backup['problem'] = str(error)
+        backups.append(backup)
+    problem = store.key_problem(lambda: definitions.samples(store))
+    return {'backups': backups, 'windows': windows, 'problems': [problem] if problem else []}
+
+
+def main(task: str, *arguments: str) -> None:
+    if arguments[:1] == ('list',):
+        backup_listing.run(list(arguments[1:]), inventory)
     work = {'backup': back_up, 'drill': drill}[task]
     backup_job.run(definitions.read_config()['name'], task, lambda: work(definitions.read_config()))
 
 
 if __name__ == '__main__':
-    main(sys.argv[1])
+    main(*sys.argv[1:])

@@ -1,9 +1,12 @@
 """The controller's part of backups: restores a new broker before any account exists, and then releases it for backups."""
 import contextlib
 import uuid
-from typing import Iterator
+from typing import Iterator, Optional
 
+import backup_status
 import definitions
+import path_history
+from encryption import Unreadable
 from management import Management
 from object_store import Store
 from ownership import RECORD
@@ -14,10 +17,9 @@ STORE_TIMEOUT_SECONDS = 10
 
 @contextlib.contextmanager
 def around_provisioning(management: Management, members: int) -> Iterator[None]:
-    source = definitions.read_config().get('restoreFrom')
-    if source and is_new(management):
+    if is_new(management):
         try:
-            restore(management, source, members)
+            bootstrap(management, definitions.read_config(), members)
         except OSError as error:
             raise OSError('the restore must complete first: %s' % ' '.join(str(error).split())) from None
     try:
@@ -25,7 +27,7 @@ def around_provisioning(management: Management, members: int) -> Iterator[None]:
     finally:
         # a rejected definition must not prevent backups
         if management.get(*definitions.BROKER_ID) is None:
-            management.put(definitions.BROKER_ID, {'name': definitions.BROKER_ID[1], 'value': str(uuid.uuid4())})
+            management.put(definitions.BROKER_ID, {'name': definitions.BROKER_ID[1], 'value': broker_id(management)})
 
 
 def is_new(management: Management) -> bool:
@@ -33,8 +35,64 @@ def is_new(management: Management) -> bool:
     return all(management.get(*path) is None for path in (definitions.BROKER_ID, definitions.FIRST_POLICY, RECORD))
 
 
-def restore(management: Management, source: dict, members: int) -> None:
-    if sum(node['running'] for node in management.get('nodes', {'columns': 'running'})) < members:
+def recorded(management: Management) -> dict:
+    return (management.get(*definitions.BOOTSTRAP) or {}).get('value', {})
+
+
+def broker_id(management: Management) -> str:
+    return recorded(management).get('id') or str(uuid.uuid4())
+
+
+def changed_source(management: Management) -> Optional[str]:
+    """Returns the message if `restoreFrom` has changed since it applied."""
+    source = definitions.read_config().get('restoreFrom')
+    if not source or management.get(*definitions.BROKER_ID) is None:
+        return None
+    return path_history.changed_source(recorded(management).get('restoreFrom'), source)
+
+
+def store_of(facts: dict) -> Store:
+    return Store(facts['location'], attempts=1, timeout=STORE_TIMEOUT_SECONDS)
+
+
+def contents(store: Store) -> path_history.Contents:
+    try:
+        keys = definitions.samples(store)
+        return path_history.Contents(store.name, backups=bool(keys), error=store.key_problem(lambda: keys))
+    except OSError as error:
+        return path_history.Contents(store.name, error=str(error))
+
+
+def bootstrap(management: Management, config: dict, members: int) -> None:
+    """Raises the reason to wait. The ID is stored first, so that an interrupted recovery still owns the path."""
+    backup, source = config.get('backup'), config.get('restoreFrom')
+    how, why = path_history.decide(config, contents(store_of(backup)) if backup else None)
+    if how == path_history.WAIT:
+        raise OSError(why)
+    if how != path_history.EMPTY and sum(node['running'] for node in management.get('nodes', {'columns': 'running'})) < members:
         raise OSError('it waits for all members, so that each gets a replica of the queues')
-    store = Store(source['location'], attempts=1, timeout=STORE_TIMEOUT_SECONDS)
-    print(definitions.import_backup(management, store, definitions.newest(store, source.get('target'))), flush=True)
+    record = {'id': broker_id(management), 'restoreFrom': path_history.describe_source(source)}
+    management.put(definitions.BOOTSTRAP, {'name': definitions.BOOTSTRAP[1], 'value': record})
+    if backup and backup.get('autoRecover'):
+        store_of(backup).take_over(record['id'])
+    if how == path_history.EMPTY:
+        return
+    recovers = how == path_history.RECOVER
+    summary = restore(management, config['backup' if recovers else 'restoreFrom'], recovers)
+    summary += path_history.recovered_instead(config) if recovers else ''
+    print(summary, flush=True)
+    with contextlib.suppress(OSError):  # only for an Event
+        backup_status.record(config['name'], 'restore', summary=summary)
+
+
+def restore(management: Management, source: dict, recovers: bool) -> str:
+    """An older backup is an earlier state, so it never replaces a damaged backup without being named."""
+    store = store_of(source)
+    key = definitions.newest(store, source.get('target'), source.get('backup'))
+    try:
+        return definitions.import_backup(management, store, key)
+    except Unreadable as error:
+        older = next((other for other in definitions.samples(store) if other < key), None)
+        advice = ': to restore an earlier state, set %srestoreFrom.backup: \'%s\'' % (
+            'another backup.path, restoreFrom.path to this one, and ' if recovers else '', definitions.name_of(older or key))
+        raise OSError(store.key_problem(lambda: definitions.samples(store)) or str(error) + (advice if older else '')) from None

@@ -43,6 +43,34 @@ class StatusReport(unittest.TestCase):
         self.assertEqual(['a', None], self.patches)
         self.assertEqual([('Warning', 'Waiting', 'a', 1), ('Normal', 'Settled', 'the cluster is in its desired state', 1)], self.reported())
 
+    def with_pod(self, *reasons, seconds=3, has_failure=False, refused=None, **changes):
+        pod = {'uid': 'first', 'leaving': False, 'ready': False, 'stuck': None, 'pending': False, 'last_exit': None, **changes}
+        for reason in reasons:
+            self.report.observe({'pods': {'orders-0': pod}, 'refused': refused}, has_failure)
+            self.loops(reason, seconds=seconds)
+        return [event['type'] for event in self.events]
+
+    def test_a_rolling_update_causes_no_warning(self):
+        for uid in 'abc':
+            self.with_pod('stops', 'stops', uid=uid, leaving=True, seconds=40)
+            self.with_pod('starts', 'starts', uid=uid + ' again', seconds=40)
+        self.assertEqual({'Normal'}, set(self.with_pod(None, uid='c again', ready=True)))
+        self.assertEqual(['stops', 'starts'] * 3 + [None], self.patches)
+
+    def test_a_new_pod_that_takes_too_long_causes_one_warning(self):
+        self.assertEqual(['Normal'], self.with_pod(*'aaa', seconds=40))
+        self.assertEqual(['Normal', 'Warning'], self.with_pod(*'aaa', seconds=400))
+
+    def test_a_failure_causes_a_warning_at_once(self):
+        for failure in ({'stuck': 'ImagePullBackOff'}, {'pending': True}, {'last_exit': 'no'}, {'has_failure': True}, {'refused': {'a': 'quota'}}):
+            with self.subTest(failure):
+                self.setUp()
+                self.assertEqual(['Warning'], self.with_pod('a', 'a', **failure))
+
+    def test_a_pod_that_has_run_for_long_causes_a_warning_at_once(self):
+        self.with_pod(None, seconds=600, ready=True)
+        self.assertEqual(['Warning'], self.with_pod('a', 'a'))
+
     def test_the_controller_does_nothing_without_a_reason(self):
         self.loops(None, None)
         self.assertEqual(([], []), (self.patches, self.events))

@@ -1,5 +1,6 @@
 import contextlib
 import io
+import random
 import unittest
 import urllib.error
 from unittest import mock
@@ -53,6 +54,56 @@ class VolumeAttributes(unittest.TestCase):
         }.items():
             with self.subTest(title):
                 self.assertEqual(['the volume of orders-0 ' + message], self.changes(answers)[1])
+
+
+def sized(name='data-orders-0', request='10Gi', capacity=None, storage_class='ssd'):
+    return {'metadata': {'name': name}, 'spec': {'storageClassName': storage_class, 'resources': {'requests': {'storage': request}}},
+            'status': {'capacity': {'storage': capacity}} if capacity else {}}
+
+
+class DeclaredVolumes(unittest.TestCase):
+    def test_a_claim_that_lacks_the_size_or_class_of_the_template_is_reported(self):
+        smaller = 'the size 20Gi is declared, but there is only 10Gi in '
+        for title, (template, claims, messages) in {
+            'the same size in other units': (sized(), [sized(capacity='10240Mi')], []),
+            'a larger volume': (sized(request='20Gi'), [sized(capacity='1Ti')], []),
+            'a claim that is not bound': (sized(), [sized()], []),
+            'the default class': (sized(storage_class=None), [sized()], []),
+            'claims that were not expanded': (sized(request='20Gi'), [sized('a'), sized('b', capacity='10Gi')],
+                                              [smaller + 'a, b: expand each claim, or replace one member after the other']),
+            'a volume that has not grown': (sized(request='20Gi'), [sized('a', '20Gi', '10Gi')],
+                                            [smaller + 'a: the expansion is requested, see the Events of each claim']),
+            'another class': (sized(storage_class='fast'), [sized('a'), sized('b', storage_class='fast')],
+                              ['the StorageClass fast is declared, but not that of a: replace one member after the other']),
+        }.items():
+            with self.subTest(title):
+                self.assertEqual([('VolumeDiffers', message + ' (docs/how-to/storage.md)', False) for message in messages],
+                                 list(volumes.differences(template['spec'], claims)))
+
+    def test_claims_are_read_only_after_a_change_and_while_they_differ(self):
+        actor, clock = volumes.Volumes('shop'), mock.Mock(return_value=0)
+
+        def loop(size, answer, uid='first', seconds=60):
+            clock.return_value += seconds
+            statefulset = {'spec': {'volumeClaimTemplates': [sized('data', size)]}}
+            with mock.patch.object(volumes.kube_api, 'call', side_effect=[answer]) as call, mock.patch('time.monotonic', clock), \
+                    contextlib.redirect_stdout(io.StringIO()):
+                problems = actor.problems(DECLARED, statefulset, {'orders-0': {'uid': uid, 'ready': True}})
+            return call.call_count, len(problems)
+
+        self.assertEqual([(1, 0), (0, 0), (1, 0)], [loop('10Gi', sized()), loop('10Gi', None), loop('10Gi', sized(), 'second')])
+        self.assertEqual([(1, 0), (1, 1), (0, 1)], [loop('20Gi', OSError()), loop('20Gi', sized()), loop('20Gi', None, seconds=3)])
+        self.assertEqual([(1, 0), (0, 0)], [loop('20Gi', sized(capacity='20Gi')), loop('20Gi', None)])
+
+    def test_all_spellings_of_a_quantity_have_the_same_amount(self):
+        source = random.Random(1)
+        for _ in range(200):
+            number, power = source.randrange(1, 10 ** 6), source.randrange(1, 7)
+            self.assertEqual({number * 1000 ** power}, set(map(volumes.amount, [
+                '%d%s' % (number, ' kMGTPE'[power]), '%de%d' % (number, 3 * power), '%d%sm' % (number, '000' * (power + 1))])))
+            self.assertEqual(number * 1024 ** power + 1024 ** power // 2, volumes.amount('%d.5%si' % (number, ' KMGTPE'[power])))
+        for invalid in ('', 'Gi', '1GB', '1.2.3'):
+            self.assertRaises(ValueError, volumes.amount, invalid)
 
 
 if __name__ == '__main__':

@@ -111,10 +111,12 @@ class Controller:
         seen = self.observe(want)
         problems = self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
+        problems += self.volumes.problems(want, self.pods.statefulset, seen['pods'])
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return
         step, argument = self.run(want, step, argument)
+        self.status.observe(seen, bool(problems or self.failed_step))
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)
         if self.short_pauses < MAX_SHORT_PAUSES and self.engine.is_starting(seen):

@@ -11,6 +11,7 @@ from typing import Callable, Dict, List, Optional, Tuple
 
 import kube_api
 from hooks import Problem
+from state import Workload
 
 # kubectl get statefulset -o custom-columns=NAME:.metadata.name,WHY:.metadata.annotations.cdk8s-patterns/why
 ANNOTATION = 'cdk8s-patterns/why'
@@ -20,6 +21,8 @@ REPEAT_SECONDS = 600
 MAX_UNREPORTED = 5
 # The API server accepts 1,024 characters in an Event.
 MAX_LENGTH = 1000
+# For a member to stop, or to start and catch up.
+TURNOVER_SECONDS = 120
 
 
 class StatusReport:
@@ -32,6 +35,20 @@ class StatusReport:
         self.unsent: Optional[Tuple[str, str, str]] = None
         self.previous_problems: List[Problem] = []
         self.events: Dict[tuple, tuple] = {}
+        # the pods, the time at which a wait for them stops being routine, and the message that was reported as routine
+        self.pods: object = None
+        self.routine_until = 0.0
+        self.is_routine = False
+        self.routine_message: Optional[str] = None
+
+    def observe(self, seen: Workload, has_failure: bool) -> None:
+        """While pods are created or replaced without a failure, as in the first apply or a rolling update, a wait is no warning."""
+        previous, self.pods = self.pods, {(pod['uid'], pod['leaving']) for pod in seen['pods'].values()}
+        if self.pods != previous:
+            self.routine_until = self.now() + TURNOVER_SECONDS
+        has_failure = has_failure or bool(seen.get('refused')) or any(
+            not pod['ready'] and (pod['stuck'] or pod['pending'] or pod['last_exit']) for pod in seen['pods'].values())
+        self.is_routine = not has_failure and self.now() < self.routine_until
 
     def waiting(self, statefulset: dict, reason: Optional[str]) -> None:
         """Sets the annotation, or removes it if `reason` is None."""
@@ -40,8 +57,9 @@ class StatusReport:
         metadata = statefulset['metadata']
         message = reason and reason[:MAX_LENGTH]
         changes = not self.unreported and metadata.get('annotations', {}).get(ANNOTATION) != message
-        if changes:
-            self.unsent = ('Warning', 'Waiting', message) if message else ('Normal', 'Settled', 'the cluster is in its desired state')
+        if changes or (message and message == self.routine_message and not self.is_routine):
+            kind, self.routine_message = ('Normal', message) if self.is_routine else ('Warning', None)
+            self.unsent = (kind, 'Waiting', message) if message else ('Normal', 'Settled', 'the cluster is in its desired state')
         # the Event is first, because a restarted controller that finds the annotation creates none
         if self.unsent:
             with contextlib.suppress(OSError):
@@ -60,10 +78,10 @@ class StatusReport:
 
     def event(self, statefulset: dict, kind: str, reason: str, message: str) -> None:
         now = self.now()
-        first, last, count = self.events.get((reason, message), (now, None, 0))
+        first, last, count = self.events.get((kind, reason, message), (now, None, 0))
         due = last is None or now - last >= REPEAT_SECONDS
         if not due:
-            self.events[reason, message] = (first, last, count + 1)
+            self.events[kind, reason, message] = (first, last, count + 1)
             return
         metadata = statefulset['metadata']
         self.call('POST', '/api/v1/namespaces/%s/events' % self.namespace, {
@@ -73,7 +91,7 @@ class StatusReport:
             'type': kind, 'reason': reason, 'message': message, 'source': {'component': self.component},
             'firstTimestamp': timestamp(first), 'lastTimestamp': timestamp(now), 'count': count + 1,
         })
-        self.events[reason, message] = (first, now, count + 1)
+        self.events[kind, reason, message] = (first, now, count + 1)
 
 
 def annotate(namespace: str, statefulset: str, key: str, value: Optional[str], call: Callable) -> None:

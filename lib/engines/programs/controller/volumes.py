@@ -1,20 +1,59 @@
-"""Sets the declared VolumeAttributesClass on the claims of the members.
+"""Sets the declared VolumeAttributesClass on the claims of the members, and reports those that lack the declared size or class.
 
 The claim template of a StatefulSet is immutable, but Kubernetes can modify a volume while it is in use.
 """
+import re
+import time
+from fractions import Fraction
+from typing import Dict, Iterator, List, Optional, Union
+
 import kube_api
+from hooks import Problem
 from log_once import LogOnce
+from objects import find
+from state import Pod, Want
+
+# While a claim differs from its template, or can't be read.
+RECHECK_SECONDS = 15
+FACTORS: Dict[str, Union[int, Fraction]] = {
+    '': 1, 'm': Fraction(1, 1000), 'k': 1000, **{unit: 1000 ** (i + 2) for i, unit in enumerate('MGTPE')},
+    **{unit + 'i': 1024 ** (i + 1) for i, unit in enumerate('KMGTPE')},
+}
 
 
 class Volumes:
     """Checks one claim in each loop, so that volumes change one at a time and a rejection blocks nothing else."""
 
-    def __init__(self, namespace):
+    def __init__(self, namespace: str) -> None:
         self.namespace = namespace
         self.log = LogOnce()
         self.loops = 0
+        self.compared: object = None
+        self.differences: List[Problem] = []
+        self.recheck_at = float('inf')
 
-    def reconcile(self, want):
+    def problems(self, want: Want, statefulset: dict, pods: Dict[str, Pod]) -> List[Problem]:
+        """The template is immutable, and a claim is replaced only with its pod, so an idle cluster needs no request."""
+        templates = statefulset.get('spec', {}).get('volumeClaimTemplates', [])
+        template = next((one for one in templates if one['metadata']['name'] == 'data'), None)
+        state = template, {name: (pods[name]['uid'], pods[name]['ready']) for name in want['members'] if name in pods}
+        if template is None or (state == self.compared and time.monotonic() < self.recheck_at):
+            return self.differences
+        self.compared, self.recheck_at = state, time.monotonic() + RECHECK_SECONDS
+        try:
+            claims = [find(self.path(member)) for member in state[1]]
+        except OSError as error:
+            self.log('can\'t read the claims: %s' % error)
+            return self.differences
+        self.differences = list(differences(template['spec'], [claim for claim in claims if claim]))
+        if not self.differences:
+            self.recheck_at = float('inf')
+        return self.differences
+
+    def path(self, member: str) -> str:
+        return '/api/v1/namespaces/%s/persistentvolumeclaims/data-%s' % (self.namespace, member)
+
+    def reconcile(self, want: Want) -> None:
         declared, members = want.get('volumeAttributes'), want['members']
         if declared is None:
             return
@@ -25,9 +64,9 @@ class Volumes:
         except OSError as error:
             self.report(member, 'isn\'t changed to %s: %s' % (declared, error))
 
-    def change(self, member, declared):
+    def change(self, member: str, declared: str) -> str:
         """Patches the claim of a member if necessary, and describes its state."""
-        path = '/api/v1/namespaces/%s/persistentvolumeclaims/data-%s' % (self.namespace, member)
+        path = self.path(member)
         claim = kube_api.call('GET', path)
         if claim['spec'].get('volumeAttributesClassName') != declared:
             claim = kube_api.call('PATCH', path, {'spec': {'volumeAttributesClassName': declared}}, kube_api.MERGE_PATCH)
@@ -38,5 +77,40 @@ class Volumes:
             return 'has the attributes of %s' % declared
         return 'is being changed to %s: %s' % (declared, (status.get('modifyVolumeStatus') or {}).get('status') or 'Pending')
 
-    def report(self, member, state):
+    def report(self, member: str, state: str) -> None:
         self.log('the volume of %s %s' % (member, state), member)
+
+
+def differences(declared: dict, claims: List[dict]) -> Iterator[Problem]:
+    """`declared` is the `spec` of the claim template. Without a class, it accepts any: the cluster's default can change."""
+    size, storage_class = declared['resources']['requests']['storage'], declared.get('storageClassName')
+    groups: Dict[tuple, List[str]] = {}
+    for claim in claims:
+        found = claim['spec'].get('storageClassName')
+        if storage_class and found != storage_class:
+            difference: Optional[tuple] = ('the StorageClass %s is declared, but not that of' % storage_class, 'replace one member after the other')
+        else:
+            difference = missing_capacity(claim, size)
+        if difference:
+            groups.setdefault(difference, []).append(claim['metadata']['name'])
+    for (what, solution), names in groups.items():
+        yield Problem('VolumeDiffers', '%s %s: %s (docs/how-to/storage.md)' % (what, ', '.join(names), solution))
+
+
+def missing_capacity(claim: dict, size: str) -> Optional[tuple]:
+    """A claim that isn't bound has no capacity yet, and gets at least its request."""
+    requested = claim['spec']['resources']['requests']['storage']
+    capacity = ((claim.get('status') or {}).get('capacity') or {}).get('storage', requested)
+    if amount(capacity) >= amount(size):
+        return None
+    return 'the size %s is declared, but there is only %s in' % (size, capacity), (
+        'the expansion is requested, see the Events of each claim' if amount(requested) >= amount(size)
+        else 'expand each claim, or replace one member after the other')
+
+
+def amount(quantity: str) -> Fraction:
+    """@see https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/"""
+    match = re.fullmatch(r'([\d.]+(?:[eE][-+]?\d+)?)([a-zA-Z]*)', quantity)
+    if match is None or match[2] not in FACTORS:
+        raise ValueError('%r is no quantity' % quantity)
+    return Fraction(match[1]) * FACTORS[match[2]]

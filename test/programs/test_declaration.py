@@ -21,6 +21,16 @@ class ReadDeclaration(unittest.TestCase):
     def declared(self, password=b'long enough', **more):
         return declared({'orders-system': {'superuser-password': b'secret'}, 'orders-db-orders': {'username': b'app', 'password': password, **more}})
 
+    def test_a_password_that_the_server_lacks_is_found_and_each_hash_is_computed_once(self):
+        matches = mock.Mock(side_effect=lambda password, stored: stored == 'hash of ' + password)
+        for stored, lacks in (({'app': 'hash of long enough'}, False), ({'app': 'other'}, True), ({'app': None}, True), ({}, True)) * 2:
+            self.assertEqual(lacks, declaration.lacks_password(self.declared(), stored, matches))
+        self.assertEqual(3, matches.call_count)
+
+    def test_an_invalid_or_missing_password_is_not_compared(self):
+        for want in (self.declared(b'short'), declared({})):
+            self.assertFalse(declaration.lacks_password(want, {}, self.fail))
+
     def test_digest_depends_on_passwords_and_owners(self):
         digests = [self.declared()['digest'], self.declared()['digest'], self.declared(b'another one')['digest'],
                    self.declared(username=b'other')['digest'], declared({})['digest']]

@@ -36,6 +36,20 @@ class PasswordRotation(unittest.TestCase):
             password_rotation.load(VARIABLES)
             return os.environ['ADMIN']
 
+    def test_the_server_is_repaired_periodically_and_only_with_the_passwords_of_the_secret(self):
+        repair = mock.Mock(side_effect=[OSError('no'), OSError('no'), None])
+        with mock.patch('time.monotonic', self.clock):
+            self.rotation = password_rotation.Rotation('orders-system', VARIABLES, self.apply, repair=repair)
+            for _ in range(8):
+                self.poll()
+            self.assertEqual([mock.call(OLD)] * 2, repair.call_args_list)
+            self.assertEqual(1, self.printed.getvalue().count('can\'t compare'))
+            self.apply.side_effect = OSError('the server is down')
+            self.poll(60, admin=b'new')
+            self.call.side_effect = OSError('the API server is down')
+            self.poll(60)
+        self.assertEqual(2, repair.call_count)
+
     def test_a_container_with_all_variables_starts_without_the_api_server(self):
         password_rotation.await_secret('orders-system', VARIABLES, self.fail)
         self.call.assert_not_called()

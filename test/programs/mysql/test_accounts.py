@@ -67,3 +67,46 @@ class ChangePasswords(unittest.TestCase):
         with self.assertRaises(OSError):
             self.change('1', failing='change replication')
         self.assertEqual(1, len(self.executed))
+
+
+class Repair(unittest.TestCase):
+    PASSWORDS = dict.fromkeys(accounts.VARIABLES, 'declared')
+
+    def setUp(self):
+        self.stored, self.denied, self.executed, self.logins = 'a', None, [], 0
+        self.repair = accounts.Repair()
+        self.repair.root = mock.Mock(line=self.line)
+
+    def line(self, text, *_):
+        if text == accounts.STORED:
+            return self.stored
+        self.assertEqual(1, text.count('select'))
+        self.executed.append(text)
+        return '1'
+
+    def login(self, text, user, **_):
+        self.logins += 1
+        if user == self.denied:
+            raise OSError('ERROR 1045 (28000): Access denied')
+
+    def check(self):
+        with mock.patch.object(accounts.sql, 'run', self.login), mock.patch('builtins.print'):
+            self.repair(self.PASSWORDS)
+
+    def test_logs_in_only_when_a_hash_has_changed(self):
+        self.check()
+        self.check()
+        self.assertEqual((4, []), (self.logins, self.executed))
+
+    def test_sets_a_changed_password_through_its_open_session_and_leaves_a_replica_read_only(self):
+        for user in ('root', *accounts.USERS):
+            with self.subTest(user):
+                self.setUp()
+                self.check()
+                self.stored, self.denied = 'b', user
+                self.check()
+                self.assertRegex(self.executed[-1], "sql_log_bin = 0; alter user 'root'.*super_read_only = @@global.read_only")
+
+    def test_is_silent_while_the_server_is_down(self):
+        self.repair.root = mock.Mock(**{'line.side_effect': OSError('ERROR 2002 (HY000): no socket')})
+        self.check()

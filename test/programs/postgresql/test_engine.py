@@ -63,6 +63,16 @@ class Engine(unittest.TestCase):
                 self.assertEqual(answer, self.engine.primary_state())
             self.assertEqual(provisioned, self.engine.provisioned)
 
+    def test_provisions_again_if_the_server_has_another_password(self):
+        self.engine.want = {**self.DECLARED, 'digest': 'abc', 'databases': [{'name': 'shop', 'owner': 'app', 'password': 'new', 'waits': False}]}
+        # a changed Secret that isn't applied yet is reported as postponed
+        for before, password, after in (('abc', 'new', 'abc'), ('abc', 'old', None), ('earlier', 'old', 'earlier')):
+            self.engine.provisioned = before
+            answer = {'slots': [], 'streaming': [], 'databases': ['shop'], 'verifiers': {'app': engine.password_hash.verifier(password)}}
+            with mock.patch.object(self.engine, 'sql', return_value=json.dumps(answer)):
+                self.assertNotIn('verifiers', self.engine.primary_state())
+            self.assertEqual(after, self.engine.provisioned)
+
     def test_continues_if_the_primary_has_no_free_connection(self):
         with mock.patch.object(self.engine, 'sql', side_effect=OSError('sorry, too many clients already')):
             self.assertEqual({'slots': [], 'streaming': [], 'sql_error': 'sorry, too many clients already'}, self.engine.primary_state())

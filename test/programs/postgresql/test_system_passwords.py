@@ -71,12 +71,30 @@ class Rotate(unittest.TestCase):
         self.assertEqual(r'{"a": "\"\\\U00002028\U0001f600"}', runtime_config.to_yaml({'a': '"\\\u2028\U0001f600'}))
 
 
+class Repair(unittest.TestCase):
+    def repairs(self, status, *stored):
+        repair = system_passwords.Repair(mock.Mock(side_effect=stored))
+        with mock.patch.object(system_passwords.patroni_api, 'call', side_effect=[status] * len(stored)), \
+                mock.patch.object(system_passwords, 'set_roles') as set_roles:
+            for _ in stored:
+                repair(VARIABLES)
+        return set_roles.call_count
+
+    def test_a_primary_compares_its_passwords_whenever_a_verifier_has_changed(self):
+        self.assertEqual(2, self.repairs({'role': 'primary', 'state': 'running'}, 'a', 'a', 'b', 'b'))
+
+    def test_other_members_change_nothing(self):
+        for status in ({'role': 'replica', 'state': 'running'}, {'role': 'standby_leader', 'state': 'running'},
+                       {'role': 'primary', 'state': 'starting'}, OSError('refused')):
+            self.assertEqual(0, self.repairs(status, 'a'))
+
+
 class LocalConnection(unittest.TestCase):
     def test_waits_for_no_standby_and_has_no_secret_in_its_arguments(self):
         with mock.patch.object(psql.subprocess, 'run', return_value=mock.Mock(returncode=0, stdout='')) as run:
             system_passwords.local_sql('psql', '/socket')('select', {'VERIFIER': 'secret'})
         [[command], options] = run.call_args
-        self.assertIn('host=/socket user=postgres dbname=postgres', command)
+        self.assertIn('host=/socket user=postgres dbname=postgres connect_timeout=5', command)
         self.assertNotIn('secret', repr(command))
         self.assertEqual('\\getenv verifier VERIFIER\nset synchronous_commit = local;\nselect', options['input'])
         self.assertEqual('secret', options['env']['VERIFIER'])

@@ -1,10 +1,14 @@
 """The desired state, `want`: the controller's JSON file, with the passwords from the Secrets of the clients."""
+import functools
 import hashlib
 import json
-from typing import Callable, Collection, Dict, Iterable, Iterator, List, Optional, Tuple, cast
+from typing import Callable, Collection, Dict, Iterable, Iterator, List, Mapping, Optional, Tuple, cast
 
 from password_rules import MIN_LENGTH, violation
 from state import Database, Login, Want
+
+# More than the users that a cluster can declare within the size of a ConfigMap.
+CACHED_HASHES = 8192
 
 
 def declared(path: str, read: Callable) -> Want:
@@ -42,6 +46,18 @@ def provisionable(want: Want) -> List[Database]:
 def lacks_database(want: Want, existing: Collection[str]) -> bool:
     """Whether a declared database was dropped, or isn't provisioned yet."""
     return any(database['name'] not in existing for database in want['databases'] if not database['waits'])
+
+
+def lacks_password(want: Want, stored: Mapping[str, Optional[str]], matches: Callable[[str, str], bool]) -> bool:
+    """Whether a declared user was dropped or got another password, as by the import of a dump. `stored` has the server's hashes by user."""
+    return any(not is_hash_of(login['password'], stored.get(user) or '', matches)
+               for user, login in logins({**want, 'databases': provisionable(want)}) if login['password'] is not None)
+
+
+@functools.lru_cache(maxsize=CACHED_HASHES)
+def is_hash_of(password: str, stored: str, matches: Callable[[str, str], bool]) -> bool:
+    """Cached, because password hashes are slow by design."""
+    return matches(password, stored)
 
 
 def hosts(want: Want, names: Iterable[str]) -> Dict[str, str]:

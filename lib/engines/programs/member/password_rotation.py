@@ -27,6 +27,8 @@ FOLDER = '/dev/shm/system-passwords'
 # A file on the volume: the member has started with passwords that weren't empty.
 HAD_PASSWORDS = 'had-passwords'
 PERIOD_SECONDS = 5
+# Between two comparisons of the server's passwords with the Secret.
+REPAIR_SECONDS = 20
 # Short, because `poll` can be part of a loop that has more urgent work.
 TIMEOUT_SECONDS = 1
 # Between the requests for a missing Secret: the first pauses are short, the others are PERIOD_SECONDS.
@@ -98,10 +100,14 @@ class Rotation:
     """Calls `apply(old, new)` when the Secret has other valid passwords.
 
     `apply` must raise OSError unless the passwords are in effect, also while the server is down. It is then called again, so it must be idempotent.
+
+    `repair(passwords)` is called periodically while the Secret has the passwords in effect. It sets those that were changed on the server,
+    as by the import of a dump. Only a member can do that, because the controller may be locked out.
     """
 
     def __init__(self, secret_name: str, variables: Dict[str, str], apply: Callable[[Passwords, Passwords], None],
-                 max_bytes: Optional[Dict[str, int]] = None) -> None:
+                 max_bytes: Optional[Dict[str, int]] = None, repair: Callable[[Passwords], None] = lambda _: None) -> None:
+        self.repair, self.repair_at = repair, time.monotonic() + REPAIR_SECONDS
         self.secret_name, self.variables, self.apply, self.max_bytes = secret_name, variables, apply, max_bytes or {}
         self.period: Optional[float] = None
         self.incomplete = False
@@ -133,6 +139,7 @@ class Rotation:
         new = {**old, **self.read()}
         # a failed attempt may have changed some passwords, so it is repeated even if the Secret was reverted
         if new == old and not self.incomplete:
+            self.repair_if_due(new)
             return
         self.incomplete = True
         self.apply(old, new)
@@ -140,6 +147,16 @@ class Rotation:
         load(self.variables)
         self.incomplete = False
         print('applied the passwords of the Secret %s' % self.secret_name, flush=True)
+
+    def repair_if_due(self, passwords: Passwords) -> None:
+        if time.monotonic() < self.repair_at:
+            return
+        self.repair_at = time.monotonic() + REPAIR_SECONDS
+        try:
+            self.repair(passwords)
+            self.log(None, 'repair')
+        except OSError as error:
+            self.log('can\'t compare the server\'s passwords with the Secret %s: %s' % (self.secret_name, error), 'repair')
 
     def read(self) -> Passwords:
         """Returns the valid passwords of the Secret. The controller reports the others."""

@@ -2,7 +2,7 @@
 
 They can't be created during `--initialize`, when the privileges of plugins don't exist yet.
 """
-from typing import Iterable
+from typing import Callable, Iterable
 
 import group
 import sql
@@ -25,6 +25,10 @@ VARIABLES = {key.upper() + '_PASSWORD': key for key in ACCOUNTS}
 EXEMPTIONS = ('WITH MAX_USER_CONNECTIONS 100000 PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY '
               'PASSWORD REQUIRE CURRENT OPTIONAL')
 CHANGE_SECONDS = 20
+READ_ONLY = 'select @@global.super_read_only'
+STORED = 'select json_arrayagg(hex(authentication_string)) from mysql.user where user in (%s)' % ', '.join(map(quoted, [sql.ROOT, *USERS]))
+# The error for a server that isn't running.
+NO_SOCKET = 'ERROR 2002'
 
 
 def statements(passwords: dict[str, str], additional: Iterable[str] = ()) -> str:
@@ -48,8 +52,12 @@ def change_passwords(old: dict[str, str], new: dict[str, str]) -> None:
                 raise OSError(sql.redacted(str(error), new)) from None
         return sql.run(text, timeout=CHANGE_SECONDS, user=sql.ROOT, passwords=new)
 
+    set_passwords(as_root, new)
+
+
+def set_passwords(as_root: Callable[[str], str], new: dict[str, str]) -> None:
     # first, because a member that is recovering rejects it
-    read_only = as_root(group.set_credentials(new['REPLICATION_PASSWORD']) + 'select @@global.super_read_only') == '1'
+    read_only = as_root(group.set_credentials(new['REPLICATION_PASSWORD']) + READ_ONLY) == '1'
     alter = 'set sql_log_bin = 0; alter user %s;' % ', '.join(
         '%s identified by %s' % (ACCOUNTS[key], quoted(new[variable])) for variable, key in VARIABLES.items())
     if not read_only:
@@ -62,3 +70,43 @@ def change_passwords(old: dict[str, str], new: dict[str, str]) -> None:
     except OSError:
         as_root(restore)
         raise
+
+
+class Repair:
+    """Sets passwords that were changed by SQL. Its session stays open, because the password of root may be one of them."""
+
+    def __init__(self) -> None:
+        self.root = sql.Session(lambda: sql.command(user=sql.ROOT), sql.ROOT)
+        self.verified: object = None
+
+    def __call__(self, passwords: dict[str, str]) -> None:
+        try:
+            found = passwords, self.root.line(STORED)
+        except OSError as error:
+            if NO_SOCKET in str(error):
+                return
+            raise
+        if found == self.verified:
+            return
+        if any(is_denied(user, passwords) for user in (sql.ROOT, *USERS)):
+            set_passwords(self.as_root, passwords)
+            print('set the passwords of the system users again', flush=True)
+        else:
+            self.verified = found
+
+    def as_root(self, text: str) -> str:
+        """A session needs one row as the result."""
+        try:
+            return self.root.line(text if text.endswith(READ_ONLY) else '%s; %s' % (text.rstrip(';'), READ_ONLY), CHANGE_SECONDS)
+        except OSError as error:
+            raise OSError(sql.redacted(str(error))) from None
+
+
+def is_denied(user: str, passwords: dict[str, str]) -> bool:
+    try:
+        sql.run('select 1', timeout=CHANGE_SECONDS, user=user, passwords=passwords)
+    except OSError as error:
+        if sql.DENIED in str(error):
+            return True
+        raise
+    return False

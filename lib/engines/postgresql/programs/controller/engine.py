@@ -13,6 +13,7 @@ import declaration
 import failover
 import logical_slots
 import member_history
+import password_hash
 import patroni_api
 import patroni_state
 import provisioning
@@ -47,6 +48,7 @@ PRIMARY_STATE = """
         and not exists (select from pg_replication_slots s where active_pid = pid and to_json(s) ->> 'failover' = 'true'
           and current_setting('synchronized_standby_slots', true) <> '')),
       'databases', (select coalesce(json_agg(datname), '[]') from pg_database),
+      'verifiers', (select json_object_agg(rolname, rolpassword) from pg_authid where rolpassword is not null),
       'replay_age', extract(epoch from now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())),
       'archive', (select json_build_object('at', extract(epoch from coalesce(min(modification), now())),
           'error', case when count(*) > 0 then nullif(pg_read_file('/tmp/archive-error', 0, 400, true), '') end)
@@ -142,7 +144,7 @@ class Engine(Decisions):
         return status and patroni_state.parse_member(status)
 
     def primary_state(self):
-        """Returns the primary's slots and WAL receivers, and checks that the provisioned databases still exist."""
+        """Returns the primary's slots and WAL receivers, and checks that the provisioned databases and passwords still exist."""
         unknown = {'slots': [], 'streaming': [], 'sql_error': None}
         if self.leader is None:
             return unknown
@@ -152,6 +154,9 @@ class Engine(Decisions):
             # exhausted connections or a manually changed password must not block the other steps
             return dict(unknown, sql_error=str(error))
         if not all(database['name'] in answer['databases'] for database in declaration.provisionable(self.want)):
+            self.provisioned = None
+        verifiers = answer.pop('verifiers', None)
+        if verifiers and self.provisioned == self.want['digest'] and declaration.lacks_password(self.want, verifiers, password_hash.matches):
             self.provisioned = None
         return answer
 

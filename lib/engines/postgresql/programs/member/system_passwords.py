@@ -1,8 +1,9 @@
 """Applies the passwords of the system Secret to the server and to Patroni.
 
-The primary sets them when the Secret changes, and after each promotion: a database whose volumes were kept without its Secret would otherwise
-reject its replicas and the controller. It uses the socket, which needs no password. It doesn't wait for a standby, which may need the new password
-before it can confirm anything. Open connections, including replication, aren't affected.
+The primary sets them when the Secret changes, when the server has others, and after each promotion: a database that has imported a dump, or
+whose volumes were kept without its Secret, would otherwise reject its replicas and the controller. It uses the socket, which needs
+no password. It doesn't wait for a standby, which may need the new password before it can confirm anything. Open connections, including
+replication, aren't affected.
 """
 import os
 import signal
@@ -19,6 +20,9 @@ VARIABLES = {'PATRONI_%s_PASSWORD' % user.upper(): user + '-password' for user i
 SOCKET = '/run/postgresql'
 # One each second: a server is read-only until its promotion is complete.
 ATTEMPTS = 60
+# A server that hangs must not block process 1.
+CONNECT_SECONDS = 5
+STORED = "select json_object_agg(rolname, rolpassword order by rolname) from pg_authid where rolname in ('%s')" % "', '".join(ROLES.values())
 
 
 def set_roles(sql: psql.Sql, passwords: dict[str, str]) -> None:
@@ -45,6 +49,26 @@ def rotate(sql: psql.Sql, passwords: dict[str, str]) -> None:
     os.kill(os.getpid(), signal.SIGHUP)  # supervise.py forwards it
 
 
+class Repair:
+    """Sets passwords that were changed by SQL. Runs in process 1."""
+
+    def __init__(self, sql: psql.Sql) -> None:
+        self.sql = sql
+        self.verified: object = None
+
+    def __call__(self, passwords: dict[str, str]) -> None:
+        try:
+            status = patroni_api.call('localhost', 'GET', '/patroni', None, 1)
+        except OSError:
+            return
+        if status['role'] != 'primary' or status['state'] != 'running':
+            return
+        found = passwords, self.sql(STORED)
+        if found != self.verified:
+            set_roles(self.sql, passwords)
+            self.verified = found
+
+
 def local_sql(program: str, socket: str = SOCKET) -> psql.Sql:
-    connection = 'host=%s user=postgres dbname=postgres' % socket
+    connection = 'host=%s user=postgres dbname=postgres connect_timeout=%d' % (socket, CONNECT_SECONDS)
     return lambda text, variables=None: psql.run(program, connection, 'set synchronous_commit = local;\n' + text, variables)

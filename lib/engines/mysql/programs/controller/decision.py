@@ -12,22 +12,27 @@ import reports
 from bootstrap import rebootstrap
 from bootstrap_marker import SOURCE, UNPROVISIONED, shutdown_records
 from diagnosis import listed, member_problem
+from member_status import Status
+from mysql_state import Member, Members, Seen, Want
+from state import Marker
 
 
-class Decisions(hooks.Engine):
-    def available(self, seen: dict) -> bool:
+class Decisions(hooks.Engine[Want, Seen]):
+    def available(self, seen: Seen) -> bool:
         return seen['leader'] is not None
 
-    def healthy(self, member: Optional[dict]) -> bool:
+    def healthy(self, member: Optional[Member]) -> bool:
         return member is not None and healing.is_online(member)
 
-    def heal(self, want: dict, seen: dict) -> tuple:
+    def heal(self, want: Want, seen: Seen) -> hooks.Step:
         if seen['orphaned_marker']:
             return rebootstrap(want, seen['orphaned_marker'], seen['claims'])
         return 'wait', self.why_primary_is_unknown(seen) or self.why_no_primary(seen)
 
-    def diagnose(self, name: str, seen: dict) -> str:
+    def diagnose(self, name: str, seen: Seen) -> str:
         member = seen['members'][name]
+        if member is None:
+            return name + ' doesn\'t respond'
         if healing.is_online(member):
             if UNPROVISIONED in (seen['marker'] or {}):
                 return name + ' is restored, and gets ready when the declared users have their passwords'
@@ -40,26 +45,26 @@ class Decisions(hooks.Engine):
         return '%s is out of the group (%s), and %s' % (
             name, member['state'], step.why if step.what in ('wait', 'alarm') else outdated_passwords(seen) or 'is about to join')
 
-    def can_provision(self, seen: dict) -> bool:
+    def can_provision(self, seen: Seen) -> bool:
         """Returns whether a commit reaches a second member, if there is more than one."""
         return len(seen['declared']) == 1 or sum(map(self.healthy, seen['members'].values())) > 1
 
-    def reinitialize(self, want: dict, seen: dict) -> Optional[tuple]:
+    def reinitialize(self, want: Want, seen: Seen) -> Optional[hooks.Step]:
         """Reports members with unusable data. Replacing it needs a manual step if no other member has it, or if deletions are confirmed."""
-        members = seen['members']
-        steps = {name: step_of(name, seen) for name in want['members'] if members.get(name)}
+        members = {name: member for name, member in seen['members'].items() if member}
+        steps = {name: step_of(name, seen) for name in want['members'] if name in members}
         alarms = [step.why for step in steps.values() if step.what == 'alarm']
         alarms += filter(None, (healing.clone_request(seen['statefulset'], name, members[name]) for name, step in steps.items()
                                 if step.what == 'join' and healing.needs_clone(members[name], members)))
         return ('wait', '; '.join(alarms)) if alarms else None
 
-    def finish(self, want: dict, seen: dict) -> Optional[tuple]:
+    def finish(self, want: Want, seen: Seen) -> Optional[hooks.Step]:
         if seen.get('empty_keyless'):
             return 'add_keys', seen['empty_keyless']
         why = outdated_passwords(seen)
         return ('wait', why) if why else None
 
-    def problems(self, want: dict, seen: dict) -> list[hooks.Problem]:
+    def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
         # an outdated pod reports on settings that are no longer declared
         reported = [hooks.Problem(reason, message, holds_rollout=reason == reports.SETTING_REJECTED)
                     for name, pod in sorted(seen['pods'].items()) if not pod['outdated']
@@ -67,7 +72,7 @@ class Decisions(hooks.Engine):
         return [*changed_bootstrap_settings(want, seen), *changed_restore_source(want, seen), *reported,
                 *unwritable_tables(seen.get('other_keyless', []))]
 
-    def why_primary_is_unknown(self, seen: dict) -> Optional[str]:
+    def why_primary_is_unknown(self, seen: Seen) -> Optional[str]:
         """Returns the reason if the group may have a primary that the controller doesn't see."""
         members = {name: member for name, member in seen['members'].items() if member}
         claimants = sorted(name for name, member in members.items() if group.is_primary(member))
@@ -84,7 +89,7 @@ class Decisions(hooks.Engine):
             return 'the controller can\'t tell whether there is a primary: ' + self.explain(ready or seen['declared'], seen)
         return None
 
-    def why_no_primary(self, seen: dict) -> str:
+    def why_no_primary(self, seen: Seen) -> str:
         steps = {name: step_of(name, seen) for name in seen['declared']}
         alarms = {step.why for step in steps.values() if step.what == 'alarm'}
         if alarms:
@@ -94,46 +99,46 @@ class Decisions(hooks.Engine):
             return 'there is no primary until every declared member responds: ' + self.explain(unresponsive, seen)
         return 'there is no primary yet: ' + '; '.join(sorted({step.why or '%s is recovering' % name for name, step in steps.items()}))
 
-    def explain(self, names: list[str], seen: dict) -> str:
+    def explain(self, names: list[str], seen: Seen) -> str:
         """Returns why these members don't respond."""
         return '; '.join(filter(None, [*(member_problem(name, seen, self.diagnose) for name in names), outdated_passwords(seen)]))
 
 
-def as_member(status: dict) -> dict:
+def as_member(status: Status) -> Member:
     """Adds what the shared controller needs to a status."""
-    return dict(status, empty=healing.empty(status))
+    return {**status, 'empty': healing.empty(status)}
 
 
-def leader(members: dict) -> Optional[str]:
+def leader(members: Members) -> Optional[str]:
     """Returns the primary, if exactly one member reports that role."""
     primaries = [name for name, member in members.items() if group.is_primary(member)]
     return primaries[0] if len(primaries) == 1 else None
 
 
-def orphaned_marker(want: dict, members: dict, marker: Optional[dict]) -> Optional[dict]:
+def orphaned_marker(want: Want, members: Members, marker: Optional[dict]) -> Optional[Marker]:
     """Describes the bootstrap marker if all declared members respond, and none has any of its data, not even a partial clone."""
     declared = [members.get(name) for name in want['members']]
     if marker is None or not all(one and one['empty'] and not one['partial_clone'] and one['state'] in healing.OUTSIDE for one in declared):
         return None
-    if marker.get('data', {}).get('founder') in [member['uuid'] for member in declared]:
+    if marker.get('data', {}).get('founder') in [member['uuid'] for member in declared if member]:
         return None  # the bootstrap was interrupted, and its member resumes it
     metadata = marker['metadata']
     return {'name': metadata['name'], 'version': metadata['resourceVersion'], 'made': metadata['creationTimestamp'], 'finished': True}
 
 
-def step_of(name: str, seen: dict) -> healing.Step:
+def step_of(name: str, seen: Seen) -> healing.Step:
     """Returns the step that a member decides on for itself."""
     statuses = {declared: seen['members'].get(declared) for declared in seen['declared']}
     scaled_down = {other: status for other, status in seen['members'].items() if other not in statuses}
     return healing.decide(name, statuses, seen['marker'], scaled_down)
 
 
-def outdated_passwords(seen: dict) -> Optional[str]:
+def outdated_passwords(seen: Seen) -> Optional[str]:
     names = seen['rejecting']
     return 'the passwords of the system Secret aren\'t applied on %s yet: see the log of the container actor' % listed(names) if names else None
 
 
-def changed_bootstrap_settings(want: dict, seen: dict) -> list[hooks.Problem]:
+def changed_bootstrap_settings(want: Want, seen: Seen) -> list[hooks.Problem]:
     differences = {(prop, json.dumps(value), json.dumps(want['bootstrapSettings'][prop]))
                    for member in seen['members'].values() if member and not member['empty']
                    for prop, value in member['bootstrap_settings'].items() if value != want['bootstrapSettings'][prop]}
@@ -141,7 +146,7 @@ def changed_bootstrap_settings(want: dict, seen: dict) -> list[hooks.Problem]:
                           'or load a dump into a new cluster' % difference, holds_rollout=True) for difference in sorted(differences)]
 
 
-def changed_restore_source(want: dict, seen: dict) -> list[hooks.Problem]:
+def changed_restore_source(want: Want, seen: Seen) -> list[hooks.Problem]:
     if not want.get('restoreFrom') or seen['leader'] is None:
         return []
     import path_history  # only a cluster with restoreFrom has it

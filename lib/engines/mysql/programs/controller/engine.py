@@ -1,5 +1,4 @@
 """The controller's access to MySQL (hooks.py): observes the members, and provisions databases and users."""
-import concurrent.futures
 import contextlib
 import json
 import os
@@ -11,10 +10,14 @@ import provisioning
 import reports
 import requirements
 import sql
+import state
 from bootstrap_marker import UNPROVISIONED, Marker
-from declaration import hosts, provisionable
+from declaration import hosts, lacks_database, provisionable
 from keyless_tables import TABLES_PER_STEP, KeylessTables
+from member_status import Status
+from mysql_state import Findings, Keyless, Members, Want
 from objects import remove
+from observation import Twice, poll
 from pods import claimed
 
 # No failover waits for the controller, and a login on a busy node takes seconds.
@@ -30,9 +33,10 @@ class Engine(decision.Decisions):
 
     def __init__(self, namespace: str) -> None:
         super().__init__(namespace)
-        self.want: dict = {}
+        # of the last observation
+        self.want: Want
         self.leader: Optional[str] = None
-        self.orphaned_marker: Optional[dict] = None
+        self.orphaned_marker: Twice[state.Marker] = Twice()
         self.sessions: dict[tuple[str, str], sql.Session] = {}
         self.keyless = KeylessTables()
         # whether the primary's readiness waits for the provisioning
@@ -42,15 +46,14 @@ class Engine(decision.Decisions):
         self.unchanged: set[str] = set()
         self.denying: set[str] = set()
 
-    def lacking_in_image(self, want: dict) -> list[str]:
+    def lacking_in_image(self, want: Want) -> list[str]:
         return requirements.lacking()
 
-    def observe(self, want: dict, pods: dict) -> dict:
+    def observe(self, want: Want, pods: dict[str, state.Pod]) -> Findings:
         self.want = want
         addresses = hosts(want, pods)
-        with concurrent.futures.ThreadPoolExecutor(len(addresses)) as pool:
-            statuses = dict(zip(addresses, pool.map(self.status, addresses, addresses.values())))
-        members = {name: status and decision.as_member(status) for name, status in statuses.items()}
+        statuses = poll(self.status, addresses)
+        members: Members = {name: decision.as_member(status) if status else None for name, status in statuses.items()}
         self.leader = decision.leader(members)
         if self.leader is not None:
             self.check_databases(addresses[self.leader])
@@ -58,16 +61,16 @@ class Engine(decision.Decisions):
         self.is_restored = bool(want.get('usesBackups')) and UNPROVISIONED in (marker or {}).get('data', {})
         if self.is_restored:
             self.provisioned = None
-        orphaned = self.confirmed_orphan(want, members, marker)
+        orphaned = self.orphaned_marker.confirm(decision.orphaned_marker(want, members, marker))
         return {
-            'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': marker and marker.get('data'),
+            'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': (marker or {}).get('data'),
             'orphaned_marker': orphaned, 'claims': claimed(self.namespace, want['claims']) if orphaned else {},
             'rejecting': self.rejecting(pods, addresses), 'reports': reports.read(self.namespace, want['name']),
             **self.keyless_tables(),
         }
 
-    def provision(self, want: dict) -> None:
-        host = hosts(want, [self.leader])[self.leader]
+    def provision(self, want: Want) -> None:
+        host = self.primary_host(want)
         provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), provisionable(want))
         if self.is_restored:
             Marker(self.namespace, want['name']).change({UNPROVISIONED: None})
@@ -79,7 +82,7 @@ class Engine(decision.Decisions):
         elif step == 'add_keys':
             self.keyless.add_keys(self.as_provisioner, argument)
 
-    def keyless_tables(self) -> dict:
+    def keyless_tables(self) -> Keyless:
         if self.leader is None or not self.want.get('addsKeys'):
             return {}
         with contextlib.suppress(OSError, ValueError):  # a later reconcile loop searches again
@@ -87,14 +90,14 @@ class Engine(decision.Decisions):
         return {'empty_keyless': self.keyless.empty[:TABLES_PER_STEP], 'other_keyless': self.keyless.others}
 
     def as_provisioner(self, statements: str) -> str:
-        return self.session(hosts(self.want, [self.leader])[self.leader], 'provisioner').line(statements, STATUS_SECONDS)
+        return self.session(self.primary_host(self.want), 'provisioner').line(statements, STATUS_SECONDS)
 
-    def confirmed_orphan(self, want: dict, members: dict, marker: Optional[dict]) -> Optional[dict]:
-        """Returns the bootstrap marker if no member had its data in two consecutive checks."""
-        before, self.orphaned_marker = self.orphaned_marker, decision.orphaned_marker(want, members, marker)
-        return before if before == self.orphaned_marker else None
+    def primary_host(self, want: Want) -> str:
+        if self.leader is None:
+            raise OSError('there is no primary')
+        return hosts(want, [self.leader])[self.leader]
 
-    def status(self, name: str, host: str) -> Optional[dict]:
+    def status(self, name: str, host: str) -> Optional[Status]:
         try:
             status, denied = group.session_status(self.session(host), STATUS_SECONDS), False
         except (OSError, ValueError) as error:
@@ -102,7 +105,7 @@ class Engine(decision.Decisions):
         (self.denying.add if denied else self.denying.discard)(name)
         return status
 
-    def rejecting(self, pods: dict, addresses: dict[str, str]) -> list[str]:
+    def rejecting(self, pods: dict[str, state.Pod], addresses: dict[str, str]) -> list[str]:
         """Returns the members that reject the password of the Secret. Sessions survive a change, so it is tested by new logins."""
         previous, self.password = self.password, os.environ.get('ACTOR_PASSWORD')
         changed = previous not in (None, self.password)
@@ -118,7 +121,7 @@ class Engine(decision.Decisions):
             existing = json.loads(self.session(host).line(DATABASES, STATUS_SECONDS))
         except (OSError, ValueError):
             return  # the next reconcile loop checks again
-        if not all(database['name'] in existing for database in provisionable(self.want)):
+        if lacks_database(self.want, existing):
             self.provisioned = None
 
 

@@ -8,6 +8,7 @@ The format is `$A$`, the number of rounds divided by 1000 as three hexadecimal d
 import hashlib
 import hmac
 import secrets
+from typing import Optional
 
 PREFIX = b'$A$'
 # The default of MySQL 8.4, and the minimum of all versions.
@@ -18,12 +19,12 @@ ALPHABET = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 ORDER = [(i * 21 % 30, (i * 21 + 10) % 30, (i * 21 + 20) % 30) for i in range(10)]
 
 
-def verifier(password, salt=None, rounds=ROUNDS):
+def verifier(password: str, salt: Optional[bytes] = None, rounds: int = ROUNDS) -> bytes:
     salt = salt or ''.join(secrets.choice(ALPHABET) for _ in range(SALT_LENGTH)).encode()
     return PREFIX + b'%03X$' % (rounds // 1000) + salt + sha_crypt(password.encode(), salt, rounds).encode()
 
 
-def matches(password, stored):
+def matches(password: str, stored: bytes) -> bool:
     """Returns whether a stored hash belongs to the password."""
     try:
         rounds, salt = int(stored[3:6], 16) * 1000, stored[7:7 + SALT_LENGTH]
@@ -32,7 +33,7 @@ def matches(password, stored):
     return stored[:3] == PREFIX and len(salt) == SALT_LENGTH and hmac.compare_digest(stored, verifier(password, salt, rounds))
 
 
-def sha_crypt(password, salt, rounds):
+def sha_crypt(password: bytes, salt: bytes, rounds: int) -> str:
     inner = digest(password + salt + password)
     start = password + salt + repeated(inner, len(password))
     length = len(password)
@@ -47,13 +48,13 @@ def sha_crypt(password, salt, rounds):
     return ''.join(encode(found[a] << 16 | found[b] << 8 | found[c], 4) for a, b, c in ORDER) + encode(found[31] << 8 | found[30], 3)
 
 
-def digest(content):
+def digest(content: bytes) -> bytes:
     return hashlib.sha256(content).digest()
 
 
-def repeated(content, length):
+def repeated(content: bytes, length: int) -> bytes:
     return (content * (length // len(content) + 1))[:length]
 
 
-def encode(number, count):
+def encode(number: int, count: int) -> str:
     return ''.join(ALPHABET[number >> 6 * i & 63] for i in range(count))

@@ -9,6 +9,7 @@ from typing import Callable, Iterator
 
 from password_hash import matches, verifier
 from sql import identifier, quoted
+from state import Database, Login
 
 ATTRIBUTE = 'cdk8s-patterns'
 EVERY_DATABASE = '*'
@@ -46,18 +47,18 @@ select json_object(
 ) from mysql.user where host = '%%'""" % (ATTRIBUTE, granted(DATABASE_COLUMNS), granted(GLOBAL_COLUMNS))
 
 
-def provision(sql: Callable[[str], str], databases: list[dict]) -> None:
+def provision(sql: Callable[[str], str], databases: list[Database]) -> None:
     """`sql(text)` runs statements, and returns their output."""
     todo = statements(databases, json.loads(sql(FOUND)))
     if todo:
         sql(''.join(statement + ';\n' for statement in todo))
 
 
-def statements(databases: list[dict], found: dict) -> list[str]:
+def statements(databases: list[Database], found: dict) -> list[str]:
     """Returns the statements to run. `found` is the result of FOUND."""
-    todo = []
+    todo: list[str] = []
     for database in databases:
-        owner = {**database, 'name': database['owner'], 'privileges': 'owner'}
+        owner: Database = {**database, 'name': database['owner'], 'privileges': 'owner'}
         todo += login(owner, found)
         if database['name'] not in found['databases']:
             todo.append('create database if not exists ' + identifier(database['name']))
@@ -69,7 +70,7 @@ def statements(databases: list[dict], found: dict) -> list[str]:
     return todo
 
 
-def login(user: dict, found: dict) -> Iterator[str]:
+def login(user: Login, found: dict) -> Iterator[str]:
     """Creates a user, or changes its password. If the declared password is invalid (None), a new user gets a random one."""
     name, password = user['name'], user['password']
     if name not in found['verifiers']:
@@ -78,7 +79,7 @@ def login(user: dict, found: dict) -> Iterator[str]:
         yield 'alter user %s %s' % (account(name), identified(password))
 
 
-def access(user: dict, database: str, found: dict, owned: list[dict]) -> Iterator[str]:
+def access(user: Login, database: str, found: dict, owned: list[Database]) -> Iterator[str]:
     """Sets the privileges and the connection limit of a user. `owned`: the databases that it may have owned without a record."""
     name = user['name']
     declared = {'database': database, 'privileges': user['privileges'], 'connectionLimit': user.get('connectionLimit', 0)}

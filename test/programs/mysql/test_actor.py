@@ -4,7 +4,7 @@ import io
 import unittest
 from unittest import mock
 
-from mysql import actor, bootstrap_marker, entered, group, roles
+from mysql import actor, bootstrap_marker, entered, group, role_publisher, roles
 from mysql.test_healing import EMPTY, GROUP, LEFT, MARK, OUT, PRIMARY, WITHOUT_ME, YOUNG, answer, online
 from programs import approval
 
@@ -14,7 +14,7 @@ HOSTS = {'shop-0': 'shop-0.members', 'shop-1': 'shop-1.members', 'shop-2': 'shop
 class ActorTest(unittest.TestCase):
     def setUp(self):
         self.done, self.holders, self.claimed, self.shutting_down = [], {}, True, False
-        self.replicas = []
+        self.replicas, self.failure = [], 'no socket'
         self.found, self.answers, self.now, self.error = None, {}, 0, None
         self.counts = {'certification': 0, 'applier': 7, 'conflicts': 0, 'status': {'Uptime': '60'}, 'max_connections': 130}
         self.actor, self.number = actor.Actor('shop-1', 'default'), 3
@@ -65,7 +65,7 @@ class ActorTest(unittest.TestCase):
     def mine(self):
         mine = self.answers['shop-1']
         if mine is None:
-            raise OSError('no socket')
+            raise OSError(self.failure)
         return mine
 
     def count(self, session, seconds):
@@ -100,6 +100,9 @@ class JoinGroup(ActorTest):
         self.round(EMPTY, WITHOUT_ME, online(sees=(0, 2)))
         self.copied()
         self.assertIn('copy of shop-2.members', self.done)
+        # this status is from before the end of the clone
+        self.assertEqual([], self.round(EMPTY, WITHOUT_ME))
+        self.assertIsNone(self.actor.clone)
         self.assertEqual(['join ' + GROUP], self.round(OUT, WITHOUT_ME))
 
     def test_clones_over_existing_data_only_after_a_required_confirmation(self):
@@ -127,6 +130,7 @@ class JoinGroup(ActorTest):
             self.round(EMPTY, WITHOUT_ME)
             self.copied()
             self.assertIn('copy of shop-0.members', self.done)
+            self.round(EMPTY, WITHOUT_ME)
         self.assertIn('the clone has ended: Too many concurrent clone operations', self.printed.getvalue())
 
     def test_joins_without_the_api_server(self):
@@ -183,8 +187,9 @@ class JoinGroup(ActorTest):
     def test_records_that_a_clone_is_complete(self):
         self.assertIn('settle', self.round(online(cloning=True)))
 
-    def test_checks_itself_often_and_all_members_rarely(self):
-        for mine, rest in [(online(), actor.PAUSE_SECONDS), (OUT, actor.GROUP_CHECK_SECONDS), (None, actor.GROUP_CHECK_SECONDS)]:
+    def test_checks_more_often_while_an_election_is_near(self):
+        suspecting = online(group={'shop-0': 'UNREACHABLE', 'shop-1': 'ONLINE', 'shop-2': 'ONLINE'})
+        for mine, rest in [(online(), 1), (OUT, 1), (None, 1), (suspecting, 0.1)]:
             self.answers = {'shop-0': WITHOUT_ME, 'shop-1': mine and dict(mine, cloning=False, offline=False, expel_timeout=0), 'shop-2': None}
             self.assertEqual(rest, self.actor.reconcile())
 
@@ -241,7 +246,7 @@ class RoleLabels(ActorTest):
     def test_are_set_at_once_and_repeated_periodically(self):
         self.assertEqual(['shop-1 is replica'], self.round(online()))
         self.assertEqual([], self.round(online()))
-        self.now += actor.REFRESH_SECONDS
+        self.now += role_publisher.REFRESH_SECONDS
         self.assertEqual(['shop-1 is replica'], self.round(online()))
         self.assertEqual(['shop-1 is primary'], self.round(PRIMARY))
 
@@ -251,6 +256,13 @@ class RoleLabels(ActorTest):
         self.assertEqual([], self.round(None))
         self.now += 1
         self.assertEqual(['shop-1 is None'], self.round(None))
+
+    def test_are_removed_at_once_only_if_the_server_is_gone(self):
+        refused = "ERROR 2002 (HY000): Can't connect to local MySQL server through socket '/run/mysqld/mysqld.sock' (%d)"
+        for self.failure, expected in [(refused % 111, ['shop-1 is None']), (refused % 2, ['shop-1 is None']), (refused % 11, []),
+                                       ('ERROR 1040 (HY000): Too many connections', []), ('no response', [])]:
+            self.round(PRIMARY)
+            self.assertEqual(expected, self.round(None), self.failure)
 
     def test_are_removed_from_the_old_primary(self):
         self.holders = {'shop-0': '17:2'}
@@ -288,8 +300,29 @@ class RoleLabels(ActorTest):
         with mock.patch.object(roles, 'put', side_effect=OSError('away')):
             self.round(online())
         self.assertEqual([], self.round(online()))
-        self.now += actor.AFTER_FAILURE_SECONDS
+        self.now += role_publisher.AFTER_FAILURE_SECONDS
         self.assertEqual(['shop-1 is replica'], self.round(online()))
+
+
+class PauseBetweenLoops(ActorTest):
+    def seconds(self, mine, *replies):
+        self.round(mine)
+        began = self.now
+        with mock.patch.object(actor.time, 'sleep', lambda seconds: setattr(self, 'now', self.now + seconds)), \
+                mock.patch.object(self.actor.session, 'line', side_effect=replies):
+            self.actor.rest(1)
+        return self.now - began
+
+    def test_lasts_while_the_role_is_the_same(self):
+        self.assertEqual(1, self.seconds(online(), '1', '1', '1'))
+
+    def test_ends_when_the_server_is_promoted_demoted_or_gone(self):
+        self.assertEqual(0.5, self.seconds(online(), '1', '0'))
+        self.assertEqual(0.25, self.seconds(online(read_only=False), '1'))
+        self.assertEqual(0.25, self.seconds(online(), OSError('the session ended')))
+
+    def test_has_no_queries_outside_of_the_group(self):
+        self.assertEqual(1, self.seconds(None))
 
 
 class Readiness(ActorTest):
@@ -309,7 +342,7 @@ class Metrics(ActorTest):
     def setUp(self):
         super().setUp()
         self.found = MARK
-        self.now += actor.REFRESH_SECONDS
+        self.now += actor.RECOUNT_SECONDS
 
     def test_are_not_collected_if_they_are_not_scraped(self):
         self.assertNotIn('count', self.round(online()))
@@ -320,7 +353,7 @@ class Metrics(ActorTest):
         self.assertEqual(['count'], self.round(online()))
         self.assertEqual([], self.round(online()))
         self.assertIn('\nmysql_group_applier_queue 7\n', self.actor.metrics())
-        self.now += actor.REFRESH_SECONDS
+        self.now += actor.RECOUNT_SECONDS
         self.assertIn('count', self.round(online()))
 
     def test_are_no_longer_collected_without_scrapes(self):

@@ -17,32 +17,33 @@ import password_rotation
 import peers
 import requirements
 import restore_request
-import roles
 import settings
 import shutdown
 import transaction_limit
 from bootstrap_gate import BootstrapGate
-from bootstrap_marker import Marker, data_holders, needed_patch
+from bootstrap_marker import Marker, data_holders
 from log_once import LogOnce
 from maintenance import Maintenance
 from member_status import Counters, Status, Statuses
+from observation import poll
 from probes import ProbeServer
 from renewal import Renewal
-from scale_down import is_scaled_down
-from sql import LOGIN_SECONDS, Session, command
+from role_publisher import RolePublisher
+from sql import LOGIN_SECONDS, Session, command, is_down
 from stalled_recovery import StalledRecovery
 
-# Between checks of the local server, which reuse a session, and between checks of all members, which may need a login at each.
-PAUSE_SECONDS, GROUP_CHECK_SECONDS = 0.25, 1
+# Between reconcile loops, and while a member is unreachable: the group expels it and elects a primary about a second later.
+PAUSE_SECONDS, FAILOVER_PAUSE_SECONDS = 1, 0.1
+# Between two loops, a much cheaper query detects a switchover.
+WATCH_SECONDS = 0.25
 # A lost node doesn't respond at all, and a busy server may need this long for a login.
 CONNECT_SECONDS = 5
-# How often an unchanged label is set again, and the primary checks the marker and the other members' labels.
-REFRESH_SECONDS, AFTER_FAILURE_SECONDS = 5, 1
 # A server on a busy node may miss a check and still serve clients, so it keeps its label for a while. A status stays valid for as long as a slow
 # API server can delay the next check.
 UNRESPONSIVE_SECONDS, STATUS_VALID_SECONDS = 10, 20
-# For how long after a scrape the counters are collected in advance, so that a scrape never waits for the server; and the query's timeout.
-SCRAPED_SECONDS, COUNT_SECONDS = 600, 2
+# For how long after a scrape the counters are collected in advance, so that a scrape never waits for the server; how often; and the
+# query's timeout.
+SCRAPED_SECONDS, RECOUNT_SECONDS, COUNT_SECONDS = 600, 5, 2
 FAILURES = (OSError, http.client.HTTPException, ValueError, KeyError)
 
 Sample = TypeVar('Sample')
@@ -56,9 +57,8 @@ class Actor:
         self.clone_thread = ThreadPoolExecutor(1)
         self.clone: Optional[Future] = None
         self.log = LogOnce()
-        # the role and the view ID
-        self.labelled: Optional[tuple[Optional[str], Optional[str]]] = None
-        self.due, self.responded_at = 0.0, time.monotonic()
+        self.label = RolePublisher(me, namespace, self.marker)
+        self.responded_at, self.is_down = time.monotonic(), False
         self.group_size: Optional[int] = None
         self.last_status: tuple[Optional[Status], float] = None, 0
         self.counters: tuple[Optional[Counters], float] = None, 0
@@ -74,18 +74,19 @@ class Actor:
         self.last_status, self.responded_at = (mine, now), now if mine else self.responded_at
         if mine:
             self.limit_transactions(mine)
-        if mine or now - self.responded_at > UNRESPONSIVE_SECONDS:
-            self.publish_role(mine)
+        # if a dead server kept the label until it is back, that change would delay kube-proxy just before the election
+        if mine or self.is_down or now - self.responded_at > UNRESPONSIVE_SECONDS:
+            self.label.publish(mine)
         if mine is None:
-            return GROUP_CHECK_SECONDS
+            return PAUSE_SECONDS
         self.collect_counters(now)
         self.reload_tls()
         if shutdown.begun() or settings.ON_TRIAL.exists() or self.is_cloning():
-            return GROUP_CHECK_SECONDS
+            return PAUSE_SECONDS
         if self.recovery.needs_restart(mine, now):
             self.log('the recovery makes no progress: restarting the server')
             shutdown.request_restart()
-            return GROUP_CHECK_SECONDS
+            return PAUSE_SECONDS
         if healing.is_online(mine):
             self.log(None)
             self.close_sessions()
@@ -99,7 +100,7 @@ class Actor:
                 group.finish_join(expel_timeout)
             if stable or not lost:
                 self.group_size = len(mine['group'])
-            return PAUSE_SECONDS
+            return FAILOVER_PAUSE_SECONDS if 'UNREACHABLE' in mine['group'].values() else PAUSE_SECONDS
         self.group_size = 0
         hosts = group.declared()
         statuses, marker = self.statuses(hosts, mine), None
@@ -113,7 +114,19 @@ class Actor:
         step = healing.decide(self.me, statuses, marker, scaled_down)
         self.log(': '.join(step) if step.why else None)
         self.act(step, mine, {**statuses, **scaled_down}, hosts)
-        return GROUP_CHECK_SECONDS
+        return PAUSE_SECONDS
+
+    def rest(self, seconds: float) -> None:
+        """Waits for the next loop, which begins early if the server of an online member is promoted, demoted or gone."""
+        mine, until = self.last_status[0], time.monotonic() + seconds
+        while mine and healing.is_online(mine) and until - time.monotonic() > WATCH_SECONDS:
+            time.sleep(WATCH_SECONDS)
+            try:
+                if group.is_read_only(self.session) != mine['read_only']:
+                    return
+            except OSError:
+                return
+        time.sleep(max(until - time.monotonic(), 0))
 
     def readiness(self) -> tuple[bool, str]:
         """Returns whether the member is ready, and its state."""
@@ -129,7 +142,7 @@ class Actor:
 
     def collect_counters(self, now: float) -> None:
         """Queries the counters, if Prometheus has scraped recently."""
-        if self.scraped_at is None or now - self.scraped_at > SCRAPED_SECONDS or now - self.counters[1] < REFRESH_SECONDS:
+        if self.scraped_at is None or now - self.scraped_at > SCRAPED_SECONDS or now - self.counters[1] < RECOUNT_SECONDS:
             return
         self.counters = None, now
         try:
@@ -156,6 +169,7 @@ class Actor:
             return group.session_status(self.session)
         except (OSError, ValueError) as error:
             self.log('cannot query the local server: %s' % error)
+            self.is_down = is_down(error)
             # a restarted server has the passwords that its container started with
             password_rotation.load(accounts.VARIABLES)
             return None
@@ -163,8 +177,7 @@ class Actor:
     def statuses(self, hosts: dict[str, str], mine: Status) -> Statuses:
         """Queries all members in parallel, because statuses from different moments may be inconsistent."""
         others = {name: host for name, host in hosts.items() if name != self.me}
-        with ThreadPoolExecutor(max(len(others), 1)) as pool:
-            results = dict(zip(others, pool.map(self.remote_status, others.values())))
+        results = poll(lambda _, host: self.remote_status(host), others)
         return {name: mine if name == self.me else results[name] for name in hosts}
 
     def remote_status(self, host: str) -> Optional[Status]:
@@ -182,12 +195,15 @@ class Actor:
         return healing.clone_request(found['metadata'], self.me, mine) if found else 'waiting for the StatefulSet before cloning'
 
     def is_cloning(self) -> bool:
-        """Returns whether a clone is running. It ends with a restart of the server, or with an error."""
+        """Returns whether a clone is running. It ends with a restart of the server, or with an error.
+
+        The loop that sees it end does nothing either, because its status may be that of the replaced data.
+        """
         if self.clone is None or not self.clone.done():
             return self.clone is not None
         self.log('the clone has ended: %s' % self.clone.exception())
         self.clone = None
-        return False
+        return True
 
     def close_sessions(self) -> None:
         for session in self.sessions.values():
@@ -219,49 +235,6 @@ class Actor:
         elif step.what == 'kill':
             shutdown.request_restart()
 
-    def publish_role(self, mine: Optional[Status]) -> None:
-        """Sets the role label: immediately when the role changes, otherwise periodically."""
-        now = (roles.role(mine), mine['view'] if mine else None)
-        if now == self.labelled and time.monotonic() < self.due:
-            return
-        self.labelled = now
-        try:
-            if mine and now[0] == roles.PRIMARY:
-                self.publish_primary(mine)
-            else:
-                roles.put(self.namespace, self.me, now[0])
-            self.due = time.monotonic() + REFRESH_SECONDS
-        except FAILURES as error:
-            self.due = time.monotonic() + AFTER_FAILURE_SECONDS
-            print('cannot set the role label: %s' % error, flush=True)
-
-    def publish_primary(self, mine: Status) -> None:
-        hosts = group.declared()
-        found = roles.holders(self.namespace, self.cluster)
-        kept_by = next((name for name, view_id in found.items() if name != self.me and not self.may_take(mine, view_id, hosts.get(name))), None)
-        if kept_by:
-            print('%s keeps the primary label: it has a newer view, or reports that it is the primary' % kept_by, flush=True)
-            return
-        if found.get(self.me) != mine['view']:
-            roles.put(self.namespace, self.me, roles.PRIMARY, mine['view'])
-        for name in found:
-            if name != self.me:
-                roles.put(self.namespace, name, None)
-        marker = self.marker.read() or self.marker.create(mine['uuid'], self.me, mine['name'])
-        if data_holders(marker) - set(mine['group']):
-            # the kubelet updates members.json up to a minute after a scale-down, and all members may be killed before that
-            number = peers.declared_members(self.me)
-            hosts = {name: host for name, host in hosts.items() if not is_scaled_down(name, number)}
-        changed = marker and needed_patch(marker, mine, hosts)
-        if changed:
-            self.marker.change(changed)
-        for name in roles.stale_replicas(self.namespace, self.cluster, mine['group']):
-            roles.put(self.namespace, name, None)
-
-    @staticmethod
-    def may_take(mine: Status, view_id: str, host: Optional[str]) -> bool:
-        return roles.may_take(mine['view'], view_id, lambda: host is not None and group.is_primary(group.query_status(host)))
-
 
 def recent(sample: tuple[Optional[Sample], float]) -> Optional[Sample]:
     """Returns the value of a (value, time) pair, or None if it is outdated."""
@@ -279,12 +252,12 @@ def main() -> None:
     Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status), actor.gate.reason).start()
     password_rotation.Rotation(sys.argv[1], accounts.VARIABLES, accounts.change_passwords, max_bytes=group.MAX_PASSWORD_BYTES).start()
     while True:
-        pause: float = GROUP_CHECK_SECONDS
+        pause: float = PAUSE_SECONDS
         try:
             pause = actor.reconcile()
         except FAILURES as error:
             actor.log('retrying after an error: %s' % (str(error) or repr(error)))
-        time.sleep(pause)
+        actor.rest(pause)
 
 
 if __name__ == '__main__':

@@ -78,6 +78,11 @@ def session_counters(session: sql.Session, timeout: float) -> Counters:
     return json.loads(session.line(COUNTERS, timeout))
 
 
+def is_read_only(session: sql.Session) -> bool:
+    """Raises OSError if the server doesn't respond."""
+    return session.line('select @@global.super_read_only') == '1'
+
+
 def parse_status(result: dict) -> Status:
     """Converts the result of the status query to a status."""
     mine: list = next((member for member in result['members'] if member[0] == result['uuid']), [None, None, 'OFFLINE', ''])

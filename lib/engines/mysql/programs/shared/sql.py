@@ -1,5 +1,6 @@
 """Runs SQL with the `mysql` client: through the socket for the local server, and through TCP for others. Both use TLS."""
 import os
+import re
 import select
 import subprocess
 import time
@@ -9,6 +10,8 @@ SOCKET = '/run/mysqld/mysqld.sock'
 USER, ROOT = 'actor', 'root'
 # The error for a wrong password.
 DENIED = 'ERROR 1045'
+# The socket is missing, or nothing listens on it. A busy server causes other errors.
+DOWN = re.compile(r'ERROR 2002 .*\((2|111)\)$')
 LOGIN_SECONDS = 15
 # In binary mode, the client interprets no backslash commands in the names of users' objects.
 OPTIONS = ('--batch', '--raw', '--skip-column-names', '--unbuffered', '--binary-mode', '--default-character-set=utf8mb4')
@@ -89,6 +92,10 @@ class Session:
         self.process.stdin.close()
         self.process.stdout.close()
         self.process = None
+
+
+def is_down(error: Exception) -> bool:
+    return DOWN.match(str(error)) is not None
 
 
 def redacted(text: str, passwords: Passwords = os.environ) -> str:

@@ -1,0 +1,64 @@
+"""Publishes a member's role as the label of its pod (roles.py). The primary also keeps the other labels and the marker current."""
+import time
+from typing import Optional
+
+import group
+import peers
+import roles
+from bootstrap_marker import Marker, data_holders, needed_patch
+from member_status import Status
+from scale_down import is_scaled_down
+
+# How often an unchanged label is set again, and the primary checks the marker and the other members' labels.
+REFRESH_SECONDS, AFTER_FAILURE_SECONDS = 5, 1
+
+
+class RolePublisher:
+    def __init__(self, me: str, namespace: str, marker: Marker) -> None:
+        self.me, self.namespace, self.cluster, self.marker = me, namespace, me.rsplit('-', 1)[0], marker
+        # the role and the view ID
+        self.labelled: Optional[tuple[Optional[str], Optional[str]]] = None
+        self.due = 0.0
+
+    def publish(self, mine: Optional[Status]) -> None:
+        """Sets the role label: immediately when the role changes, otherwise periodically."""
+        now = (roles.role(mine), mine['view'] if mine else None)
+        if now == self.labelled and time.monotonic() < self.due:
+            return
+        self.labelled = now
+        try:
+            if mine and now[0] == roles.PRIMARY:
+                self.publish_primary(mine)
+            else:
+                roles.put(self.namespace, self.me, now[0])
+            self.due = time.monotonic() + REFRESH_SECONDS
+        except (OSError, ValueError, KeyError) as error:
+            self.due = time.monotonic() + AFTER_FAILURE_SECONDS
+            print('cannot set the role label: %s' % error, flush=True)
+
+    def publish_primary(self, mine: Status) -> None:
+        hosts = group.declared()
+        found = roles.holders(self.namespace, self.cluster)
+        kept_by = next((name for name, view_id in found.items() if name != self.me and not self.may_take(mine, view_id, hosts.get(name))), None)
+        if kept_by:
+            print('%s keeps the primary label: it has a newer view, or reports that it is the primary' % kept_by, flush=True)
+            return
+        if found.get(self.me) != mine['view']:
+            roles.put(self.namespace, self.me, roles.PRIMARY, mine['view'])
+        for name in found:
+            if name != self.me:
+                roles.put(self.namespace, name, None)
+        marker = self.marker.read() or self.marker.create(mine['uuid'], self.me, mine['name'])
+        if data_holders(marker) - set(mine['group']):
+            # the kubelet updates members.json up to a minute after a scale-down, and all members may be killed before that
+            number = peers.declared_members(self.me)
+            hosts = {name: host for name, host in hosts.items() if not is_scaled_down(name, number)}
+        changed = marker and needed_patch(marker, mine, hosts)
+        if changed:
+            self.marker.change(changed)
+        for name in roles.stale_replicas(self.namespace, self.cluster, mine['group']):
+            roles.put(self.namespace, name, None)
+
+    @staticmethod
+    def may_take(mine: Status, view_id: str, host: Optional[str]) -> bool:
+        return roles.may_take(mine['view'], view_id, lambda: host is not None and group.is_primary(group.query_status(host)))

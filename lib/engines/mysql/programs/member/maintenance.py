@@ -38,13 +38,13 @@ class Maintenance(threading.Thread):
         self.unknown_events = self.events.reconcile() if group.is_writable(self.status()) else []
 
     def report(self) -> None:
-        problems = {}
+        problems: dict[str, str] = {}
         if settings.REJECTED.exists():
             problems[reports.SETTING_REJECTED] = '%s %s: correct the parameters, and apply again' % (self.me, settings.REJECTED.read_text('utf-8'))
         if restore_request.FAILURE.exists():
             problems[reports.RESTORE_FAILED] = '%s can\'t restore the backup: %s' % (self.me, restore_request.FAILURE.read_text('utf-8'))
-        why = self.waiting()
-        if why and not (self.status() or {}).get('group'):
+        why, mine = self.waiting(), self.status()
+        if why and not (mine and mine['group']):
             problems[reports.BOOTSTRAP_WAITING] = '%s doesn\'t start the group: %s' % (self.me, why)
         if self.unknown_events:
             problems[reports.EVENT_NOT_ENABLED] = ('scheduled events don\'t run, because no member knows whether they were enabled: '

@@ -48,7 +48,7 @@ class BackupMonitor:
 
     def ensure_backup(self, seen: dict, previous: Status) -> None:
         success = self.entry('backup', 'success')
-        if success or previous.get('claims') != self.recorded.get('claims'):
+        if success or previous.get('claims') != (self.recorded or {}).get('claims'):
             self.first.reset()
         if not (success or self.config['suspended'] or self.is_running('backup')) and is_ready(seen):
             self.first.request()
@@ -61,7 +61,7 @@ class BackupMonitor:
                 self.observed['archive.success'] = {'at': archive['at']}
 
     def entry(self, task: str, kind: str) -> Optional[dict]:
-        return {**self.recorded, **self.observed}.get('%s.%s' % (task, kind))
+        return {**(self.recorded or {}), **self.observed}.get('%s.%s' % (task, kind))
 
     def is_running(self, task: str) -> bool:
         return is_alive(self.entry(task, 'running'))

@@ -1,10 +1,10 @@
 """Describes the problems of members for `cdk8s-patterns/why`, with the messages of the kubelet, the scheduler and the API server."""
 from typing import Any, Callable, List, Optional
 
-from state import Seen
+from state import Observed, Seen
 
 
-def pod_problem(name: str, seen: Seen) -> Optional[str]:
+def pod_problem(name: str, seen: Observed) -> Optional[str]:
     """Returns the problem of a pod, as the words that follow its name, or None."""
     pod = seen['pods'].get(name)
     if pod is None:
@@ -29,7 +29,7 @@ def member_problem(name: str, seen: Seen, diagnose: Callable[[str, Any], str]) -
     return diagnose(name, seen)
 
 
-def unreachable(names: List[str], seen: Seen) -> str:
+def unreachable(names: List[str], seen: Observed) -> str:
     """Lists members that don't respond, each with the problem of its pod."""
     described = [name + (', which %s,' % pod_problem(name, seen) if pod_problem(name, seen) else '') for name in names]
     return '%s %s respond' % (listed(described), 'doesn\'t' if len(names) == 1 else 'don\'t')

@@ -6,36 +6,40 @@ replicas, its replicas are deleted, and it leaves the cluster.
 
 The management API adds and deletes replicas of quorum queues. Streams need a CLI tool, so members do that on command.
 """
+from typing import Dict, List, Optional
+
 import hooks
 import settings
 from approval import request
+from broker_state import Cluster, Feature, Member, Queue, Seen, Want
 from diagnosis import unreachable
+from hooks import Problem, Step
 from scale_down import ordinal
 
 HOLD, DRAIN, SHED, LEAVE, RETURN, END = 'hold', 'drain', 'shed', 'leave', 'return', 'end'
 
 
-class Decisions(hooks.Engine):
+class Decisions(hooks.Engine[Want, Seen]):
     """The hooks that depend only on their arguments."""
 
-    def available(self, seen):
+    def available(self, seen: Seen) -> bool:
         return seen['orders'] is not None
 
-    def heal(self, want, seen):
+    def heal(self, want: Want, seen: Seen) -> Step:
         silent = [name for name in want['members'] if seen['members'].get(name) is None]
         return 'wait', 'the management API is unavailable' + (': ' + unreachable(silent, seen) if silent else '')
 
-    def healthy(self, member):
+    def healthy(self, member: Optional[Member]) -> bool:
         return member is not None and member['serves']
 
-    def record_state(self, want, seen):
+    def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
         commands = orders(seen)
         return ('order', commands) if commands != seen['orders'] else None
 
-    def problems(self, want, seen):
+    def problems(self, want: Want, seen: Seen) -> List[Problem]:
         return settings.fallback_problems(seen) + settings.feature_problems(seen) + settings.plugin_problems(seen)
 
-    def reconcile(self, want, seen):
+    def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the controller's next step of a scale-down, or None."""
         name = next_to_leave(seen)
         if name is None or seen['queues'] is None or not all(running(other, seen) for other in declared(seen)):
@@ -55,15 +59,15 @@ class Decisions(hooks.Engine):
             return None
         return 'wait', '%s has the only replica of %s: consume its messages, delete it, or scale up again' % (name, alone[0])
 
-    def can_provision(self, seen):
+    def can_provision(self, seen: Seen) -> bool:
         return 2 * sum(node['running'] for node in seen['nodes'].values()) > len(seen['nodes'])
 
-    def finish(self, want, seen):
+    def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
         return enable(seen) or set_links(seen) or remove(seen) or waiting(seen)
 
 
-def definitions_blocker(seen, members):
+def definitions_blocker(seen: Cluster, members: List[str]) -> Optional[str]:
     """Returns why queues, exchanges and policies have to wait, or None. Accounts never wait, because clients need a rotated password."""
     if not seen['plugins_enabled']:
         return 'definitions wait until all members have the new plugins'
@@ -72,7 +76,7 @@ def definitions_blocker(seen, members):
     return None
 
 
-def orders(seen):
+def orders(seen: Seen) -> Dict[str, str]:
     """Returns commands by the UID of each terminating pod, and by the name of the member that has to forget a node or add stream replicas."""
     commands = {seen['pods'][name]['uid']: command_for(name, seen) for name in terminating(seen)}
     available = [name for name in sorted(remaining(seen), key=ordinal) if running(name, seen)]
@@ -84,7 +88,7 @@ def orders(seen):
     return commands
 
 
-def command_for(name, seen):
+def command_for(name: str, seen: Seen) -> str:
     if not remaining(seen):
         return END
     if ordinal(name) < seen['declared']:
@@ -98,37 +102,37 @@ def command_for(name, seen):
     return HOLD if has_replicas(name, seen) or unreplicated_queues(name, seen) else LEAVE
 
 
-def unconfirmed(name, seen):
+def unconfirmed(name: str, seen: Seen) -> Optional[str]:
     """Returns the request to confirm the data deletion of a member that leaves the cluster, or None."""
     return request(seen['statefulset'], 'the data of %s, which leaves the cluster,' % name, name, 'leave', seen['pods'][name]['uid'])
 
 
-def terminating(seen):
+def terminating(seen: Seen) -> List[str]:
     return [name for name, pod in seen['pods'].items() if pod['leaving']]
 
 
-def remaining(seen):
+def remaining(seen: Seen) -> List[str]:
     """Returns the declared pods that aren't terminating."""
     return [name for name, pod in seen['pods'].items() if ordinal(name) < seen['declared'] and not pod['leaving']]
 
 
-def running(name, seen):
-    return seen['nodes'].get(name, {}).get('running', False)
+def running(name: str, seen: Cluster) -> bool:
+    return name in seen['nodes'] and seen['nodes'][name]['running']
 
 
-def next_to_leave(seen):
+def next_to_leave(seen: Seen) -> Optional[str]:
     """Returns the terminating, scaled-down cluster member with the highest ordinal, or None while a lost node has to be forgotten first."""
     leave = [name for name in terminating(seen) if name in seen['nodes'] and ordinal(name) >= seen['declared'] > 0]
     return None if node_to_forget(seen) else max(leave, key=ordinal, default=None)
 
 
-def node_to_forget(seen):
+def node_to_forget(seen: Seen) -> Optional[str]:
     """Returns a scaled-down member whose pod was killed before it could leave the cluster, or None."""
     return next((name for name, node in sorted(seen['nodes'].items())
                  if ordinal(name) >= seen['declared'] > 0 and not node['running'] and name not in seen['pods']), None)
 
 
-def forget_blocker(seen):
+def forget_blocker(seen: Seen) -> Optional[str]:
     """Returns why a lost member isn't forgotten, or None. Forgetting a node deletes its queues and replicas."""
     name = node_to_forget(seen)
     if name is None:
@@ -141,61 +145,61 @@ def forget_blocker(seen):
     return request(seen['statefulset'], 'the cluster membership of %s, with its queue replicas,' % name, name, 'forget')
 
 
-def is_safe(seen):
+def is_safe(seen: Seen) -> bool:
     """Whether all declared members are running, and have a replica of each quorum queue and stream."""
     return (seen['queues'] is not None and all(running(name, seen) for name in declared(seen))
             and not lacking_queue_replica(seen) and not lacking_stream_replica(seen))
 
 
-def declared(seen):
+def declared(seen: Seen) -> List[str]:
     return [name for name in sorted({*seen['nodes'], *seen['pods']}) if ordinal(name) < seen['declared']]
 
 
-def quorum_queues(seen):
+def quorum_queues(seen: Seen) -> List[Queue]:
     return [queue for queue in seen['queues'] or [] if queue['type'] == 'quorum']
 
 
-def streams(seen):
+def streams(seen: Seen) -> List[Queue]:
     return [queue for queue in seen['queues'] or [] if queue['type'] == 'stream']
 
 
-def lacking_stream_replica(seen):
+def lacking_stream_replica(seen: Seen) -> List[str]:
     """Returns the declared members that lack a replica of a stream."""
     return [name for name in declared(seen) if any(name not in queue['members'] for queue in streams(seen))]
 
 
-def lacking_queue_replica(seen):
+def lacking_queue_replica(seen: Seen) -> List[str]:
     """Returns the declared members that lack a replica of a quorum queue."""
     return [name for name in declared(seen) if any(name not in queue['members'] for queue in quorum_queues(seen))]
 
 
-def has_replicas(name, seen):
+def has_replicas(name: str, seen: Seen) -> bool:
     return any(name in queue['members'] for queue in quorum_queues(seen))
 
 
-def unreplicated_queues(name, seen):
+def unreplicated_queues(name: str, seen: Seen) -> List[str]:
     """Returns the queues whose messages are only on this member. A queue without statistics can have messages."""
     return ['%s in %s' % (queue['name'], queue['vhost']) for queue in seen['queues'] or []
             if queue['members'] == [name] and queue['messages'] != 0]
 
 
-def set_links(seen):
+def set_links(seen: Seen) -> Optional[Step]:
     return ('link', seen['links']['wrong']) if seen['links']['wrong'] else None
 
 
-def remove(seen):
+def remove(seen: Seen) -> Optional[Step]:
     """Returns the step that deletes the first removed definition that isn't in use."""
     free = [{'what': one['what'], 'paths': one['delete']} for one in seen['removals'] if one['held'] is None]
     return ('remove', free[0]) if free else None
 
 
-def waiting(seen):
+def waiting(seen: Seen) -> Optional[Step]:
     """Reports why a node can't be forgotten, links can't be created, and removed definitions can't be deleted yet."""
-    reasons = [*filter(None, [forget_blocker(seen)]), *seen['links']['waits'], *(removal['held'] for removal in seen['removals'])]
-    return ('wait', '; '.join(reasons)) if reasons else None
+    reasons = [forget_blocker(seen), *seen['links']['waits'], *(removal['held'] for removal in seen['removals'])]
+    return ('wait', '; '.join(filter(None, reasons))) if any(reasons) else None
 
 
-def enable(seen):
+def enable(seen: Seen) -> Optional[Step]:
     """Enables the feature flags of a new release series once all members run it. Older members can't start after that."""
     names = features_to_enable(seen['features'])
     if not names or not all(node['running'] for node in seen['nodes'].values()):
@@ -206,6 +210,6 @@ def enable(seen):
     return 'enable', names
 
 
-def features_to_enable(features):
+def features_to_enable(features: List[Feature]) -> List[str]:
     """Returns the disabled feature flags that all members support, except experimental ones."""
     return sorted(feature['name'] for feature in features if feature['state'] == 'disabled' and feature['stability'] in ('stable', 'required'))

@@ -2,17 +2,21 @@
 
 Replication and the leader election of each queue don't depend on the controller.
 """
-import concurrent.futures
 import contextlib
 import time
+from typing import Any, ContextManager, Dict, List, Optional, Tuple
 
 import decision
 import link
 import provisioning
 import settings
-from declaration import hosts, provisionable
+from broker_state import Cluster, Member, Node, Queue, Settings, Want
+from declaration import hosts, lacks_password, provisionable
 from management import LONG_SECONDS, Management
+from observation import poll
+from password_hash import matches
 from removal import Removals
+from state import Pod
 
 ORDERS = 'orders'
 PLUGINS = {'columns': 'name,running,enabled_plugins'}
@@ -24,6 +28,10 @@ QUEUES = {'columns': 'name,vhost,type,members,node,messages'}
 # Interval for listing all queues outside of a scale-down. There can be many.
 QUEUES_SECONDS = 60
 FAILURES = (OSError, ValueError)
+UNKNOWN: Tuple[Cluster, Settings] = (
+    {'nodes': {}, 'queues': None, 'orders': None, 'features': [], 'versions': {}, 'streams': False, 'plugins_enabled': True,
+     'removals': [], 'links': {'wrong': [], 'waits': []}},
+    {'denied_in_use': [], 'missing_plugins': {}})
 
 
 class Engine(decision.Decisions):
@@ -35,41 +43,42 @@ class Engine(decision.Decisions):
     }
     # the data deletion of a removed member is confirmed before it is drained (decision.py)
     DELETES = {'remove': '%s'}
+    # set by `observe`; steps run only after a member has responded
+    want: Want
+    management: Management
 
-    def __init__(self, namespace):
+    def __init__(self, namespace: str) -> None:
         super().__init__(namespace)
-        self.want = None
-        self.hosts = {}
-        self.management = None
+        self.hosts: Dict[str, str] = {}
         self.removals = Removals()
         self.plugins_enabled = False
-        self.blocker = None
-        self.ready_since = {}
-        self.queues, self.queues_seen = None, None
+        self.blocker: Optional[str] = None
+        self.ready_since: Dict[str, float] = {}
+        self.queues: Optional[List[Queue]] = None
+        self.queues_seen: Optional[float] = None
 
-    def observe(self, want, pods):
+    def observe(self, want: Want, pods: Dict[str, Pod]) -> dict:
         self.want, self.hosts = want, hosts(want, pods)
-        with concurrent.futures.ThreadPoolExecutor(len(self.hosts)) as pool:
-            members = dict(zip(self.hosts, pool.map(member_state, self.hosts.values())))
-        self.management = next((Management(self.hosts[name]) for name in sorted(members) if members[name]), None)
-        seen = {'nodes': {}, 'queues': None, 'orders': None, 'features': [], 'versions': {}, 'streams': False, 'plugins_enabled': True,
-                'removals': [], 'links': {'wrong': [], 'waits': []}, 'denied_in_use': [], 'missing_plugins': {}}
-        if self.management is not None:
+        members = poll(lambda _, host: member_state(host), self.hosts)
+        responding = sorted(name for name, found in members.items() if found)
+        cluster, found = UNKNOWN
+        if responding:
+            self.management = Management(self.hosts[responding[0]])
             try:
-                seen = {**self.observe_cluster(pods), **self.observe_settings(pods)}
+                cluster, found = self.observe_cluster(pods), self.observe_settings(pods)
                 self.detect_missing(want)
             except FAILURES:
-                self.management = None  # retried in the next reconcile loop
-        self.blocker = decision.definitions_blocker(seen, want['members'])
-        return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **seen}
+                cluster, found = UNKNOWN  # retried in the next reconcile loop
+        self.blocker = decision.definitions_blocker(cluster, want['members'])
+        return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found}
 
-    def rejected_settings(self, pods: dict, members: dict) -> dict:
+    def rejected_settings(self, pods: Dict[str, Pod], members: Dict[str, Optional[Member]]) -> Dict[str, Optional[str]]:
         """Only a member whose boot has failed falls back. An outdated pod has rejected settings that are no longer declared."""
         return {name: settings.rejected_by(Management(self.hosts[name])) for name, pod in pods.items()
                 if pod.get('last_exit') and not pod['outdated'] and members.get(name)}
 
-    def observe_cluster(self, pods):
-        nodes = {member(node['name']): {'node': node['name'], 'running': node['running'], 'drained': node.get('being_drained', False)}
+    def observe_cluster(self, pods: Dict[str, Pod]) -> Cluster:
+        nodes = {member(node['name']): Node(node=node['name'], running=node['running'], drained=node.get('being_drained', False))
                  for node in self.management.get('nodes', COLUMNS)}
         self.refresh_queues(any(name not in self.want['members'] for name in [*pods, *nodes]), nodes)
         orders = self.management.get('global-parameters', ORDERS)
@@ -81,7 +90,7 @@ class Engine(decision.Decisions):
                 'plugins_enabled': self.has_plugins(), 'links': link.observe(self.management, self.want['virtualHosts']),
                 'streams': any(queue['type'] == 'stream' for virtual_host in self.want['virtualHosts'] for queue in virtual_host['queues'])}
 
-    def observe_settings(self, pods):
+    def observe_settings(self, pods: Dict[str, Pod]) -> Settings:
         """Deprecated features matter only before a rolling update."""
         denied = self.want['deniedFeatures'] if any(pod['outdated'] for pod in pods.values()) else []
         missing = settings.missing_plugins(self.management, self.want['plugins']) if self.want['plugins'] else {}
@@ -91,44 +100,50 @@ class Engine(decision.Decisions):
         return {'denied_in_use': settings.denied_features_in_use(self.management, denied) if denied else [],
                 'missing_plugins': {member(node): plugins for node, plugins in missing.items() if member(node) in started}}
 
-    def has_plugins(self):
+    def has_plugins(self) -> bool:
         """Whether all running members have the required plugins. Older pods get them in the rolling update."""
         wanted = set(self.want['plugins'])
         self.plugins_enabled = self.plugins_enabled or not wanted or all(
             wanted <= set(node.get('enabled_plugins', [])) for node in self.management.get('nodes', PLUGINS) if node['running'])
         return self.plugins_enabled
 
-    def refresh_queues(self, leave, nodes):
+    def refresh_queues(self, leave: bool, nodes: Dict[str, Node]) -> None:
         """Lists the queues periodically, and in each reconcile loop during a scale-down or while a stream lacks a replica."""
         now = time.monotonic()
         incomplete = any(name not in stream['members'] for stream in self.queues or [] if stream['type'] == 'stream' for name in nodes)
         if leave or incomplete or self.queues_seen is None or now - self.queues_seen >= QUEUES_SECONDS:
             self.queues, self.queues_seen = self.all_queues(), now
 
-    def all_queues(self):
+    def all_queues(self) -> List[Queue]:
         return [{'name': queue['name'], 'vhost': queue['vhost'], 'type': queue['type'], 'messages': queue.get('messages'),
                  'members': [member(node) for node in queue.get('members') or [queue.get('node', '')]]}
                 for queue in self.management.get('queues', QUEUES)]
 
-    def detect_missing(self, want):
-        """Triggers provisioning if a user or virtual host is missing. Other definitions aren't checked, because there can be many."""
-        users = {user['name'] for user in self.management.get('users')}
+    def detect_missing(self, want: Want) -> None:
+        """Triggers provisioning if a user or virtual host is missing, or a password differs.
+
+        Other definitions aren't checked, because there can be many.
+        """
+        users = {user['name']: user.get('password_hash') for user in self.management.get('users')}
         virtual_hosts = {virtual_host['name'] for virtual_host in self.management.get('vhosts', {'columns': 'name', 'disable_stats': 'true'})}
-        if not ({account['owner'] for account in provisionable(want)} <= users and {one['name'] for one in want['virtualHosts']} <= virtual_hosts):
+        accounts = {account['owner'] for account in provisionable(want)}
+        if not (accounts <= set(users) and {one['name'] for one in want['virtualHosts']} <= virtual_hosts):
+            self.provisioned = None
+        if self.provisioned == want['digest'] and lacks_password(want, users, matches):
             self.provisioned = None
 
-    def provision(self, want):
+    def provision(self, want: Want) -> None:
         accounts = [{**account, **want['accounts'][account['owner']]} for account in provisionable(want)]
         with self.around_provisioning(want):
             provisioning.provision(self.management, accounts, want['virtualHosts'], self.blocker)
 
-    def around_provisioning(self, want):
+    def around_provisioning(self, want: Want) -> ContextManager:
         if not want.get('usesBackups'):
             return contextlib.nullcontext()
         import restore  # shipped only with `backup` or `restoreFrom`
         return restore.around_provisioning(self.management, len(want['members']))
 
-    def act(self, step, argument):
+    def act(self, step: str, argument: Any) -> None:
         if step == 'order':
             self.management.put(('global-parameters', ORDERS), {'name': ORDERS, 'value': argument})
         elif step == 'enable':
@@ -145,11 +160,11 @@ class Engine(decision.Decisions):
         elif step == 'shrink':
             self.management.delete('queues', 'quorum', 'replicas', 'on', self.node(argument), 'shrink')
 
-    def node(self, name):
+    def node(self, name: str) -> str:
         return 'rabbit@' + self.hosts[name]
 
 
-def member_state(host):
+def member_state(host: str) -> Optional[Member]:
     """Returns the state of a member, or None if it doesn't respond."""
     try:
         Management(host).get('health', 'checks', 'is-in-service')
@@ -159,7 +174,7 @@ def member_state(host):
         return {'empty': False, 'serves': False} if getattr(error, 'code', None) == 503 else None
 
 
-def version(host):
+def version(host: str) -> Optional[str]:
     """Returns the RabbitMQ version of a member, or None."""
     try:
         return Management(host).get('overview', VERSION)['rabbitmq_version']
@@ -167,5 +182,5 @@ def version(host):
         return None
 
 
-def member(node):
+def member(node: str) -> str:
     return node.partition('@')[2].partition('.')[0]

@@ -2,6 +2,7 @@
 import os
 import urllib.error
 import urllib.parse
+from typing import Any, Sequence
 
 import http_client
 
@@ -15,10 +16,10 @@ LONG_SECONDS = 60
 class Management:
     """The management API of one member."""
 
-    def __init__(self, host):
+    def __init__(self, host: str) -> None:
         self.host = host
 
-    def get(self, *path):
+    def get(self, *path: Any) -> Any:
         """Returns the parsed response, or None if the object doesn't exist."""
         try:
             return self.call('GET', path)
@@ -30,13 +31,13 @@ class Management:
     def export(self) -> dict:
         return self.call('GET', ('definitions',), timeout=LONG_SECONDS)
 
-    def put(self, path, body, timeout=TIMEOUT_SECONDS):
+    def put(self, path: Sequence, body: Any, timeout: float = TIMEOUT_SECONDS) -> None:
         self.call('PUT', path, body, timeout)
 
-    def post(self, path, body=None):
+    def post(self, path: Sequence, body: Any = None) -> Any:
         return self.call('POST', path, {} if body is None else body, LONG_SECONDS)
 
-    def delete(self, *path):
+    def delete(self, *path: Any) -> None:
         """Deletes an object if it exists."""
         try:
             self.call('DELETE', path, timeout=LONG_SECONDS)
@@ -44,14 +45,14 @@ class Management:
             if error.code != 404:
                 raise
 
-    def call(self, method, path, body=None, timeout=TIMEOUT_SECONDS):
+    def call(self, method: str, path: Sequence, body: Any = None, timeout: float = TIMEOUT_SECONDS) -> Any:
         """Raises OSError with the server's reason if the request is rejected, or if the password is unknown because its Secret is missing."""
         password = os.environ.get('ADMINISTRATOR_PASSWORD')
         if password is None:
             raise OSError('the password of %s isn\'t known' % USER)
         url = 'http://%s:%d/api/%s' % (self.host, PORT, encode_path(path))
 
-        def send(candidate):
+        def send(candidate: str) -> Any:
             return http_client.request(method, url, body, headers=http_client.basic_auth(USER, candidate), timeout=timeout, message_key='reason')
         try:
             return send(password)
@@ -63,9 +64,8 @@ class Management:
             return send(previous)
 
 
-def encode_path(path):
+def encode_path(path: Sequence) -> str:
     """Percent-encodes path segments, such as the virtual host '/'. A dictionary at the end is the query."""
-    *segments, last = path
-    query = last if isinstance(last, dict) else None
-    segments = segments if query is not None else path
+    query = path[-1] if isinstance(path[-1], dict) else None
+    segments = path if query is None else path[:-1]
     return '/'.join(urllib.parse.quote(segment, safe='') for segment in segments) + ('' if query is None else '?' + urllib.parse.urlencode(query))

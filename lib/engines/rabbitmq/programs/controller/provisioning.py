@@ -8,6 +8,7 @@ import urllib.error
 from typing import Iterator, List, Optional
 
 from accounts import current_grants, provision_account
+from broker_state import VirtualHost
 from management import LONG_SECONDS, USER, Management
 from ownership import Ownership, apply_limits
 
@@ -21,7 +22,7 @@ class ConflictError(OSError):
     """An existing queue or exchange differs in a property that can't be changed."""
 
 
-def provision(management: Management, accounts: List[dict], virtual_hosts: List[dict], blocker: Optional[str] = None) -> None:
+def provision(management: Management, accounts: List[dict], virtual_hosts: List[VirtualHost], blocker: Optional[str] = None) -> None:
     """A rejected definition doesn't block the others: the errors are raised at the end. With a `blocker`, definitions are skipped."""
     ownership = Ownership(management, lambda: current_grants(management, accounts))
     errors = [blocker] if blocker else []
@@ -48,7 +49,7 @@ def collecting(errors: List[str], subject: str) -> Iterator[None]:
         errors.append('%s is rejected: %s' % (subject, ' '.join(str(error).split())))
 
 
-def provision_virtual_host(management: Management, ownership: Ownership, virtual_host: dict) -> None:
+def provision_virtual_host(management: Management, ownership: Ownership, virtual_host: VirtualHost) -> None:
     name, queue_type = virtual_host['name'], virtual_host.get('defaultQueueType', DEFAULT_QUEUE_TYPE)
     declared = ['default_queue_type'] if 'defaultQueueType' in virtual_host else []
     removed = ownership.claim('metadata of ' + name, declared)
@@ -64,14 +65,14 @@ def provision_virtual_host(management: Management, ownership: Ownership, virtual
     apply_limits(management, ownership, 'vhost-limits', name, virtual_host['limits'])
 
 
-def provision_definitions(management: Management, virtual_host: dict) -> List[str]:
+def provision_definitions(management: Management, virtual_host: VirtualHost) -> List[str]:
     """Creates policies first, then exchanges and queues, then their bindings. Returns the errors."""
     name, errors = virtual_host['name'], []
     for policy in virtual_host['policies']:
         with collecting(errors, 'the policy %s in %s' % (policy['name'], name)):
             apply_policy(management, name, policy)
-    for kind in ('exchange', 'queue'):
-        for definition in virtual_host[kind + 's']:
+    for kind, definitions in (('exchange', virtual_host['exchanges']), ('queue', virtual_host['queues'])):
+        for definition in definitions:
             with collecting(errors, 'the %s %s in %s' % (kind, definition['name'], name)):
                 delete_own_policy(management, virtual_host, '%s %s' % (kind, definition['name']))
                 declare(management, name, kind, definition)
@@ -88,7 +89,7 @@ def apply_policy(management: Management, virtual_host: str, policy: dict) -> Non
         management.put(('policies', virtual_host, policy['name']), body)
 
 
-def delete_own_policy(management: Management, virtual_host: dict, policy: str) -> None:
+def delete_own_policy(management: Management, virtual_host: VirtualHost, policy: str) -> None:
     """Deletes the policy of a declared queue or exchange if that no longer has any options."""
     path = ('policies', virtual_host['name'], policy)
     if all(declared['name'] != policy for declared in virtual_host['policies']) and management.get(*path) is not None:

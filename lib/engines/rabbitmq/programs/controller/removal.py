@@ -5,7 +5,10 @@ So a queue is deleted when its statistics have shown it empty and unused for a w
 """
 import json
 import time
+from typing import Any, Dict, List, Optional, Set, Tuple
 
+from broker_state import Removal
+from management import Management
 from provisioning import is_same_binding
 
 IDLE_SECONDS = 15
@@ -17,12 +20,13 @@ NAMES = {'columns': 'name', 'disable_stats': 'true'}
 class Removals:
     """Remembers which definitions are deleted, and since when queues are idle."""
 
-    def __init__(self):
-        self.gone, self.idle = set(), {}
+    def __init__(self) -> None:
+        self.gone: Set[str] = set()
+        self.idle: Dict[str, Tuple[dict, float]] = {}
 
-    def observe(self, management, removed):
+    def observe(self, management: Management, removed: List[dict]) -> List[Removal]:
         """Returns for each definition that still exists the paths to delete, and the reason to keep it or None."""
-        found = []
+        found: List[Removal] = []
         for removal in removed:
             key = json.dumps(removal)
             state = None if key in self.gone else find(management, removal)
@@ -35,14 +39,14 @@ class Removals:
                           'held': held and '%s is not deleted yet, because it %s' % (describe(removal), held)})
         return found
 
-    def seconds(self, key, statistics, now):
+    def seconds(self, key: str, statistics: dict, now: float) -> float:
         """Returns for how long the statistics of a queue haven't changed."""
         before, since = self.idle.get(key, (None, now))
         self.idle[key] = (statistics, since if before == statistics else now)
         return now - self.idle[key][1]
 
 
-def find(management, removal):
+def find(management: Management, removal: dict) -> Any:
     """Returns the state of a definition, or None if it doesn't exist."""
     kind, virtual_host, name = removal['kind'], removal.get('virtualHost'), removal.get('name')
     if kind == 'queue':
@@ -62,7 +66,7 @@ def find(management, removal):
     return management.get('users', name)
 
 
-def blocker(removal, found, idle_seconds):
+def blocker(removal: dict, found: Any, idle_seconds: float) -> Optional[str]:
     """Returns the reason why a definition can't be deleted yet, or None."""
     if removal['kind'] == 'queue':
         return queue_blocker(found, idle_seconds)
@@ -73,7 +77,7 @@ def blocker(removal, found, idle_seconds):
     return None
 
 
-def queue_blocker(statistics, idle_seconds):
+def queue_blocker(statistics: dict, idle_seconds: float) -> Optional[str]:
     if 'messages' not in statistics:
         return 'reports no message count'
     if statistics['messages'] > 0:
@@ -83,15 +87,15 @@ def queue_blocker(statistics, idle_seconds):
     return None if idle_seconds >= IDLE_SECONDS else 'was used less than %d seconds ago' % IDLE_SECONDS
 
 
-def deletion(removal, found):
+def deletion(removal: dict, found: Any) -> List[list]:
     """The paths to delete, in this order."""
     kind, virtual_host, name = removal['kind'], removal.get('virtualHost'), removal.get('name')
     if kind == 'queue':
         # the server checks these conditions atomically where it supports them
         flags = [] if found['type'] == 'quorum' else [{'if-empty': 'true', 'if-unused': 'true'}]
-        return [['queues', virtual_host, name, *flags], ['policies', virtual_host, 'queue ' + name]]
+        return [['queues', virtual_host, name, *flags], ['policies', virtual_host, 'queue %s' % name]]
     if kind == 'exchange':
-        return [['exchanges', virtual_host, name, {'if-unused': 'true'}], ['policies', virtual_host, 'exchange ' + name]]
+        return [['exchanges', virtual_host, name, {'if-unused': 'true'}], ['policies', virtual_host, 'exchange %s' % name]]
     if kind == 'binding':
         return [['bindings', virtual_host, 'e', removal['source'], removal['to'], removal['destination'], found['properties_key']]]
     if kind == 'policy':
@@ -101,10 +105,10 @@ def deletion(removal, found):
     return [['vhosts' if kind == 'virtual host' else 'users', name]]
 
 
-def describe(removal):
+def describe(removal: dict) -> str:
     name = removal['name'] if 'name' in removal else 'from %s to %s' % (removal['source'], removal['destination'])
     return 'the %s %s%s' % (removal['kind'], name, ' in %s' % removal['virtualHost'] if 'virtualHost' in removal else '')
 
 
-def counted(number, what):
+def counted(number: int, what: str) -> str:
     return '%d %s%s' % (number, what, '' if number == 1 else 's')

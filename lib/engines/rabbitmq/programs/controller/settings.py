@@ -1,6 +1,7 @@
 """Finds declared settings that the server rejects or ignores."""
 from typing import Dict, List, Optional
 
+from broker_state import Seen
 from hooks import Problem
 from management import Management
 
@@ -28,20 +29,20 @@ def rejected_by(member: Management) -> Optional[str]:
         return None  # a member that doesn't respond pauses the rolling update too
 
 
-def fallback_problems(seen: dict) -> List[Problem]:
+def fallback_problems(seen: Seen) -> List[Problem]:
     message = ('%s runs with its previous settings, because the server didn\'t boot after the change of %s (%s): correct them and apply again, or '
                'delete the pod to retry')
     return [Problem('SettingRejected', message % (name, changed.replace(',', ', '), seen['pods'][name]['last_exit']), holds_rollout=True)
             for name, changed in sorted(seen.get('rejected', {}).items()) if changed]
 
 
-def feature_problems(seen: dict) -> List[Problem]:
+def feature_problems(seen: Seen) -> List[Problem]:
     message = ('the deprecated feature {0} is in use, and the pending update would deny it: stop using it, or set the parameter '
                'deprecated_features.permit.{0} to true')
     return [Problem('SettingRejected', message.format(name), holds_rollout=True) for name in seen['denied_in_use']]
 
 
-def plugin_problems(seen: dict) -> List[Problem]:
+def plugin_problems(seen: Seen) -> List[Problem]:
     message = 'the plugin %s is enabled, but not running: use an image that has it for this version of RabbitMQ, or remove it from plugins'
     missing = {plugin for plugins in seen['missing_plugins'].values() for plugin in plugins}
     return [Problem('SettingRejected', message % plugin, holds_rollout=False) for plugin in sorted(missing)]

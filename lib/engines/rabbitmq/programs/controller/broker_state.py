@@ -1,0 +1,119 @@
+"""The types of RabbitMQ's desired state, `want`, and of its observed state, `seen`."""
+from typing import Any, Dict, List, Optional, TypedDict
+
+import state
+
+
+class Link(TypedDict):
+    """A federation upstream or a shovel."""
+
+    component: str
+    name: str
+    value: Dict[str, Any]
+    # the file with each URI, by its key in the value
+    uris: Dict[str, str]
+
+
+class VirtualHostOptions(TypedDict, total=False):
+    defaultQueueType: str
+
+
+class VirtualHost(VirtualHostOptions):
+    name: str
+    limits: Dict[str, int]
+    links: List[Link]
+    # as the management API takes them
+    policies: List[dict]
+    exchanges: List[dict]
+    queues: List[dict]
+    bindings: List[dict]
+
+
+class WantOptions(TypedDict, total=False):
+    usesBackups: bool
+
+
+class Want(state.Want, WantOptions):
+    accounts: Dict[str, dict]
+    virtualHosts: List[VirtualHost]
+    # each has a `kind`, and the names that this kind needs
+    removed: List[dict]
+    plugins: List[str]
+    deniedFeatures: List[str]
+
+
+class Member(TypedDict):
+    empty: bool
+    # false while it is drained
+    serves: bool
+
+
+class Node(TypedDict):
+    """A member of the cluster, as the member that was asked knows it."""
+
+    # its Erlang name
+    node: str
+    running: bool
+    drained: bool
+
+
+class Queue(TypedDict):
+    name: str
+    vhost: str
+    type: str
+    # None without statistics
+    messages: Optional[int]
+    members: List[str]
+
+
+class Feature(TypedDict):
+    name: str
+    state: str
+    stability: str
+
+
+class Removal(TypedDict):
+    """A removed definition that still exists."""
+
+    what: str
+    # the paths to delete
+    delete: List[list]
+    # the reason to keep it
+    held: Optional[str]
+
+
+class Links(TypedDict):
+    # the component, the virtual host and the name of each link to update
+    wrong: List[List[str]]
+    waits: List[str]
+
+
+class Cluster(TypedDict):
+    """What the management API of one member reports."""
+
+    nodes: Dict[str, Node]
+    # both are None while no member responds
+    queues: Optional[List[Queue]]
+    orders: Optional[Dict[str, str]]
+    features: List[Feature]
+    # only while a feature flag is disabled
+    versions: Dict[str, Optional[str]]
+    removals: List[Removal]
+    links: Links
+    plugins_enabled: bool
+    # whether any are declared
+    streams: bool
+
+
+class Settings(TypedDict):
+    denied_in_use: List[str]
+    missing_plugins: Dict[str, List[str]]
+
+
+class Seen(state.Observed, Cluster, Settings):
+    declared: int
+    # None for a member that doesn't respond
+    members: Dict[str, Optional[Member]]
+    leader: None
+    # the changed settings that each member has given up
+    rejected: Dict[str, Optional[str]]

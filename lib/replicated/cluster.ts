@@ -2,7 +2,7 @@ import type { PlainText, SharedPrograms } from '../pod/config';
 import type { Check } from '../core';
 import { ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
-import { Account, Metrics, Permission, Right, ToolsImage } from '../workload';
+import { Metrics, Permission, Right, ToolsImage, permission } from '../workload';
 import type { Login } from './login';
 import type { ClusterSnapshots } from './snapshots';
 
@@ -37,5 +37,7 @@ export function toolPodOptions({ scheduling, imagePull }: Pick<Cluster, 'schedul
 
 /** Checks and converts the rights of an engine. */
 export function permissionsOf(check: Check, prop: string, rights: Right[] = []): Permission[] {
-  return Account.withRights(rights)._resolve(check, prop).permissions;
+  const permissions: Permission[] = [];
+  check.list(`${prop}: rights`, rights, (item, right) => permissions.push(permission(check, item, right)));
+  return permissions;
 }

@@ -2,7 +2,7 @@ import { Check, StructName, checkAnnotations, copyOf } from '../core';
 import {
   Agent, AzureAccountOptions, CloudAccountOptions, CloudIdentity, awsRole, azureClient, eksPodIdentity, gcpServiceAccount,
 } from './cloud-identity';
-import { Right, permission } from './right';
+import { Right, permission, warnOfNamedCreate } from './right';
 import type { Permission } from './service-account';
 
 /** The ServiceAccount of a workload, with its RBAC permissions and cloud workload identity. */
@@ -110,7 +110,11 @@ export class Account {
     check.that(twice === undefined, `${prop}: the annotation ${twice} is set already: leave it out`);
     const annotations = { ...more, ...this.annotations };
     const permissions: Permission[] = [];
-    check.list(`${prop}: rights`, rights, (item, right) => permissions.push(permission(check, item, right)));
+    check.list(`${prop}: rights`, rights, (item, right) => {
+      const checked = permission(check, item, right);
+      warnOfNamedCreate(check, item, checked);
+      permissions.push(checked);
+    });
     const callsApiServer = permissions.length > 0 || existing?.mountToken === true;
     const { podLabels, agents } = this.identity ?? {};
     return { existingName: existing?.name, permissions, annotations, podLabels, agents, callsApiServer, mountToken };

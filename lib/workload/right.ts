@@ -114,7 +114,12 @@ function checkNames(check: Check, prop: string, resource: string, verbs: string[
   const wide = creates && !verbs.includes('patch') ? 'create' : verbs.find((verb) => verb === 'deletecollection');
   check.that(wide === undefined,
     `${prop} restricts '${wide}' by names, which RBAC doesn't support: use a separate right without names`);
-  check.should(!creates, 'create-with-names', `${prop} restricts 'create' by names, which allows server-side apply, `
+}
+
+/** An app's client library is likely to create objects by a POST. */
+export function warnOfNamedCreate(check: Check, prop: string, { resource, verbs, names }: Permission): void {
+  check.should(names === undefined || !verbs.includes('create') || resource.includes('/'), 'create-with-names',
+    `${prop} restricts 'create' by names, which allows server-side apply, `
     + 'but no POST: use a separate right without names for that');
 }
 

@@ -43,9 +43,10 @@ describe.each<[string, EngineSample, Engine]>([
   ['MySQL', MYSQL, DatabaseEngine.mysql({ version: MysqlVersion.V8_4, tls, parameters: { max_connections: '100' } })],
   ['RabbitMQ', RABBITMQ, rabbitmq({ tls, tlsBetweenMembers: true, protocols: Object.values(RabbitmqProtocol) })],
 ])('%s as a custom engine', (_, sample, fullest) => {
-  /** Only the controllers of custom engines have the deprecated programs. */
+  /** Only the controllers of custom engines have the deprecated programs, and their backup programs more rights. */
   const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aChart(), props))
-    .filter(({ kind, metadata }) => kind !== 'Deployment' && !metadata.name.includes('-programs-') && kind !== 'CronJob');
+    .filter(({ kind, metadata }) => !['Deployment', 'CronJob'].includes(kind) && !metadata.name.includes('-programs-'))
+    .filter(({ kind }) => kind !== 'Role' || !(props.backup ?? props.restoreFrom));
 
   test('has no findings', () => {
     expect(EngineConformance.findings(new AsCustomEngine(sample.engine()))).toEqual([]);

@@ -208,8 +208,8 @@ function rights({ name, possibleMemberNames, backup, restoreFrom }: ClusterFacts
     { resource: 'pods', verbs: ['list'] },
     // independent of the number of members: a scaled-down primary moves its label to its successor
     { resource: 'pods', verbs: ['patch'], names: possibleMemberNames },
-    { resource: 'configmaps', verbs: ['create'] },
-    { resource: 'configmaps', verbs: ['get', 'patch'], names: [marker] },
+    // server-side apply creates the marker, so `create` can be limited to its name
+    { resource: 'configmaps', verbs: ['get', 'create', 'patch'], names: [marker] },
     // the results of archiving and of a restore
     ...backup ?? restoreFrom ? [{ resource: 'configmaps', verbs: ['patch'], names: [`${name}-backup-status`] }] : [],
     // the sidecar applies changed passwords

@@ -42,6 +42,12 @@ class CreateMarker(unittest.TestCase):
         self.assertEqual(('u0', 'shop-0', 36), (data['founder'], data['members'], len(data['name'])))
         self.assertNotEqual(data['name'], self.create()[1].call_args.args[2]['data']['name'])
 
+    def test_can_not_overwrite_an_existing_marker(self):
+        paths = {self.create()[1].call_args.args[1] for _ in range(2)}
+        self.assertEqual(2, len(paths))
+        for path in paths:
+            self.assertRegex(path, r'/shop-founded\?fieldManager=[-\w]+$')
+
     def test_returns_the_marker_of_a_member_that_was_faster(self):
         found, _ = self.create(urllib.error.HTTPError('', 409, 'there', {}, None))
         self.assertTrue(found)

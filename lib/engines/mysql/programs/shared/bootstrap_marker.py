@@ -18,8 +18,8 @@ Patch = Mapping[str, Optional[str]]
 
 class Marker:
     def __init__(self, namespace: str, cluster: str) -> None:
-        self.folder, self.name = '/api/v1/namespaces/%s/configmaps' % namespace, cluster + '-founded'
-        self.path = '%s/%s' % (self.folder, self.name)
+        self.name = cluster + '-founded'
+        self.path = '/api/v1/namespaces/%s/configmaps/%s' % (namespace, self.name)
         self.version: Optional[str] = None
         self.data: Optional[MarkerData] = None
 
@@ -35,8 +35,12 @@ class Marker:
     def create(self, founder: str, member: str, name: Optional[str] = None) -> Optional[MarkerData]:
         """Creates the marker and returns it. If another member was faster, returns that member's marker."""
         data = {'founder': founder, 'members': member, 'name': name or str(uuid.uuid4())}
+        marker = {'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': self.name}, 'data': data}
+        # Unlike a POST, an apply has the name in its path, so a Role can restrict it. A new field manager conflicts
+        # with the values of an existing marker.
+        path = '%s?fieldManager=bootstrap-%s' % (self.path, uuid.uuid4())
         try:
-            kube_api.call('POST', self.folder, {'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': self.name}, 'data': data})
+            kube_api.call('PATCH', path, marker, 'application/apply-patch+yaml')
         except urllib.error.HTTPError as error:
             if error.code != 409:
                 raise

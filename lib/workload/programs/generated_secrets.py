@@ -66,7 +66,7 @@ def ensure(spec: dict, namespace: str, call: Callable = kube_api.call) -> str:
         if error.code != 409:
             raise
     if 'username' not in spec['strings']:
-        return 'kept'  # the Job has no permission to read it
+        return 'kept'  # it has nothing to update, so the Role has no `get` for it
     path = '/api/v1/namespaces/%s/secrets/%s' % (namespace, spec['name'])
     changes = updates(spec, namespace, call('GET', path).get('data') or {})
     if not changes:

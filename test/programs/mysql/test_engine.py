@@ -1,3 +1,4 @@
+import json
 import os
 import unittest
 from unittest import mock
@@ -7,6 +8,19 @@ from mysql.test_healing import PRIMARY
 
 PODS = {'shop-0': {'uid': 'a'}, 'shop-1': {'uid': 'b'}}
 RECREATED = {'shop-0': {'uid': 'a'}, 'shop-1': {'uid': 'c'}}
+
+
+class UserPasswords(unittest.TestCase):
+    def test_are_provisioned_again_if_the_server_has_others_and_compared_only_periodically(self):
+        controller, clock = engine.Engine('ns'), entered(self, mock.patch('time.monotonic', return_value=100))
+        controller.want = {'digest': 'abc', 'databases': [{'name': 'shop', 'owner': 'app', 'password': 'new', 'waits': False}]}
+        controller.provisioned = 'abc'
+        for seconds, password, provisioned in ((0, 'new', 'abc'), (3, 'old', 'abc'), (20, 'old', None)):
+            clock.return_value += seconds
+            found = json.dumps({'verifiers': {'app': engine.password_hash.verifier(password).hex().upper()}})
+            with mock.patch.object(controller, 'as_provisioner', return_value=found):
+                controller.check_passwords()
+            self.assertEqual(provisioned, controller.provisioned)
 
 
 class MemberPasswords(unittest.TestCase):

@@ -2,17 +2,19 @@
 import contextlib
 import json
 import os
+import time
 from typing import Any, Optional
 
 import decision
 import group
+import password_hash
 import provisioning
 import reports
 import requirements
 import sql
 import state
 from bootstrap_marker import UNPROVISIONED, Marker
-from declaration import hosts, lacks_database, provisionable
+from declaration import hosts, lacks_database, lacks_password, provisionable
 from keyless_tables import TABLES_PER_STEP, KeylessTables
 from member_status import Status
 from mysql_state import Findings, Keyless, Members, Want
@@ -23,6 +25,8 @@ from pods import claimed
 # No failover waits for the controller, and a login on a busy node takes seconds.
 STATUS_SECONDS = 10
 PROVISION_SECONDS = 30
+# Between two comparisons of the users' passwords with their Secrets.
+PASSWORDS_SECONDS = 20
 DATABASES = 'select coalesce(json_arrayagg(schema_name), json_array()) from information_schema.schemata'
 
 
@@ -39,6 +43,7 @@ class Engine(decision.Decisions):
         self.orphaned_marker: Twice[state.Marker] = Twice()
         self.sessions: dict[tuple[str, str], sql.Session] = {}
         self.keyless = KeylessTables()
+        self.check_passwords_at = 0.0
         # whether the primary's readiness waits for the provisioning
         self.is_restored = False
         self.password: Optional[str] = None
@@ -57,6 +62,7 @@ class Engine(decision.Decisions):
         self.leader = decision.leader(members)
         if self.leader is not None:
             self.check_databases(addresses[self.leader])
+            self.check_passwords()
         marker = Marker(self.namespace, want['name']).object()
         self.is_restored = bool(want.get('usesBackups')) and UNPROVISIONED in (marker or {}).get('data', {})
         if self.is_restored:
@@ -123,6 +129,19 @@ class Engine(decision.Decisions):
             return  # the next reconcile loop checks again
         if lacks_database(self.want, existing):
             self.provisioned = None
+
+    def check_passwords(self) -> None:
+        """Triggers provisioning if a declared user was dropped, or got another password."""
+        if self.provisioned is None or self.provisioned != self.want.get('digest') or time.monotonic() < self.check_passwords_at:
+            return
+        self.check_passwords_at = time.monotonic() + PASSWORDS_SECONDS
+        with contextlib.suppress(OSError, ValueError):  # the next check follows
+            if lacks_password(self.want, json.loads(self.as_provisioner(provisioning.FOUND))['verifiers'], matches_hex):
+                self.provisioned = None
+
+
+def matches_hex(password: str, stored: str) -> bool:
+    return password_hash.matches(password, bytes.fromhex(stored))
 
 
 def denies(host: str) -> bool:

@@ -1,18 +1,31 @@
-import { ControllerSpec, Parameters, programsOf } from '..';
+import { ClusterFacts, ControllerSpec, EnginePrograms, Parameters, programsOf } from '..';
 import type { BootstrapSettings } from './bootstrap-settings';
 import { passwordKeys } from './system-users';
 
 /** Returns the controller, which provisions databases and users and reports why members wait. `marker`: the ConfigMap of the bootstrap marker. */
-export function controllerSpec(marker: string, bootstrapSettings: BootstrapSettings, parameters: Parameters): ControllerSpec {
+export function controllerSpec(
+  { backup, restoreFrom }: ClusterFacts, marker: string, bootstrapSettings: BootstrapSettings, parameters: Parameters,
+): ControllerSpec {
+  const usesBackups = (backup ?? restoreFrom) && true;
   return {
-    programs: programsOf('controller', __dirname),
+    programs: {
+      ...programsOf('controller', __dirname),
+      ...restoreFrom && { 'path_history.py': EnginePrograms.ofBackups()['path_history.py'] },
+    },
     // with either value of this parameter, the user has decided about tables without a key (keyless_tables.py)
-    config: { bootstrapSettings, addsKeys: parameters.sql_generate_invisible_primary_key === undefined },
+    config: {
+      bootstrapSettings,
+      addsKeys: parameters.sql_generate_invisible_primary_key === undefined,
+      ...usesBackups && { usesBackups },
+      ...restoreFrom && { restoreFrom },
+    },
     passwords: passwordKeys(['actor', 'provisioner']),
     rights: [
       { resource: 'configmaps', verbs: ['get'], names: [marker] },
       // to bootstrap again when all data is gone
       { resource: 'configmaps', verbs: ['delete'], names: [marker] },
+      // to record that restored users have their new passwords
+      ...usesBackups ? [{ resource: 'configmaps', verbs: ['patch'], names: [marker] }] : [],
     ],
   };
 }

@@ -18,10 +18,10 @@ import recovery
 import restore_request
 import settings
 import signals
-from bootstrap_marker import Marker
+from bootstrap_marker import UNPROVISIONED, Marker
 from log_once import LogOnce
 from object_store import CONFIG, Store
-from relay_logs import Target
+from relay_logs import NoRoute, Target
 from repository import Repository, read_config
 
 RESTORING, REPLACED = Path('/data/restoring'), Path('/data/tmp/empty')
@@ -30,6 +30,7 @@ RESTORING, REPLACED = Path('/data/restoring'), Path('/data/tmp/empty')
 MIN_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 5, 300
 # The kubelet replaces this link when it updates the volume.
 VERSION = Path(CONFIG).parent / '..data'
+EARLIER_STATE = '. For an earlier state, put this path and a target into restoreFrom, and set another backup.path'
 FAILURES = (OSError, ValueError, KeyError, http.client.HTTPException, subprocess.SubprocessError)
 
 
@@ -78,9 +79,14 @@ def attempt(config: dict) -> Optional[str]:
     marker.read()
     # before the download, so that the history doesn't grow meanwhile
     own_path.begin_history(marker, config)
-    with recovery.recovered(repository, backups, target, RESTORING, lambda options: check_options(options, declared)) as result:
-        if recovers and not gtids.contains(result.executed, gtids.union(*repository.ends())):
-            raise OSError('the path %s has grown during the restore: stop the cluster that writes to it' % repository.store.name)
+    try:
+        with recovery.recovered(repository, backups, target, RESTORING, lambda stored: check_options(stored, declared)) as result:
+            if recovers and not gtids.contains(result.executed, gtids.union(*repository.ends())):
+                raise OSError('the path %s has grown during the restore: stop the cluster that writes to it'
+                              % repository.store.name)
+    except NoRoute as error:
+        raise OSError(str(error) + (EARLIER_STATE if recovers else '')) from None
+    marker.change({UNPROVISIONED: 'true'})
     return 'restored %s and the archive of %s%s%s' % (
         result.backup, repository.store.name, path_history.recovered_instead(config) if recovers else '',
         ''.join('; ' + reason for reason in result.skipped))

@@ -69,7 +69,7 @@ def recovered(repository: Repository, backups: list[dict], target: Target, data:
                 expected = download(repository, backup, backups, target, data)
                 server = stack.enter_context(ScratchServer(data, backup['options']).running())
                 break
-            except NoRoute as error:
+            except NoRoute as error:  # an older backup needs the same segments
                 raise failure(repository, [*reasons[:NAMED], str(error)]) from None
             except (DoesNotStart, AfterTarget) as error:
                 reasons.append('%s: %s' % (backup['name'], error))
@@ -87,7 +87,8 @@ def recovered(repository: Repository, backups: list[dict], target: Target, data:
 
 def failure(repository: Repository, reasons: list[str]) -> OSError:
     """A passphrase that doesn't fit makes every object look damaged."""
-    return OSError(repository.store.key_problem(repository.samples) or '; '.join(reasons))
+    key_problem = repository.store.key_problem(repository.samples)
+    return OSError(key_problem) if key_problem else NoRoute('; '.join(reasons))
 
 
 def download(repository: Repository, backup: dict, backups: list[dict], target: Target, data: Path) -> str:

@@ -11,7 +11,7 @@ from repository import DAMAGE, Repository, damage, number_of
 
 
 class NoRoute(OSError):
-    """The archive doesn't lead from a backup to the target. An older backup needs the same segments."""
+    """What the store has doesn't lead to the target."""
 
 
 class Target(NamedTuple):

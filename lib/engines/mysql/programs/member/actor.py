@@ -90,6 +90,7 @@ class Actor:
         if healing.is_online(mine):
             self.log(None)
             self.close_sessions()
+            self.gate.follow_provisioning()
             lost = group.has_shrunk(self.group_size, mine)
             stable = group.all_online(mine)
             if lost and stable:
@@ -131,7 +132,7 @@ class Actor:
     def readiness(self) -> tuple[bool, str]:
         """Returns whether the member is ready, and its state."""
         mine = recent(self.last_status)
-        if group.is_primary(mine) and self.gate.is_unprovisioned():
+        if mine and healing.is_online(mine) and self.gate.is_unprovisioned():
             return False, 'restored, and waiting for the passwords of the declared users'
         return (healing.is_online(mine), mine['state']) if mine else (False, 'no response')
 

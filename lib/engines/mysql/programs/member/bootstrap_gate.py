@@ -1,4 +1,5 @@
 """The sidecar's checks of the backup path before it starts the group (own_path.py). Without backups, there are none."""
+import contextlib
 import os
 import time
 from pathlib import Path
@@ -9,7 +10,7 @@ from bootstrap_marker import UNPROVISIONED, Marker
 
 # Mounted with `backup` or `restoreFrom`. Only then does the member have own_path.py.
 CONFIG = Path('/etc/backup/config.json')
-RETRY_SECONDS = 3
+RETRY_SECONDS, MARKER_SECONDS = 3, 1
 # A reason is no longer reported if it wasn't found again for this long, because another member has started the group.
 VALID_SECONDS = 60
 
@@ -18,6 +19,7 @@ class BootstrapGate:
     def __init__(self, marker: Marker) -> None:
         self.marker = marker
         self.waiting: tuple[Optional[str], float] = None, 0
+        self.read_at = 0.0
 
     def reason(self) -> Optional[str]:
         """Returns why this member doesn't start the group."""
@@ -54,8 +56,15 @@ class BootstrapGate:
         return self.waiting[0] is None
 
     def is_unprovisioned(self) -> bool:
-        """Whether the users may still have the passwords of a backup. Only the primary keeps reading the marker."""
+        """Whether the users may still have the passwords of a backup."""
         return UNPROVISIONED in (self.marker.data or {}) and CONFIG.exists()
+
+    def follow_provisioning(self) -> None:
+        """A member in the group has no other reason to read the marker, unless it is the primary."""
+        if self.is_unprovisioned() and time.monotonic() - self.read_at > MARKER_SECONDS:
+            self.read_at = time.monotonic()
+            with contextlib.suppress(OSError):
+                self.marker.read()
 
     def is_pausing(self) -> bool:
         return self.waiting[0] is not None and time.monotonic() - self.waiting[1] < RETRY_SECONDS

@@ -74,7 +74,7 @@ describe('backups of MySQL', () => {
 
   scenarioWithStore('pass the drill, unless the archive has a hole', async () => {
     expect(await runJob('drill')).toMatch(/^drill.success/);
-    const { key } = (await listObjects(`${PREFIX}/first/binlogs/`)).filter((object) => object.key.endsWith('.json')).at(-2)!;
+    const { key } = (await listObjects(`${PREFIX}/first/binlogs/`)).filter((object) => object.key.endsWith('.gz')).at(-2)!;
     const content = await getObject(key);
     await deleteObject(key);
     const found = await runJob('drill');

@@ -31,12 +31,6 @@ async function writesDuring(work: Promise<unknown>): Promise<string> {
   return (rows / seconds).toFixed(0);
 }
 
-/** Waits until the controller has replaced the restored password. */
-const restoredSteps = (): Promise<string> => waitFor('the owner\'s login', 120, async () => {
-  const output = await asOwner('select id from steps');
-  return !output.startsWith('ERROR 1045') && output;
-});
-
 async function emptyNamespace(): Promise<void> {
   await createNamespaces();
   await installStoreSecret();
@@ -138,14 +132,16 @@ describe('backups of three members under load', () => {
     await apply(synth({ members: 1, restoreFrom: { ...SOURCE, target: RecoveryTarget.time('2020-01-01T00:00:00Z') } }));
     await waitFor('the failure', JOB_SECONDS, () => waitForReason('before the oldest full backup'));
     await start<BlogOptions>({ members: 1, restoreFrom: { ...SOURCE, target: RecoveryTarget.time(time) } });
-    expect(await restoredSteps()).toBe('1');
+    expect(await asOwner('select id from steps')).toBe('1');
   });
 
   scenarioWithStore('restore to a GTID, and refuse the path of another cluster', async () => {
     await emptyNamespace();
-    const seconds = await start<BlogOptions>({ members: 1, restoreFrom: { ...SOURCE, target: RecoveryTarget.transaction(gtid) }, backup: { ...SOURCE, path: 'second', suspend: true } });
+    const options = { members: 1, restoreFrom: { ...SOURCE, target: RecoveryTarget.transaction(gtid) } };
+    const seconds = await start<BlogOptions>(options);
     print(61, `one member restored to a GTID in ${seconds.toFixed(0)} s`);
-    expect(await restoredSteps()).toBe('1\n2');
+    expect(await asOwner('select id from steps')).toBe('1\n2');
+    await apply(synth({ ...options, backup: { ...SOURCE, path: 'second', suspend: true } }));
     expect(await result(0, 'archive.failure', 'archive.success')).toContain('is in use');
   });
 });

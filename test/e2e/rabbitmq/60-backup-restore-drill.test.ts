@@ -52,6 +52,7 @@ async function definitions(): Promise<string[]> {
 describe('backups of definitions', () => {
   let backedUp: string[];
   let time: string;
+  let intact: Buffer;
 
   afterAll(async () => {
     if (!HAS_STORE) return;
@@ -76,7 +77,8 @@ describe('backups of definitions', () => {
     await runJob('backup');
     const keys = await backups();
     expect(keys).toHaveLength(2);
-    await putObject(keys[1], (await getObject(keys[1])).subarray(0, -1));
+    intact = await getObject(keys[1]);
+    await putObject(keys[1], intact.subarray(0, -1));
     expect(await runJob('drill')).toContain('drill failed');
     await waitForReason('drill');
   });
@@ -101,5 +103,18 @@ describe('backups of definitions', () => {
     print(60, await waitForReason('is in use by another cluster'));
     expect(await backups()).toHaveLength(2);
     expect(await runJob('drill')).toMatch(/drill failed.*is in use by another cluster/);
+  });
+
+  scenarioWithStore('make a new broker on their path wait, until it may recover from them and continue the path', async () => {
+    await createNamespaces();
+    await installStoreSecret();
+    await apply(synthBroker({}, BACKUP));
+    print(60, await waitFor('the reason', 400, () => waitForReason('backup.autoRecover: true')));
+    await apply(synthBroker({}, { ...BACKUP, backup: { ...BACKUP.backup!, autoRecover: true } }));
+    print(60, await waitFor('the reason', 400, () => waitForReason('is damaged', 'restoreFrom.backup')));
+    const newest = (await backups())[1];
+    await putObject(newest, intact);
+    await waitFor('the next backup', 400, async () => (await backups()).at(-1) !== newest);
+    expect((await getApi(POD, 'vhosts/team')).description).toBe('ü');
   });
 });

@@ -2,10 +2,10 @@ import unittest
 from unittest import mock
 
 from postgresql import engine, steady_state
-from postgresql.situations import LEADER, member
+from postgresql.situations import LEADER, REPLICA, member
 
 WANT = {'members': ['a', 'b', 'c'], 'digest': 'abc'}
-MEMBERS = {'a': LEADER, 'b': member(), 'c': member()}
+MEMBERS = {'a': LEADER, 'b': REPLICA, 'c': REPLICA}
 SYNC = {'leader': 'a', 'standbys': ['c', 'b']}
 
 
@@ -26,7 +26,7 @@ class QueryOfThePrimary(unittest.TestCase):
         self.assertEqual(1, self.queries(*[state({**WANT, 'members': ['a']}, members={'a': LEADER}, sync={})] * 5))
 
     def test_runs_in_each_loop_unless_all_members_confirm_writes(self):
-        for one in (state(members={**MEMBERS, 'c': None}), state(members={**MEMBERS, 'd': member()}), state(leader=None),
+        for one in (state(members={**MEMBERS, 'c': None}), state(members={**MEMBERS, 'd': REPLICA}), state(leader=None),
                     state(sync={**SYNC, 'standbys': ['b']}), state(sync={**SYNC, 'leader': 'b'})):
             self.assertEqual(3, self.queries(one, one, one))
 
@@ -38,7 +38,7 @@ class QueryOfThePrimary(unittest.TestCase):
 
 class ShortPauses(unittest.TestCase):
     def test_are_only_for_a_primary_without_its_databases_while_no_start_fails(self):
-        for leader, provisioned, other, expected in (('a', None, None, True), ('a', None, member(), True), (None, None, member(), False),
-                                                     ('a', 'abc', member(), False), ('a', None, {**member(), 'failed': 1}, False)):
+        for leader, provisioned, other, expected in (('a', None, None, True), ('a', None, REPLICA, True), (None, None, REPLICA, False),
+                                                     ('a', 'abc', REPLICA, False), ('a', None, member(failed=1), False)):
             seen = {'leader': leader, 'provisioned': provisioned, 'members': {'a': LEADER, 'b': other}}
             self.assertEqual(expected, engine.Engine('ns').is_starting(seen))

@@ -1,6 +1,6 @@
 import { join } from 'path';
 import { ClusterFacts, EngineSpec, Parameters, programsIn, secretVariables } from '..';
-import { BackupJobSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { BackupJobSpec, BackupStoreType, RecoveryTargetType, backupPrograms } from '../../backup';
 import { AppSecret, PodField, Variable, script } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { CONFIG_PATH, PRODUCT } from './config';
@@ -44,8 +44,13 @@ export function archiveParameters({ backup }: ClusterFacts): Parameters {
   return backup ? { archive_mode: 'always', archive_command: `python3 ${CONFIG_PATH}/pgbackrest_push.py %p` } : {};
 }
 
+/** Returns the condition of the readiness probe that a restored database has the declared passwords (restore_watch.py). */
+export function readinessTag({ backup, restoreFrom }: ClusterFacts): string {
+  return backup || restoreFrom ? '&tag_provisioned=true' : '';
+}
+
 /** Adds pgBackRest to a cluster with `backup` or `restoreFrom`. */
-export function withBackups({ backup, restoreFrom }: ClusterFacts, options: BackupOptions, spec: EngineSpec): EngineSpec {
+export function withBackups({ name, backup, restoreFrom }: ClusterFacts, options: BackupOptions, spec: EngineSpec): EngineSpec {
   if (backup === undefined && restoreFrom === undefined) {
     return spec;
   }
@@ -55,8 +60,10 @@ export function withBackups({ backup, restoreFrom }: ClusterFacts, options: Back
       ports: [...spec.ports, PGBACKREST],
       env: { ...spec.env, BACKUP_AGENT: 'true' },
       variables: { ...spec.variables, POD_IP: Variable.podField(PodField.IP) },
+      // a member records its restore
+      rights: [...spec.rights ?? [], { resource: 'configmaps', verbs: ['patch'], names: [`${name}-backup-status`] }],
     }),
-    folder: { ...spec.folder!, files: { ...spec.folder!.files, ...programsIn(__dirname, 'backup/shared', 'backup/member') } },
+    folder: { ...spec.folder!, files: { ...spec.folder!.files, ...memberPrograms() } },
     backup: {
       storeTypes: [BackupStoreType.S3, BackupStoreType.GCS, BackupStoreType.AZURE],
       recoveryTargets: [RecoveryTargetType.TIME, RecoveryTargetType.TRANSACTION, RecoveryTargetType.RESTORE_POINT],
@@ -72,6 +79,14 @@ export function withBackups({ backup, restoreFrom }: ClusterFacts, options: Back
       backupJob: { ...job('backup.py', options), ports: backup && [PRODUCT, PGBACKREST.name] },
       drillJob: { ...job('drill.py', options), ports: [PRODUCT], scratch: true },
     },
+  };
+}
+
+function memberPrograms(): { [file: string]: string } {
+  return {
+    ...programsIn(__dirname, 'backup/shared', 'backup/member'),
+    ...backupPrograms('shared'),
+    'path_history.py': backupPrograms('store')['path_history.py'],
   };
 }
 

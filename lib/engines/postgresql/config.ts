@@ -109,18 +109,27 @@ function bootstrapConfig(options: PatroniConfigOptions): object {
     const command = `python3 ${CONFIG_PATH}/archive_get.py restoreFrom %f %p standby`;
     return { dcs: { ...dcs, standby_cluster: { create_replica_methods: ['restore_standby'], restore_command: command } } };
   }
-  return restoreFrom ? { dcs, method: 'restore', restore: restoreMethod(programs, 'primary') } : { dcs, initdb };
+  // with `backup`, the program runs initdb only if the backup path is empty
+  return usesStore(options) ? { dcs, method: 'restore', restore: restoreMethod(programs, 'primary') } : { dcs, initdb };
+}
+
+function usesStore({ restoreFrom, derived }: PatroniConfigOptions): boolean {
+  return restoreFrom !== undefined || 'archive_command' in derived;
 }
 
 function restoreMethod(programs: string, role: 'primary' | 'standby'): object {
   return { command: `python3 ${CONFIG_PATH}/restore.py ${programs} ${role}`, no_params: true };
 }
 
-/** Returns the input of programs/member/parameter_trial.py, which tests the user's parameters before a server starts with them. */
+/**
+ * Returns the input of programs/member/parameter_trial.py, which tests the user's parameters before a server starts with
+ * them. programs/backup/member/restore.py reads `initdb` too.
+ */
 export function trialConfig(options: PatroniConfigOptions): string {
   const declared = splitParameters(options.declared).local;
   const initdb = options.initdb.map((option) => `--${typeof option === 'string' ? option : Object.entries(option)[0].join('=')}`);
-  return JSON.stringify({ declared, ...(Object.keys(declared).length > 0 && { defaults: defaultParameters(options), initdb }) }, undefined, 2);
+  const trial = Object.keys(declared).length > 0 && { defaults: defaultParameters(options), initdb };
+  return JSON.stringify({ declared, ...trial, ...(usesStore(options) && { initdb }) }, undefined, 2);
 }
 
 function sharedParameters({ derived, declared }: PatroniConfigOptions): Parameters {

@@ -9,7 +9,7 @@ import { Check } from '../../core';
 import { Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
 import { alerts } from './alerts';
-import { archiveParameters, checkBackups, withBackups } from './backup';
+import { archiveParameters, checkBackups, readinessTag, withBackups } from './backup';
 import {
   CLIENT_PORT, CONFIG_PATH, DATA_PATH, PATRONI_PORT, PGDATA, PRODUCT, PatroniConfigOptions, REPLICATION_USER, REWIND_USER,
   SOCKET_PATH, SUPERUSER, patroniConfig, patroniConfigMaps, restartSettings, trialConfig,
@@ -160,7 +160,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       startup: STARTUP,
       liveness: LIVENESS,
       // the primary, or a replica within this lag of the position that the primary published in its last loop
-      readiness: Probe.http(`/read-only?lag=${this.lag.toKibibytes()}kB`, PROBED_OFTEN),
+      readiness: Probe.http(`/read-only?lag=${this.lag.toKibibytes()}kB${readinessTag(cluster)}`, PROBED_OFTEN),
       preStop: [...INTERPRETER, `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
       terminationGrace: Duration.seconds(HELD_SECONDS + STOP_SECONDS),
       rights: rights(cluster, passwords.name),

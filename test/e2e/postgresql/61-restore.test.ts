@@ -1,11 +1,11 @@
 import { Credentials, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
-import { apply, exec, get, kubectl, sleep, waitFor } from '../cluster';
+import { apply, exec, get, isReady, kubectl, sleep, waitFor } from '../cluster';
 import { settled } from '../engine';
 import { Ledger } from '../ledger';
 import { HAS_STORE, listObjects, scenarioWithStore } from '../object-store';
 import { print } from '../scenario';
 import { restartApp } from '../start-app';
-import { Location, SECONDS, backupStatus, deleteDatabase, enableBackups, firstBackup, reportOf, runForCopy, runJob, withBackup } from './backups';
+import { Location, SECONDS, deleteDatabase, enableBackups, firstBackup, reportOf, runForCopy, runJob, withBackup } from './backups';
 import { primaryOf, psql, synthDatabase } from './database-under-test';
 import { valueOf } from './superuser';
 
@@ -55,15 +55,15 @@ describe('restores', () => {
     print(61, await reportOf('copy', 'is in use by another cluster'));
   });
 
-  scenarioWithStore('a new bootstrap has no backup, and gets one at a new path', async () => {
+  scenarioWithStore('a new bootstrap waits at a used path, and gets a backup at a new path', async () => {
     const backUpTo = async (path: string): Promise<string> => {
       await startCopy({ backup: { ...location, path } });
       return firstBackup('copy', path);
     };
     await backUpTo(`${location.path}-first`);
     await kubectl(['delete', 'pvc/data-copy-0', 'pod/copy-0']);
-    print(61, await reportOf('copy', 'the last backup failed: the path'));
-    expect(await backupStatus('copy')).not.toHaveProperty(['backup.success']);
+    print(61, await reportOf('copy', 'set another backup.path to start anew'));
+    expect(isReady(await get('pod/copy-0'))).toBe(false);
     const began = Date.now();
     print(61, `${await backUpTo(`${location.path}-second`)}, ${((Date.now() - began) / 1000).toFixed(0)} s after the change of the path`);
   });

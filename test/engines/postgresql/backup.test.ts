@@ -22,6 +22,17 @@ describe('backups of PostgreSQL', () => {
     expect(parse(config)).toMatchObject({ bootstrap: { method: 'restore' }, postgresql: { parameters: { archive_mode: 'always' } } });
   });
 
+  test('let a program decide the bootstrap, with the options of initdb, and leave other clusters to Patroni', () => {
+    const [plain, backedUp] = [{}, { backup: { store } }].map(files);
+    expect(parse(plain['patroni.yml']).bootstrap).not.toHaveProperty('method');
+    expect(parse(backedUp['patroni.yml']).bootstrap.method).toBe('restore');
+    expect(JSON.parse(backedUp['parameters.json']).initdb).toContain('--data-checksums');
+  });
+
+  test('restart no member for autoRecover', () => {
+    expect(template({ backup: { store, autoRecover: true } })).toEqual(template({ backup: { store } }));
+  });
+
   test('restart no member for a promotion or another path', () => {
     expect(template({ backup: { store }, restoreFrom: { ...source, standby: true } })).toEqual(template({ backup: { store, path: 'new' }, restoreFrom: source }));
   });

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import archive_get, archivers, backup, backup_certificate, dynamic_config, pgbackrest_push, recovery, repository, restore
+from postgresql import archive_get, archivers, backup, backup_certificate, dynamic_config, pgbackrest_push, recovery, repository
 from postgresql.situations import CONFIG, cluster, decide, want
 
 S3 = {'type': 's3', 'bucket': 'b', 'path': 'shop/orders', 'host': 's3.example', 'port': 443, 'tls': True, 'pathStyle': True, 'region': 'r'}
@@ -33,11 +33,23 @@ class Store(unittest.TestCase):
                 self.assertEqual(expected, archive_get.main('backup', 'file', 'path', mode))
 
     def test_copy_of_another_member_counts_as_archived_but_no_other_failure(self):
-        store = mock.Mock(**{'call.side_effect': [subprocess.CompletedProcess([], code, '', 'ERROR: no') for code in (45, 49)]})
+        store = mock.Mock(**{'call.side_effect': [subprocess.CompletedProcess([], code, '', 'ERROR: no') for code in (45, 49)],
+                             'error.return_value': OSError()})
         with mock.patch('sys.stderr'):
             pgbackrest_push.upload(store, 'file', True)
         with self.assertRaises(OSError):
             pgbackrest_push.upload(store, 'file', True)
+
+    def test_creates_no_stanza_before_the_bootstrap_is_complete(self):
+        store = mock.Mock(**{'call.return_value': subprocess.CompletedProcess([], 103, '', 'ERROR: no stanza')})
+        with tempfile.TemporaryDirectory() as volume, mock.patch.object(pgbackrest_push, 'DATA', volume + '/pgdata'):
+            Path(volume, 'pgdata').mkdir()
+            Path(volume, 'pgdata.begun').touch()
+            self.assertRaisesRegex(OSError, 'bootstrap is complete', pgbackrest_push.upload, store, 'file', False)
+            store.run.assert_not_called()
+            Path(volume, 'pgdata', 'patroni.dynamic.json').touch()
+            pgbackrest_push.upload(store, 'file', False)
+            store.run.assert_any_call('stanza-create')
 
     def test_slow_upload_is_reported_and_cancelled_at_shutdown(self):
         with tempfile.NamedTemporaryFile() as file, mock.patch.object(pgbackrest_push, 'ERROR', Path(file.name)), \
@@ -88,12 +100,6 @@ class Recovery(unittest.TestCase):
         for last in ('00000002000000010000000B', '000000030000000100000009'):
             with self.assertRaisesRegex(OSError, 'ended at 00000002000000010000000A'):
                 recovery.check_complete(last, history, 16 << 20)
-
-    def test_starts_from_backups_that_may_precede_the_target(self):
-        backups = [{'label': label, 'timestamp': {'stop': stop}} for label, stop in (('a', 10), ('b', 20), ('c', 30))]
-        for kind, target, labels in (('latest', None, 'c'), ('time', '1970-01-01T00:00:30.5Z', 'b'), ('time', '1970-01-01T00:00:05Z', ''),
-                                     ('restore-point', 'x', 'cba')):
-            self.assertEqual(list(labels), restore.candidates(backups, {'targetType': kind, 'target': target}))
 
 
 class Certificate(unittest.TestCase):

@@ -13,7 +13,8 @@ from pathlib import Path
 from unittest import mock
 
 from backups.strict_store import StrictStore, certificate
-from postgresql import backup, drill, recovery, repository, restore
+from postgresql import backup, drill, recovery, repository, routes
+from postgresql.archives import backup_at, files_of
 
 RELEASES = [(2, minor) for minor in range(55, 61)]
 COMMON = {'bucket': 'backups', 'path': 'orders', 'host': '127.0.0.1', 'port': 443, 'tls': True, 'pathStyle': True}
@@ -28,7 +29,7 @@ def release(version):
 
 def backups_of(kinds):
     """A backup for each day up to yesterday. F and I: full and incremental. In lower case: with invalid checksums."""
-    return [{'label': str(index), 'type': 'full' if kind in 'Ff' else 'incr', 'error': kind.islower(),
+    return [{**backup_at(index + 1), 'label': str(index), 'type': 'full' if kind in 'Ff' else 'incr', 'error': kind.islower(),
              'timestamp': {'stop': time.time() - (len(kinds) - index) * 86400}} for index, kind in enumerate(kinds)]
 
 
@@ -80,7 +81,7 @@ class Options(WithKeys):
     def test_of_the_image_that_pgbackrest_does_not_know_do_no_harm(self):
         output = "P00   WARN: environment contains invalid option 'version'\n" + '{".": {}, "pg-1": {}}'
         with mock.patch.object(repository, 'config', lambda: {'backup': {'location': S3}}), \
-                mock.patch.object(repository.Repository, 'run', return_value=output):
+                mock.patch.object(repository.Repository, 'call', return_value=mock.Mock(returncode=0, stdout=output)):
             self.assertEqual(['pg-1'], repository.Repository('backup').stanzas())
 
     def test_add_the_cas_of_the_image_only_for_a_token_service(self):
@@ -99,16 +100,15 @@ class Options(WithKeys):
 class InvalidPageChecksums(unittest.TestCase):
     def restored(self, kinds, target='latest', failures=(), version=(2, 60)):
         """Returns the options of each restore. `failures`: the results of the first replays."""
-        store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds)}})
+        store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds)}, 'files.return_value': files_of('1:1-9')})
+        store.stanza = 'pg'
         value = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(time.time() - 1.5 * 86400))
-        with tempfile.TemporaryDirectory() as folder, mock.patch.object(restore, 'SCRATCH', folder + '/data'), \
+        with tempfile.TemporaryDirectory() as folder, mock.patch.object(routes, 'check_version'), \
                 mock.patch.object(recovery, 'recovered', side_effect=[*failures, mock.MagicMock()]), \
                 release(version), contextlib.redirect_stdout(io.StringIO()) as self.log:
-            if target == 'standby':
-                restore.restore_standby(store)
-            else:
-                restore.recover(store, 'bin', {'targetType': target, 'target': value})
-        return [' '.join(call.args[3:]) for call in store.run.call_args_list]
+            source = {'targetType': 'latest', 'standby': True} if target == 'standby' else {'targetType': target, 'target': value}
+            routes.restore(store, 'bin', folder + '/data', source, {}, '')
+        return [' '.join(call.args[3:]).replace(' --target-timeline=current', '') for call in store.run.call_args_list]
 
     def test_are_skipped_by_every_kind_of_restore(self):
         for target, options in (('latest', '--set=1'), ('time', '--set=1'), ('transaction', '--set=1'),

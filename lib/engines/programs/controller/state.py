@@ -87,6 +87,8 @@ class Pod(TypedDict):
     image_problem: Optional[str]
     last_exit: Optional[str]
     unschedulable: Optional[str]
+    # for reports only: its annotation `cdk8s-patterns/problem`
+    reported: Optional[str]
 
 
 class Workload(TypedDict):

@@ -63,6 +63,11 @@ EXTENSION = r"""
       from pg_extension join pg_namespace n on n.oid = extnamespace where extname = :'extension' and :'schema' not in ('', nspname) \gexec
     select format('grant usage on schema cron to %I', :'owner') where :'extension' = 'pg_cron' \gexec
 """
+# The members of a restored cluster become ready when this setting is gone (restore_watch.py).
+END_RESTORE = r"""
+    select 'alter role postgres reset cdk8s_patterns.restored' from pg_db_role_setting
+      where 'cdk8s_patterns.restored=on' = any (setconfig) \gexec
+"""
 
 
 def provision(sql: Sql, databases: list[dict], want: dict) -> None:
@@ -97,5 +102,7 @@ def provision(sql: Sql, databases: list[dict], want: dict) -> None:
             for user in database['users']:
                 with part('user ' + user['name']):
                     roles.provision_user(sql, database, user)
+    with part('the end of the restore'):
+        sql(END_RESTORE, {})
     if errors:
         raise OSError('; '.join(errors))

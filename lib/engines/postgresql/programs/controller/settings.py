@@ -18,6 +18,7 @@ INITDB = """
 OVERRIDDEN = "array(select lower(name) from pg_settings where sourcefile ~ 'postgresql.auto.conf$')"
 
 def problems(want: dict, seen: dict) -> Iterator[Problem]:
+    yield from reported_problems(seen)
     yield from rejected_parameters(want, seen)
     for name in sorted(set(seen['overridden']) & set(want['parameters'])):
         yield Problem('SettingOverridden', 'ALTER SYSTEM overrides the parameter %s on %s: run ALTER SYSTEM RESET there' % (name, seen['leader']))
@@ -34,6 +35,14 @@ def problems(want: dict, seen: dict) -> Iterator[Problem]:
     if wal_level(want['config']) != 'logical' and any(seen['logical'].values()):
         names = sorted({name for slots in seen['logical'].values() for name in slots})
         yield Problem('SettingRejected', 'wal_level remains logical while logical slots exist (%s): drop them on every member' % ', '.join(names))
+
+
+def reported_problems(seen: dict) -> Iterator[Problem]:
+    """Yields the problems of bootstraps and restores (member_report.py)."""
+    for text in sorted({pod.get('reported') or '' for pod in seen['pods'].values()}):
+        reason, _, message = text.partition(': ')
+        if message:
+            yield Problem(reason, message)
 
 
 def rejected_parameters(want: dict, seen: dict) -> Iterator[Problem]:

@@ -120,15 +120,24 @@ def configure(programs: str, folder: str, config: str) -> None:
     runtime_config.write_passwords(dict(os.environ))
 
 
+def uses_store() -> bool:
+    """Whether the cluster has `backup` or `restoreFrom`, and so their programs."""
+    return Path(__file__).with_name('repository.py').exists()
+
+
 def run_patroni(programs: str, folder: str) -> int:
     sql = system_passwords.local_sql(programs + '/psql')
     rotation = password_rotation.Rotation(
-        os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, lambda _, new: system_passwords.rotate(sql, new))
+        os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, lambda _, new: system_passwords.rotate(sql, new),
+        repair=system_passwords.Repair(sql))
     limit = int(os.environ['PROCESS_MEMORY_KIB']) * 1024
     tasks = [ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
     if os.environ.get('BACKUP_AGENT'):
         from backup_agent import BackupAgent  # only shipped with `backup`
         tasks.append(BackupAgent(sql).poll)
+    if uses_store():
+        from restore_watch import RestoreWatch
+        tasks.append(RestoreWatch(sql).poll)
 
     def poll() -> None:
         for task in tasks:
@@ -146,12 +155,15 @@ def main():
     signals.catch()
     programs, folder, config = sys.argv[1:]
     if not os.path.exists(STARTED):
-        image_check.exit_if(requirements.lacking(programs, uses_backups=Path(config).with_name('repository.py').exists()))
+        image_check.exit_if(requirements.lacking(programs, uses_backups=uses_store()))
     password_rotation.await_secret(os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, signals.pause)
     volume_lock.hold(folder + LOCK)
     if os.path.exists(STARTED):
         unlabel()
     prepare(folder)
+    if os.environ.get('BACKUP_AGENT'):
+        import old_volume
+        old_volume.hold(programs, folder)
     restore_state(folder)
     with open(STARTED, 'w'):
         pass

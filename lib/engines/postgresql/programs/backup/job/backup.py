@@ -1,4 +1,7 @@
-"""Takes a backup, from a replica if one streams, and expires old backups. The argument is the directory of PostgreSQL's programs."""
+"""Takes a backup, from a replica if one streams, and expires old backups.
+
+Arguments: the directory of PostgreSQL's programs, and optionally those of listing.py.
+"""
 import contextlib
 import json
 import os
@@ -9,6 +12,7 @@ from typing import Iterator
 
 import backup_certificate
 import backup_job
+import listing
 import psql
 import retention
 from repository import CONFIG, DATA, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
@@ -65,7 +69,7 @@ def exclusive(program: str, primary: str) -> Iterator[None]:
     with subprocess.Popen([program, '-XAtqw', '-v', 'ON_ERROR_STOP=1', connection(primary)], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           text=True, env=environment) as session:
         print('select pg_advisory_lock(%d);' % LOCK, file=session.stdin, flush=True)
-        if not session.stdout.readline():
+        if not (session.stdout and session.stdout.readline()):
             raise OSError('lost the connection to %s while waiting for another backup' % primary)
         yield
 
@@ -113,4 +117,6 @@ def back_up(programs: str) -> str:
 
 
 if __name__ == '__main__':
+    if sys.argv[2:3] == ['list']:
+        sys.exit(listing.main(sys.argv[1], *sys.argv[3:]))
     backup_job.run(config()['name'], 'backup', lambda: back_up(sys.argv[1]))

@@ -36,7 +36,8 @@ def drill(programs: str) -> str:
     began = time.time()
     backup, note = choose_backup(repository.info()['backup'])
     recovery.restore_files(repository, FOLDER, backup)
-    with recovery.recovered(repository, programs, FOLDER, {}) as query:
+    last_archived = repository.info()['archive'][-1]['max']
+    with recovery.recovered(repository, programs, FOLDER, {}, last_archived) as query:
         seconds = time.time() - began
         age = max(0, began - float(query('select extract(epoch from at) from cdk8s_patterns.heartbeat')))
         if age > MAX_AGE_SECONDS:

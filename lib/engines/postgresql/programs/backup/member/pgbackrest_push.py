@@ -9,9 +9,10 @@ import sys
 import time
 from pathlib import Path
 
+import store_errors
 from control_file import system_identifier
 from recovery import server_status
-from repository import DATA, RESTORE_ID, Repository, config, error_message, stanza_name
+from repository import DATA, RESTORE_ID, Repository, config, stanza_name
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')
@@ -36,7 +37,7 @@ def push(path: str) -> None:
             return  # the WAL belongs to the source
         time.sleep(max(0, REPLICA_DELAY_SECONDS - abs(time.time() - os.path.getmtime(path))))
     restored = Path(DATA, RESTORE_ID)
-    repository = Repository('backup', stanza_name(system_identifier(DATA), restored.read_text() if restored.exists() else ''))
+    repository = Repository('backup', stanza_name(system_identifier(DATA) or '', restored.read_text() if restored.exists() else ''))
     if not is_replica:
         upload_history(repository, path)
     upload(repository, path, is_replica)
@@ -55,14 +56,21 @@ def upload(repository: Repository, path: str, is_replica: bool) -> None:
     done = repository.call('archive-push', path)
     if done.returncode == DUPLICATE:
         # the unused end of a timeline's last segment differs between members, and a recovery reads that segment from the next timeline
-        print('keeping the copy of another member: %s' % error_message(done), file=sys.stderr)
+        print('keeping the copy of another member: %s' % store_errors.message(done), file=sys.stderr)
     elif done.returncode != 0:
         if is_replica:
-            raise OSError(error_message(done))
+            raise repository.error(done)
         # the first file of a cluster
+        if is_bootstrapping():
+            raise OSError('archiving starts when the bootstrap is complete')
         repository.check_owner()
         repository.run('stanza-create')
         repository.run('archive-push', path)
+
+
+def is_bootstrapping() -> bool:
+    """An interrupted bootstrap is repeated (start.py), and must find the path empty then."""
+    return os.path.exists(DATA + '.begun') and not Path(DATA, 'patroni.dynamic.json').exists()
 
 
 def watch(began: float) -> None:

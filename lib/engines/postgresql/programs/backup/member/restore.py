@@ -1,87 +1,157 @@
-"""Patroni's bootstrap method for `restoreFrom`. Arguments: the directory of PostgreSQL's programs, and 'primary' or 'standby'.
+"""Patroni's bootstrap method for a cluster with `backup` or `restoreFrom` (path_history.py has the decision).
 
-The data directory gets its name only when the restore is complete, so an interrupted restore never starts as a database.
+It retries until it succeeds, with the current configuration: after a failure, Patroni would exit, and wait for the
+kubelet's back-off. The data directory gets its name only when it is complete, so an interrupted restore never starts as
+a database.
+
+Arguments: the directory of PostgreSQL's programs, and 'primary' or 'standby'.
 """
-import datetime
+import contextlib
+import json
 import os
 import secrets
+import shutil
 import subprocess
 import sys
+import time
 from pathlib import Path
+from typing import Optional
 
-import recovery
-from repository import DATA, RESTORE_ID, Repository, config, is_flagged
+import backup_status
+import path_history
+import routes
+from control_file import system_identifier
+from member_report import RETRY_SECONDS, is_bootstrapped, report, withdraw
+from repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_name
+from restore_watch import AWAIT_PROVISIONING, SOURCE, STANDBY
+from retries import retry
 
 SCRATCH = DATA + '.restore'
-PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xid', 'restore-point': 'recovery_target_name'}
+# A failed attempt is followed by a pause as long as itself, up to this, so that a large backup isn't read all the time.
+MAX_PAUSE_SECONDS = 300
+# Keeps the first WAL of the new timeline until the member archives it. The path would have a hole otherwise.
+KEEP_WAL = {'archive_mode': 'on', 'archive_command': ''}
 
 
-def candidates(backups: list[dict], source: dict) -> list[str]:
-    """Returns the backups to try. Only a replay shows whether a transaction or a restore point comes after a backup.
-
-    Backups with invalid page checksums come last, because an older backup and the WAL give the same data without them.
-    """
-    if source['targetType'] == 'time':
-        target = datetime.datetime.fromisoformat(source['target'][:19] + '+00:00').timestamp()
-        backups = [backup for backup in backups if backup['timestamp']['stop'] < target]
-    intact = [backup['label'] for backup in reversed(backups) if not is_flagged(backup)]
-    flagged = [backup['label'] for backup in reversed(backups) if is_flagged(backup)]
-    if source['targetType'] in ('latest', 'time'):
-        return intact[:1] + [backup['label'] for backup in backups[-1:] if is_flagged(backup)]
-    return intact + flagged
+class Waiting(OSError):
+    """The cluster must not start with what it could get."""
 
 
-def restore_files(repository: Repository, backup: dict, *options: str) -> None:
-    print('restoring the backup %s' % backup['label'], flush=True)
-    if is_flagged(backup):
-        print('WARNING: the backup %s has pages with invalid checksums, and no intact backup reaches the target: '
-              'check the restored data with pg_amcheck' % backup['label'], flush=True)
-    recovery.restore_files(repository, SCRATCH, backup, *options)
+def own_path() -> tuple[Repository, path_history.Contents]:
+    repository = Repository('backup')
+    path = repository.location['path']
+    try:
+        stanzas = repository.all_stanzas()
+        has_backups = bool(stanzas and repository.discover(stanzas).describe()['backup'])
+        return repository, path_history.Contents(path, backups=has_backups, logs=bool(stanzas))
+    except OSError as error:
+        return repository, path_history.Contents(path, error=str(error))
 
 
-def recover(repository: Repository, programs: str, source: dict) -> None:
-    kind, value = source['targetType'], source.get('target')
-    target = {} if kind == 'latest' else {PARAMETERS[kind]: value.replace('T', ' ').replace('Z', '+00') if kind == 'time' else value}
-    failure = OSError('no backup was complete before %s: choose a later restoreFrom.target' % value)
-    backups = {backup['label']: backup for backup in repository.info()['backup']}
-    temporary = None
-    for label in candidates(list(backups.values()), source):
-        if temporary and is_flagged(backups[label]):
-            raise temporary  # an outage of the store is no reason to restore damaged pages
-        restore_files(repository, backups[label])
+def initialize(programs: str) -> None:
+    options = json.loads(Path(__file__).with_name('parameters.json').read_bytes())['initdb']
+    done = subprocess.run([programs + '/initdb', '--auth=trust', '-U', 'postgres', '-D', SCRATCH, *options],
+                          capture_output=True, encoding='utf-8', errors='replace')
+    if done.returncode != 0:
+        raise Waiting(' '.join(done.stderr.split()))
+
+
+def restore(programs: str, source: dict) -> str:
+    repository = Repository('restoreFrom')
+    label = routes.restore(repository.discover(repository.all_stanzas()), programs, SCRATCH, source, {}, AWAIT_PROVISIONING)
+    write(RESTORE_ID, secrets.token_hex(16))
+    return 'restored %s from %s' % (label, repository.location['path'])
+
+
+def recover(programs: str, repository: Repository) -> str:
+    """The cluster keeps the stanza, and continues it on a new timeline."""
+    label = routes.restore(repository, programs, SCRATCH, {'targetType': 'latest'}, KEEP_WAL, AWAIT_PROVISIONING)
+    restored = Path(SCRATCH, RESTORE_ID)
+    if stanza_name(system_identifier(SCRATCH) or '', restored.read_text() if restored.exists() else '') != repository.stanza:
+        write(RESTORE_ID, repository.stanza)
+    return 'restored %s and all WAL from %s' % (label, repository.location['path'])
+
+
+def write(name: str, content: str) -> None:
+    with open(os.path.join(SCRATCH, name), 'wb', buffering=0) as file:
+        file.write(content.encode())
+        os.fsync(file.fileno())
+
+
+def create(programs: str, facts: dict) -> Optional[str]:
+    """Creates the data directory under its temporary name. Returns the summary of a restore."""
+    repository, contents = own_path() if 'backup' in facts else (None, None)
+    start, source = path_history.decide(facts, contents), facts.get('restoreFrom')
+    if start.how == path_history.WAIT:
+        raise Waiting(start.why)
+    if start.how == path_history.EMPTY:
+        initialize(programs)
+        return None
+    withdraw('BootstrapWaiting')
+    if repository and start.how == path_history.RECOVER:
+        summary = recover(programs, repository) + path_history.recovered_instead(facts)
+    else:
+        summary = restore(programs, facts['restoreFrom'])
+    # Patroni would take the source's settings for those of this cluster
+    Path(SCRATCH, 'patroni.dynamic.json').unlink(missing_ok=True)
+    write(SOURCE, STANDBY if source and source.get('standby') else path_history.describe_source(source))
+    return summary
+
+
+def inputs() -> list[bytes]:
+    """Returns the content of the configuration and of the Secrets."""
+    with contextlib.suppress(OSError):  # the kubelet is replacing them
+        return [file.read_bytes() for file in sorted((CONFIG.parent / '..data').resolve().rglob('*')) if file.is_file()]
+    return []
+
+
+def pause(seconds: float, before: list[bytes], reason: str, message: str) -> None:
+    until = time.monotonic() + min(seconds, MAX_PAUSE_SECONDS)
+    while True:
+        report(reason, message)
+        time.sleep(RETRY_SECONDS)
+        if inputs() != before:
+            withdraw('RestoreFailed')
+            return
+        if time.monotonic() >= until:
+            return
+
+
+def bootstrap(programs: str, role: str) -> Optional[str]:
+    # a standby cluster also creates a member this way while it has no leader
+    is_first = role == 'primary' or not retry(is_bootstrapped)
+    while True:
+        began, before, facts = time.monotonic(), inputs(), config()
+        if is_first and bool(facts.get('restoreFrom', {}).get('standby')) != (role == 'standby'):
+            sys.exit('restoreFrom.standby has changed: Patroni has to start again')
         try:
-            with recovery.recovered(repository, programs, SCRATCH, target):
-                return
-        except recovery.Unreachable as error:
-            failure = error
-        except OSError as error:
-            failure = temporary = error
-    raise failure
-
-
-def restore_standby(repository: Repository) -> None:
-    backups = {backup['label']: backup for backup in repository.info()['backup']}
-    label = candidates(list(backups.values()), {'targetType': 'latest'})[0]
-    restore_files(repository, backups[label], '--type=standby')
+            shutil.rmtree(SCRATCH, ignore_errors=True)
+            summary = create(programs, facts if is_first else {'restoreFrom': facts['restoreFrom']})
+            failure = None
+        except Waiting as error:
+            failure = 'BootstrapWaiting', str(error)
+        except (OSError, ValueError, subprocess.SubprocessError) as error:
+            failure = 'RestoreFailed', 'the restore failed, and is retried: %s' % error
+        if is_first and retry(is_bootstrapped):
+            sys.exit('a member with data has started meanwhile: this member will copy it')
+        if failure is None:
+            return summary
+        if not is_first:
+            sys.exit(failure[1])
+        pause(time.monotonic() - began if failure[0] == 'RestoreFailed' else 0, before, *failure)
 
 
 def main(programs: str, role: str) -> None:
     try:
-        repository = Repository('restoreFrom').discover()
-        if role == 'standby':
-            restore_standby(repository)
-        else:
-            recover(repository, programs, config()['restoreFrom'])
-        # Patroni would take the source's settings for those of this cluster
-        Path(SCRATCH, 'patroni.dynamic.json').unlink(missing_ok=True)
-        with open(os.path.join(SCRATCH, RESTORE_ID), 'wb', buffering=0) as file:
-            file.write(secrets.token_hex(16).encode())
-            os.fsync(file.fileno())
+        summary = bootstrap(programs, role)
         os.rename(SCRATCH, DATA)  # fails unless DATA is missing or empty
-    except (OSError, subprocess.SubprocessError) as error:
-        # Patroni exits after a failed bootstrap, and the controller reports the termination message
-        Path('/dev/termination-log').write_text('restoreFrom: %s' % error)
-        sys.exit('restoreFrom: %s' % error)
+    finally:
+        shutil.rmtree(SCRATCH, ignore_errors=True)
+    if summary:
+        print(summary, flush=True)
+        if 'backup' in config():
+            with contextlib.suppress(OSError):
+                retry(lambda: backup_status.record(config()['name'], 'restore', summary=summary), attempts=3)
 
 
 if __name__ == '__main__':

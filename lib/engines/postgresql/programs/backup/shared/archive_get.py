@@ -6,16 +6,17 @@ store aborts the recovery. A standby just tries again.
 import os
 import sys
 
-from repository import Repository, error_message
+from repository import Repository
 
 MISSING, ABORT = 1, 255
 
 
 def main(prop: str, name: str, destination: str, mode: str) -> int:
     try:
-        done = Repository(prop).discover().call('archive-get', '--pg1-path=' + os.getcwd(), name, destination)
+        repository = Repository(prop).discover()
+        done = repository.call('archive-get', '--pg1-path=' + os.getcwd(), name, destination)
         if done.returncode not in (0, MISSING):
-            raise OSError(error_message(done))
+            raise repository.error(done)
         return done.returncode
     except Exception as error:  # Python's own exit code would mean MISSING
         print('can\'t fetch %s: %s' % (name, error), file=sys.stderr)

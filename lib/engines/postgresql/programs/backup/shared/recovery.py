@@ -7,7 +7,7 @@ import signal
 import subprocess
 import time
 from pathlib import Path
-from typing import Callable, Iterator
+from typing import Callable, Iterator, Optional
 
 import psql
 from repository import Repository, accepting
@@ -22,13 +22,18 @@ SETTINGS = {
 # Replay needs these as on the source.
 INHERITED = ('shared_preload_libraries', 'max_prepared_transactions', 'max_replication_slots', 'min_wal_size', 'max_wal_size')
 # PostgreSQL's messages for a target that the WAL after a backup doesn't have.
-NOT_REACHED = 'recovery ended before configured recovery target|recovery stop point is before consistent recovery point'
+ENDED = 'recovery ended before configured recovery target'
+TOO_EARLY = 'recovery stop point is before consistent recovery point'
 
 Query = Callable[[str], str]
 
 
 class Unreachable(OSError):
     """The archive doesn't lead from this backup to the target, so another attempt would fail too."""
+
+
+class EndsEarly(Unreachable):
+    """The WAL after this backup ends before the target."""
 
 
 def restore_files(repository: Repository, folder: str, backup: dict, *options: str) -> None:
@@ -41,13 +46,16 @@ def restore_files(repository: Repository, folder: str, backup: dict, *options: s
 
 
 @contextlib.contextmanager
-def recovered(repository: Repository, programs: str, folder: str, target: dict[str, str]) -> Iterator[Query]:
-    """Replays up to the target, given as parameters, or else all WAL. Yields a function that queries the promoted server."""
-    last_archived = repository.info()['archive'][-1]['max']
+def recovered(repository: Repository, programs: str, folder: str, parameters: dict[str, str],
+              last_archived: Optional[str]) -> Iterator[Query]:
+    """Replays up to the target in `parameters`, or else at least up to the segment `last_archived`.
+
+    Yields a function that queries the promoted server.
+    """
     postgres, log = [programs + '/postgres', '-D', folder], Path(folder + '.log')
     settings = {
         **{name: subprocess.run([*postgres, '-C', name], stdout=subprocess.PIPE, text=True, check=True).stdout.strip() for name in INHERITED},
-        **SETTINGS, **target, 'recovery_target_action': 'promote',
+        **SETTINGS, **parameters, 'recovery_target_action': 'promote',
         'restore_command': 'python3 %s %s %%f %%p strict' % (Path(__file__).with_name('archive_get.py'), repository.prop),
     }
     with log.open('w') as output:
@@ -61,10 +69,11 @@ def recovered(repository: Repository, programs: str, folder: str, target: dict[s
             if server.poll() is not None:
                 text = log.read_text(errors='replace')
                 print(text, flush=True)
-                reason = '; '.join(re.findall(r'(?:FATAL|PANIC):  (.*)', text)[:2])
-                raise (Unreachable if re.search(NOT_REACHED, reason) else OSError)('the recovery failed: ' + reason)
+                reason = '; '.join(re.findall(r'(?:(?:FATAL|PANIC):  |(?=can.t fetch ))(.+)', text)[:2])
+                kind = EndsEarly if ENDED in reason else Unreachable if TOO_EARLY in reason else OSError
+                raise kind('the recovery failed: ' + reason)
             time.sleep(0.5)
-        if not target:
+        if last_archived:
             check_complete(last_archived, last_history(folder).read_text(), int(query('select bytes_per_wal_segment from pg_control_init()')))
         yield query
     finally:
@@ -82,8 +91,8 @@ def check_complete(last_archived: str, history: str, segment_size: int) -> None:
     high, low = (int(part, 16) for part in position.split('/'))
     ended = '%08X%08X%08X' % (int(timeline), high, low // segment_size)
     if ended < last_archived:
-        raise Unreachable('the WAL archive has a gap: the recovery ended at %s, and the archive continues to %s: '
-                          'take a new backup, or restore to a time before the gap' % (ended, last_archived))
+        raise EndsEarly('the WAL archive has a gap: the recovery ended at %s, and the archive continues to %s: '
+                        'take a new backup, or restore to a time before the gap' % (ended, last_archived))
 
 
 def server_status(folder: str) -> str:

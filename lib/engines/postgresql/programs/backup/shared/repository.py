@@ -8,10 +8,16 @@ import subprocess
 from pathlib import Path
 from typing import Any, Optional
 
+import store_errors
+
 CONFIG = Path('/etc/backup/config.json')
 DATA = '/var/lib/postgresql/pgdata'
 # A file in the data directory with a random value for each restore. It distinguishes a clone from its source, which has the same system identifier.
 RESTORE_ID = 'restore-id'
+# As the content of that file, the name of the stanza that a cluster continues although it has another name.
+STANZA = r'pg-[0-9a-f]{16}'
+# For requests that only list or read small files. pgBackRest retries a failed request for this long.
+PROBE = '--io-timeout=5'
 # The folder of the files that `ca_file` writes.
 BUNDLES = '/tmp'
 OPTIONS = {
@@ -29,6 +35,14 @@ AWS_PARTITIONS = {
     'us-isob-': 'sc2s.sgov.gov', 'eu-isoe-': 'cloud.adc-e.uk', 'us-isof-': 'csp.hci.ic.gov',
 }
 AWS_REGION = r'[a-z]+(-[a-z]+)+-\d+'
+# pgBackRest's ChecksumError, FormatError, FileMissingError and CryptoError.
+DAMAGE_CODES = (26, 29, 55, 95)
+# The statuses 'ok' and 'no valid backups' of `info`.
+INFO_READABLE = (0, 2)
+
+
+class Damaged(OSError):
+    """A file in the store is missing or has the wrong content, so another attempt would fail too."""
 
 
 def config() -> dict:
@@ -63,6 +77,8 @@ def accepting(backup: dict) -> list[str]:
 
 def stanza_name(system: str, restore_id: str) -> str:
     """Each bootstrap has its own stanza, so that two clusters never mix their WAL."""
+    if re.fullmatch(STANZA, restore_id):
+        return restore_id
     return 'pg-' + hashlib.sha256(' '.join([config()['name'], system, restore_id]).encode()).hexdigest()[:16]
 
 
@@ -74,7 +90,12 @@ class Repository:
 
     def environment(self) -> dict[str, str]:
         """Options are variables, because pgBackRest accepts no keys on the command line."""
-        options = {**OPTIONS, 'stanza': self.stanza, **{'repo1-' + name: value for name, value in store_options(self.location).items()}}
+        try:
+            store = store_options(self.location)
+        except FileNotFoundError as error:
+            raise OSError('a Secret of %s is missing, or lacks the key for %s: create it'
+                          % (self.prop, os.path.basename(error.filename))) from None
+        options = {**OPTIONS, 'stanza': self.stanza, **{'repo1-' + name: value for name, value in store.items()}}
         return {**os.environ, **{'PGBACKREST_' + name.upper().replace('-', '_'): value for name, value in options.items() if value}}
 
     def call(self, *arguments: str) -> subprocess.CompletedProcess:
@@ -82,18 +103,60 @@ class Repository:
                               errors='replace')
 
     def run(self, *arguments: str) -> str:
-        """Returns the output, or raises OSError with pgBackRest's message."""
+        """Returns the output, or raises the result of `error`."""
         done = self.call(*arguments)
         if done.returncode != 0:
-            raise OSError(error_message(done))
-        return done.stdout
+            raise self.error(done)
+        return without_warnings(done.stdout)
+
+    def content(self, file: str) -> bytes:
+        """Returns a decrypted file. It is incomplete if the file is damaged."""
+        done = subprocess.run(['pgbackrest', '--config=/dev/null', 'repo-get', file], env=self.environment(),
+                              capture_output=True)
+        if done.returncode not in (0, *DAMAGE_CODES):
+            raise OSError('can\'t read ' + file)
+        return re.sub(rb'\A(.*P00 +WARN: environment .*\n)+', b'', done.stdout)
+
+    def error(self, done: subprocess.CompletedProcess) -> OSError:
+        """Returns the reason of a failed call, with what would work."""
+        message = 'unable to load info file' in done.stderr and self.info_problem()
+        if message:
+            return OSError(message)
+        kind = Damaged if done.returncode in DAMAGE_CODES else OSError
+        return kind(store_errors.with_advice(store_errors.message(done), self.prop))
+
+    def info_problem(self) -> Optional[str]:
+        """Returns why the info files of the stanza can't be read, unless the store fails or has none of them."""
+        files = {}
+        for name in store_errors.INFO_FILES:
+            file = '%s/%s/%s' % (name.partition('.')[0], self.stanza, name)
+            stored = self.call('repo-get', PROBE, '--raw', '--ignore-missing', file)
+            if stored.returncode > 1:
+                return None
+            if stored.returncode == 0:
+                read = self.call('repo-get', PROBE, file)
+                if read.returncode not in (0, *DAMAGE_CODES):
+                    return None
+                files[name] = store_errors.InfoFile(without_warnings(stored.stdout), without_warnings(read.stdout))
+        return store_errors.info_problem(self.prop, self.location, files)
 
     def query(self, *arguments: str) -> Any:
-        """pgBackRest warns of an unknown PGBACKREST_ variable in its output, before it applies the log levels."""
-        return json.loads(re.sub(r'(?m)^.*P00 +WARN: environment .*\n', '', self.run(*arguments, '--output=json')))
+        return json.loads(self.run(*arguments, '--output=json'))
 
-    def stanzas(self) -> list[str]:
-        return sorted(set(self.query('repo-ls', 'archive')) - {'.'})
+    def folders(self, path: str, *options: str) -> list[str]:
+        return sorted(set(self.query('repo-ls', *options, path)) - {'.'})
+
+    def files(self, path: str) -> dict[str, dict]:
+        """Returns the `size` and the `time` of all files below a folder."""
+        found = self.query('repo-ls', '--recurse', path)
+        return {name: entry for name, entry in found.items() if entry['type'] == 'file'}
+
+    def stanzas(self, *options: str) -> list[str]:
+        return self.folders('archive', *options)
+
+    def all_stanzas(self) -> list[str]:
+        """Includes a stanza whose archive is lost. Fails within seconds if the store is unreachable."""
+        return sorted({*self.stanzas(PROBE), *self.folders('backup', PROBE)})
 
     def check_owner(self) -> None:
         stanzas = self.stanzas()
@@ -101,27 +164,53 @@ class Repository:
             raise OSError('the path %s is in use by another cluster, or by an earlier one of this name: set another backup.path'
                           % self.location['path'])
 
-    def discover(self) -> 'Repository':
+    def discover(self, stanzas: Optional[list[str]] = None) -> 'Repository':
         """Selects the only stanza of the path."""
-        stanzas = self.stanzas()
-        if len(stanzas) != 1:
-            raise OSError('the path %s has the backups of %d clusters: check %s.path' % (self.location['path'], len(stanzas), self.prop))
+        stanzas = self.stanzas() if stanzas is None else stanzas
+        if not stanzas:
+            raise OSError('the path %s has no backups: check %s.path%s'
+                          % (self.location['path'], self.prop, self.neighbours()))
+        if len(stanzas) > 1:
+            raise OSError('the path %s has the backups of %d clusters: check %s.path'
+                          % (self.location['path'], len(stanzas), self.prop))
         self.stanza = stanzas[0]
         return self
 
+    def neighbours(self) -> str:
+        """Names the paths beside this one, if the keys may list them."""
+        parent = Repository(self.prop)
+        parent.location = {**self.location, 'path': self.location['path'].rpartition('/')[0]}
+        try:
+            names = sorted(set(parent.query('repo-ls', PROBE)) - {'.'})
+        except OSError:
+            return ''
+        name = self.location['path'].rpartition('/')[2]
+        nearest = sorted(names, key=lambda other: -len(os.path.commonprefix([name, other])))[:3]
+        return ' (beside it: %s)' % ', '.join(nearest) if nearest else ''
+
+    def describe(self) -> dict:
+        """Returns the backups, the oldest first, and the version of PostgreSQL."""
+        try:
+            [info] = self.query('info')
+            status = info['repo'][0]['status']
+        except ValueError:  # its message has undecrypted bytes
+            status = {'code': None, 'message': 'pgBackRest can\'t read its info files'}
+        if status['code'] not in INFO_READABLE:
+            raise OSError(self.info_problem() or 'the path %s can\'t be read: %s'
+                          % (self.location['path'], store_errors.printable(status['message'])))
+        return info
+
     def info(self) -> dict:
-        """Returns the backups, the oldest first, and the range of the archive. Raises OSError if there is no backup."""
-        [info] = self.query('info')
+        """Like `describe`. Raises OSError if there is no backup."""
+        info = self.describe()
         if not info['backup']:
-            reason = info['repo'][0]['status']['message'].splitlines()[0]
-            raise OSError('no backup can be read at %s (%s): check the path and the passphrase' % (self.location['path'], reason))
+            raise OSError('the path %s has no complete backup yet' % self.location['path'])
         return info
 
 
-def error_message(done: subprocess.CompletedProcess) -> str:
-    """Leaves out the dump of a failed request, whose response may repeat the ID of the key."""
-    text = done.stderr[max(0, done.stderr.find('ERROR:')):]
-    return ' '.join(re.split(r'\*\*\*|\[RETRY|HINT:', text)[0].split()) or 'pgbackrest ended with code %d' % done.returncode
+def without_warnings(output: str) -> str:
+    """pgBackRest warns of an unknown PGBACKREST_ variable in its output, before it applies the log levels."""
+    return re.sub(r'(?m)^.*P00 +WARN: environment .*\n', '', output)
 
 
 def store_options(location: dict) -> dict:
@@ -158,7 +247,7 @@ def endpoint(location: dict, host: str) -> str:
 
 
 def provider_options(location: dict) -> dict:
-    folder, host = location.get('credentialsFolder'), location['host']
+    folder, host = location.get('credentialsFolder', ''), location['host']
 
     def key(name: str) -> str:
         return Path(folder, name).read_text().strip()

@@ -1,0 +1,69 @@
+"""Tasks of process 1 after a restore: readiness once the passwords are set, and the report of a changed `restoreFrom`."""
+import contextlib
+import os
+import signal
+import time
+from pathlib import Path
+from typing import Optional
+
+import path_history
+import runtime_config
+from member_report import report
+from psql import Sql
+from repository import DATA, RESTORE_ID, config
+
+# A file in the data directory, with `restoreFrom` as it was at the bootstrap.
+SOURCE = 'restore-source'
+# Its content in a standby cluster, which follows a changed path.
+STANDBY = 'standby'
+CHECK_SECONDS = 10
+# A restored database has the passwords of its source, until the controller provisions it and removes this setting.
+AWAIT_PROVISIONING = 'alter role postgres set cdk8s_patterns.restored = \'on\''
+AWAITS_PROVISIONING = 'select exists (select from pg_db_role_setting where \'cdk8s_patterns.restored=on\' = any (setconfig))'
+
+
+def changed_source(source: Optional[dict], recorded: Optional[str], was_restored: bool) -> Optional[str]:
+    """Returns the problem, or None. Earlier releases have recorded nothing."""
+    actual = recorded or (None if was_restored else path_history.NO_SOURCE)
+    # the controller reports a cluster that can't become a standby
+    return None if actual == STANDBY or (source or {}).get('standby') else path_history.changed_source(actual, source)
+
+
+class RestoreWatch:
+    def __init__(self, sql: Sql) -> None:
+        """Call it before Patroni starts."""
+        self.sql, self.next_check = sql, 0.0
+        self.reported: Optional[str] = 'unknown'
+        self.is_provisioned = has_data()
+        self.write_tag()
+
+    def write_tag(self) -> None:
+        """The readiness probe requires the tag (backup.ts)."""
+        runtime_config.write('4-readiness.yml', runtime_config.to_yaml({'tags': {'provisioned': self.is_provisioned}}))
+
+    def poll(self) -> None:
+        with contextlib.suppress(OSError):  # the server doesn't run yet
+            if time.monotonic() >= self.next_check and has_data():
+                self.next_check = time.monotonic() + CHECK_SECONDS
+                self.check_source()
+            if not self.is_provisioned and has_data():
+                self.check_provisioning()
+
+    def check_source(self) -> None:
+        file = Path(DATA, SOURCE)
+        problem = changed_source(
+            config().get('restoreFrom'), file.read_text() if file.exists() else None, Path(DATA, RESTORE_ID).exists())
+        if problem != self.reported and report(problem and 'RestoreSourceChanged', problem or ''):
+            self.reported = problem
+
+    def check_provisioning(self) -> None:
+        is_waiting = self.sql(AWAITS_PROVISIONING).strip() == 't'
+        if not is_waiting or config().get('restoreFrom', {}).get('standby'):
+            self.is_provisioned = True
+            self.write_tag()
+            os.kill(os.getpid(), signal.SIGHUP)  # supervise.py forwards it
+
+
+def has_data() -> bool:
+    """Patroni writes this file after a bootstrap. A base backup writes pg_control last."""
+    return all(Path(DATA, name).exists() for name in ('patroni.dynamic.json', 'global/pg_control'))

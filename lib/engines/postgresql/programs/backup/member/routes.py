@@ -1,0 +1,98 @@
+"""Restores from the newest backup that reaches the target, and from the next one if that is damaged."""
+import datetime
+import subprocess
+from typing import Callable
+
+import recovery
+from repository import Damaged, Repository, is_flagged
+from wal_archive import Archive
+
+PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xid', 'restore-point': 'recovery_target_name'}
+LIST = '`cdk8s-patterns backups` shows what can be restored'
+# More reasons wouldn't fit into an Event.
+MAX_REASONS = 2
+
+
+def candidates(backups: list[dict], archive: Archive, source: dict) -> list[dict]:
+    """Returns the backups to try, or raises OSError. Only a replay shows where a transaction or a restore point is.
+
+    Backups with invalid page checksums come last, because an older backup and the WAL give the same data without them.
+    """
+    if source.get('backup'):
+        labels = [backup['label'] for backup in backups]
+        if source['backup'] not in labels:
+            raise OSError('there is no backup %s: remove restoreFrom.backup, or name another one, such as %s'
+                          % (source['backup'], ', '.join(labels[-3:])))
+        backups = [backups[labels.index(source['backup'])]]
+    if source['targetType'] == 'time':
+        target = datetime.datetime.fromisoformat(source['target'][:19] + '+00:00').timestamp()
+        first, backups = backups[0], [backup for backup in backups if backup['timestamp']['stop'] < target]
+        if not backups:
+            finished = datetime.datetime.fromtimestamp(first['timestamp']['stop'], datetime.timezone.utc)
+            raise OSError('no backup was complete before %s: choose a restoreFrom.target after %s, the end of %s'
+                          % (source['target'], finished.strftime('%Y-%m-%dT%H:%M:%SZ'), first['label']))
+    is_latest = source['targetType'] == 'latest'
+    usable = [backup for backup in reversed(backups)
+              if (not archive.hole(backup) if is_latest else archive.replayable(backup))]
+    if not usable:
+        raise OSError('the backup %s doesn\'t reach the target, because %s: take a new backup of the source, or restore '
+                      'to a time before the gap; %s' % (backups[-1]['label'], archive.hole(backups[-1]), LIST))
+    # the backup of a replaced primary has writes that the cluster has discarded
+    return sorted(usable, key=lambda backup: (not archive.descends_from(backup), is_flagged(backup)))
+
+
+def first_success(repository: Repository, backups: list[dict], is_ordered: bool, attempt: Callable[[dict], None]) -> str:
+    """Returns the label of the backup with which `attempt` succeeds. `is_ordered`: all of them precede the target."""
+    failures: list[tuple[dict, OSError]] = []
+    for backup in backups:
+        # an outage of the store is no reason to restore damaged pages
+        if is_flagged(backup) and not all(isinstance(error, (Damaged, recovery.Unreachable)) for _, error in failures):
+            break
+        # an older backup would replay the same WAL
+        if is_ordered and any(isinstance(error, recovery.EndsEarly) and failed['label'] > backup['label']
+                              for failed, error in failures):
+            continue
+        print('restoring the backup %s' % backup['label'], flush=True)
+        if is_flagged(backup):
+            print('WARNING: the backup %s has pages with invalid checksums, and no intact backup reaches the target: '
+                  'check the restored data with pg_amcheck' % backup['label'], flush=True)
+        try:
+            attempt(backup)
+            return backup['label']
+        except OSError as error:
+            print('the backup %s failed: %s' % (backup['label'], error), flush=True)
+            failures.append((backup, error))
+            repository.all_stanzas()  # raises if the store is down
+    reasons = ['from %s: %s' % (backup['label'], str(error)[:300]) for backup, error in failures[:MAX_REASONS]]
+    raise OSError('; '.join([*reasons, LIST]))
+
+
+def check_version(info: dict, programs: str) -> None:
+    stored = info['db'][-1]['version']
+    output = subprocess.run([programs + '/postgres', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
+    own = output.split()[2].partition('.')[0]
+    if own.isdigit() and stored != own:
+        raise OSError('the backups are of PostgreSQL %s, and the image has %s: restore with version %s'
+                      % (stored, own, stored))
+
+
+def restore(repository: Repository, programs: str, folder: str, source: dict, settings: dict[str, str], sql: str) -> str:
+    """Restores into `folder`, and returns the label of the backup. Unless the target is a standby, it is then recovered
+    by a server with `settings`, which runs `sql`."""
+    info = repository.info()
+    check_version(info, programs)
+    archive = Archive.read(repository, info['backup'])
+    kind, value = source['targetType'], source.get('target', '')
+    target = {} if kind == 'latest' else {
+        PARAMETERS[kind]: value.replace('T', ' ').replace('Z', '+00') if kind == 'time' else value}
+
+    def attempt(backup: dict) -> None:
+        if source.get('standby'):
+            recovery.restore_files(repository, folder, backup, '--type=standby')
+            return
+        recovery.restore_files(repository, folder, backup, '--target-timeline=current')
+        parameters = {**settings, **target, 'recovery_target_timeline': archive.target_timeline(backup)}
+        with recovery.recovered(repository, programs, folder, parameters, None if target else archive.last) as query:
+            query(sql)
+
+    return first_success(repository, candidates(info['backup'], archive, source), kind in ('latest', 'time'), attempt)

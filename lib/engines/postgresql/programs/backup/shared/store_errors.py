@@ -1,0 +1,58 @@
+"""Turns pgBackRest's errors into a reason and a way out. Pure functions."""
+import re
+import subprocess
+from typing import NamedTuple, Optional
+
+# pgBackRest reads the copy if the first file is missing or damaged.
+INFO_FILES = ('archive.info', 'archive.info.copy', 'backup.info', 'backup.info.copy')
+# The start of an info file that isn't encrypted, or is decrypted.
+PLAIN = '[backrest]'
+# Starts the dump of a request, which may repeat the ID of the key, the times of retries, which would make each failure a
+# new report, a hint about pgBackRest's options, or the content of an unreadable file.
+DETAILS = r'\*\*\*|\[RETRY|\[\w+\] on (?:\d+ )?retr|HINT:| at line \d+|[^\s -~]'
+ADVICE = {
+    r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
+    r'failed with 404': 'check the bucket of %s.store',
+    r'failed with (30[17]|400)': 'check the region and the endpoint of %s.store',
+    r'unable to verify certificate|unable to find hostname': 'check the endpoint and the ca of %s.store',
+    r'unable to get address|unable to connect|timeout (connecting|after)':
+        'check the endpoint of %s.store, and that NetworkPolicies allow it',
+}
+
+
+class InfoFile(NamedTuple):
+    stored: str
+    decrypted: str
+
+
+def message(done: subprocess.CompletedProcess) -> str:
+    return printable(done.stderr[max(0, done.stderr.find('ERROR:')):]) or 'pgbackrest ended with code %d' % done.returncode
+
+
+def printable(text: str) -> str:
+    return ' '.join(re.split(DETAILS, text)[0].split())
+
+
+def with_advice(text: str, prop: str) -> str:
+    advice = next((advice % prop for pattern, advice in ADVICE.items() if re.search(pattern, text)), None)
+    return '%s: %s' % (text.rstrip(':'), advice) if advice else text
+
+
+def info_problem(prop: str, location: dict, files: dict[str, InfoFile]) -> Optional[str]:
+    """Returns why a stanza with these info files can't be opened, or None."""
+    if not files:
+        return None
+    path, has_passphrase = location['path'], 'passphraseFile' in location
+    otherwise = ', or set another backup.path' if prop == 'backup' else ''
+    is_encrypted = not any(file.stored.startswith(PLAIN) for file in files.values())
+    if has_passphrase and not is_encrypted:
+        return 'the path %s isn\'t encrypted: remove %s.passphrase%s' % (path, prop, otherwise)
+    if is_encrypted and not has_passphrase:
+        return 'the path %s is encrypted: set %s.passphrase%s' % (path, prop, otherwise)
+    readable = {name.partition('.')[0] for name, file in files.items() if file.decrypted.startswith(PLAIN)}
+    if not readable:
+        return ('the path %s is encrypted with another passphrase: put that one into the Secret of %s.passphrase%s'
+                % (path, prop, otherwise))
+    lost = sorted({'archive', 'backup'} - readable)
+    return ('%s.info and its copy in %s are missing or damaged: restore one of them from the versions of the bucket%s'
+            % (lost[0], path, otherwise)) if lost else None

@@ -57,7 +57,8 @@ class Store:
     def sizes(self, prefix: str = '', after: str = '') -> Dict[str, int]:
         """Returns the stored size of each key of `list`."""
         found: Dict[str, int] = {}
-        query = {'list-type': 2, 'prefix': self.prefix + prefix, **({'start-after': self.prefix + after} if after else {})}
+        query = {'list-type': 2, 'prefix': self.prefix + prefix,
+                 **({'start-after': self.prefix + after} if after else {})}
         while True:
             page = parse(self.client.request('GET', '', query))
             for entry in page.findall('{*}Contents'):
@@ -126,8 +127,8 @@ class Store:
 
     def check_owner(self) -> None:
         if self.identity is not None and self.owner() != self.identity:
-            raise PathInUse('the path %s/ is in use by another cluster, or by an earlier bootstrap of this one: back up '
-                            'to another path' % self.name)
+            raise PathInUse('the path %s/ is in use by another cluster, or by an earlier bootstrap of this one: '
+                            'back up to another path' % self.name)
 
     def key_problem(self, samples: Samples = tuple) -> Optional[str]:
         """Returns why the passphrases don't fit this path, or None.
@@ -143,7 +144,8 @@ class Store:
 
     def mismatch(self, record: Optional[bytes], passphrases: List[bytes], samples: Samples) -> Optional[str]:
         problem = None
-        for sample in [record] if record is not None else (next(self.ranges(self.prefix + key), b'') for key in samples()):
+        starts = (next(self.ranges(self.prefix + key), b'') for key in (samples() if record is None else ()))
+        for sample in starts if record is None else [record]:
             if path_key.opens(sample, passphrases):
                 return None
             problem = problem or path_key.mismatch(self.name, sample, passphrases)

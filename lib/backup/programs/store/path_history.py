@@ -1,6 +1,6 @@
 """Decides how a cluster without data starts, and whether old volumes may serve. Pure functions, for all engines.
 
-A cluster whose backup path holds a history never serves anything older or emptier without being told to.
+A cluster whose backup path holds a history never serves anything older or emptier unless its props say so.
 """
 import json
 from typing import NamedTuple, Optional
@@ -33,12 +33,12 @@ def decide(config: dict, contents: Optional[Contents]) -> Start:
         return Start(RESTORE if config.get('restoreFrom') else EMPTY)
     if not contents.backups:
         return Start(WAIT, 'the backup path %s has archived transactions of an earlier cluster, but no full backup to '
-                           'recover from: set another backup.path to start anew' % contents.path)
+                           'recover from: set another backup.path to start without them' % contents.path)
     if config['backup'].get('autoRecover'):
         return Start(RECOVER)
     return Start(WAIT, 'the backup path %s has the backups of an earlier cluster: if that cluster is gone, set '
-                       'backup.autoRecover: true to restore its latest state, or set another backup.path to start anew'
-                 % contents.path)
+                       'backup.autoRecover: true to restore its latest state, or set another backup.path to start '
+                       'without them' % contents.path)
 
 
 def unreadable(path: str, error: str) -> str:
@@ -68,5 +68,5 @@ def changed_source(recorded: Optional[str], source: Optional[dict]) -> Optional[
     """Returns the message for a `restoreFrom` that differs from the `recorded` description at the bootstrap."""
     if not source or recorded in (None, describe_source(source)):
         return None
-    return ('restoreFrom was %s at the bootstrap, and %s isn\'t restored over existing data: declare the previous value '
-            'again, leave it out, or restore into a new cluster' % (recorded, describe_source(source)))
+    return ('restoreFrom was %s at the bootstrap, and %s isn\'t restored over existing data: declare the previous '
+            'value again, leave it out, or restore into a new cluster' % (recorded, describe_source(source)))

@@ -20,6 +20,7 @@ import password_rotation
 import sql
 from byte_streams import MEBIBYTE
 from log_once import LogOnce
+from member_status import Status
 from object_store import configured
 from repository import HEARTBEAT, SEGMENTS, Repository, number_of, read_config
 
@@ -100,7 +101,7 @@ class Archiver:
     def __init__(self, stopping: threading.Event) -> None:
         self.stopping = stopping
         # the member's status at its last upload, until it has another primary or other data
-        self.as_primary: Optional[dict] = None
+        self.as_primary: Optional[Status] = None
         self.archive: Optional[Archive] = None
         self.valid_for: Optional[tuple] = None
         self.log = LogOnce()
@@ -110,7 +111,7 @@ class Archiver:
             config, began = read_config(), time.time()
             password_rotation.load(accounts.VARIABLES)
             status = group.query_status()
-            if 'backup' in config and group.is_writable(status):
+            if 'backup' in config and status and group.is_writable(status):
                 error = self.upload(config, status)
                 self.log(error and 'cannot archive the binary log: ' + error)
                 with contextlib.suppress(OSError):  # the controller reports an outdated status
@@ -122,12 +123,13 @@ class Archiver:
             self.stopping.wait(max(began + INTERVAL_SECONDS - time.time(), 0))
         self.upload_rest()
 
-    def is_last_primary(self, status: dict) -> bool:
-        return bool(self.as_primary) and status['primary'] in (None, self.as_primary['primary']) and status['purged'] == self.as_primary['purged']
+    def is_last_primary(self, status: Status) -> bool:
+        last = self.as_primary
+        return last is not None and status['primary'] in (None, last['primary']) and status['purged'] == last['purged']
 
     def upload_rest(self) -> None:
         """Doesn't need the API server, because the ServiceAccount may have been deleted with the StatefulSet."""
-        if not self.as_primary:
+        if not self.as_primary or not self.archive:
             return
         try:
             # a successor may have continued the archive
@@ -137,13 +139,13 @@ class Archiver:
         except (OSError, ValueError) as error:
             self.log('cannot archive the end of the binary log: %s' % error)
 
-    def upload(self, config: dict, status: dict) -> Optional[str]:
+    def upload(self, config: dict, status: Status) -> Optional[str]:
         """Returns the error, if there is one."""
         location = config['backup']['location']
         write_heartbeat()
         try:
             # in another view, the server may have other files, or another history
-            if self.valid_for != (location, status['view']):
+            if not self.archive or self.valid_for != (location, status['view']):
                 self.as_primary = None
                 repository = Repository(configured('backup', attempts=2))
                 repository.claim(config['name'])

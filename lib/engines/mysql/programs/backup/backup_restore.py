@@ -35,7 +35,7 @@ FAILURES = (OSError, ValueError, KeyError, http.client.HTTPException, subprocess
 
 
 def restore(data: Path) -> None:
-    """Retries until it succeeds, or until the props no longer ask for a restore."""
+    """Retries until it succeeds, or until the props no longer require a restore."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     signals.pause(0)  # exits if SIGTERM has already arrived
     log = LogOnce()
@@ -80,7 +80,8 @@ def attempt(config: dict) -> Optional[str]:
     # before the download, so that the history doesn't grow meanwhile
     own_path.begin_history(marker, config)
     try:
-        with recovery.recovered(repository, backups, target, RESTORING, lambda stored: check_options(stored, declared)) as result:
+        with recovery.recovered(repository, backups, target, RESTORING,
+                                lambda stored: check_options(stored, declared)) as result:
             if recovers and not gtids.contains(result.executed, gtids.union(*repository.ends())):
                 raise OSError('the path %s has grown during the restore: stop the cluster that writes to it'
                               % repository.store.name)

@@ -45,9 +45,10 @@ def unpack(source: BinaryIO, data: Path) -> None:
             if data.resolve() not in path.parents or not (entry.isdir() or entry.isfile()):
                 raise OSError('the backup has an entry that isn\'t part of a data directory: %r' % entry.name)
             (path if entry.isdir() else path.parent).mkdir(parents=True, exist_ok=True)
-            if entry.isfile():
+            content = archive.extractfile(entry)
+            if content is not None:
                 with open(path, 'wb') as file:
-                    shutil.copyfileobj(archive.extractfile(entry), file)
+                    shutil.copyfileobj(content, file)
                     file.flush()
                     os.fsync(file.fileno())
     source.read()  # gzip verifies its checksum at the end

@@ -32,7 +32,8 @@ def read(store: Store) -> dict:
              if backup and not problems[name]]
     general += ['the archive has a hole before ' + hole for _, _, hole in spans if hole]
     return {
-        'backups': [{'name': name[len(BACKUPS):], 'finished': timestamp(time_of(name)), 'bytes': sizes.get(name + '.gz', 0),
+        'backups': [{'name': name[len(BACKUPS):], 'finished': timestamp(time_of(name)),
+                     'bytes': sizes.get(name + '.gz', 0),
                      **({'problem': problems[name]} if problems[name] else {})} for name in backups],
         'windows': [{'from': timestamp(first), 'to': timestamp(last)} for first, last in joined(spans)],
         'problems': list(dict.fromkeys(filter(None, general)))[:MAX_PROBLEMS],

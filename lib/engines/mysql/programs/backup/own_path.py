@@ -32,7 +32,7 @@ def contents(repository: Repository) -> Contents:
 
 
 def begin_history(marker: Marker, config: Optional[dict] = None) -> None:
-    """Records the declared `restoreFrom`. With `autoRecover`, takes over the path, which stops an earlier cluster's uploads."""
+    """Records the declared `restoreFrom`. With `autoRecover`, takes over the path, so its owner stops writing."""
     config = config or read_config()
     if config.get('backup', {}).get('autoRecover'):
         store_of(config).take_over(identity(marker.data or {}))
@@ -52,7 +52,8 @@ def before_restart(marker: Optional[MarkerData], executed: str) -> Optional[str]
         backed_up, archived = Repository(store).ends()
         if gtids.contains(executed, archived if marker else gtids.union(backed_up, archived)):
             return None
-        return path_history.behind(store.name) if not marker or is_own_history(marker, store.owner(), archived) else None
+        is_binding = not marker or is_own_history(marker, store.owner(), archived)
+        return path_history.behind(store.name) if is_binding else None
     except OSError as error:
         return None if marker else path_history.unreadable(store.name, str(error))
 

@@ -1,7 +1,7 @@
 """The backups of one cluster in an object store.
 
-    backups/<time>.gz, .json      a tar file of a data directory; its `gtids`, when it was `finished`, the `options` that
-                                  it needs, and the number of the last `segment` at that time
+    backups/<time>.gz, .json      a tar file of a data directory; its `gtids`, when it was `finished`, the `options`
+                                  that it needs, and the number of the last `segment` at that time
     binlogs/<number>.gz, .json    a segment: a binary log of whole transactions; the GTID sets of the group `before` and
                                   `after` it
 
@@ -143,7 +143,8 @@ class Repository:
             middle = (low + high) // 2
             # a described segment after it that the backup contains shows that this one isn't needed either
             found = next(filter(None, map(self.describe, names[middle:high])), None)
-            low, high = (middle + 1, high) if found and gtids.contains(backup['gtids'], found['after']) else (low, middle)
+            is_contained = found and gtids.contains(backup['gtids'], found['after'])
+            low, high = (middle + 1, high) if is_contained else (low, middle)
         return names[max(low - 2, 0):]
 
     def expire(self, kept: list[dict]) -> None:

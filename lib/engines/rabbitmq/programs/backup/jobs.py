@@ -66,7 +66,8 @@ def inventory(store: Store) -> dict:
     backups: List[dict] = []
     windows: List[dict] = []
     for key, end in zip(keys, [*(times[key] - 1 for key in keys[1:]), *(times[key] for key in keys[-1:])]):
-        backup = {'name': definitions.name_of(key), 'finished': backup_listing.timestamp(times[key]), 'bytes': sizes.get(key, 0)}
+        backup = {'name': definitions.name_of(key), 'finished': backup_listing.timestamp(times[key]),
+                  'bytes': sizes.get(key, 0)}
         try:
             definitions.load(store, key)
             continued = windows.pop() if backups and 'problem' not in backups[-1] else {'from': backup['finished']}

@@ -69,7 +69,8 @@ def bootstrap(management: Management, config: dict, members: int) -> None:
     how, why = path_history.decide(config, contents(store_of(backup)) if backup else None)
     if how == path_history.WAIT:
         raise OSError(why)
-    if how != path_history.EMPTY and sum(node['running'] for node in management.get('nodes', {'columns': 'running'})) < members:
+    running = sum(node['running'] for node in management.get('nodes', {'columns': 'running'}))
+    if how != path_history.EMPTY and running < members:
         raise OSError('it waits for all members, so that each gets a replica of the queues')
     record = {'id': broker_id(management), 'restoreFrom': path_history.describe_source(source)}
     management.put(definitions.BOOTSTRAP, {'name': definitions.BOOTSTRAP[1], 'value': record})
@@ -92,7 +93,8 @@ def restore(management: Management, source: dict, recovers: bool) -> str:
     try:
         return definitions.import_backup(management, store, key)
     except Unreadable as error:
-        older = next((other for other in definitions.samples(store) if other < key), None)
-        advice = ': to restore an earlier state, set %srestoreFrom.backup: \'%s\'' % (
-            'another backup.path, restoreFrom.path to this one, and ' if recovers else '', definitions.name_of(older or key))
-        raise OSError(store.key_problem(lambda: definitions.samples(store)) or str(error) + (advice if older else '')) from None
+        keys = definitions.samples(store)
+        props = 'another backup.path, restoreFrom.path to this one, and ' if recovers else ''
+        advice = [': to restore an earlier state, set %srestoreFrom.backup: \'%s\'' % (props, definitions.name_of(other))
+                  for other in keys if other < key]
+        raise OSError(store.key_problem(lambda: keys) or ''.join([str(error), *advice[:1]])) from None

@@ -49,6 +49,13 @@ class Faults:
         self.repairs.append((self.world.now + self.random.choice(SECONDS), repair))
         return description
 
+    def after(self, seconds: float, fault: Callable[[], str | None]) -> None:
+        """The second part of a fault, unless the time for new faults is over by then."""
+        def cause() -> None:
+            if self.rate:
+                self.world.note('FAULT, continued: %s' % fault())
+        self.repairs.append((self.world.now + seconds, cause))
+
     def repair(self, until: float) -> None:
         due, self.repairs = [one for one in self.repairs if one[0] <= until], [one for one in self.repairs if one[0] > until]
         for _, undo in due:

@@ -16,6 +16,7 @@ class Ledger:
         self.acknowledged = 0
         # the writes of which a fault has destroyed a copy
         self.endangered = 0
+        self.destructions = 0
 
     def write(self) -> int:
         """Returns a new write."""
@@ -55,6 +56,7 @@ class Ledger:
     def destroyed(self, volume: Volume) -> None:
         """Call it before a fault destroys the data of a volume."""
         if volume.data is not None:
+            self.destructions += 1
             self.endangered |= self.world.model.writes_on(volume)
             self.forgive(~self.stored(without=volume))
 

@@ -48,7 +48,7 @@ def seen(pods, members, **changes):
         'sync': {'leader': leader, 'standbys': sorted(name for name in members if name != leader), 'quorum': 1},
         'receivers': sorted(members), 'streaming': sorted(name for name in members if name != leader),
         'slots': [name.replace('-', '_') for name in members if name != leader], 'unrecoverable': {}, 'failing': {}, 'forked': [],
-        'overridden': [], 'advanced': [], 'copied': None, 'archive_backlogs': {}, 'replay_age': 0,
+        'uncompared': None, 'overridden': [], 'advanced': [], 'copied': None, 'archive_backlogs': {}, 'replay_age': 0,
         'mark': None, 'claims': {}, 'gone': {}, 'refused': {}, 'sql_error': None, 'damaged': None,
         'databases': ['shop'], 'initdb': {}, 'missing_locale': False, 'wal_level': 'replica', 'logical': {}, 'slot_errors': {}, 'archive': None,
     }, **changes)

@@ -169,7 +169,7 @@ class Engine(unittest.TestCase):
         self.engine.leader = None
         self.engine.members = {'orders-0': member(position=300), 'orders-1': member(), 'orders-2': member(timeline=4), 'orders-3': None}
         with mock.patch.object(engine.wal, 'differ', return_value=True) as differ:
-            self.assertEqual(['orders-1'], self.engine.forked())
+            self.assertEqual((['orders-1'], None), self.engine.forked())
         self.assertEqual(('orders-1', 'orders-0'), differ.call_args[0][2:])
 
     def test_treats_a_missing_configmap_of_patroni_as_empty(self):
@@ -212,7 +212,7 @@ class Engine(unittest.TestCase):
 
     def test_reports_a_bootstrap_marker_without_data_at_the_second_check(self):
         for annotations, finished in (({'initialize': '7'}, True), ({'initialize': ''}, False)):
-            self.engine.stale_marker, self.engine.members = None, {'orders-0': EMPTY, 'orders-1': EMPTY}
+            self.engine.stale_marker, self.engine.members = engine.Twice(), {'orders-0': EMPTY, 'orders-1': EMPTY}
             self.kube.return_value = {'metadata': {
                 'name': 'orders-config', 'resourceVersion': '17', 'creationTimestamp': 'then', 'annotations': annotations}}
             self.assertIsNone(self.engine.blocking_marker())
@@ -221,7 +221,7 @@ class Engine(unittest.TestCase):
     def test_reports_no_bootstrap_marker_that_is_in_use_or_changes(self):
         mark = {'metadata': {'name': 'orders-config', 'resourceVersion': '17', 'creationTimestamp': 'then', 'annotations': {'initialize': '7'}}}
         for other in (None, member(), {**EMPTY, 'state': 'creating replica'}, {**EMPTY, 'unlocked': False}):
-            self.engine.stale_marker, self.engine.members, self.kube.return_value = None, {'orders-0': EMPTY, 'orders-1': other}, mark
+            self.engine.stale_marker, self.engine.members, self.kube.return_value = engine.Twice(), {'orders-0': EMPTY, 'orders-1': other}, mark
             self.assertEqual([None, None], [self.engine.blocking_marker(), self.engine.blocking_marker()])
         self.engine.members = {'orders-0': EMPTY, 'orders-1': EMPTY}
         self.assertIsNone(self.engine.blocking_marker())

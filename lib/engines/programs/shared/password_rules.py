@@ -14,7 +14,7 @@ def violation(value: bytes, min_length: int = 1, max_bytes: Optional[int] = None
         return 'isn\'t valid UTF-8'
     if not password:
         return 'is empty'
-    if any(unicodedata.category(character) == 'Cc' for character in password):
+    if not password.isprintable() and any(unicodedata.category(character) == 'Cc' for character in password):
         return 'has a line break or another control character'
     if len(password) < min_length:
         return 'has fewer than %d characters' % min_length

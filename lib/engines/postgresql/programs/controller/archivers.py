@@ -3,6 +3,8 @@ import contextlib
 import time
 from typing import Callable
 
+from cluster_state import Members
+
 INTERVAL_SECONDS = 15
 # pgbackrest_push.py and backup_agent.py write the files.
 BACKLOG = """
@@ -18,7 +20,7 @@ class Archivers:
         self.known: dict[str, dict] = {}
         self.next_query = 0.0
 
-    def backlogs(self, members: dict) -> dict[str, dict]:
+    def backlogs(self, members: Members) -> dict[str, dict]:
         """A member that can't be queried keeps its last backlog, which may be what has stopped it."""
         self.known = {name: backlog for name, backlog in self.known.items() if name in members}
         if time.monotonic() >= self.next_query:

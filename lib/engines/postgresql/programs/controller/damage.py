@@ -11,6 +11,7 @@ import os
 import re
 import select
 import time
+from typing import Optional
 
 # `max_connections`, a password or a start have other codes. XX000, by which PostgreSQL reports some damaged files too, may mean anything.
 DAMAGE = {'58P01': 'a file is missing', 'XX001': 'data is corrupted', 'XX002': 'an index is corrupted'}
@@ -20,7 +21,7 @@ PQERRORS_SQLSTATE = 3
 FAILED, READING, WRITING, OK = range(4)
 
 
-def damage(psql, **parameters):
+def damage(psql: str, **parameters: str) -> Optional[str]:
     """Returns the error by which a server reports missing or damaged files, or None. `parameters` are those of a connection string."""
     try:
         codes = rejection(load(psql), ' '.join('%s=%s' % (name, quoted(value)) for name, value in parameters.items()))
@@ -30,7 +31,7 @@ def damage(psql, **parameters):
     return next(('%s (SQLSTATE %s)' % (DAMAGE[code], code) for code in codes if code in DAMAGE), None)
 
 
-def load(psql):
+def load(psql: str) -> ctypes.CDLL:
     """Returns libpq: the one of psql, or the system's."""
     beside = os.path.join(os.path.dirname(os.path.dirname(psql)), 'lib', 'libpq.so.5')
     libpq = ctypes.CDLL(beside if os.path.exists(beside) else 'libpq.so.5')
@@ -41,7 +42,7 @@ def load(psql):
     return libpq
 
 
-def rejection(libpq, parameters):
+def rejection(libpq: ctypes.CDLL, parameters: str) -> list[str]:
     """Returns the SQLSTATEs with which a server rejects a connection: one for each attempt, with and without TLS."""
     connection = libpq.PQconnectStart(parameters.encode())
     with contextlib.ExitStack() as stack:
@@ -56,6 +57,6 @@ def rejection(libpq, parameters):
         return [] if state == OK else re.findall(r': +([0-9A-Z]{5})$', libpq.PQerrorMessage(connection).decode(errors='replace'), re.MULTILINE)
 
 
-def quoted(value):
+def quoted(value: str) -> str:
     """Quotes a value for a connection string."""
     return "'%s'" % str(value).replace('\\', '\\\\').replace("'", "\\'")

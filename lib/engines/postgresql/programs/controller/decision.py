@@ -1,46 +1,50 @@
 """Decides the next step for a PostgreSQL cluster. Every result depends only on the declared and the observed state."""
+from typing import Optional
+
 import failover
 import hooks
 import logical_slots
 import settings
 from bootstrap import rebootstrap
+from cluster_state import Member, Members, Seen, Want
 from dynamic_config import CONTROLLER_KEY, difference, shared_config
+from hooks import Step
 from member_problem import describe
 from order import outdated_pods
 from patroni_state import is_healthy, is_strict
 
 
-class Decisions(hooks.Engine):
-    def available(self, seen):
+class Decisions(hooks.Engine[Want, Seen]):
+    def available(self, seen: Seen) -> bool:
         return seen['leader'] is not None
 
-    def healthy(self, member):
+    def healthy(self, member: Optional[Member]) -> bool:
         return is_healthy(member)
 
-    def diagnose(self, name, seen):
+    def diagnose(self, name: str, seen: Seen) -> str:
         return describe(name, seen)
 
-    def problems(self, want, seen):
+    def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
         return [*settings.problems(want, seen), *logical_slots.problems(want, seen)]
 
-    def heal(self, want, seen):
+    def heal(self, want: Want, seen: Seen) -> Step:
         return rebootstrap(want, seen['mark'], seen['claims']) if seen['mark'] else failover.next_step(want, seen)
 
-    def record_state(self, want, seen):
+    def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
         """Records the WAL receivers: after an outage, one of them may have the only copy of a write."""
         if not seen['config']:
             return 'wait', '%s hasn\'t stored Patroni\'s configuration yet' % seen['leader']
         now = receivers(want, seen)
         return ('configure', {CONTROLLER_KEY: {'receivers': now}}) if now != seen['receivers'] else None
 
-    def switchover(self, want, seen):
+    def switchover(self, want: Want, seen: Seen) -> Optional[Step]:
         """Switches over from a primary that has lost files and rejects connections, if a majority streams and so has all its writes."""
         following = [name for name in want['members'] if name != seen['leader'] and is_healthy(seen['members'].get(name))]
         if seen['damaged'] and not seen['paused'] and len(following) > len(want['members']) // 2:
             return 'switchover', {'member': seen['leader'], 'because': 'it rejects connections: ' + seen['damaged']}
         return None
 
-    def reconcile(self, want, seen):
+    def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         changes = difference(shared_config(want, seen), seen['config'])
         if changes:
             return 'configure', changes
@@ -48,18 +52,18 @@ class Decisions(hooks.Engine):
             return 'wait', 'Patroni is paused, and no pod is replaced meanwhile: patronictl resume'
         return logical_slots.next_step(want, seen, self.can_provision(seen))
 
-    def can_provision(self, seen):
+    def can_provision(self, seen: Seen) -> bool:
         """Whether a commit would return now, instead of waiting for a synchronous standby."""
         if 'standby_cluster' in seen['config']:
             return False
         return not is_strict(seen['config']) or any(member and member['state'] == 'streaming' for member in seen['members'].values())
 
-    def is_starting(self, seen):
+    def is_starting(self, seen: Seen) -> bool:
         """Failed starts are counted in checks, so they need the usual pause."""
         failing = any(member and member['failed'] for member in seen['members'].values())
         return seen['leader'] is not None and seen['provisioned'] is None and not failing
 
-    def reinitialize(self, want, seen):
+    def reinitialize(self, want: Want, seen: Seen) -> Optional[Step]:
         """Reinitialises a member that can't replicate any more, if a majority is healthy and so has its data."""
         following = [name for name in want['members'] if is_healthy(seen['members'].get(name))]
         unrecoverable = dict(failing(seen), **seen['unrecoverable'])
@@ -71,28 +75,28 @@ class Decisions(hooks.Engine):
         return 'wait', ('%s can\'t replicate: %s; too few members are healthy to delete its data: check that they have all of it, then run '
                         'patronictl reinit' % (name, unrecoverable[name]))
 
-    def finish(self, want, seen):
+    def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         return restart(seen['leader'], seen['members']) or sql_error(seen) or durability_pending(want, seen)
 
 
-def failing(seen):
+def failing(seen: Seen) -> dict[str, str]:
     """Returns the members with a failing server, each with the reason. During a rollout, the cause may be the change instead of the data."""
     changing = outdated_pods(seen) or any(member and member['pending_restart'] for member in seen['members'].values())
     return {} if changing else seen['failing']
 
 
-def restart(leader, members):
+def restart(leader: Optional[str], members: Members) -> Optional[Step]:
     """Restarts members with a pending restart, the primary first: replicas can't lower a shared parameter before it has."""
-    pending = sorted((name for name in members if members[name].get('pending_restart')), key=lambda name: (name != leader, name))
+    pending = sorted((name for name, member in members.items() if member and member['pending_restart']), key=lambda name: (name != leader, name))
     return ('restart', pending[0]) if pending else None
 
 
-def sql_error(seen):
+def sql_error(seen: Seen) -> Optional[Step]:
     """Reports a primary that rejects the controller's connection."""
     return ('wait', '%s is running, but the controller can\'t query it: %s' % (seen['leader'], seen['sql_error'])) if seen['sql_error'] else None
 
 
-def receivers(want, seen):
+def receivers(want: Want, seen: Seen) -> list[str]:
     """Returns the receivers that may have confirmed a write that some member lacks. Reset when all members are synchronous standbys."""
     sync = seen['sync']
     standbys = set(want['members']) - {seen['leader']}
@@ -101,7 +105,7 @@ def receivers(want, seen):
     return sorted(set(seen['receivers']) | set(seen['streaming']) | set(want['members']))
 
 
-def durability_pending(want, seen):
+def durability_pending(want: Want, seen: Seen) -> Optional[Step]:
     if is_strict(want['config']) and not is_strict(seen['config']):
         return 'wait', '%s has too few synchronous standbys for the declared durability' % seen['leader']
     return None

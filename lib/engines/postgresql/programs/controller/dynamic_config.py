@@ -3,6 +3,7 @@ import copy
 import re
 
 import logical_slots
+from cluster_state import Seen, Want
 from durability import can_shrink_quorum, can_strengthen
 from order import unsettled
 from patroni_state import is_healthy, is_strict
@@ -17,7 +18,7 @@ USER_SLOTS = {'type': 'logical'}
 STANDBY_SLOTS = 'synchronized_standby_slots'
 
 
-def shared_config(want: dict, seen: dict) -> dict:
+def shared_config(want: Want, seen: Seen) -> dict:
     """Returns the desired configuration, with None for entries to remove."""
     config = {**copy.deepcopy(want['config']), **durability_settings(want, seen)}
     if has_obsolete_member_slots(want, seen):
@@ -33,7 +34,7 @@ def shared_config(want: dict, seen: dict) -> dict:
     return {**config, 'slots': slots} if slots else config
 
 
-def has_obsolete_member_slots(want: dict, seen: dict) -> bool:
+def has_obsolete_member_slots(want: Want, seen: Seen) -> bool:
     """Slots of absent members are kept for a while, in case they return. When all declared members are healthy, no other member will."""
     complete = not unsettled(want, seen) and all(is_healthy(seen['members'].get(name)) for name in want['members'])
     known = {slot_name(name) for name in want['members']}
@@ -41,7 +42,7 @@ def has_obsolete_member_slots(want: dict, seen: dict) -> bool:
     return complete and any(of_members.fullmatch(slot) and slot not in known for slot in seen['slots'])
 
 
-def add_logical_settings(config: dict, want: dict, seen: dict) -> None:
+def add_logical_settings(config: dict, want: Want, seen: Seen) -> None:
     parameters, current = parameters_of(config), parameters_of(seen['config'])
     # a server doesn't start with a lower level, or with fewer slots than it has; a member that can't be queried may have some
     if wal_level(seen['config']) == 'logical' != wal_level(config) and any(seen['logical'].get(name, True) for name in want['members']):
@@ -56,7 +57,7 @@ def add_logical_settings(config: dict, want: dict, seen: dict) -> None:
         manage(config, {STANDBY_SLOTS: ','.join(map(slot_name, streaming or standbys))})
 
 
-def add_backup_settings(config: dict, want: dict, seen: dict) -> None:
+def add_backup_settings(config: dict, want: Want, seen: Seen) -> None:
     if want.get('archives'):
         # each timeout takes a whole segment, which would fill the volume with 23 GiB a day while the store is down
         manage(config, {'archive_timeout': '1h' if (seen['archive'] or {}).get('error') else '60s'})
@@ -74,7 +75,7 @@ def parameters_of(config: dict) -> dict:
     return config.get('postgresql', {}).get('parameters', {})
 
 
-def durability_settings(want, seen):
+def durability_settings(want: Want, seen: Seen) -> dict:
     """Returns the durability settings that are safe to apply now: a change waits for the standbys that it needs."""
     members, leader, sync = want['members'], seen['leader'], seen['sync']
     declared, held = ({key: config[key] for key in DURABILITY if key in config} for config in (want['config'], seen['config']))
@@ -88,12 +89,12 @@ def durability_settings(want, seen):
     return declared
 
 
-def difference(want, have):
+def difference(want: dict, have: dict) -> dict:
     """Returns the patch that makes every key of `want` as declared. None removes a key."""
-    changes = {}
+    changes: dict = {}
     for key, value in want.items():
         if isinstance(value, dict):
-            held = have.get(key) if isinstance(have.get(key), dict) else {}
+            held = have[key] if isinstance(have.get(key), dict) else {}
             inner = difference(value, held)
             if inner:
                 changes[key] = inner
@@ -102,6 +103,6 @@ def difference(want, have):
     return changes
 
 
-def slot_name(name):
+def slot_name(name: str) -> str:
     """Returns Patroni's name for the replication slot of a member."""
     return name.replace('-', '_')

@@ -3,10 +3,10 @@
 Patroni handles elections and replication. The controller adds shared settings, databases and users, the cleanup of the slots of removed members,
 and recovery from states in which Patroni waits although no data is lost.
 """
-import concurrent.futures
 import json
 import os
 import time
+from typing import Any, Optional, cast
 
 import damage
 import declaration
@@ -23,11 +23,15 @@ import settings
 import slot_copies
 import wal
 from archivers import Archivers
+from cluster_state import Database, Members, Want, responding
 from decision import Decisions
 from dynamic_config import CONTROLLER_KEY
 from log_once import LogOnce
 from objects import remove
+from observation import Twice, poll
 from pods import claimed
+from primary_state import PRIMARY_STATE
+from state import Marker, Pod
 from steady_state import RecentAnswer, steady_state
 
 # Patroni's log recommends a reinitialisation in this state too.
@@ -40,20 +44,6 @@ FAILOVER_SECONDS = 30
 SLOT_RETRY_SECONDS = 30
 # For each slot, so that advancing the anchors of a busy database takes only a small share of the reconcile loops.
 ADVANCE_SECONDS = 20
-# The consumer of a failover slot is no receiver if it is kept behind the standbys: it never has the only copy of a write.
-PRIMARY_STATE = """
-    select json_build_object(
-      'slots', (select coalesce(json_agg(slot_name), '[]') from pg_replication_slots where slot_type = 'physical'),
-      'streaming', (select coalesce(json_agg(application_name), '[]') from pg_stat_replication where flush_lsn is not null
-        and not exists (select from pg_replication_slots s where active_pid = pid and to_json(s) ->> 'failover' = 'true'
-          and current_setting('synchronized_standby_slots', true) <> '')),
-      'databases', (select coalesce(json_agg(datname), '[]') from pg_database),
-      'verifiers', (select json_object_agg(rolname, rolpassword) from pg_authid where rolpassword is not null),
-      'replay_age', extract(epoch from now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())),
-      'archive', (select json_build_object('at', extract(epoch from coalesce(min(modification), now())),
-          'error', case when count(*) > 0 then nullif(pg_read_file('/tmp/archive-error', 0, 400, true), '') end)
-        from pg_ls_archive_statusdir() where name ~ 'ready$' having current_setting('archive_mode') <> 'off'),
-      'wal_level', current_setting('wal_level'), 'initdb', (%s), 'overridden', %s)""" % (settings.INITDB, settings.OVERRIDDEN)
 
 
 class Engine(Decisions):
@@ -64,39 +54,41 @@ class Engine(Decisions):
     }
     DELETES = {'reinitialize': 'the data of %s, which is copied from the primary again,',
                'bootstrap': 'the bootstrap marker of a database of which no member has data'}
+    # that of the current loop
+    want: Want
 
-    def __init__(self, namespace):
+    def __init__(self, namespace: str) -> None:
         super().__init__(namespace)
-        self.want = None
-        self.leader = None
-        self.members = {}
-        self.leaving = []
-        self.stale_marker = None
-        self.reinitialized = set()
-        self.damaged = None
-        self.slot_errors = {}
-        self.next_advance = {}
-        self.copied, self.copy_until = [], 0.0
+        self.leader: Optional[str] = None
+        self.members: Members = {}
+        self.leaving: list[str] = []
+        self.stale_marker: Twice[Marker] = Twice()
+        self.reinitialized: set[str] = set()
+        self.damaged: Twice[str] = Twice()
+        self.slot_errors: dict[str, tuple[str, float]] = {}
+        self.next_advance: dict[str, float] = {}
+        self.copied: list[str] = []
+        self.copy_until = 0.0
         self.archivers = Archivers(self.json)
         self.recent = RecentAnswer()
         self.log = LogOnce()
 
-    def lacking_in_image(self, want: dict) -> list[str]:
+    def lacking_in_image(self, want: Want) -> list[str]:
         return requirements.lacking(os.path.dirname(want['psql']), uses_backups=want['archives'] or want.get('standby') is not None)
 
-    def observe(self, want, pods):
+    def observe(self, want: Want, pods: dict[str, Pod]) -> Database:
         self.want, self.leaving = want, sorted(set(pods) - set(want['members']))
         self.query_members()
         config = self.store().config()
         sync = self.store().sync()
         primary = self.recent.get(steady_state(want, self.leader, self.members, sync), self.primary_state)
-        mark = self.blocking_marker()
+        mark, (forked, uncompared) = self.blocking_marker(), self.forked()
         return {
             'members': self.members, 'leader': self.leader, 'config': config, 'paused': bool(config.get('pause')),
             'sync': sync, 'receivers': config.get(CONTROLLER_KEY, {}).get('receivers') or [],
             'sql_error': primary.get('sql_error'), 'damaged': self.lost_files(primary.get('sql_error') is not None),
             'slots': primary['slots'], 'streaming': primary['streaming'], 'databases': primary.get('databases', []),
-            'unrecoverable': self.unrecoverable(), 'failing': self.failing(), 'forked': self.forked(),
+            'unrecoverable': self.unrecoverable(), 'failing': self.failing(), 'forked': forked, 'uncompared': uncompared,
             'overridden': primary.get('overridden', []), 'advanced': [name for name, at in self.next_advance.items() if time.monotonic() < at],
             'mark': mark, 'claims': claimed(self.namespace, want['claims']) if mark else {},
             'initdb': primary.get('initdb') or {}, 'missing_locale': not settings.has_locale(want['initdb'].get('locale', 'C')),
@@ -107,7 +99,7 @@ class Engine(Decisions):
             'slot_errors': {name: error for name, (error, until) in self.slot_errors.items() if time.monotonic() < until},
         }
 
-    def logical(self):
+    def logical(self) -> dict[str, dict]:
         """Returns the logical slots of each healthy member that can be queried."""
         found = {}
         for name in (name for name, member in self.members.items() if self.healthy(member)):
@@ -117,35 +109,38 @@ class Engine(Decisions):
                 self.log('can\'t read the slots of %s: %s' % (name, error), name)
         return found
 
-    def store(self):
+    def store(self) -> patroni_state.Store:
         return patroni_state.Store(self.namespace, self.want['name'])
 
-    def query_members(self):
-        """Queries all members concurrently, so that their states are comparable."""
-        before, hosts = self.members, self.hosts()
-        with concurrent.futures.ThreadPoolExecutor(len(hosts)) as pool:
-            found = dict(zip(hosts, pool.map(self.member, hosts.values())))
-        self.members = {name: state and dict(state, **member_history.since(before.get(name), state)) for name, state in found.items()}
-        self.reinitialized -= {name for name, member in self.members.items() if member and member['state'] == 'streaming'}
-        leaders = [name for name, member in self.members.items() if member and member['role'] == 'leader']
+    def query_members(self) -> None:
+        before, found = self.members, poll(lambda _, host: self.member(host), self.hosts())
+        self.members = {name: member_history.since(before.get(name), state) if state else None for name, state in found.items()}
+        members = responding(self.members)
+        self.reinitialized -= {name for name, member in members.items() if member['state'] == 'streaming'}
+        leaders = [name for name, member in members.items() if member['role'] == 'leader']
         self.leader = leaders[0] if len(leaders) == 1 else None
-        for name, member in self.members.items():
-            if member and self.leader and member_history.is_ahead(before.get(name), member, self.members[self.leader]):
-                member.update(state='running', idle=True)
+        for name, member in members.items():
+            if self.leader and member_history.is_ahead(before.get(name), member, members[self.leader]):
+                member['state'], member['idle'] = 'running', True
 
-    def hosts(self):
+    def hosts(self) -> dict[str, str]:
         """Returns the hosts of the declared members, and of removed members that still have a pod."""
         return declaration.hosts(self.want, self.leaving)
 
+    def primary_host(self) -> str:
+        if self.leader is None:
+            raise OSError('there is no primary')
+        return self.hosts()[self.leader]
+
     @staticmethod
-    def member(host):
+    def member(host: str) -> Optional[patroni_state.Status]:
         """Returns the state of a member, or None if it doesn't respond."""
         status = patroni_api.status(host)
-        return status and patroni_state.parse_member(status)
+        return patroni_state.parse_member(status) if status else None
 
-    def primary_state(self):
+    def primary_state(self) -> dict:
         """Returns the primary's slots and WAL receivers, and checks that the provisioned databases and passwords still exist."""
-        unknown = {'slots': [], 'streaming': [], 'sql_error': None}
+        unknown: dict = {'slots': [], 'streaming': [], 'sql_error': None}
         if self.leader is None:
             return unknown
         try:
@@ -153,52 +148,49 @@ class Engine(Decisions):
         except OSError as error:
             # exhausted connections or a manually changed password must not block the other steps
             return dict(unknown, sql_error=str(error))
-        if not all(database['name'] in answer['databases'] for database in declaration.provisionable(self.want)):
+        if declaration.lacks_database(self.want, answer['databases']):
             self.provisioned = None
         verifiers = answer.pop('verifiers', None)
         if verifiers and self.provisioned == self.want['digest'] and declaration.lacks_password(self.want, verifiers, password_hash.matches):
             self.provisioned = None
         return answer
 
-    def lost_files(self, rejects):
+    def lost_files(self, rejects: bool) -> Optional[str]:
         """Returns the error if the primary has rejected connections because of lost files in two checks, otherwise None."""
-        before, self.damaged = self.damaged, self.own_damage(self.leader) if rejects and self.leader else None
-        return self.damaged if self.damaged == before else None
+        return self.damaged.confirm(self.own_damage(self.leader) if rejects and self.leader else None)
 
-    def own_damage(self, name):
+    def own_damage(self, name: str) -> Optional[str]:
         """Returns the error if a member rejects connections because of lost files. None unless another member accepts one: the cause
         may then be a shared setting, such as a missing library."""
         error = self.damage(name)
         others = [other for other, member in self.members.items() if other != name and self.healthy(member)]
         return error if error and any(self.accepts_connections(other) for other in others) else None
 
-    def accepts_connections(self, name):
+    def accepts_connections(self, name: str) -> bool:
         try:
             self.sql('', member=name)
         except OSError:
             return False
         return True
 
-    def damage(self, name):
+    def damage(self, name: str) -> Optional[str]:
         return damage.damage(self.want['psql'], host=self.hosts()[name], user='postgres', dbname='postgres',
                              password=os.environ.get('PATRONI_SUPERUSER_PASSWORD', ''))
 
-    def blocking_marker(self):
+    def blocking_marker(self) -> Optional[Marker]:
         """Returns the bootstrap marker if all members were empty and stopped in two checks, so that it only blocks them. Otherwise None."""
-        before, self.stale_marker = self.stale_marker, None
-        if all(member and member['empty'] and member['state'] == 'stopped' and member['unlocked'] for member in self.members.values()):
-            self.stale_marker = self.store().bootstrap_marker()
-        return self.stale_marker if self.stale_marker == before else None
+        blocks = all(member and member['empty'] and member['state'] == 'stopped' and member['unlocked'] for member in self.members.values())
+        return self.stale_marker.confirm(cast(Optional[Marker], self.store().bootstrap_marker()) if blocks else None)
 
-    def unrecoverable(self):
+    def unrecoverable(self) -> dict[str, str]:
         """Returns the members that can't replicate from the primary any more, each with the reason."""
         if self.leader is None:
             return {}
-        reasons = {name: UNREADABLE if member['stays_empty'] else self.why_unrecoverable(name)
+        reasons = {name: UNREADABLE if member['stays_empty'] else self.why_unrecoverable(name, self.leader)
                    for name, member in self.members.items() if member and (member['idle'] or member['stays_empty'])}
         return {name: reason for name, reason in reasons.items() if reason}
 
-    def failing(self):
+    def failing(self) -> dict[str, str]:
         """Returns the members whose servers repeatedly fail to start or have lost files, each with the reason.
         Members that were just reinitialised are excluded: if a new copy fails too, the data isn't the cause."""
         candidates = {name: member for name, member in self.members.items() if member and name not in self.reinitialized}
@@ -206,40 +198,45 @@ class Engine(Decisions):
         rejecting = {name: self.own_damage(name) for name, member in candidates.items() if member['rejecting']}
         return {**failed, **{name: 'its server rejects connections: ' + error for name, error in rejecting.items() if error}}
 
-    def why_unrecoverable(self, name):
+    def why_unrecoverable(self, name: str, leader: str) -> Optional[str]:
+        members = responding(self.members)
         try:
-            return wal.unrecoverable(self.json, self.members, name, self.leader) or (
-                None if self.want['config']['postgresql']['use_pg_rewind'] else wal.diverged(self.json, self.members, name, self.leader))
+            return wal.unrecoverable(self.json, members, name, leader) or (
+                None if self.want['config']['postgresql']['use_pg_rewind'] else wal.diverged(self.json, members, name, leader))
         except OSError as error:
             # one server that rejects the query must not block the recovery of the others
             self.log('can\'t compare the WAL of %s: %s' % (name, error), name)
             return None
 
-    def forked(self):
-        """Without a primary, returns the idle members whose WAL differs from that of the most up-to-date member on the same timeline."""
+    def forked(self) -> tuple[list[str], Optional[str]]:
+        """Without a primary, returns the idle members whose WAL differs from that of the most up-to-date member on the same timeline,
+        and the error if they can't be compared."""
         idle = {name: member for name, member in self.members.items() if member and member['idle']}
         if self.leader is not None or not idle:
-            return []
+            return [], None
         most_up_to_date = failover.most_up_to_date(idle)
-        return [name for name in idle if name != most_up_to_date and self.members[name]['timeline'] == self.members[most_up_to_date]['timeline']
-                and wal.differ(self.json, self.members, name, most_up_to_date)]
+        try:
+            return [name for name in idle if name != most_up_to_date and idle[name]['timeline'] == idle[most_up_to_date]['timeline']
+                    and wal.differ(self.json, idle, name, most_up_to_date)], None
+        except OSError as error:
+            return [], str(error)
 
-    def json(self, member, text):
+    def json(self, member: str, text: str) -> Any:
         """Returns the JSON result of a query on a member."""
         printed = self.sql(text, member=member)
         return json.loads(printed) if printed.strip() else None
 
-    def sql(self, text, variables=None, database='postgres', member=None):
+    def sql(self, text: str, variables: Optional[dict[str, str]] = None, database: str = 'postgres', member: Optional[str] = None) -> str:
         """Runs SQL on a member, by default the primary, and returns the output."""
-        host, session = (self.hosts()[member], 'any') if member else (self.hosts()[self.leader], 'read-write')
+        host, session = (self.hosts()[member], 'any') if member else (self.primary_host(), 'read-write')
         connection = 'host=%s user=postgres dbname=%s connect_timeout=3 target_session_attrs=%s' % (host, database, session)
         return psql.run(self.want['psql'], connection, text, variables)
 
-    def provision(self, want):
+    def provision(self, want: Want) -> None:
         self.recent.forget()
         provisioning.provision(self.sql, declaration.provisionable(want), want)
 
-    def maintain_slot(self, argument):
+    def maintain_slot(self, argument: Any) -> None:
         self.next_advance[argument['slot']] = time.monotonic() + ADVANCE_SECONDS * len(self.want['logicalSlots'])
         try:
             logical_slots.execute(self.sql, self.want, **argument)
@@ -248,11 +245,11 @@ class Engine(Decisions):
         except OSError as error:
             self.slot_errors[argument['slot']] = str(error), time.monotonic() + SLOT_RETRY_SECONDS
 
-    def act(self, step, argument):
+    def act(self, step: str, argument: Any) -> None:
         hosts = self.hosts()
         self.recent.forget()
         if step == 'configure':
-            patroni_api.call(hosts[self.leader], 'PATCH', '/config', argument)
+            patroni_api.call(self.primary_host(), 'PATCH', '/config', argument)
         elif step == 'maintain_slot':
             self.maintain_slot(argument)
         elif step == 'copy_slots':

@@ -17,13 +17,17 @@ If the sync state was deleted while no member ran (state_restore.py), the last p
 
 Each rule returns what is still unknown and how to resolve it. The first such result is the reason to wait.
 """
+from typing import Callable, Mapping, Optional
+
+from cluster_state import Member, Seen, Want, responding
 from diagnosis import listed, member_problem, pod_problem, start_advice, unreachable
+from hooks import Step
 from member_problem import describe
 from patroni_state import UNKNOWN_PRIMARY
 from scale_down import ordinal
 
 
-def next_step(want, seen):
+def next_step(want: Want, seen: Seen) -> Step:
     """Returns the next step for a cluster without a primary. A pure function."""
     for rule in RULES:
         reason = rule(want, seen)
@@ -32,22 +36,26 @@ def next_step(want, seen):
     return 'failover', most_up_to_date(answers(want, seen))
 
 
-def no_primary(want, seen):
-    leading = names(seen, lambda member: member and member['role'] == 'leader')
-    return leading and '%s each report to be the primary: the leader lock decides within %d s' % (listed(leading), lease(want))
+def no_primary(want: Want, seen: Seen) -> Optional[str]:
+    leading = names(seen, lambda member: member['role'] == 'leader')
+    if not leading:
+        return None
+    return '%s each report to be the primary: the leader lock decides within %d s' % (listed(leading), lease(want))
 
 
-def lock_expired(want, seen):
-    locked = names(seen, lambda member: member and not member['unlocked'])
-    return locked and '%s may still hold the leader lock, according to %s: it expires within %d s' % (
+def lock_expired(want: Want, seen: Seen) -> Optional[str]:
+    locked = names(seen, lambda member: not member['unlocked'])
+    if not locked:
+        return None
+    return '%s may still hold the leader lock, according to %s: it expires within %d s' % (
         last_leader(seen) or 'another member', locked[0], lease(want))
 
 
-def not_paused(want, seen):
-    return seen['paused'] and 'Patroni is paused: patronictl resume'
+def not_paused(want: Want, seen: Seen) -> Optional[str]:
+    return 'Patroni is paused: patronictl resume' if seen['paused'] else None
 
 
-def synchronous(want, seen):
+def synchronous(want: Want, seen: Seen) -> Optional[str]:
     """Without synchronous replication, the last primary may have the only copy of a write, and only the user may give that up."""
     if not seen['config']:
         return 'not bootstrapped yet, which the first member to start does: ' + '; '.join(
@@ -64,57 +72,63 @@ def synchronous(want, seen):
         last_leader(seen), last_primary_advice(want, seen))
 
 
-def receivers_respond(want, seen):
+def receivers_respond(want: Want, seen: Seen) -> Optional[str]:
     """Requires enough of the named standbys. If none is named, requires every WAL receiver since all members were last up to date."""
     sync, there = seen['sync'], set(answers(want, seen))
     if sync['standbys']:
         absent = sorted(set(sync['standbys']) - there)
         missing = sync['quorum'] + 1 - len(set(sync['standbys']) & there)
-        return missing > 0 and '%d more of %s must respond, which may have the only copy of a write%s' % (
+        return None if missing <= 0 else '%d more of %s must respond, which may have the only copy of a write%s' % (
             missing, listed(absent), recovery_advice(want, seen, absent[:missing]))
     unknown = sorted(set(seen['receivers']) - set(want['members']) - there - {sync['leader']})
-    return unknown and '%s received WAL, isn\'t a member, and may have confirmed writes that no member has%s' % (
+    return None if not unknown else '%s received WAL, isn\'t a member, and may have confirmed writes that no member has%s' % (
         listed(unknown), recovery_advice(want, seen, unknown))
 
 
-def all_respond(want, seen):
+def all_respond(want: Want, seen: Seen) -> Optional[str]:
     absent = [name for name in others(want, seen) if seen['members'].get(name) is None]
-    return absent and '%s, and may have writes that the others don\'t: %s' % (unreachable(absent, seen), start_advice(absent))
+    if not absent:
+        return None
+    return '%s, and may have writes that the others don\'t: %s' % (unreachable(absent, seen), start_advice(absent))
 
 
-def one_cluster(want, seen):
+def one_cluster(want: Want, seen: Seen) -> Optional[str]:
     systems = {member['system'] for member in answers(want, seen).values()}
-    return len(systems) > 1 and 'the members have data of different clusters (%s): attach the correct volume to each member' % ', '.join(
+    if len(systems) <= 1:
+        return None
+    return 'the members have data of different clusters (%s): attach the correct volume to each member' % ', '.join(
         '%s of %s' % (name, member['system']) for name, member in answers(want, seen).items())
 
 
-def all_idle(want, seen):
+def all_idle(want: Want, seen: Seen) -> Optional[str]:
     return (describe_matching(want, seen, lambda member: member['empty'],
                               'no data on %s, which may have had the latest writes: ' + last_primary_advice(want, seen))
             or describe_matching(want, seen, lambda member: member['position'] is None or member['timeline'] is None,
-                        'the server of %s doesn\'t run yet: see its log for the progress')
+                                 'the server of %s doesn\'t run yet: see its log for the progress')
             or describe_matching(want, seen, lambda member: not member['idle'], '%s still receives or replays WAL: waiting until it has finished'))
 
 
-def one_branch(want, seen):
-    return seen['forked'] and ('%s and the most up-to-date member have different WAL on the same timeline: delete the claim and the pod of one of '
-                               'them' % listed(sorted(seen['forked'])))
+def one_branch(want: Want, seen: Seen) -> Optional[str]:
+    if seen['forked']:
+        return ('%s and the most up-to-date member have different WAL on the same timeline: delete the claim and the pod of one of them'
+                % listed(sorted(seen['forked'])))
+    return seen['uncompared'] and 'the WAL of the members has to be compared first, but a query fails: ' + seen['uncompared']
 
 
 RULES = [no_primary, lock_expired, not_paused, synchronous, all_respond, receivers_respond, all_idle, one_cluster, one_branch]
 
 
-def last_leader(seen):
+def last_leader(seen: Seen) -> Optional[str]:
     return None if seen['sync']['leader'] == UNKNOWN_PRIMARY else seen['sync']['leader']
 
 
-def others(want, seen):
+def others(want: Want, seen: Seen) -> list[str]:
     """Returns the declared members and the idle removed members, except the last primary."""
     still_there = sorted(name for name, member in seen['members'].items() if name not in want['members'] and member and member['idle'])
     return [name for name in want['members'] + still_there if name != last_leader(seen)]
 
 
-def scale_up_advice(want, names):
+def scale_up_advice(want: Want, names: list[str]) -> str:
     """Returns the advice that restores the removed members among `names`, or an empty string."""
     numbers = [ordinal(name) for name in names if name not in want['members'] and name.rpartition('-')[0] == want['name']]
     if not numbers:
@@ -123,31 +137,32 @@ def scale_up_advice(want, names):
     return ', with %d members declared again' % (least + (least + 1) % 2)  # it is always odd
 
 
-def answers(want, seen):
-    return {name: seen['members'][name] for name in others(want, seen) if seen['members'].get(name)}
+def answers(want: Want, seen: Seen) -> dict[str, Member]:
+    members = responding(seen['members'])
+    return {name: members[name] for name in others(want, seen) if name in members}
 
 
-def most_up_to_date(members):
+def most_up_to_date(members: Mapping[str, Member]) -> str:
     """Returns the member with the most WAL on the newest timeline. The name breaks a tie."""
     return min(members, key=lambda name: (-(members[name]['timeline'] or 0), -(members[name]['position'] or 0), name))
 
 
-def names(seen, condition):
-    return sorted(name for name in seen['members'] if condition(seen['members'][name]))
+def names(seen: Seen, condition: Callable[[Member], bool]) -> list[str]:
+    return sorted(name for name, member in responding(seen['members']).items() if condition(member))
 
 
-def describe_matching(want, seen, condition, text):
+def describe_matching(want: Want, seen: Seen, condition: Callable[[Member], bool], text: str) -> Optional[str]:
     found = [name for name, member in answers(want, seen).items() if condition(member)]
-    return found and text % listed(found)
+    return text % listed(found) if found else None
 
 
-def recovery_advice(want, seen, names):
+def recovery_advice(want: Want, seen: Seen, names: list[str]) -> str:
     """Returns the advice for writes that only `names` may have: these members or the last primary must return."""
     again = scale_up_advice(want, names)
     return '%s; otherwise %s' % (again, last_primary_advice(want, seen)) if again else ': ' + last_primary_advice(want, seen)
 
 
-def last_primary_advice(want, seen):
+def last_primary_advice(want: Want, seen: Seen) -> str:
     """Returns the advice that restores the last primary, which has every acknowledged write."""
     name = last_leader(seen)
     if name is None:
@@ -160,5 +175,5 @@ def last_primary_advice(want, seen):
     return '%s, the last primary, must be promoted: see its log' % name
 
 
-def lease(want):
+def lease(want: Want) -> int:
     return want['config']['ttl']

@@ -13,7 +13,8 @@ synchronised the slot, the slot is copied from the anchor: the consumer may get 
 from typing import Iterator, Optional
 
 import slot_copies
-from hooks import Problem
+from cluster_state import Seen, Want
+from hooks import Problem, Step
 from psql import Sql
 
 # The anchor is advanced in steps of one WAL segment, because that decodes the WAL again.
@@ -42,7 +43,7 @@ ACTIONS = {
 NEW_ANCHOR = ('create', 'adopt')
 
 
-def next_step(want: dict, seen: dict, can_commit: bool = True) -> Optional[tuple]:
+def next_step(want: Want, seen: Seen, can_commit: bool = True) -> Optional[Step]:
     """Skips slots whose last action failed recently, so that they block nothing else. Only a creation commits, for the publication."""
     for member, name, action in actions(want, seen):
         postponed = name in seen['slot_errors'] or (action == 'create' and not can_commit) or (action == 'advance' and name in seen['advanced'])
@@ -51,8 +52,8 @@ def next_step(want: dict, seen: dict, can_commit: bool = True) -> Optional[tuple
     return slot_copies.next_step(want, seen)
 
 
-def actions(want: dict, seen: dict) -> Iterator[tuple]:
-    primary = seen['logical'].get(seen['leader'])
+def actions(want: Want, seen: Seen) -> Iterator[tuple]:
+    primary = seen['logical'].get(seen['leader'] or '')
     if primary is None or seen['wal_level'] != 'logical':
         return
     for declared in want['logicalSlots']:
@@ -86,8 +87,8 @@ def defect(declared: dict, slot: Optional[dict]) -> Optional[str]:
     return 'is invalidated, so its consumer needs a new snapshot' if slot and slot['lost'] else None
 
 
-def execute(sql: Sql, want: dict, member: str, slot: str, action: str) -> None:
-    declared = next((one for one in want['logicalSlots'] if one['name'] == slot), {'name': slot, 'database': 'postgres'})
+def execute(sql: Sql, want: Want, member: str, slot: str, action: str) -> None:
+    declared: dict = next((one for one in want['logicalSlots'] if one['name'] == slot), {'name': slot, 'database': 'postgres'})
     text = ACTIONS[action]
     if action == 'create':
         create_publication(sql, declared)
@@ -106,21 +107,21 @@ def create_publication(sql: Sql, declared: dict) -> None:
         raise OSError('allTables of the existing publication %s can\'t be changed: set it to %s' % (name, str(found).lower()))
 
 
-def permanent_slots(want: dict, seen: dict) -> dict:
+def permanent_slots(want: Want, seen: Seen) -> dict:
     """Returns Patroni's `slots`: only anchors that exist, because Patroni would create a missing one before its publication."""
     if any(action in NEW_ANCHOR and name not in seen['slot_errors'] for _, name, action in actions(want, seen)):
         return {}  # new anchors are added together, because each addition restarts the replicas
     if slot_copies.pending(want, seen):
         return {}
-    primary = seen['logical'].get(seen['leader'], {})
+    primary = seen['logical'].get(seen['leader'] or '', {})
     return {slot['anchor']: {'type': 'logical', 'database': slot['database'], 'plugin': slot['plugin']}
             for slot in want['logicalSlots'] if slot['anchor'] in primary and not defect(slot, primary[slot['anchor']])}
 
 
-def problems(want: dict, seen: dict) -> Iterator[Problem]:
+def problems(want: Want, seen: Seen) -> Iterator[Problem]:
     for name, error in sorted(seen['slot_errors'].items()):
         yield Problem('SlotFailed', 'can\'t maintain the slot %s: %s' % (name, error))
-    primary = seen['logical'].get(seen['leader'])
+    primary = seen['logical'].get(seen['leader'] or '')
     if primary is None:
         return
     for declared in want['logicalSlots']:

@@ -1,21 +1,27 @@
 """Detects lasting conditions of a member by comparing two consecutive checks."""
 from typing import Optional
 
+from cluster_state import Member
+from patroni_state import Status
 
-def since(before, now):
-    """Returns the conditions that hold since the previous check."""
-    return {'idle': is_idle(before, now), 'stays_empty': stays_empty(before, now), 'rejecting': keeps_rejecting(before, now),
+
+def since(before: Optional[Member], now: Status) -> Member:
+    """Returns the status with the conditions that hold since the previous check."""
+    return {**now, 'idle': is_idle(before, now), 'stays_empty': stays_empty(before, now), 'rejecting': keeps_rejecting(before, now),
             'failed': failed_starts(before, now)}
 
 
-def is_idle(before, now):
+def is_idle(before: Optional[Member], now: Status) -> bool:
     """Whether a standby doesn't stream, and has received and replayed nothing since the previous check."""
-    places = ('role', 'state', 'timeline', 'position', 'replayed')
     return (now['role'] == 'replica' and now['state'] not in ('streaming', 'starting') and bool(now['position'] and now['timeline'])
-            and before is not None and all(before[key] == now[key] for key in places))
+            and before is not None and place(before) == place(now))
 
 
-def is_ahead(before: Optional[dict], now: dict, primary: dict) -> bool:
+def place(member: Status) -> tuple:
+    return member['role'], member['state'], member['timeline'], member['position'], member['replayed']
+
+
+def is_ahead(before: Optional[Member], now: Status, primary: Status) -> bool:
     """Whether a standby streams, but had replayed more of the primary's timeline in the previous check than the primary has written by now.
 
     It has a fork of that timeline. It streams from the start of its last segment, and replays nothing until the primary reaches its position."""
@@ -23,18 +29,18 @@ def is_ahead(before: Optional[dict], now: dict, primary: dict) -> bool:
             and before['replayed'] == now['replayed'] and (now['replayed'] or 0) > (primary['position'] or float('inf')))
 
 
-def stays_empty(before, now):
+def stays_empty(before: Optional[Member], now: Status) -> bool:
     """Whether a member had no data and copied none in both checks. With a primary, a member with an empty directory copies at once."""
     return all(check is not None and check['empty'] and check['state'] == 'stopped' for check in (before, now))
 
 
-def keeps_rejecting(before, now):
+def keeps_rejecting(before: Optional[Member], now: Status) -> bool:
     """Whether a running server rejected its own Patroni in both checks."""
     return all(check is not None and check['state'] == 'unknown' for check in (before, now))
 
 
-def failed_starts(before, now):
+def failed_starts(before: Optional[Member], now: Status) -> int:
     """Counts the checks that found a failed start, since the server last ran or was empty. Patroni retries in each loop."""
     if now['empty'] or now['state'] in ('streaming', 'running', 'in archive recovery'):
         return 0
-    return (before or {}).get('failed', 0) + (now['state'] == 'start failed')
+    return (before['failed'] if before else 0) + (now['state'] == 'start failed')

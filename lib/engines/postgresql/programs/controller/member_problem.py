@@ -1,8 +1,9 @@
 """Describes why a responding member is unhealthy, from the status that its Patroni reports."""
+from cluster_state import Seen, responding
 
 
-def describe(name, seen):
-    member = seen['members'][name]
+def describe(name: str, seen: Seen) -> str:
+    member = responding(seen['members'])[name]
     if member['empty']:
         return name + ' has no data yet: see its log for the progress'
     if member['role'] == 'replica' and member['state'] != 'streaming':

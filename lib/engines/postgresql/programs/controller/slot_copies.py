@@ -6,6 +6,8 @@ restart of the controller. `seen['copied']` has the replicas that were tried, an
 """
 from typing import Optional
 
+from cluster_state import Seen, Want
+from hooks import Step
 from patroni_state import is_strict
 from psql import Sql
 
@@ -18,20 +20,21 @@ INSTALL = ('test -f standby.signal && cd pg_replslot && mkdir -p {0}.tmp && base
            '&& sync {0}.tmp/state {0}.tmp && mv -T {0}.tmp {0}')
 
 
-def pending(want: dict, seen: dict) -> dict[str, list[str]]:
+def pending(want: Want, seen: Seen) -> dict[str, list[str]]:
     """Returns the new anchors that each replica still has to get."""
-    if seen.get('copied') is None:
+    copied = seen.get('copied')
+    if copied is None:
         return {}
     declared = {slot['anchor'] for slot in want['logicalSlots']}
-    new = declared.intersection(seen['logical'].get(seen['leader'], {})).difference(seen['config'].get('slots', {}))
-    missing = {name: sorted(new.difference(seen['logical'].get(name, {}))) for name in want['members'] if name not in seen['copied']}
+    new = declared.intersection(seen['logical'].get(seen['leader'] or '', {})).difference(seen['config'].get('slots', {}))
+    missing = {name: sorted(new.difference(seen['logical'].get(name, {}))) for name in want['members'] if name not in copied}
     return {name: anchors for name, anchors in missing.items() if anchors}
 
 
-def next_step(want: dict, seen: dict) -> Optional[tuple]:
+def next_step(want: Want, seen: Seen) -> Optional[Step]:
     """A replica is restarted only while all others are ready, and confirm writes."""
     missing, replicas = pending(want, seen), set(want['members']) - {seen['leader']}
-    ready = all(name in seen['logical'] and seen['pods'].get(name, {}).get('ready') for name in replicas)
+    ready = all(name in seen['logical'] and name in seen['pods'] and seen['pods'][name]['ready'] for name in replicas)
     if missing and ready and (not is_strict(seen['config']) or replicas <= set(seen['sync']['standbys'])):
         return 'copy_slots', {'member': min(missing), 'anchors': missing[min(missing)]}
     return None

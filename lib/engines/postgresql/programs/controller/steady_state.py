@@ -2,19 +2,20 @@
 import time
 from typing import Any, Callable, Optional
 
-from patroni_state import is_healthy
+from cluster_state import Members, Want
+from patroni_state import Sync, is_healthy
 
 # The longest delay until the controller notices a dropped database, an archive error or a primary that rejects connections.
 REUSE_SECONDS = 15
 
 
-def steady_state(want: Any, leader: Optional[str], members: Any, sync: Any) -> Optional[tuple]:
+def steady_state(want: Want, leader: Optional[str], members: Members, sync: Sync) -> Optional[tuple]:
     """Identifies a state in which all members are healthy and confirm writes, so that no other receiver matters. Otherwise None."""
     standbys = set(want['members']) - {leader}
     confirm = not standbys or (sync['leader'] == leader and set(sync['standbys']) == standbys)
     if not confirm or set(members) != set(want['members']) or not all(map(is_healthy, members.values())):
         return None
-    return want['digest'], leader, [member['timeline'] for member in members.values()]
+    return want['digest'], leader, [member['timeline'] for member in members.values() if member]
 
 
 class RecentAnswer:

@@ -4,6 +4,12 @@ Two members that were promoted independently may give their timelines the same n
 standby waits forever for matching WAL. The bytes differ though: WAL is replicated verbatim, and each timeline starts with a record that contains
 the time of the promotion.
 """
+from typing import Any, Callable, Mapping, Optional
+
+from patroni_state import Status
+
+# query(name, text) returns the JSON result of a query on a member.
+Query = Callable[[str, str], Any]
 
 MAX_COMPARED_BYTES = 1 << 20
 
@@ -18,24 +24,24 @@ PRIMARY = """
       'oldest', (select min(substr(name, 9)) from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'))"""
 
 
-def unrecoverable(sql, members, name, leader):
-    """Returns why an idle member can't replicate from the primary any more, or None. `sql(name, text)` returns a query's JSON result."""
-    member, primary = members[name], sql(leader, PRIMARY)
-    if member['timeline'] == members[leader]['timeline']:
-        if member['position'] > primary['position']:
-            return 'it has WAL of timeline %d that the primary lacks' % member['timeline']
+def unrecoverable(sql: Query, members: Mapping[str, Status], name: str, leader: str) -> Optional[str]:
+    """Returns why an idle member can't replicate from the primary any more, or None."""
+    (timeline, position, replayed), primary = place(members[name]), sql(leader, PRIMARY)
+    if timeline == members[leader]['timeline']:
+        if position > primary['position']:
+            return 'it has WAL of timeline %d that the primary lacks' % timeline
         if differ(sql, members, name, leader):
-            return 'its WAL of timeline %d is not the primary\'s' % member['timeline']
-    if member['replayed'] < min(member['position'], primary['position']) and sql(name, WAITS_FOR) in WAL:
+            return 'its WAL of timeline %d is not the primary\'s' % timeline
+    if replayed < min(position, primary['position']) and sql(name, WAITS_FOR) in WAL:
         return 'it can\'t replay the primary\'s WAL on top of its own'
-    if member['replayed'] // primary['segment'] < segment_number(primary['oldest'], primary['segment']):
+    if replayed // primary['segment'] < segment_number(primary['oldest'], primary['segment']):
         return 'the primary has removed the WAL that it needs next'
     return None
 
 
-def differ(sql, members, name, other):
+def differ(sql: Query, members: Mapping[str, Status], name: str, other: str) -> bool:
     """Whether two servers have different WAL on the timeline of `name`, up to its position. False if that is unknown."""
-    timeline, position, segment = members[name]['timeline'], members[name]['position'], sql(name, SEGMENT)
+    (timeline, position, _), segment = place(members[name]), sql(name, SEGMENT)
     first = max(timeline_start(sql, name, timeline), (position - 1) // segment * segment, position - MAX_COMPARED_BYTES)
     if first >= position:
         return False
@@ -45,37 +51,42 @@ def differ(sql, members, name, other):
     return mine is not None and others is not None and mine != others
 
 
-def diverged(sql, members, name, leader):
+def diverged(sql: Query, members: Mapping[str, Status], name: str, leader: str) -> Optional[str]:
     """Returns why a member on an older timeline can't replicate, or None: it has replayed WAL beyond the end of that timeline in the
     primary's history. Patroni rewinds such a member, unless data deletion requires confirmation."""
-    timeline = members[name]['timeline']
-    end = dict(history(sql, leader, members[leader]['timeline'])).get(timeline)
-    return 'it has WAL of timeline %d that the primary lacks' % timeline if end is not None and members[name]['replayed'] > end else None
+    timeline, _, replayed = place(members[name])
+    end = dict(history(sql, leader, members[leader]['timeline'] or 0)).get(timeline)
+    return 'it has WAL of timeline %d that the primary lacks' % timeline if end is not None and replayed > end else None
 
 
-def timeline_start(sql, name, timeline):
+def place(member: Status) -> tuple[int, int, int]:
+    """Returns the timeline, the position and the replayed position, which an idle member always has."""
+    return member['timeline'] or 0, member['position'] or 0, member['replayed'] or 0
+
+
+def timeline_start(sql: Query, name: str, timeline: int) -> int:
     """Returns the position at which a timeline starts."""
     return max((end for _, end in history(sql, name, timeline)), default=0)
 
 
-def history(sql, name, timeline):
+def history(sql: Query, name: str, timeline: int) -> list[tuple[int, int]]:
     """Returns the ancestors of a timeline, each with its end position."""
     text = "select to_json(pg_read_file('pg_wal/%08X.history', 0, 1048576, true))" % timeline
     lines = [line.split() for line in (sql(name, text) or '').splitlines() if line.strip() and not line.startswith('#')]
     return [(int(line[0]), location(line[1])) for line in lines]
 
 
-def location(text):
+def location(text: str) -> int:
     """Converts an LSN such as '16/B374D848' to a number."""
     high, low = text.split('/')
     return (int(high, 16) << 32) + int(low, 16)
 
 
-def file_name(timeline, position, segment):
+def file_name(timeline: int, position: int, segment: int) -> str:
     number, per_file = position // segment, (1 << 32) // segment
     return '%08X%08X%08X' % (timeline, number // per_file, number % per_file)
 
 
-def segment_number(name, segment):
+def segment_number(name: str, segment: int) -> int:
     """Returns the segment number of a WAL file name without its timeline."""
     return int(name[:8], 16) * ((1 << 32) // segment) + int(name[8:], 16)

@@ -1,6 +1,6 @@
 """Reads Patroni's state: its ConfigMaps, and the status that a member reports at GET /patroni."""
 import json
-from typing import Optional
+from typing import Optional, TypedDict
 
 from objects import find
 
@@ -9,6 +9,33 @@ COPYING = ('creating replica', 'initializing new cluster', 'initdb failed', 'run
 PRIMARY = ('primary', 'master')  # the second before Patroni 4
 # The last primary in a restored sync state. No member has this name, and Patroni promotes no member without a response from it.
 UNKNOWN_PRIMARY = 'nobody'
+
+
+class Sync(TypedDict):
+    """The last primary, its synchronous standbys, and how many of them may lack an acknowledged write."""
+
+    leader: Optional[str]
+    standbys: list[str]
+    quorum: int
+
+
+class Status(TypedDict):
+    """The state of a member on which the controller decides."""
+
+    # 'leader' or 'replica'
+    role: str
+    state: str
+    pending_restart: bool
+    # whether it sees no holder of the leader lock
+    unlocked: bool
+    empty: bool
+    # the value and the error of each parameter that its server rejects
+    rejected: dict[str, dict]
+    system: Optional[str]
+    # None unless its server runs
+    timeline: Optional[int]
+    position: Optional[int]
+    replayed: Optional[int]
 
 
 class Store:
@@ -29,7 +56,7 @@ class Store:
     def config(self) -> dict:
         return parse_config(self.annotations('config'))
 
-    def sync(self) -> dict:
+    def sync(self) -> Sync:
         return parse_sync(self.annotations('sync'))
 
     def bootstrap_marker(self) -> Optional[dict]:
@@ -45,8 +72,7 @@ def parse_config(annotations: dict) -> dict:
     return json.loads(annotations.get('config') or '{}')
 
 
-def parse_sync(annotations: dict) -> dict:
-    """Returns the last primary, its synchronous standbys, and how many of them may lack an acknowledged write."""
+def parse_sync(annotations: dict) -> Sync:
     return {
         'leader': annotations.get('leader') or None,
         'standbys': [name.strip() for name in (annotations.get('sync_standby') or '').split(',') if name.strip()],
@@ -54,8 +80,7 @@ def parse_sync(annotations: dict) -> dict:
     }
 
 
-def parse_member(status: dict) -> dict:
-    """Returns the state of a member on which the controller decides."""
+def parse_member(status: dict) -> Status:
     leader = is_primary(status['role']) or status['role'] == 'standby_leader'
     return {
         'role': 'leader' if leader else 'replica',
@@ -93,5 +118,5 @@ def is_strict(config: dict) -> bool:
     return config.get('synchronous_mode', 'off') != 'off' and bool(config.get('synchronous_mode_strict'))
 
 
-def is_healthy(member: Optional[dict]) -> bool:
+def is_healthy(member: Optional[Status]) -> bool:
     return member is not None and (member['state'] == 'streaming' or (member['role'] == 'leader' and member['state'] == 'running'))

@@ -4,9 +4,9 @@ from pathlib import Path
 from unittest import mock
 
 from backups.strict_store import Refused
-from mysql import actor, backup_restore, bootstrap_gate, decision, engine, own_path, restore_request
+from mysql import actor, backup_restore, bootstrap_gate, decision, engine, maintenance, own_path, restore_request
 from mysql.stored_history import HistoryTest, upto
-from mysql.test_healing import GROUP, PRIMARY
+from mysql.test_healing import EMPTY, GROUP, PRIMARY
 from programs import object_store
 
 OTHER = '11111111-1111-1111-1111-111111111111'
@@ -40,6 +40,13 @@ class EmptyMembers(OwnPathTest):
         self.assertEqual((None, True), (self.gate.restores(), 'another passphrase' in self.gate.reason()))
         self.using('secret')
         self.assertEqual((True, None, GROUP), (self.gate.restores(), self.gate.reason(), self.repository.store.owner()))
+
+    def test_report_their_reason_until_they_are_in_a_group(self):
+        # a server outside of a group lists itself
+        for status, reasons in (({**EMPTY, 'group': {'shop-0': 'OFFLINE'}}, ['BootstrapWaiting']), (PRIMARY, [])):
+            with mock.patch.object(maintenance.reports, 'publish') as publish:
+                maintenance.Maintenance('shop-0', 'shop', mock.Mock(return_value=status), lambda: 'a reason').report()
+            self.assertEqual(reasons, list(publish.call_args.args[2]))
 
     def test_do_not_start_empty_while_their_configuration_lags_behind_the_pod(self):
         with mock.patch.dict(os.environ, RESTORE='true'):

@@ -44,7 +44,7 @@ class Maintenance(threading.Thread):
         if restore_request.FAILURE.exists():
             problems[reports.RESTORE_FAILED] = '%s can\'t restore the backup: %s' % (self.me, restore_request.FAILURE.read_text('utf-8'))
         why, mine = self.waiting(), self.status()
-        if why and not (mine and mine['group']):
+        if why and not (mine and mine['state'] in ('ONLINE', 'RECOVERING')):
             problems[reports.BOOTSTRAP_WAITING] = '%s doesn\'t start the group: %s' % (self.me, why)
         if self.unknown_events:
             problems[reports.EVENT_NOT_ENABLED] = ('scheduled events don\'t run, because no member knows whether they were enabled: '

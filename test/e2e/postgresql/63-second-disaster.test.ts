@@ -12,29 +12,33 @@ const STEPS = "select string_agg(step::text, ',' order by step) from steps";
 const PASSPHRASE = 'the first passphrase';
 
 describe('a cluster whose backup path has a history', () => {
-  const location = { store: backupStore(), path: newPrefix(), passphrase: AppSecret.existing('passphrase', ['passphrase']) };
+  const secret = AppSecret.existing('passphrase', ['passphrase']);
+  const location = { store: backupStore(), path: newPrefix(), passphrase: secret };
   const recovering = { backup: { ...location, autoRecover: true } };
 
   const start = (props: Partial<ReplicatedDatabaseProps>, name = 'copy'): Promise<string> =>
     apply(synthDatabase({}, { members: 1, ...props }, name));
-  const setPassphrase = (passphrase: string): Promise<string> =>
-    apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'passphrase' }, stringData: { passphrase } }));
+  const setPassphrase = (passphrase: string): Promise<string> => apply(JSON.stringify(
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'passphrase' }, stringData: { passphrase } }));
   const asSuperuser = async (sql: string, name = 'copy'): Promise<string> =>
     (await exec(`${name}-0`, ['psql', '-XAtq', 'orders', '-c', sql])).trim();
-  const ready = (name = 'copy'): Promise<boolean> => waitFor(`${name} to be ready`, SECONDS, async () => isReady(await get(`pod/${name}-0`)));
+  const ready = (name = 'copy'): Promise<boolean> =>
+    waitFor(`${name} to be ready`, SECONDS, async () => isReady(await get(`pod/${name}-0`)));
   const event = (reason: string): Promise<string> => waitFor(`the Event ${reason}`, SECONDS, async () =>
     (await list('events', '', `--field-selector=reason=${reason}`) as any[]).pop()?.message);
 
   /** With the password of the app's Secret, and without a second attempt. */
   async function asApp(sql: string, name = 'copy'): Promise<string> {
     const password = decoded((await entries(`secret/${name}-db-orders`)).password);
-    return (await exec(`${name}-0`, ['env', `PGPASSWORD=${password}`, 'psql', '-XAtqw', '-h', 'localhost', '-U', 'orders', 'orders', '-c', sql])).trim();
+    const command = ['psql', '-XAtqw', '-h', 'localhost', '-U', 'orders', 'orders', '-c', sql];
+    return (await exec(`${name}-0`, ['env', `PGPASSWORD=${password}`, ...command])).trim();
   }
 
   async function archiveStep(step: number, name = 'copy'): Promise<void> {
     await asApp(`insert into steps values (${step})`, name);
     const segment = await asSuperuser('select pg_walfile_name(pg_switch_wal() - 1)', name);
-    await waitFor(`${segment} in the archive`, SECONDS, async () => (await listObjects(location.path)).some(({ key }) => key.includes(`${segment}-`)));
+    await waitFor(`${segment} in the archive`, SECONDS, async () =>
+      (await listObjects(location.path)).some(({ key }) => key.includes(`${segment}-`)));
   }
 
   /** Deletes what the loss of the namespace would, except the Secrets of the store. */
@@ -45,7 +49,7 @@ describe('a cluster whose backup path has a history', () => {
     await kubectl(['delete', 'secret', `${name}-system`, `${name}-db-orders`, '--ignore-not-found']);
   }
 
-  async function listing(): Promise<{ backups: { name: string; problem?: string }[]; windows: { from: string; to: string }[] }> {
+  async function listing(): Promise<{ backups: { name: string; problem?: string }[]; windows: object[]; problems: [] }> {
     const { spec } = (await get('cronjob/copy-backup')).spec.jobTemplate;
     spec.template.spec.containers[0].command.push('list');
     await apply(JSON.stringify({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'listing' }, spec }));
@@ -70,7 +74,7 @@ describe('a cluster whose backup path has a history', () => {
     await deleteObjects(location.path);
   });
 
-  scenarioWithStore('waits for the store, for its passphrase, and for autoRecover, and then has every row', async () => {
+  scenarioWithStore('waits for the store, its passphrase and autoRecover, and then has every row', async () => {
     await lose();
     await setPassphrase('another passphrase');
     await start({ backup: { ...location, store: blockedStore() } });
@@ -90,11 +94,12 @@ describe('a cluster whose backup path has a history', () => {
 
   scenarioWithStore('recovers again, from the backup before the first disaster if the newest is damaged', async () => {
     await archiveStep(3);
-    await deleteObject((await listObjects(`${location.path}/backup`)).filter(({ key }) => key.endsWith('/bundle/1')).pop()!.key);
-    const { backups, windows } = await listing();
+    const bundles = (await listObjects(`${location.path}/backup`)).filter(({ key }) => key.endsWith('/bundle/1'));
+    await deleteObject(bundles.pop()!.key);
+    const { backups, windows, problems } = await listing();
     print(63, JSON.stringify({ backups, windows }));
     expect(backups.map(({ problem }) => problem)).toEqual([undefined, expect.stringContaining('bundle/1 is missing')]);
-    expect(windows).toHaveLength(1);
+    expect([windows.length, problems]).toEqual([1, []]);
     await lose();
     await start({ ...recovering, restoreFrom: { ...location, path: `${location.path}-absent` } });
     await ready();
@@ -123,6 +128,10 @@ describe('a cluster whose backup path has a history', () => {
     await start(recovering);
     await ready();
     expect(await asSuperuser(STEPS)).toBe('1,2,3,4,5');
+    const { metadata: { name, labels, annotations } } = await waitFor('the seal of the marker', SECONDS, async () => {
+      const marker = await get('configmap/copy-config');
+      return marker.metadata.annotations?.['cdk8s-patterns/uid'] !== undefined && marker;
+    });
     await lose('copy', { keepVolumes: true });
     await start(recovering, 'other');
     await ready('other');
@@ -130,6 +139,11 @@ describe('a cluster whose backup path has a history', () => {
     await lose('other');
     await start(recovering);
     print(63, await reportOf('copy', 'the volumes are older than the backups'));
+    await lose('copy', { keepVolumes: true });
+    // as Velero would restore it
+    await apply(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, labels, annotations } }));
+    await start(recovering);
+    await reportOf('copy', 'the volumes are older than the backups');
     expect(isReady(await get('pod/copy-0'))).toBe(false);
     await lose();
   });

@@ -29,7 +29,8 @@ def release(version):
 
 def backups_of(kinds):
     """A backup for each day up to yesterday. F and I: full and incremental. In lower case: with invalid checksums."""
-    return [{**backup_at(index + 1), 'label': str(index), 'type': 'full' if kind in 'Ff' else 'incr', 'error': kind.islower(),
+    return [{**backup_at(index + 1), 'label': str(index), 'type': 'full' if kind in 'Ff' else 'incr',
+             'error': kind.islower(),
              'timestamp': {'stop': time.time() - (len(kinds) - index) * 86400}} for index, kind in enumerate(kinds)]
 
 
@@ -100,13 +101,15 @@ class Options(WithKeys):
 class InvalidPageChecksums(unittest.TestCase):
     def restored(self, kinds, target='latest', failures=(), version=(2, 60)):
         """Returns the options of each restore. `failures`: the results of the first replays."""
-        store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds)}, 'files.return_value': files_of('1:1-9')})
+        store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds)},
+                             'files.return_value': files_of('1:1-9')})
         store.stanza = 'pg'
         value = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(time.time() - 1.5 * 86400))
         with tempfile.TemporaryDirectory() as folder, mock.patch.object(routes, 'check_version'), \
                 mock.patch.object(recovery, 'recovered', side_effect=[*failures, mock.MagicMock()]), \
                 release(version), contextlib.redirect_stdout(io.StringIO()) as self.log:
-            source = {'targetType': 'latest', 'standby': True} if target == 'standby' else {'targetType': target, 'target': value}
+            is_standby = target == 'standby'
+            source = {'targetType': 'latest' if is_standby else target, 'target': value, 'standby': is_standby}
             routes.restore(store, 'bin', folder + '/data', source, {}, '')
         return [' '.join(call.args[3:]).replace(' --target-timeline=current', '') for call in store.run.call_args_list]
 

@@ -23,7 +23,8 @@ ROUTES = {
     'no WAL at all': ('', {}, THREE, POINT, 'lacks the WAL segment'),
     'two disasters': ('1:1-7 2:8 3:9-11', {1: 8, 2: 9}, THREE, LATEST, ['07', '05', '02']),
     'a timeline without a segment': ('1:1-7 3:8-9', {1: 8, 2: 8}, THREE, LATEST, ['07', '05', '02']),
-    'the segment of the promotion is lost': ('1:1-8 2:9', {1: 8}, THREE, LATEST, 'lacks the WAL segment ' + segment(2, 8)),
+    'the segment of the promotion is lost': ('1:1-8 2:9', {1: 8}, THREE, LATEST,
+                                             'lacks the WAL segment ' + segment(2, 8)),
     'the history is lost': ('1:1-7 2:8', {}, THREE, LATEST, 'lacks 00000002.history'),
     'a path that began without a history': ('3:5-9', {}, [backup_at(5, 3)], LATEST, ['05']),
     'a backup of the replaced primary': ('1:1-7 2:6-9', {1: 6}, THREE, LATEST, ['05', '02']),
@@ -72,9 +73,11 @@ class Routes(unittest.TestCase):
         self.assertRaisesRegex(OSError, 'down', self.tried, [OSError()], store=store)
 
     def test_need_the_major_version_of_the_backups(self):
-        with mock.patch.object(subprocess, 'run', return_value=mock.Mock(stdout='postgres (PostgreSQL) 18.6 - Percona')):
+        with mock.patch.object(subprocess, 'run',
+                               return_value=mock.Mock(stdout='postgres (PostgreSQL) 18.6 - Percona')):
             routes.check_version({'db': [{'version': '18'}]}, 'bin')
-            self.assertRaisesRegex(OSError, 'restore with version 17', routes.check_version, {'db': [{'version': '17'}]}, 'bin')
+            self.assertRaisesRegex(OSError, 'restore with version 17', routes.check_version,
+                                   {'db': [{'version': '17'}]}, 'bin')
 
 
 class Archives(unittest.TestCase):
@@ -85,25 +88,28 @@ class Archives(unittest.TestCase):
             # around the end of the first 4 GiB
             first = 2**32 // size + generator.choice((-3, -2, -1, 1))
             promotion, missing = first + generator.randrange(1, 6), first + generator.randrange(-1, 8)
-            wal = ' '.join('%d:%d' % (1 + (number >= promotion), number) for number in range(first, first + 9) if number != missing)
+            wal = ' '.join('%d:%d' % (1 + (number >= promotion), number) for number in range(first, first + 9)
+                           if number != missing)
             backup = backup_at(first, size=size)
             store = mock.Mock(stanza='pg', **{
                 'files.return_value': {**files_of(wal, size), '17-1/00000002.history': {}},
                 'run.return_value': '# 3\t0/0\n\n1\t%s\tno recovery target specified\n' % lsn(promotion * size + 7)})
             expected = 'the archive lacks the WAL segment ' + segment(1 + (missing >= promotion), missing, size)
-            self.assertEqual(expected if missing >= first else None, wal_archive.Archive.read(store, [backup]).hole(backup))
+            self.assertEqual(expected if missing >= first else None,
+                             wal_archive.Archive.read(store, [backup]).hole(backup))
 
 
 def manifest(**files):
     lines = ['pg_data/%s=%s' % (name, json.dumps(entry)) for name, entry in files.items()]
-    return '[backrest]\n\n[target:file]\n%s\n\n[target:file:default]\nmode="0600"\nbackrest-checksum="1"' % '\n'.join(lines)
+    return '[backrest]\n\n[target:file]\n%s\n\n[target:file:default]\nbackrest-checksum="1"' % '\n'.join(lines)
 
 
 class Listing(unittest.TestCase):
     def test_splits_the_windows_at_holes(self):
         archive = archive_of('1:1-3 1:5-7 2:8-9', THREE, {1: 8})
         found = listing.windows(THREE, archive, lambda names: archive.segments[names[-1]]['time'])
-        self.assertEqual([('00:21', '00:35'), ('00:51', '01:35')], [(one['from'][14:19], one['to'][14:19]) for one in found])
+        self.assertEqual([('00:21', '00:35'), ('00:51', '01:35')],
+                         [(one['from'][14:19], one['to'][14:19]) for one in found])
 
     def test_finds_each_missing_or_short_file_also_in_an_earlier_backup(self):
         text = manifest(empty={'size': 0}, own={'size': 9, 'repo-size': 5},
@@ -145,7 +151,8 @@ class Errors(unittest.TestCase):
         generator = random.Random(1)
         for _ in range(200):
             noise = generator.randbytes(60).decode(errors='replace')
-            done = subprocess.CompletedProcess([], 29, '', 'ERROR: [029]: key/value found outside of section at line 1: ' + noise)
+            done = subprocess.CompletedProcess([], 29, '',
+                                               'ERROR: [029]: key/value found outside of section at line 1: ' + noise)
             self.assertEqual('ERROR: [029]: key/value found outside of section', store_errors.message(done))
 
     def test_are_the_same_for_each_attempt(self):
@@ -153,6 +160,7 @@ class Errors(unittest.TestCase):
             self.assertEqual('timeout', store_errors.printable('timeout\n  [HostConnectError] %s: timeout' % retries))
 
     def test_of_the_store_say_what_to_check(self):
-        for text, advice in (('HTTP request failed with 403 (Forbidden):', 'keys'), ('HTTP request failed with 404', 'bucket'),
+        for text, advice in (('HTTP request failed with 403 (Forbidden):', 'keys'),
+                             ('HTTP request failed with 404', 'bucket'),
                              ('unable to get address for \'x\'', 'endpoint'), ('unable to verify certificate', ' ca ')):
             self.assertRegex(store_errors.with_advice(text, 'backup'), ': check.*%s.*backup.store' % advice)

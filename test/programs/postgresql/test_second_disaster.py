@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import old_volume, repository, restore, restore_watch, settings
+from postgresql import marker, old_volume, repository, restore, restore_watch, settings
 from postgresql.archives import SIZE, archive_of, history_of, lsn, segment
 
 OWN, SOURCE = {'location': {'path': 'own'}}, {'location': {'path': 'source'}, 'targetType': 'latest'}
@@ -23,7 +23,8 @@ BOOTSTRAPS = {
     'an outage of the store': ({'backup': RECOVERING}, [DOWN, HISTORY], ['down'], 'recover'),
     'an outage at the first apply': ({'backup': OWN}, [DOWN, DOWN, EMPTY], ['down'] * 2, 'initialize'),
     'WAL without a backup': ({'backup': RECOVERING, 'restoreFrom': SOURCE}, [WAL_ONLY], ['no full backup'], None),
-    'a standby that was promoted before': ({'backup': OWN, 'restoreFrom': {**SOURCE, 'standby': True}}, [HISTORY], ['earlier'], None),
+    'a standby that was promoted before': ({'backup': OWN, 'restoreFrom': {**SOURCE, 'standby': True}}, [HISTORY],
+                                           ['earlier'], None),
 }
 
 
@@ -53,7 +54,8 @@ class Bootstrap(unittest.TestCase):
             return {'name': 'orders', **facts}
 
         pause = mock.Mock(side_effect=[None] * (len(paths) - 1) + [SystemExit()])
-        with mock.patch.multiple(restore, config=config, pause=pause, is_bootstrapped=mock.Mock(side_effect=markers or [False] * 9),
+        with mock.patch.multiple(restore, config=config, pause=pause,
+                                 is_bootstrapped=mock.Mock(side_effect=markers or [False] * 9),
                                  **{name: creator(name) for name in ('initialize', 'restore', 'recover')}), \
                 mock.patch.object(repository, 'config', config), contextlib.suppress(SystemExit), \
                 mock.patch.multiple(repository.Repository, all_stanzas=mock.Mock(side_effect=paths), describe=describe):
@@ -105,7 +107,8 @@ class OldVolumes(unittest.TestCase):
     def test_start_only_with_all_archived_wal(self):
         for title, (wal, promotions, timeline, own, complete, is_behind) in VOLUMES.items():
             with self.subTest(title):
-                self.assertEqual(is_behind, archive_of(wal, [], promotions).is_ahead_of(timeline, history_of(own), complete))
+                self.assertEqual(is_behind,
+                                 archive_of(wal, [], promotions).is_ahead_of(timeline, history_of(own), complete))
 
     def test_are_measured_without_recycled_segments(self):
         control = {'Bytes per WAL segment': str(SIZE), 'Latest checkpoint\'s TimeLineID': '1',
@@ -123,11 +126,23 @@ class OldVolumes(unittest.TestCase):
     def test_need_the_store_only_without_a_bootstrap_marker(self):
         for markers, reasons, reports in (([True], [], 0), ([False], [None], 0), ([False] * 2, ['down', None], 1),
                                           ([False, False, True], ['behind'] * 2, 2)):
-            with mock.patch.multiple(
-                    old_volume, config=lambda: {'backup': OWN}, system_identifier=lambda _: '7', signals=mock.Mock(), report=mock.DEFAULT,
-                    is_bootstrapped=mock.Mock(side_effect=markers), reason_to_wait=mock.Mock(side_effect=reasons)) as mocks:
+            with mock.patch.multiple(old_volume, config=lambda: {'backup': OWN}, system_identifier=lambda _: '7',
+                                     signals=mock.Mock(), report=mock.DEFAULT,
+                                     is_original=mock.Mock(side_effect=markers),
+                                     reason_to_wait=mock.Mock(side_effect=reasons)) as mocks:
                 old_volume.hold('bin', 'pgdata')
             self.assertEqual(reports, mocks['report'].call_count)
+
+    def test_are_checked_with_a_copy_of_the_marker_until_a_member_has_started(self):
+        for annotations, is_original, is_patched in (
+                ({}, False, False), ({'initialize': ''}, False, False), ({'initialize': '7'}, True, True),
+                ({'initialize': '7', marker.SEAL: 'a'}, True, False),
+            ({'initialize': '7', marker.SEAL: 'b'}, False, True)):
+            with mock.patch.multiple(marker, Store=mock.DEFAULT, kube_api=mock.DEFAULT, config=mock.DEFAULT) as mocks:
+                mocks['Store']().metadata.return_value = {'uid': 'a', 'annotations': annotations}
+                self.assertEqual(is_original, marker.is_original())
+                marker.seal()
+                self.assertEqual(is_patched, mocks['kube_api'].call.called)
 
 
 class AfterRestore(unittest.TestCase):
@@ -137,7 +152,8 @@ class AfterRestore(unittest.TestCase):
                 (SOURCE, same, True, False), (None, same, True, False), (SOURCE, None, True, False),
                 (SOURCE, restore_watch.STANDBY, True, False), (SOURCE, None, False, True),
                 *(({**SOURCE, **change}, same, True, True) for change in ({'target': '7'}, {'backup': 'F'}, OWN))):
-            self.assertEqual(is_reported, bool(restore_watch.changed_source(source, recorded, was_restored)), (source, recorded))
+            self.assertEqual(is_reported, bool(restore_watch.changed_source(source, recorded, was_restored)),
+                             (source, recorded))
 
     def test_a_new_member_is_ready_once_the_passwords_are_set(self):
         with mock.patch.multiple(restore_watch, config=dict, report=mock.Mock(), has_data=mock.DEFAULT) as mocks, \
@@ -151,5 +167,6 @@ class AfterRestore(unittest.TestCase):
             self.assertEqual(1, reload.call_count)
 
     def test_the_controller_reports_the_same_problem_of_all_members_once(self):
-        pods = {'a': {'reported': 'RestoreFailed: x: y'}, 'b': {'reported': 'RestoreFailed: x: y'}, 'c': {'reported': None}}
+        pods = {'a': {'reported': 'RestoreFailed: x: y'}, 'b': {'reported': 'RestoreFailed: x: y'},
+                'c': {'reported': None}}
         self.assertEqual([('RestoreFailed', 'x: y', False)], list(settings.reported_problems({'pods': pods})))

@@ -161,7 +161,7 @@ def main():
     if os.path.exists(STARTED):
         unlabel()
     prepare(folder)
-    if os.environ.get('BACKUP_AGENT'):
+    if os.environ.get('BACKUP_AGENT') and not os.path.exists(STARTED):
         import old_volume
         old_volume.hold(programs, folder)
     restore_state(folder)

@@ -113,7 +113,8 @@ def read(repository: Repository, given: str) -> dict:
         return {'name': backup['label'], 'finished': timestamp(backup['timestamp']['stop']),
                 'bytes': backup['info']['repository']['delta'], **({'problem': problem} if problem else {})}
 
-    return {'backups': list(map(entry, backups)), 'windows': windows(usable, archive, end_of), 'problems': list(problems)}
+    return {'backups': list(map(entry, backups)), 'windows': windows(usable, archive, end_of),
+            'problems': list(problems)}
 
 
 def main(programs: str, prop: str = 'backup') -> int:

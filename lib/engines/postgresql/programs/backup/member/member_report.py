@@ -5,8 +5,6 @@ from typing import Optional
 
 import kube_api
 from log_once import LogOnce
-from patroni_state import Store
-from repository import config
 
 ANNOTATION = 'cdk8s-patterns/problem'
 # Each change of a pod makes the kubelet update its mounted ConfigMaps and Secrets, which otherwise takes a minute.
@@ -32,8 +30,3 @@ def report(reason: Optional[str], message: str = '') -> bool:
 def withdraw(reason: str) -> None:
     if (log.previous.get(None) or '').startswith(reason):
         report(None)
-
-
-def is_bootstrapped() -> bool:
-    """Whether Patroni's bootstrap marker names a database. Raises OSError."""
-    return bool(Store(kube_api.read('namespace'), config()['name']).annotations('config').get('initialize'))

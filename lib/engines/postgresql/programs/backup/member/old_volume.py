@@ -1,6 +1,7 @@
-"""Keeps data without a bootstrap marker from starting while it is behind the backup path, as volumes from snapshots are.
+"""Keeps data from starting while it is behind the backup path, as volumes from snapshots are.
 
-The first member that has all archived WAL restores the marker (state_restore.py), and so releases the others.
+This is checked if the bootstrap marker is missing, or was restored by a tool such as Velero. The first member that has
+all archived WAL starts, and so releases the others.
 """
 import os
 import re
@@ -11,8 +12,9 @@ from typing import Optional
 import path_history
 import signals
 from control_file import system_identifier
-from member_report import RETRY_SECONDS, is_bootstrapped, report
-from repository import RESTORE_ID, Repository, config, stanza_name
+from marker import is_original
+from member_report import RETRY_SECONDS, report
+from repository import Repository, config, stanza_of
 from retries import retry
 from wal_archive import Archive, History, number_of, parse_history, position
 
@@ -23,7 +25,8 @@ def progress(folder: str, control: dict[str, str]) -> tuple[int, History, int]:
     The names in pg_wal don't show that, because old segments are renamed for reuse.
     """
     size, wal = int(control['Bytes per WAL segment']), Path(folder, 'pg_wal')
-    timeline = max([int(control['Latest checkpoint\'s TimeLineID']), *(int(file.stem, 16) for file in wal.glob('*.history'))])
+    timeline = max([int(control['Latest checkpoint\'s TimeLineID']),
+                    *(int(file.stem, 16) for file in wal.glob('*.history'))])
     history = wal / ('%08X.history' % timeline)
     finished = [number_of(file.name, size) + 1 for file in wal.glob('archive_status/*')
                 if re.fullmatch(r'[0-9A-F]{24}\.(ready|done)', file.name)]
@@ -32,26 +35,24 @@ def progress(folder: str, control: dict[str, str]) -> tuple[int, History, int]:
 
 
 def control_data(programs: str, folder: str) -> dict[str, str]:
-    done = subprocess.run([programs + '/pg_controldata', folder], capture_output=True, encoding='utf-8', errors='replace',
-                          env={**os.environ, 'LC_ALL': 'C'})
+    done = subprocess.run([programs + '/pg_controldata', folder], capture_output=True, encoding='utf-8',
+                          errors='replace', env={**os.environ, 'LC_ALL': 'C'})
     if done.returncode != 0:
         raise OSError(' '.join(done.stderr.split()))
     return dict(re.findall(r'(?m)^(.+?): +(.*)$', done.stdout))
 
 
 def reason_to_wait(programs: str, folder: str) -> Optional[str]:
-    restored = Path(folder, RESTORE_ID)
-    repository = Repository(
-        'backup', stanza_name(system_identifier(folder) or '', restored.read_text() if restored.exists() else ''))
+    repository = Repository('backup', stanza_of(folder, system_identifier(folder)))
     path = repository.location['path']
     try:
         stanzas = repository.all_stanzas()
         if not stanzas:
             return None
         if repository.stanza not in stanzas:
-            return ('the backup path %s has the backups of another cluster than the volumes: to keep the volumes\' state, '
-                    'set another backup.path. To restore the backups, set backup.autoRecover: true, and delete the '
-                    'members\' claims and pods' % path)
+            return ('the backup path %s has the backups of another cluster than the volumes: to keep the volumes\' '
+                    'state, set another backup.path. To restore the backups, set backup.autoRecover: true, and delete '
+                    'the members\' claims and pods' % path)
         control = control_data(programs, folder)
         archive = Archive.read(repository, repository.describe()['backup'], int(control['Bytes per WAL segment']))
         return path_history.behind(path) if archive.is_ahead_of(*progress(folder, control)) else None
@@ -60,8 +61,8 @@ def reason_to_wait(programs: str, folder: str) -> Optional[str]:
 
 
 def hold(programs: str, folder: str) -> None:
-    """Returns when this member may start. With a bootstrap marker, it doesn't need the store."""
-    while 'backup' in config() and system_identifier(folder) and not retry(is_bootstrapped, pause=signals.pause):
+    """Returns when this member may start. With the original bootstrap marker, it doesn't need the store."""
+    while 'backup' in config() and system_identifier(folder) and not retry(is_original, pause=signals.pause):
         reason = reason_to_wait(programs, folder)
         if reason is None:
             return

@@ -12,7 +12,7 @@ from pathlib import Path
 import store_errors
 from control_file import system_identifier
 from recovery import server_status
-from repository import DATA, RESTORE_ID, Repository, config, stanza_name
+from repository import DATA, Repository, config, stanza_of
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')
@@ -36,8 +36,7 @@ def push(path: str) -> None:
         if config().get('restoreFrom', {}).get('standby'):
             return  # the WAL belongs to the source
         time.sleep(max(0, REPLICA_DELAY_SECONDS - abs(time.time() - os.path.getmtime(path))))
-    restored = Path(DATA, RESTORE_ID)
-    repository = Repository('backup', stanza_name(system_identifier(DATA) or '', restored.read_text() if restored.exists() else ''))
+    repository = Repository('backup', stanza_of(DATA, system_identifier(DATA)))
     if not is_replica:
         upload_history(repository, path)
     upload(repository, path, is_replica)

@@ -21,8 +21,9 @@ import backup_status
 import path_history
 import routes
 from control_file import system_identifier
-from member_report import RETRY_SECONDS, is_bootstrapped, report, withdraw
-from repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_name
+from marker import is_bootstrapped
+from member_report import RETRY_SECONDS, report, withdraw
+from repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_of
 from restore_watch import AWAIT_PROVISIONING, SOURCE, STANDBY
 from retries import retry
 
@@ -58,7 +59,8 @@ def initialize(programs: str) -> None:
 
 def restore(programs: str, source: dict) -> str:
     repository = Repository('restoreFrom')
-    label = routes.restore(repository.discover(repository.all_stanzas()), programs, SCRATCH, source, {}, AWAIT_PROVISIONING)
+    repository.discover(repository.all_stanzas())
+    label = routes.restore(repository, programs, SCRATCH, source, {}, AWAIT_PROVISIONING)
     write(RESTORE_ID, secrets.token_hex(16))
     return 'restored %s from %s' % (label, repository.location['path'])
 
@@ -66,8 +68,7 @@ def restore(programs: str, source: dict) -> str:
 def recover(programs: str, repository: Repository) -> str:
     """The cluster keeps the stanza, and continues it on a new timeline."""
     label = routes.restore(repository, programs, SCRATCH, {'targetType': 'latest'}, KEEP_WAL, AWAIT_PROVISIONING)
-    restored = Path(SCRATCH, RESTORE_ID)
-    if stanza_name(system_identifier(SCRATCH) or '', restored.read_text() if restored.exists() else '') != repository.stanza:
+    if stanza_of(SCRATCH, system_identifier(SCRATCH)) != repository.stanza:
         write(RESTORE_ID, repository.stanza)
     return 'restored %s and all WAL from %s' % (label, repository.location['path'])
 

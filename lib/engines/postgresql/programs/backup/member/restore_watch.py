@@ -1,4 +1,4 @@
-"""Tasks of process 1 after a restore: readiness once the passwords are set, and the report of a changed `restoreFrom`."""
+"""Tasks of process 1: readiness after a restore, the report of a changed `restoreFrom`, and the seal of the marker."""
 import contextlib
 import os
 import signal
@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 from typing import Optional
 
+import marker
 import path_history
 import runtime_config
 from member_report import report
@@ -17,9 +18,12 @@ SOURCE = 'restore-source'
 # Its content in a standby cluster, which follows a changed path.
 STANDBY = 'standby'
 CHECK_SECONDS = 10
+# Patroni creates a deleted marker again, without the seal.
+SEAL_SECONDS = 600
 # A restored database has the passwords of its source, until the controller provisions it and removes this setting.
 AWAIT_PROVISIONING = 'alter role postgres set cdk8s_patterns.restored = \'on\''
-AWAITS_PROVISIONING = 'select exists (select from pg_db_role_setting where \'cdk8s_patterns.restored=on\' = any (setconfig))'
+AWAITS_PROVISIONING = """
+    select exists (select from pg_db_role_setting where 'cdk8s_patterns.restored=on' = any (setconfig))"""
 
 
 def changed_source(source: Optional[dict], recorded: Optional[str], was_restored: bool) -> Optional[str]:
@@ -32,7 +36,7 @@ def changed_source(source: Optional[dict], recorded: Optional[str], was_restored
 class RestoreWatch:
     def __init__(self, sql: Sql) -> None:
         """Call it before Patroni starts."""
-        self.sql, self.next_check = sql, 0.0
+        self.sql, self.next_check, self.next_seal = sql, 0.0, 0.0
         self.reported: Optional[str] = 'unknown'
         self.is_provisioned = has_data()
         self.write_tag()
@@ -46,6 +50,8 @@ class RestoreWatch:
             if time.monotonic() >= self.next_check and has_data():
                 self.next_check = time.monotonic() + CHECK_SECONDS
                 self.check_source()
+                if time.monotonic() >= self.next_seal and 'backup' in config() and marker.seal():
+                    self.next_seal = time.monotonic() + SEAL_SECONDS
             if not self.is_provisioned and has_data():
                 self.check_provisioning()
 

@@ -7,7 +7,8 @@ import recovery
 from repository import Damaged, Repository, is_flagged
 from wal_archive import Archive
 
-PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xid', 'restore-point': 'recovery_target_name'}
+PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xid',
+              'restore-point': 'recovery_target_name'}
 LIST = '`cdk8s-patterns backups` shows what can be restored'
 # More reasons wouldn't fit into an Event.
 MAX_REASONS = 2
@@ -35,13 +36,15 @@ def candidates(backups: list[dict], archive: Archive, source: dict) -> list[dict
     usable = [backup for backup in reversed(backups)
               if (not archive.hole(backup) if is_latest else archive.replayable(backup))]
     if not usable:
-        raise OSError('the backup %s doesn\'t reach the target, because %s: take a new backup of the source, or restore '
-                      'to a time before the gap; %s' % (backups[-1]['label'], archive.hole(backups[-1]), LIST))
+        raise OSError('the backup %s doesn\'t reach the target, because %s: take a new backup of the source, or '
+                      'restore to a time before the gap; %s'
+                      % (backups[-1]['label'], archive.hole(backups[-1]), LIST))
     # the backup of a replaced primary has writes that the cluster has discarded
     return sorted(usable, key=lambda backup: (not archive.descends_from(backup), is_flagged(backup)))
 
 
-def first_success(repository: Repository, backups: list[dict], is_ordered: bool, attempt: Callable[[dict], None]) -> str:
+def first_success(repository: Repository, backups: list[dict], is_ordered: bool,
+                  attempt: Callable[[dict], None]) -> str:
     """Returns the label of the backup with which `attempt` succeeds. `is_ordered`: all of them precede the target."""
     failures: list[tuple[dict, OSError]] = []
     for backup in backups:
@@ -76,7 +79,8 @@ def check_version(info: dict, programs: str) -> None:
                       % (stored, own, stored))
 
 
-def restore(repository: Repository, programs: str, folder: str, source: dict, settings: dict[str, str], sql: str) -> str:
+def restore(repository: Repository, programs: str, folder: str, source: dict, settings: dict[str, str],
+            sql: str) -> str:
     """Restores into `folder`, and returns the label of the backup. Unless the target is a standby, it is then recovered
     by a server with `settings`, which runs `sql`."""
     info = repository.info()

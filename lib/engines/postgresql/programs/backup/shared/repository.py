@@ -82,6 +82,12 @@ def stanza_name(system: str, restore_id: str) -> str:
     return 'pg-' + hashlib.sha256(' '.join([config()['name'], system, restore_id]).encode()).hexdigest()[:16]
 
 
+def stanza_of(folder: str, system: Optional[str]) -> str:
+    """Returns the stanza of a data directory with this system identifier."""
+    restored = Path(folder, RESTORE_ID)
+    return stanza_name(system or '', restored.read_text() if restored.exists() else '')
+
+
 class Repository:
     """`prop` is 'backup' or 'restoreFrom'."""
 

@@ -7,8 +7,8 @@ from typing import NamedTuple, Optional
 INFO_FILES = ('archive.info', 'archive.info.copy', 'backup.info', 'backup.info.copy')
 # The start of an info file that isn't encrypted, or is decrypted.
 PLAIN = '[backrest]'
-# Starts the dump of a request, which may repeat the ID of the key, the times of retries, which would make each failure a
-# new report, a hint about pgBackRest's options, or the content of an unreadable file.
+# Starts the dump of a request, which may repeat the ID of the key, the times of retries, which would make each failure
+# a new report, a hint about pgBackRest's options, or the content of an unreadable file.
 DETAILS = r'\*\*\*|\[RETRY|\[\w+\] on (?:\d+ )?retr|HINT:| at line \d+|[^\s -~]'
 ADVICE = {
     r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
@@ -26,7 +26,8 @@ class InfoFile(NamedTuple):
 
 
 def message(done: subprocess.CompletedProcess) -> str:
-    return printable(done.stderr[max(0, done.stderr.find('ERROR:')):]) or 'pgbackrest ended with code %d' % done.returncode
+    text = done.stderr[max(0, done.stderr.find('ERROR:')):]
+    return printable(text) or 'pgbackrest ended with code %d' % done.returncode
 
 
 def printable(text: str) -> str:

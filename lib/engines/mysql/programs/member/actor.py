@@ -251,7 +251,8 @@ def main() -> None:
     actor = Actor(os.environ['HOSTNAME'], kube_api.read('namespace'))
     ProbeServer(actor.readiness, actor.metrics).start()
     Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status), actor.gate.reason).start()
-    password_rotation.Rotation(sys.argv[1], accounts.VARIABLES, accounts.change_passwords, max_bytes=group.MAX_PASSWORD_BYTES).start()
+    password_rotation.Rotation(
+        sys.argv[1], accounts.VARIABLES, accounts.change_passwords, group.MAX_PASSWORD_BYTES, repair=accounts.Repair()).start()
     while True:
         pause: float = PAUSE_SECONDS
         try:

@@ -15,8 +15,10 @@ const WORKLOADS = ['Job', 'StatefulSet', 'Deployment'];
 /** The kinds that are copied besides ConfigMaps, in the order of their creation. All have a namespace, and none is reachable from outside. */
 const KINDS = ['ServiceAccount', 'Role', 'RoleBinding', 'NetworkPolicy', 'CiliumNetworkPolicy', 'Service', 'PodDisruptionBudget', ...WORKLOADS];
 const LOCAL_VOLUMES = ['configMap', 'downwardAPI', 'emptyDir', 'image', 'projected', 'secret'];
-/** The parts of pods that use a backup store. */
-const BACKUP = { volume: 'backup', sidecar: 'archiver', variables: ['BACKUP_AGENT', 'RESTORE'] };
+/** The parts of pods, and of the controller's configuration, that use a backup store. */
+const BACKUP = {
+  volume: 'backup', sidecar: 'archiver', variables: ['BACKUP_AGENT', 'RESTORE'], config: ['backupStatus', 'usesBackups', 'restoreFrom'],
+};
 /** Other annotations of pods can give a cloud identity, a fixed address, or the name of the original in a service registry. */
 const POD_ANNOTATIONS = /^cdk8s-patterns\/|\b(istio|linkerd)\.io\/|^karpenter\.sh\/|^container\.apparmor\.|^(cluster-autoscaler|kubectl)\.kubernetes\.io\//;
 
@@ -37,7 +39,7 @@ export function isolatedCopy(all: KubeObject[], members: KubeObject, options: Co
   const configMaps = neighbours.filter(({ kind, metadata }) => kind === 'ConfigMap' && used.includes(metadata.name))
     .map((object) => moved(object, options.namespace));
   for (const { data = {} } of configMaps) {
-    editFile(data, WANT, (want) => delete want.backupStatus);
+    editFile(data, WANT, (want) => BACKUP.config.forEach((key) => delete want[key]));
     product.isolate?.(data);
   }
   return { name, product, objects: [...configMaps, ...objects] };

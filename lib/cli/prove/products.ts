@@ -46,8 +46,17 @@ function isolatePostgresql(files: { [file: string]: string }): void {
   [WANT, 'patroni.yml', 'parameters.json'].forEach((file) => editFile(files, file, removeArchive));
   editFile(files, WANT, (want) => Object.assign(want, { archives: false, standby: undefined }));
   editFile(files, 'patroni.yml', (config) => {
-    const { dcs, initdb = [{ encoding: 'UTF8' }, 'data-checksums'] } = config.bootstrap;
+    const { dcs, initdb = initdbOptions(files) } = config.bootstrap;
     config.bootstrap = { dcs, initdb };
+  });
+}
+
+/** With a store, a program of the member runs initdb. Returns its arguments as Patroni's options. */
+function initdbOptions(files: { [file: string]: string }): unknown[] {
+  const { initdb = ['--encoding=UTF8', '--data-checksums'] } = JSON.parse(files['parameters.json'] ?? '{}');
+  return initdb.map((argument: string) => {
+    const [name, value] = argument.replace(/^--/, '').split(/=(.*)/s);
+    return value === undefined ? name : { [name]: value };
   });
 }
 
@@ -66,7 +75,6 @@ function isolateRabbitmq(files: { [file: string]: string }): void {
     const own = { name: LEDGER, queues: [], exchanges: [], bindings: [], policies: [], limits: {} };
     want.virtualHosts = [...want.virtualHosts, own].map((virtualHost) => ({ ...virtualHost, links: [] }));
     want.accounts[want.databases[0].owner].permissions[LEDGER] = { configure: '.*', write: '.*', read: '.*' };
-    delete want.usesBackups;
   });
 }
 

@@ -1,4 +1,5 @@
 import { Chart } from 'cdk8s';
+import { load } from 'js-yaml';
 import { Account, BackupStore, AppSecret, Credentials, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ServerTls } from '../../../lib';
 import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
@@ -63,6 +64,16 @@ describe('the copy', () => {
     const original = objectsOf(aDatabase(aChart(), props));
     expect(textOf(original)).toContain('precious');
     expect(textOf(await copyOf(fileOf(original))).match(/precious|standby_cluster/g)).toBeNull();
+  });
+
+  test('of a database with backups has its initdb', async () => {
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, initdb: { icuLocale: 'de-DE' } });
+    const [plain, copy] = await Promise.all([undefined, { store }].map(async (backup) => {
+      const objects = await copyOf(fileOf(objectsOf(aDatabase(aChart(), { engine, backup }))));
+      return (load(objects.find(({ data }) => data?.['patroni.yml']).data['patroni.yml']) as any).bootstrap.initdb;
+    }));
+    expect(copy).toEqual(plain);
+    expect(copy).toContainEqual({ 'icu-locale': 'de-DE' });
   });
 
   test('has no shovel, load balancer or existing volume', async () => {

@@ -41,8 +41,9 @@ export function resolveSnapshots(scope: Construct, name: string, component: stri
 
 function resolveBackup(scope: Construct, backup: ClusterBackup): ResolvedSnapshotBackup {
   const check = new Check(scope);
-  const { drill, ...others } = backup;
-  checkOnly(check, 'backup', isDeepStrictEqual(drill, { enabled: false }) ? others : backup, [...propsOf('BackupSchedule'), 'store', 'resources']);
+  const { drill, autoRecover, ...others } = backup;
+  const switchedOff = [...isDeepStrictEqual(drill, { enabled: false }) ? ['drill'] : [], ...autoRecover === false ? ['autoRecover'] : []];
+  checkOnly(check, 'backup', backup, [...propsOf('BackupSchedule'), 'store', 'resources', ...switchedOff]);
   return resolveSnapshotBackup(scope, others, new PlainText(check, {}));
 }
 

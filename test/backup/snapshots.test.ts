@@ -129,7 +129,7 @@ describe('a database with a snapshot store', () => {
   });
 
   test('has the alerts of its controller', () => {
-    const database = aDatabase(aChart(), { backup: { store, drill: { enabled: false } }, metrics: Metrics.prometheus() });
+    const database = aDatabase(aChart(), { backup: { store, drill: { enabled: false }, autoRecover: false }, metrics: Metrics.prometheus() });
     expect(alertsOf(Chart.of(database), 'orders-controller')).toEqual(BACKUP_ALERTS);
   });
 

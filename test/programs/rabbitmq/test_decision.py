@@ -40,6 +40,20 @@ class PodOrders(unittest.TestCase):
         self.assertEqual({'u0': 'end', 'u1': 'end', 'u2': 'end'}, decision.orders(seen(3, 'stops stops stops')))
         self.assertEqual({'u0': 'end', 'u1': 'end', 'u2': 'end'}, decision.orders(seen(0, 'stops stops stops')))
 
+    def test_hold_removed_members_while_all_declared_ones_restart(self):
+        found = seen(1, 'stops stops stops', [queue('012')])
+        self.assertEqual({'u0': 'return', 'u1': 'hold', 'u2': 'drain'}, decision.orders(found))
+
+    def test_forget_no_node_whose_queue_has_no_majority_to_remove_it(self):
+        found = seen(1, 'stays away stops stops stops', [queue('012')], _1='gone', _2='gone')
+        self.assertEqual({'hold'}, set(decision.orders(found).values()))
+        self.assertIn('q in / has no majority without it', reconcile(found)[1])
+
+    def test_are_not_sent_when_removed_members_have_stopped_with_the_majority(self):
+        step, why = DECISIONS.record_state({}, {**seen(1, 'stays away', [queue('01')], _1='gone'), 'orders': {}})
+        self.assertEqual(('wait', 'events-1 stopped before leaving the cluster'), (step, why.partition(',')[0]))
+        self.assertIn('scale up again', why)
+
     def test_hold_removed_members_except_the_last_one(self):
         orders = decision.orders(seen(3, 'stays stays stays stops stops', [ALL]))
         self.assertEqual({'u3': 'hold', 'u4': 'drain'}, orders)
@@ -125,6 +139,13 @@ class StreamReplicas(unittest.TestCase):
         self.assertEqual({'u3': 'drain'}, decision.orders(seen(3, 'stays stays stays stops', [everywhere])))
         self.assertEqual({'u3': 'shed'}, decision.orders(seen(3, 'stays stays stays stops', [everywhere], _3='drained')))
         self.assertEqual({'u3': 'leave'}, decision.orders(seen(3, 'stays stays stays stops', [queue('012', 'stream')], _3='drained')))
+
+
+class NewMembers(unittest.TestCase):
+    def test_get_their_replicas_before_the_cluster_counts_as_settled(self):
+        self.assertEqual(('grow', 'events-1'), finish({**updated(), 'queues': [queue('0')]}))
+        self.assertEqual(('wait', 'events-2 has no replica of each stream yet'), finish({**updated(), 'queues': [queue('01', 'stream')]}))
+        self.assertIsNone(finish({**updated(), 'queues': [STAYING, queue('0', 'classic')]}))
 
 
 class CorrectQueues(unittest.TestCase):

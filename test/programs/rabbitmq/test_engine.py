@@ -6,7 +6,7 @@ from rabbitmq import engine
 
 DECLARED = {'members': ['events-0', 'events-1'], 'hosts': ['events-0.events-headless', 'events-1.events-headless'],
         'virtualHosts': [{'name': '/', 'queues': [{'name': 'log', 'type': 'stream'}], 'links': []}],
-        'removed': [], 'plugins': []}
+        'removed': [], 'plugins': [], 'claims': []}
 NODES = [{'name': 'rabbit@' + host, 'running': True} for host in DECLARED['hosts']]
 
 
@@ -17,12 +17,23 @@ def observed(*features):
     one.management = mock.Mock()
     one.management.get.side_effect = lambda *path: {'nodes': NODES, 'feature-flags': list(features), 'queues': []}.get(path[0])
     with mock.patch.object(engine, 'version', side_effect=lambda host: '4.3.6'):
-        return one.observe_cluster(DECLARED['members'])
+        return one.observe_cluster({name: {'leaving': False} for name in DECLARED['members']})
 
 
 class DeclaredStreams(unittest.TestCase):
     def test_are_taken_from_the_declaration(self):
         self.assertTrue(observed()['streams'])
+
+
+class QueueList(unittest.TestCase):
+    def test_is_new_in_each_loop_while_a_pod_terminates_that_the_configuration_still_declares(self):
+        for leaving, lists in ((False, 1), (True, 3)):
+            one = engine.Engine('shop')
+            one.want, one.management = DECLARED, mock.Mock()
+            one.management.get.side_effect = lambda *path: {'nodes': NODES, 'feature-flags': [], 'queues': []}.get(path[0])
+            for _ in range(3):
+                one.observe_cluster({'events-0': {'leaving': False}, 'events-1': {'leaving': leaving}})
+            self.assertEqual(lists, [call.args[0] for call in one.management.get.call_args_list].count('queues'))
 
 
 class AdministratorPassword(unittest.TestCase):

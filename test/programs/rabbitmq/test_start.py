@@ -59,6 +59,28 @@ class StartProgram(unittest.TestCase):
         self.assertEqual(image_check.message(['rabbitmqctl', 'rabbitmq-upgrade']) + '\n', pathlib.Path(self.member, 'termination-log').read_text())
         self.assertEqual([], os.listdir(self.data))
 
+    def seed(self, name, *open_ports):
+        """What the function `seed` prints for one of three members. An open port is written as '1:25672'."""
+        text = pathlib.Path(self.member, 'start.sh').read_text()
+        ports = ''.join(line + '\n' for line in text.splitlines() if line.startswith(('EMPTY=', 'SERVER=', 'BOOTED=')))
+        function = text[text.index('seed() {'):text.index('find_seed() {')]
+        listening = 'is_listening() { [[ " %s " = *" ${1#shop-}:$2 "* ]]; }\n' % ' '.join(open_ports)
+        self.write('members', '3')
+        script = 'set -eu; cluster=shop name=%s\n%s%s%sseed' % (name, ports, listening, function)
+        return subprocess.run(['bash', '-c', script], check=True, capture_output=True, text=True).stdout.strip()
+
+    def test_joins_a_member_that_has_booted_or_the_first_one(self):
+        self.assertEqual('shop-2', self.seed('shop-0', '1:25672', '2:25672', '2:15672'))
+        self.assertEqual('shop-2', self.seed('shop-1', '0:25672', '2:25672', '2:15672'))
+        self.assertEqual('shop-0', self.seed('shop-1', '0:25672', '2:4370'))
+        self.assertEqual('', self.seed('shop-0', '1:25672', '2:4370'))
+
+    def test_bootstraps_only_as_the_first_member_when_all_others_are_empty(self):
+        self.assertEqual('shop-0', self.seed('shop-0', '1:4370', '2:4370'))
+        self.assertEqual('', self.seed('shop-0', '1:4370'))
+        self.assertEqual('', self.seed('shop-0', '1:4370', '2:4370', '2:25672'))
+        self.assertEqual('', self.seed('shop-1', '0:4370', '2:4370'))
+
     def test_exits_on_sigterm_while_it_looks_for_a_cluster(self):
         self.assertEqual(0, self.exit_code_after('the volume is empty: looking for a member to join'))
 

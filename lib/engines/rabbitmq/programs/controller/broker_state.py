@@ -108,6 +108,8 @@ class Cluster(TypedDict):
 class Settings(TypedDict):
     denied_in_use: List[str]
     missing_plugins: Dict[str, List[str]]
+    # the message if `restoreFrom` has changed since it applied
+    changed_source: Optional[str]
 
 
 class Seen(state.Observed, Cluster, Settings):
@@ -117,3 +119,7 @@ class Seen(state.Observed, Cluster, Settings):
     leader: None
     # the changed settings that each member has given up
     rejected: Dict[str, Optional[str]]
+    # the declared members that have had a node for a while, and neither respond nor belong to the cluster
+    outsiders: List[str]
+    # the kept claims of removed members; read only while no member responds
+    removed_claims: List[str]

@@ -9,11 +9,13 @@ The management API adds and deletes replicas of quorum queues. Streams need a CL
 from typing import Dict, List, Optional
 
 import hooks
+import membership
 import settings
 from approval import request
 from broker_state import Cluster, Feature, Member, Queue, Seen, Want
 from diagnosis import unreachable
 from hooks import Problem, Step
+from membership import running
 from scale_down import ordinal
 
 HOLD, DRAIN, SHED, LEAVE, RETURN, END = 'hold', 'drain', 'shed', 'leave', 'return', 'end'
@@ -27,21 +29,28 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def heal(self, want: Want, seen: Seen) -> Step:
         silent = [name for name in want['members'] if seen['members'].get(name) is None]
-        return 'wait', 'the management API is unavailable' + (': ' + unreachable(silent, seen) if silent else '')
+        reason = ': ' + unreachable(silent, seen) + membership.boot_advice(seen) if silent else ''
+        return 'wait', 'the management API is unavailable' + reason
 
     def healthy(self, member: Optional[Member]) -> bool:
         return member is not None and member['serves']
 
     def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
-        commands = orders(seen)
+        commands, lost = orders(seen), membership.lost_majority(seen)
+        if lost:
+            return 'wait', lost
         return ('order', commands) if commands != seen['orders'] else None
 
     def problems(self, want: Want, seen: Seen) -> List[Problem]:
-        return settings.fallback_problems(seen) + settings.feature_problems(seen) + settings.plugin_problems(seen)
+        source = [Problem('RestoreSourceChanged', seen['changed_source'])] if seen['changed_source'] else []
+        return [*settings.fallback_problems(seen), *settings.feature_problems(seen), *settings.plugin_problems(seen),
+                *membership.join_problems(seen), *source]
 
     def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the controller's next step of a scale-down, or None."""
-        name = next_to_leave(seen)
+        name, blocker = next_to_leave(seen), forget_blocker(seen)
+        if blocker and leaving_nodes(seen):
+            return 'wait', blocker  # they are held for it
         if name is None or seen['queues'] is None or not all(running(other, seen) for other in declared(seen)):
             return None
         without = lacking_queue_replica(seen)
@@ -60,11 +69,11 @@ class Decisions(hooks.Engine[Want, Seen]):
         return 'wait', '%s has the only replica of %s: consume its messages, delete it, or scale up again' % (name, alone[0])
 
     def can_provision(self, seen: Seen) -> bool:
-        return 2 * sum(node['running'] for node in seen['nodes'].values()) > len(seen['nodes'])
+        return membership.has_majority(seen['nodes'], seen)
 
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
-        return enable(seen) or set_links(seen) or remove(seen) or waiting(seen)
+        return enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen)
 
 
 def definitions_blocker(seen: Cluster, members: List[str]) -> Optional[str]:
@@ -89,7 +98,8 @@ def orders(seen: Seen) -> Dict[str, str]:
 
 
 def command_for(name: str, seen: Seen) -> str:
-    if not remaining(seen):
+    # members that return need the removed ones for a majority, until these have left
+    if not remaining(seen) and not leaving_nodes(seen):
         return END
     if ordinal(name) < seen['declared']:
         return RETURN
@@ -116,20 +126,19 @@ def remaining(seen: Seen) -> List[str]:
     return [name for name, pod in seen['pods'].items() if ordinal(name) < seen['declared'] and not pod['leaving']]
 
 
-def running(name: str, seen: Cluster) -> bool:
-    return name in seen['nodes'] and seen['nodes'][name]['running']
+def leaving_nodes(seen: Seen) -> List[str]:
+    """Returns the terminating, scaled-down members of the cluster."""
+    return [name for name in terminating(seen) if name in seen['nodes'] and ordinal(name) >= seen['declared'] > 0]
 
 
 def next_to_leave(seen: Seen) -> Optional[str]:
     """Returns the terminating, scaled-down cluster member with the highest ordinal, or None while a lost node has to be forgotten first."""
-    leave = [name for name in terminating(seen) if name in seen['nodes'] and ordinal(name) >= seen['declared'] > 0]
-    return None if node_to_forget(seen) else max(leave, key=ordinal, default=None)
+    return None if node_to_forget(seen) else max(leaving_nodes(seen), key=ordinal, default=None)
 
 
 def node_to_forget(seen: Seen) -> Optional[str]:
     """Returns a scaled-down member whose pod was killed before it could leave the cluster, or None."""
-    return next((name for name, node in sorted(seen['nodes'].items())
-                 if ordinal(name) >= seen['declared'] > 0 and not node['running'] and name not in seen['pods']), None)
+    return next(iter(membership.lost_nodes(seen)), None)
 
 
 def forget_blocker(seen: Seen) -> Optional[str]:
@@ -142,7 +151,8 @@ def forget_blocker(seen: Seen) -> Optional[str]:
         statefulset = seen['statefulset']
         return ('%s has stopped with the only replica of %s: scale up again, or delete the queue with kubectl exec -n %s %s-0 -- '
                 'rabbitmqctl forget_cluster_node %s' % (name, alone[0], statefulset['namespace'], statefulset['name'], seen['nodes'][name]['node']))
-    return request(seen['statefulset'], 'the cluster membership of %s, with its queue replicas,' % name, name, 'forget')
+    loss = 'the cluster membership of %s, with its queue replicas,' % name
+    return membership.queue_without_majority(name, seen) or request(seen['statefulset'], loss, name, 'forget')
 
 
 def is_safe(seen: Seen) -> bool:
@@ -197,6 +207,14 @@ def waiting(seen: Seen) -> Optional[Step]:
     """Reports why a node can't be forgotten, links can't be created, and removed definitions can't be deleted yet."""
     reasons = [forget_blocker(seen), *seen['links']['waits'], *(removal['held'] for removal in seen['removals'])]
     return ('wait', '; '.join(filter(None, reasons))) if any(reasons) else None
+
+
+def replicate(seen: Seen) -> Optional[Step]:
+    """The server adds replicas to new members too, but only within minutes. Until then, fewer members confirm each message."""
+    queues, of_streams = lacking_queue_replica(seen), lacking_stream_replica(seen)
+    if queues:
+        return 'grow', queues[0]
+    return ('wait', '%s has no replica of each stream yet' % of_streams[0]) if of_streams else None
 
 
 def enable(seen: Seen) -> Optional[Step]:

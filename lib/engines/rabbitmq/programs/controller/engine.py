@@ -8,6 +8,7 @@ from typing import Any, ContextManager, Dict, List, Optional, Tuple
 
 import decision
 import link
+import membership
 import provisioning
 import settings
 from broker_state import Cluster, Member, Node, Queue, Settings, Want
@@ -15,6 +16,7 @@ from declaration import hosts, lacks_password, provisionable
 from management import LONG_SECONDS, Management
 from observation import poll
 from password_hash import matches
+from pods import claimed
 from removal import Removals
 from state import Pod
 
@@ -31,7 +33,7 @@ FAILURES = (OSError, ValueError)
 UNKNOWN: Tuple[Cluster, Settings] = (
     {'nodes': {}, 'queues': None, 'orders': None, 'features': [], 'versions': {}, 'streams': False, 'plugins_enabled': True,
      'removals': [], 'links': {'wrong': [], 'waits': []}},
-    {'denied_in_use': [], 'missing_plugins': {}})
+    {'denied_in_use': [], 'missing_plugins': {}, 'changed_source': None})
 
 
 class Engine(decision.Decisions):
@@ -56,6 +58,8 @@ class Engine(decision.Decisions):
         self.ready_since: Dict[str, float] = {}
         self.queues: Optional[List[Queue]] = None
         self.queues_seen: Optional[float] = None
+        self.listed_nodes: Dict[str, Node] = {}
+        self.outside_since: Dict[str, float] = {}
 
     def observe(self, want: Want, pods: Dict[str, Pod]) -> dict:
         self.want, self.hosts = want, hosts(want, pods)
@@ -63,14 +67,34 @@ class Engine(decision.Decisions):
         responding = sorted(name for name, found in members.items() if found)
         cluster, found = UNKNOWN
         if responding:
-            self.management = Management(self.hosts[responding[0]])
             try:
-                cluster, found = self.observe_cluster(pods), self.observe_settings(pods)
+                cluster, found = self.observe_majority(responding, pods), self.observe_settings(pods)
                 self.detect_missing(want)
             except FAILURES:
                 cluster, found = UNKNOWN  # retried in the next reconcile loop
         self.blocker = decision.definitions_blocker(cluster, want['members'])
-        return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found}
+        return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
+                'outsiders': self.outsiders(pods, responding, cluster), 'removed_claims': [] if responding else self.removed_claims()}
+
+    def observe_majority(self, responding: List[str], pods: Dict[str, Pod]) -> Cluster:
+        """Chooses the member for this loop. One that is cut off from the others responds, but can't write."""
+        for name in responding:
+            self.management = Management(self.hosts[name])
+            cluster = self.observe_cluster(pods)
+            if membership.has_majority(cluster['nodes'], cluster):
+                break
+        return cluster
+
+    def outsiders(self, pods: Dict[str, Pod], responding: List[str], cluster: Cluster) -> List[str]:
+        names = [name for name, pod in pods.items() if membership.has_majority(cluster['nodes'], cluster)
+                 and name not in (*responding, *cluster['nodes']) and pod['node'] and not (pod['leaving'] or pod['stuck'])]
+        now = time.monotonic()
+        self.outside_since = {pods[name]['uid']: self.outside_since.get(pods[name]['uid'], now) for name in names}
+        return sorted(name for name in names if now - self.outside_since[pods[name]['uid']] >= membership.JOIN_SECONDS)
+
+    def removed_claims(self) -> List[str]:
+        declared = ['data-' + name for name in self.want['members']]
+        return sorted(claimed(self.namespace, [claim for claim in self.want['claims'] if claim not in declared]))
 
     def rejected_settings(self, pods: Dict[str, Pod], members: Dict[str, Optional[Member]]) -> Dict[str, Optional[str]]:
         """Only a member whose boot has failed falls back. An outdated pod has rejected settings that are no longer declared."""
@@ -80,7 +104,8 @@ class Engine(decision.Decisions):
     def observe_cluster(self, pods: Dict[str, Pod]) -> Cluster:
         nodes = {member(node['name']): Node(node=node['name'], running=node['running'], drained=node.get('being_drained', False))
                  for node in self.management.get('nodes', COLUMNS)}
-        self.refresh_queues(any(name not in self.want['members'] for name in [*pods, *nodes]), nodes)
+        # not by the declared members: the StatefulSet is scaled down before the controller gets its new configuration
+        self.refresh_queues(any(name not in pods or pods[name]['leaving'] for name in [*pods, *nodes]), nodes)
         orders = self.management.get('global-parameters', ORDERS)
         features = self.management.get('feature-flags', FEATURES)
         # only needed after an upgrade
@@ -98,7 +123,14 @@ class Engine(decision.Decisions):
         self.ready_since = {name: self.ready_since.get(name, now) for name, pod in pods.items() if pod['ready'] and not pod['leaving']}
         started = [name for name, since in self.ready_since.items() if now - since >= settings.STATISTICS_DELAY_SECONDS]
         return {'denied_in_use': settings.denied_features_in_use(self.management, denied) if denied else [],
-                'missing_plugins': {member(node): plugins for node, plugins in missing.items() if member(node) in started}}
+                'missing_plugins': {member(node): plugins for node, plugins in missing.items() if member(node) in started},
+                'changed_source': self.changed_source()}
+
+    def changed_source(self) -> Optional[str]:
+        if not self.want.get('usesBackups'):
+            return None
+        import restore  # shipped only with `backup` or `restoreFrom`
+        return restore.changed_source(self.management)
 
     def has_plugins(self) -> bool:
         """Whether all running members have the required plugins. Older pods get them in the rolling update."""
@@ -108,11 +140,12 @@ class Engine(decision.Decisions):
         return self.plugins_enabled
 
     def refresh_queues(self, leave: bool, nodes: Dict[str, Node]) -> None:
-        """Lists the queues periodically, and in each reconcile loop during a scale-down or while a stream lacks a replica."""
+        """Lists the queues periodically, when the nodes change, and in each loop while a member may leave or lacks a replica."""
         now = time.monotonic()
-        incomplete = any(name not in stream['members'] for stream in self.queues or [] if stream['type'] == 'stream' for name in nodes)
-        if leave or incomplete or self.queues_seen is None or now - self.queues_seen >= QUEUES_SECONDS:
-            self.queues, self.queues_seen = self.all_queues(), now
+        replicated = [queue for queue in self.queues or [] if queue['type'] in ('quorum', 'stream')]
+        changes = leave or nodes != self.listed_nodes or any(name not in queue['members'] for queue in replicated for name in nodes)
+        if changes or self.queues_seen is None or now - self.queues_seen >= QUEUES_SECONDS:
+            self.queues, self.queues_seen, self.listed_nodes = self.all_queues(), now, nodes
 
     def all_queues(self) -> List[Queue]:
         return [{'name': queue['name'], 'vhost': queue['vhost'], 'type': queue['type'], 'messages': queue.get('messages'),

@@ -12,6 +12,7 @@ set -eu
 
 EMPTY=4370
 SERVER=25672
+BOOTED=15672
 POLL_SECONDS=1
 REASON_LINES=3
 # The Erlang VM allocates memory for the whole open files limit, which is very high on some nodes.
@@ -22,20 +23,25 @@ cluster=${name%-*}
 
 is_listening() { timeout 2 bash -c "exec 3<>/dev/tcp/$(host "$1")/$2" 2>/dev/null; }
 
-# Prints the member to join, this member's name if it has to bootstrap, or nothing while that is unknown.
+# Prints the member to join, this member's name if it has to bootstrap, or nothing while that is unknown. A member that hasn't booted
+# may be joining this one, and both would wait for each other. Only member 0 is joined that early, so that a new cluster starts at once.
 seed() {
-  local other empty=0 members
+  local other early='' empty=0 members
   members=$(</etc/member/members)
   for ((i = 0; i < members; i++)); do
     other=$cluster-$i
     [ "$other" != "$name" ] || continue
-    if is_listening "$other" $SERVER; then
+    if is_listening "$other" $BOOTED; then
       echo "$other"
       return
     fi
-    if is_listening "$other" $EMPTY; then empty=$((empty + 1)); fi
+    if is_listening "$other" $SERVER; then
+      [ $i != 0 ] || early=$other
+    elif is_listening "$other" $EMPTY; then
+      empty=$((empty + 1))
+    fi
   done
-  if [ "$name" = "$cluster-0" ] && [ $empty = $((members - 1)) ]; then echo "$name"; fi
+  if [ "$name" = "$cluster-0" ] && [ $empty = $((members - 1)) ]; then echo "$name"; else echo "$early"; fi
 }
 
 find_seed() {

@@ -1,0 +1,56 @@
+"""Explains why members can't leave or join the cluster, with the way out. Pure functions of the observed state."""
+from typing import Collection, List, Optional
+
+from broker_state import Cluster, Seen
+from diagnosis import listed
+from hooks import Problem
+from scale_down import is_scaled_down
+
+# A member that has a seed joins within seconds.
+JOIN_SECONDS = 120
+
+
+def running(name: str, seen: Cluster) -> bool:
+    return name in seen['nodes'] and seen['nodes'][name]['running']
+
+
+def has_majority(names: Collection[str], seen: Cluster) -> bool:
+    return 2 * sum(running(name, seen) for name in names) > len(names)
+
+
+def lost_nodes(seen: Seen) -> List[str]:
+    """Returns the scaled-down members whose pods have ended before they could leave the cluster."""
+    return [name for name in sorted(seen['nodes'])
+            if is_scaled_down(name, seen['declared']) and not running(name, seen) and name not in seen['pods']]
+
+
+def lost_majority(seen: Seen) -> Optional[str]:
+    """Without Khepri's majority, nothing can be written and no node can be forgotten."""
+    lost = lost_nodes(seen)
+    if not lost or 2 * len(lost) < len(seen['nodes']):
+        return None
+    return ('%s stopped before leaving the cluster, which has no majority now: scale up again, and scale down when all '
+            'members are ready' % listed(lost))
+
+
+def queue_without_majority(name: str, seen: Seen) -> Optional[str]:
+    """Only its leader can remove a replica from a queue. If the node is forgotten anyway, its vote is missing for good."""
+    for queue in seen['queues'] or []:
+        if name in queue['members'] and len(queue['members']) > 1 and not has_majority(queue['members'], seen):
+            return '%s has stopped, and %s in %s has no majority without it: start the other members, or scale up again' % (
+                name, queue['name'], queue['vhost'])
+    return None
+
+
+def boot_advice(seen: Seen) -> str:
+    """A member boots only with a majority, and until then nothing tells which members it waits for."""
+    if not seen['removed_claims']:
+        return ''
+    return '. If a scale-down was interrupted, they wait for the removed members: scale up again'
+
+
+def join_problems(seen: Seen) -> List[Problem]:
+    """A node that was forgotten keeps its data, and waits for a cluster that no longer knows it."""
+    message = ('{0} doesn\'t join the cluster. If it runs, and was removed by an earlier scale-down, its volume is outdated. '
+               'This deletes its data: kubectl --namespace {1} delete pvc/data-{0} pod/{0}')
+    return [Problem('MemberNotJoining', message.format(name, seen['statefulset']['namespace'])) for name in seen['outsiders']]

@@ -2,7 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Files, emitFiles, emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
-import { pickBy } from '../core';
+import { Slot, ensureEntry, pickBy } from '../core';
 import { EngineSpec, RESERVED_MODULES, programsOfAllMembers, resolveModuleConflicts } from '../engines';
 import type { Cluster } from './cluster';
 
@@ -31,7 +31,7 @@ export class MemberFiles {
     }
     const sources = [...configMaps.map((configMap) => ({ configMap: referenceTo(configMap) })), ...shared.sourcesFor('member', programs)];
     this.volume = { name, projected: { sources } };
-    this.restartFor = withoutHook(fixed, programs, entryPoints(spec, files, programs));
+    this.restartFor = withoutHook(scope, fixed, programs, entryPoints(spec, files, programs));
   }
 }
 
@@ -49,19 +49,27 @@ function entryPoints(spec: EngineSpec, files: Files, programs: Files): EntryPoin
 }
 
 /** Leaves out the programs that only the preStop hook uses. */
-function withoutHook(fixed: Files, programs: Files, [hook, others]: EntryPoints): Files {
-  const ofHook = withImports(hook, programs);
-  const ofOthers = withImports([...others, ...Object.keys(programs).filter((file) => !ofHook.has(file))], programs);
+function withoutHook(scope: Construct, fixed: Files, programs: Files, [hook, others]: EntryPoints): Files {
+  const ofHook = withImports(scope, hook, programs);
+  const rest = Object.keys(programs).filter((file) => !ofHook.has(file));
+  const ofOthers = withImports(scope, [...others, ...rest], programs);
   return pickBy(fixed, (file) => !ofHook.has(file) || ofOthers.has(file));
 }
 
+/** The files that a program names, by its source. All clusters of an engine in the app have the same programs. */
+const NAMED_FILES = new Slot<Map<string, string[]>>('files-named-by-programs');
+
 /** Returns these programs, and those that they name or import, directly or through other programs. */
-function withImports(names: string[], programs: Files, found = new Set<string>()): Set<string> {
-  for (const file of names) {
+function withImports(scope: Construct, names: string[], programs: Files): Set<string> {
+  const known = NAMED_FILES.ensure(scope.node.root, () => new Map());
+  const found = new Set<string>();
+  const add = (file: string): void => {
     if (!found.has(file) && file in programs) {
-      withImports(filesNamedIn(programs[file]), programs, found.add(file));
+      found.add(file);
+      ensureEntry(known, programs[file], filesNamedIn).forEach(add);
     }
-  }
+  };
+  names.forEach(add);
   return found;
 }
 

@@ -73,9 +73,9 @@ class EmittedObject extends ApiObject {
   }
 
   /** Returns its fields, without metadata and patches. */
-  public render(): any {
+  public render(isSorted?: boolean): any {
     const { props } = this.options;
-    return tidy(typeof props === 'function' ? props() : props);
+    return tidy(typeof props === 'function' ? props() : props, isSorted);
   }
 
   /** Adds JSON patches. Adding a map keeps its existing entries. */
@@ -102,8 +102,8 @@ class EmittedObject extends ApiObject {
   }
 
   private unpatched(): any {
-    // not in the lazy values, whose errors cdk8s would wrap in its own
-    this.fields = this.render();
+    // not in the lazy values, whose errors cdk8s would wrap in its own. It sorts the keys itself
+    this.fields = this.render(false);
     try {
       return super.toJson();
     } catch (error) {
@@ -111,7 +111,7 @@ class EmittedObject extends ApiObject {
         throw error;
       }
       // a valid name of a file, which releases accepted
-      return { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson(), ...this.fields };
+      return { apiVersion: this.apiVersion, kind: this.kind, metadata: this.metadata.toJson(), ...tidy(this.fields) };
     } finally {
       this.fields = undefined;
     }

@@ -10,6 +10,10 @@ export const SUPPORTED_MINORS = ['1.34', '1.35', '1.36', '1.37', '1.38'];
 const MAX_ANNOTATION_BYTES = 256 * 1024;
 /** The API server's limit for the data of a ConfigMap. @see https://kubernetes.io/docs/concepts/configuration/configmap/ */
 const MAX_DATA_BYTES = 1024 * 1024;
+/** In characters of JSON. Each takes at most 6 bytes in kubectl's copy, and 3 more if it is in an annotation. */
+const ALWAYS_SMALL_ENOUGH = MAX_ANNOTATION_BYTES / 10;
+/** The start of an unpaired surrogate in the result of `JSON.stringify`. */
+const ESCAPED_SURROGATE = '\\ud';
 
 /** A string that can't be written, and its path in the manifest. */
 interface InvalidString {
@@ -21,8 +25,13 @@ interface InvalidString {
 export function checkManifest(object: ApiObject, manifest: any): void {
   const check = new Check(object);
   checkSizes(check, manifest);
-  checkStrings(check, manifest, PatternApp._contains(object) ? isWellFormed : isReadable);
-  if (clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
+  const json = JSON.stringify(manifest);
+  if (!PatternApp._contains(object)) {
+    checkStrings(check, manifest, isReadable);
+  } else if (json.includes(ESCAPED_SURROGATE)) {
+    checkStrings(check, manifest, isWellFormed);
+  }
+  if (json.length > ALWAYS_SMALL_ENOUGH && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
     warnNow(object, 'too-large-for-client-side-apply',
       `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
       + 'use server-side apply (kubectl apply --server-side, ServerSideApply=true in Argo CD)');

@@ -7,7 +7,7 @@ import { Slot, quote } from '..';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
 import { throwErrors } from './validation';
-import { hasYamlType, writeYaml } from './yaml-writer';
+import { YamlWriter, hasYamlType } from './yaml-writer';
 
 const PATTERN_APP = new Slot<true>('app');
 
@@ -78,7 +78,8 @@ function pathsOf(charts: RenderedChart[]): { [name: string]: { path: string } } 
 }
 
 function textOf(manifests: any[], escape = (document: string) => document): string {
-  return manifests.map((manifest) => escape(written(manifest))).join('---\n');
+  const writer = new YamlWriter();
+  return manifests.map((manifest) => escape(written(writer, manifest))).join('---\n');
 }
 
 const UNPAIRED_SURROGATE = /\p{Cs}/u;
@@ -87,10 +88,10 @@ const UNPAIRED_SURROGATE = /\p{Cs}/u;
 const ESCAPED = '\\uD';
 
 /** Returns the YAML of one object. Rejects values that can't be written, also in objects of the user. */
-function written(document: any): string {
+function written(writer: YamlWriter, document: any): string {
   let text: string;
   try {
-    text = writeYaml(document);
+    text = writer.write(document);
   } catch (error) {
     checkWritable(document);
     throw error;

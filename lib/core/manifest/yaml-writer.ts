@@ -1,14 +1,16 @@
 import { types } from 'util';
+import { ensureEntry } from '..';
 import { toYaml } from './yaml';
 
 /**
  * Names, paths and sentences that need no quotes. No parser takes their first two characters for the start of a number or a date, and they have no
  * colon before a space.
  */
-const PLAIN = /^(?!(?:true|false|null|yes|no|on|off)$)(?:[a-z]{2}|[a-df-z]\d|\$\(|\/)(?:[\w./,;'()=$@-]|:(?! |$)| (?!$)){0,250}$/i;
+const PLAIN = /^(?!(?:true|false|null|yes|no|on|off)$)(?:[a-z]{2}|[a-df-z][\d.]|\$\(|\/)(?:[\w./,;'()=$@-]|:(?! |$)| (?!$)){0,250}$/i;
 /** Quantities and IPv4 ranges need no quotes either. */
 const PLAIN_WITH_DIGIT = /^\d+(?:[ms]|[KMGT][iB]|(?:\.\d+){3}\/\d+)$/;
-const INTEGER = /^\d{1,15}$/;
+/** Integers, booleans, and ASCII text without a quote that begins like an alias or a directive: they are quoted. */
+const QUOTED = /^(?:\d{1,15}|true|false|on|off|[*%][ -&(-~]*)$/;
 /** The start of a file that needs no indentation indicator, and the characters that a literal block may not have. */
 const STARTS_WITH_TEXT = /^[!-~]/;
 const NOT_LITERAL = /[^\n -~]/;
@@ -18,46 +20,61 @@ const NOT_LITERAL = /[^\n -~]/;
  * passed to it. As in cdk8s, `undefined` is written as `null`: cdk8s turns each `null` in a list into `undefined`.
  */
 export function writeYaml(content: unknown): string {
-  if (!isBlock(content)) {
-    return toYaml(content);
-  }
-  const text = block(content, '');
-  // a block scalar with trailing empty lines needs the document end marker
-  return text.endsWith('\n') ? `${text}\n...\n` : `${text}\n`;
+  return new YamlWriter().write(content);
 }
 
-/** Returns the lines of a non-empty list or object. The first line isn't indented. */
-function block(content: object, indent: string): string {
-  const lines = Array.isArray(content)
-    ? [...content].map((item) => `- ${inline(jsonOf(item), indent)}`)
-    : Object.entries(content).map(([key, value]) => entry(key, jsonOf(value), indent));
-  return lines.join(`\n${indent}`);
-}
+/** Like `writeYaml`, for the documents of one output. They repeat most keys and strings, so each is quoted once. */
+export class YamlWriter {
+  private readonly keys = new Map<string, string>();
+  private readonly strings = new Map<string, string>();
 
-function entry(key: string, value: unknown, indent: string): string {
-  const start = PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length);
-  // a long or multi-line key has lines of its own, and its value follows like an item of a list
-  const isExplicit = start.includes('\n');
-  const separator = isBlock(value) && !isExplicit ? `\n${indent}  ` : ' ';
-  return `${indented(start, indent)}${separator}${inline(value, indent)}`;
-}
+  public write(content: unknown): string {
+    if (!isBlock(content)) {
+      return toYaml(content);
+    }
+    const text = this.block(content, '');
+    // a block scalar with trailing empty lines needs the document end marker
+    return text.endsWith('\n') ? `${text}\n...\n` : `${text}\n`;
+  }
 
-/** Returns a value that begins in the current line. */
-function inline(value: unknown, indent: string): string {
-  if (typeof value === 'string') {
-    return isFile(value) ? indented(`|\n${value.slice(0, -1)}`, `${indent}  `) : indented(stringOf(value), indent);
+  /** Returns the lines of a non-empty list or object. The first line isn't indented. */
+  private block(content: any, indent: string): string {
+    const isList = Array.isArray(content);
+    let text = '';
+    for (const key of isList ? content.keys() : Object.keys(content)) {
+      const value = jsonOf(content[key]);
+      const lines = isList ? `- ${this.inline(value, indent)}` : this.entry(key as string, value, indent);
+      text = text === '' ? lines : `${text}\n${indent}${lines}`;
+    }
+    return text;
   }
-  if (typeof value === 'number') {
-    return Number.isSafeInteger(value) ? String(value) : scalarOf(value);
+
+  private entry(key: string, value: unknown, indent: string): string {
+    const start = ensureEntry(this.keys, key, keyOf);
+    // a long or multi-line key has lines of its own, and its value follows like an item of a list
+    if (start.includes('\n')) {
+      return `${indented(start, indent)} ${this.inline(value, indent)}`;
+    }
+    return `${start}${isBlock(value) ? `\n${indent}  ` : ' '}${this.inline(value, indent)}`;
   }
-  if (!hasYamlType(value)) {
-    throw new TypeError(`YAML has no type for ${Object.prototype.toString.call(value)}`);
+
+  /** Returns a value that begins in the current line. */
+  private inline(value: unknown, indent: string): string {
+    if (typeof value === 'string') {
+      return indented(ensureEntry(this.strings, value, stringOf), indent);
+    }
+    if (typeof value === 'number') {
+      return Number.isSafeInteger(value) ? String(value) : scalarOf(value);
+    }
+    if (!hasYamlType(value)) {
+      throw new TypeError(`YAML has no type for ${Object.prototype.toString.call(value)}`);
+    }
+    if (isBlock(value)) {
+      return this.block(value, `${indent}  `);
+    }
+    // `null`, `[]` and `{}` are the same in JSON
+    return typeof value === 'object' ? JSON.stringify(value) : String(value);
   }
-  if (isBlock(value)) {
-    return block(value, `${indent}  `);
-  }
-  // `null`, `[]` and `{}` are the same in JSON
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
 /** Whether a value can be written, apart from its items. Functions, symbols, Maps and Sets can't. */
@@ -69,11 +86,18 @@ function jsonOf(value: any): unknown {
   return (typeof value === 'object' && typeof value?.toJSON === 'function' ? value.toJSON() : value) ?? null;
 }
 
+function keyOf(key: string): string {
+  return PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length);
+}
+
 function stringOf(text: string): string {
+  if (isFile(text)) {
+    return indented(`|\n${text.slice(0, -1)}`, '  ');
+  }
   if (PLAIN.test(text) || PLAIN_WITH_DIGIT.test(text)) {
     return text;
   }
-  return INTEGER.test(text) ? `'${text}'` : scalarOf(text);
+  return QUOTED.test(text) ? `'${text}'` : scalarOf(text);
 }
 
 function scalarOf(value: unknown): string {

@@ -17,7 +17,7 @@ export function script(folder: string, file: string): string {
 
 /** Like `script`, for all programs of some folders, by file name. A missing folder has none. */
 export function scriptsIn(...folders: string[]): Files {
-  return Object.fromEntries(folders.flatMap((folder) => Object.entries(read(folder))));
+  return Object.assign({}, ...folders.map(read));
 }
 
 /**

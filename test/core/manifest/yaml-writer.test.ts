@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { parse } from 'yaml';
 import { PatternApp } from '../../../lib';
-import { toYaml, writeYaml } from '../../../lib/core/manifest';
+import { YamlWriter, toYaml, writeYaml } from '../../../lib/core/manifest';
 import { runs } from '../../sweep';
 
 fc.configureGlobal({ seed: 20_260, endOnFailure: true });
@@ -43,6 +43,14 @@ test('a PatternApp writes any JSON value as js-yaml does', () => {
   }), { numRuns: runs(2000), examples: [[{ '': { '': 'e_8' } }]] });
 });
 
+test('a writer repeats a key or a string at any depth and in any later document', () => {
+  const writer = new YamlWriter();
+  fc.assert(fc.property(key, text, (name, value) => {
+    const object = { [name]: value, list: [value, name, { [name]: [value], [value]: name }] };
+    expect(writer.write(object)).toBe(toYaml(object));
+  }), { numRuns: runs(1000) });
+});
+
 test('strings like numbers, dates and booleans are read back by YAML 1.1 and 1.2 parsers', () => {
   const lookalike = fc.oneof(fc.stringMatching(/^[-+.:_eExXoObB0-9]{1,6}$/), fc.constantFrom('no', 'On', 'y', 'NULL', '~', '.inf', '.NaN', '<<', '='));
   fc.assert(fc.property(lookalike, (value) => {
@@ -58,8 +66,9 @@ test('names and paths are quoted as js-yaml quotes them', () => {
 });
 
 test.each([
-  ['sentences', /^(ab|no|[dexEY]\d|\$\(|\/)[a1 :,;'()=$@#.-]{0,6}$/],
+  ['sentences', /^(ab|no|[dexEY][\d.]|\$\(|\/)[a1 :,;'()=$@#.-]{0,6}$/],
   ['quantities and addresses', /^\d{1,3}([msKMiB]{0,2}|(\.\d){1,3}(\/\d)?)$/],
+  ['booleans, aliases and directives', /^(true|false|on|off|[*%][ -~]{0,6})$/],
   ['files', /^([a #:'\n]|---|\.\.\.|[ -~]){0,8}\n$/],
 ])('%s are written as js-yaml writes them', (_, form) => {
   fc.assert(fc.property(fc.stringMatching(form), (value) => {

@@ -2,11 +2,12 @@ import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { resolveBackup, resolveRestore } from '../backup';
 import { Credentials, PlainText, SharedPrograms } from '../pod/config';
-import { Check, Defaults, Labels, isLabelValue, isPlain, quote } from '../core';
+import { Check, Defaults, Labels, attempt, isLabelValue, isPlain, quote } from '../core';
 import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
 import {
-  CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, checkQuorumInZones, checkStorageSize, resolveStorage,
+  CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, ToolsImage, checkQuorumInZones,
+  checkStorageSize, resolveStorage,
 } from '../workload';
 import { checkBackupSupport } from './backup-check';
 import type { Cluster } from './cluster';
@@ -34,16 +35,12 @@ export function resolveCluster(
   const check = new Check(scope);
   const props = check.constructProps(given, kind.struct, isSubclass);
   const { engine, metrics, metadata = {}, systemCredentials } = props;
-  let tools = PYTHON;
+  const binding = attempt(() => bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind)));
+  const tools = toolsOf(binding.ifValid?.spec.tools ?? PYTHON);
   const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
     resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY, neededMemory: tools.memory });
   const [bound, scheduling, imagePull, security, controllerResources, credentialsResources, snapshots] = check.all(
-    () => {
-      const result = bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind));
-      const { image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory } = result.spec.tools ?? PYTHON;
-      tools = { image, user, interpreter, memory };
-      return result;
-    },
+    binding.get,
     () => checkScheduling(check, 'scheduling', props.scheduling),
     () => checkPull(check, 'imagePull', props.imagePull),
     () => checkSecurity(check, 'security', props.security),
@@ -67,6 +64,10 @@ export function resolveCluster(
   );
   warnAboutSingleMember(check, props);
   return cluster;
+}
+
+function toolsOf({ image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory }: ToolsImage) {
+  return { image, user, interpreter, memory };
 }
 
 export function warnAboutSingleMember(check: Check, props: Props): void {

@@ -12,11 +12,11 @@ import { PAGES, PARTS, REPOSITORY, ROOT, urlOf } from './manual.mjs';
 /** What people search for, and the end of the path of a page that has to be among the first results. */
 const SEARCHES = {
   'point-in-time recovery': 'restore', 'backup': 'backup', 'nodeSelector': 'pods', 'readiness probe': 'health',
-  'Ingress': 'exposure', 'NetworkPolicy': 'connections', 'rollback': 'updates',
+  'Ingress': 'exposure', 'NetworkPolicy': 'connections', 'rollback': 'updates', 'failover': 'failover',
+  'scrape': 'metrics', 'securityContext': 'recipes', 'imagePullSecrets': 'recipes', 'CronJob': 'worker-and-jobs',
+  'pg_dump': 'connect-dump-inspect', 'WordPress': 'recipes',
   'StatelessWebAppProps': 'api/typescript/apps', 'node_selector': 'api/python/pods',
 };
-/** Terms for which any page of the manual has to be among the first results. */
-const TERMS = ['failover', 'scrape', 'securityContext', 'imagePullSecrets', 'CronJob', 'pg_dump', 'WordPress'];
 const PHONE = { width: 375, height: 700 };
 const LAPTOP = { width: 1366, height: 768 };
 const FIRST_RESULTS = 8;
@@ -92,14 +92,13 @@ test('the search finds the page for a term', async (t) => {
   const page = await open(t, '');
   await page.click('#local-search button');
   const missed = {};
-  for (const term of [...Object.keys(SEARCHES), ...TERMS]) {
+  for (const [term, wanted] of Object.entries(SEARCHES)) {
     await page.fill('#localsearch-input', '');
     await page.waitForSelector('a.result', { state: 'detached' });
     await page.fill('#localsearch-input', term);
     await page.waitForSelector('a.result');
     const results = (await page.locator('a.result').evaluateAll((links) => links.map((link) => link.pathname))).slice(0, FIRST_RESULTS);
-    const isWanted = (path) => term in SEARCHES ? path.endsWith(`/${SEARCHES[term]}.html`) : path.startsWith('/docs/');
-    if (!results.some(isWanted)) missed[term] = results.join(' ');
+    if (!results.some((path) => path.endsWith(`/${wanted}.html`))) missed[term] = results.join(' ');
   }
   assert.deepEqual(missed, {});
 });

@@ -35,7 +35,7 @@ export enum Overlap {
 export interface ScheduledJobProps extends RunOnceProps {
   /**
    * The cron schedule: minute, hour, day of the month, month and day of the week, as in `30 2 * * *`, or a macro such
-   * as `@daily`.
+   * as `@daily`. For a `Cron` of cdk8s, pass its `expressionString`.
    */
   readonly schedule: string;
 

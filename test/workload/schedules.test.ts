@@ -1,4 +1,4 @@
-import { Chart, Size } from 'cdk8s';
+import { Chart, Cron, Size } from 'cdk8s';
 import fc from 'fast-check';
 import { BackupStore, FolderBackup, PersistentFolder, ScalingTrigger } from '../../lib';
 import { longestInterval } from '../../lib/backup';
@@ -37,9 +37,10 @@ const FORMS = [
 
 describe('a schedule that Kubernetes accepts', () => {
   const others = ['0 4 ? * MON', '*/90 * * * *', '005 +4 * * *', '0,,30, 4 * * *', '0 4 ?/2 * *', '@every 1h30m', '@every .5h'];
+  const ofCdk8s = [Cron.weekly(), Cron.schedule({ minute: '5' })].map(({ expressionString }) => expressionString);
 
   test.each(CRON_JOBS)('is rendered unchanged for %s', (_, build) => {
-    for (const schedule of [...FORMS.map(([form]) => form), ...others]) {
+    for (const schedule of [...FORMS.map(([form]) => form), ...others, ...ofCdk8s]) {
       const chart = aChart();
       build(chart, schedule);
       let objects: any[] = [];

@@ -50,7 +50,8 @@ export class SharedPrograms {
     const about = `Programs of cdk8s-patterns ${VERSION} (${this.product}, ${process}). Commented source: build/**/programs in the npm package`;
     const hasVariables = Object.values(data).some((text) => text.includes('${'));
     return emitVersionedFiles(scope, 'Resource', {
-      // revisions.py recognises `-member-programs-`
+      // The controller and `diff` recognise `-member-programs-`. An annotation can't replace that: released revisions
+      // lack it, and a released controller would restart the members when it appears in their template.
       name: `${this.product}-${process}-programs-${digest(path)}`,
       labels: {
         ...Defaults.of(this.scope).each('labels'),

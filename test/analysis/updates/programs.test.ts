@@ -1,5 +1,7 @@
 /** @jest-environment node */
+import { readFileSync as read } from 'fs';
 import * as fc from 'fast-check';
+import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';
 import { stripPython, stripShell } from '../../../lib/pod/config';
 
 type Edit = (source: string) => string;
@@ -20,8 +22,10 @@ function render(product: string, paths: RegExp, edit: Edit): any[] {
 }
 
 const templateOf = (objects: any[], kind: string) => JSON.stringify(objects.find((object) => object.kind === kind).spec.template);
-/** What the controller compares (revisions.py). */
-const serverOf = (objects: any[]) => templateOf(objects, 'StatefulSet').replace(/-member-programs-d[0-9a-f]{9}-d[0-9a-f]{9}"/, '"');
+const REVISIONS = read(require.resolve('../../../lib/engines/programs/controller/revisions.py'), 'utf8');
+const MEMBER_PROGRAMS = new RegExp(REVISIONS.match(/^MEMBER_PROGRAMS = re.compile\(r'(.+)'\)$/m)![1], 'g');
+/** The pod template as the controller compares it. */
+const serverOf = (objects: any[]) => templateOf(objects, 'StatefulSet').replace(MEMBER_PROGRAMS, '"');
 const addStatement: Edit = (source) => `${source}CHANGED=1\n`;
 const reword: Edit = (source) => `${source.replace(/^( *)"""(?=\w)/gm, '$1"""Reworded.\n\n').replace(/(^| {2})# /gm, '$1# reworded: ')}\n# it's new\n`;
 
@@ -48,6 +52,10 @@ describe.each([
 
     expect(templateOf(after, 'StatefulSet')).not.toBe(templateOf(before, 'StatefulSet'));
     expect(serverOf(after)).toBe(serverOf(before));
+  });
+
+  test('diff leaves the same name out of the pod template as the controller', () => {
+    expect(withoutHookPrograms(JSON.parse(templateOf(before, 'StatefulSet')))).toEqual(JSON.parse(serverOf(before)));
   });
 
   test('a change of a module of the server restarts it', () => {

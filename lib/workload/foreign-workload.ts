@@ -70,8 +70,9 @@ export class ForeignWorkload extends Construct implements IWorkload {
     const read = object.toJson.bind(object);
     const pod = new ForeignPod(check, read, containers);
     pod.checkEnv([]);
-    // The user created the object, so it can't be a subclass, and cdk8s has no hook after patches: with a resolver or a patch, a later patch
-    // of the user that sets `volumes` or `env` would silently remove the bindings.
+    // This wraps a public method of the user's object, which can't be a subclass. Released programs rely on bindings
+    // that are added after all patches, and cdk8s has no hook there: with a resolver or a patch of ours, a later patch
+    // that sets `volumes` or `env` would silently remove them, and one with an index could hit another element.
     object.toJson = () => pod.addTo(read());
     const { name } = object;
     const labels = new Labels(this, { instance: name, component: 'connections', selector });

@@ -2,8 +2,12 @@ import { Construct, Node } from 'constructs';
 import type { IConstruct } from 'constructs';
 
 /**
- * A scope whose children are part of the app only while a condition holds. Released programs can remove any user of a
- * shared object with `tryRemoveChild`, for which constructs has no hook: so this has its own subclass of the public `Node`.
+ * A scope whose children are part of the app only while a condition holds. It has its own subclass of `Node`, and uses
+ * only public members of constructs.
+ *
+ * Released programs can remove any user of a shared object with `tryRemoveChild`, for which there is no hook. The
+ * object has to remain for the other users, and to go with the last. cdk8s writes a document for each `ApiObject` that
+ * it finds, an empty one if `toJson` returns nothing, so the only other way is to edit the tree during the synthesis.
  */
 export class ConditionalScope extends Construct {
   public override readonly node: Node;

@@ -21,7 +21,11 @@ export interface Operation {
 
 const END = '-';
 
-/** Returns the operation of a patch. cdk8s has no public accessor for it. */
+/**
+ * Returns the operation of a patch, by the only internal method of cdk8s that the library calls. Released programs rely
+ * on the rules of `applyOperation`, which need the operation and its path. `JsonPatch.apply` reveals neither: it gives
+ * the same result for `add` and `replace`, and fails if the parent is missing.
+ */
 function operationOf(patch: any): Operation | undefined {
   return typeof patch?._toJson === 'function' ? patch._toJson() : undefined;
 }

@@ -1,6 +1,8 @@
 import concurrent.futures
 import contextlib
 import io
+import pathlib
+import tempfile
 import unittest
 from unittest import mock
 
@@ -32,7 +34,9 @@ class ActorTest(unittest.TestCase):
             (roles.role_label, 'holders', lambda *_: [{'metadata': {'name': name}} for name in self.replicas]),
             (bootstrap_marker.Marker, 'read', lambda _: self.found), (bootstrap_marker.Marker, 'change', lambda _, data: do('note %s' % data)),
             (bootstrap_marker.Marker, 'create', self.make),
-            (bootstrap_marker.Marker, 'claim', lambda _, name: do('%s restarts' % name) or self.claimed),
+            (bootstrap_marker.Marker, 'claim', lambda _, name, declared: do('%s restarts' % name) or self.claimed),
+            (actor.peers, 'see', lambda _: mock.Mock(leaving=dict.fromkeys(HOSTS, False))),
+            (actor.given_up_data, 'WAS_MEMBER', pathlib.Path(entered(self, tempfile.TemporaryDirectory()), 'flag')),
             (actor.shutdown, 'begun', lambda: self.shutting_down),
         ]:
             entered(self, mock.patch.object(where, name, what))
@@ -133,7 +137,30 @@ class JoinGroup(ActorTest):
             self.round(EMPTY, WITHOUT_ME)
         self.assertIn('the clone has ended: Too many concurrent clone operations', self.printed.getvalue())
 
-    def test_joins_without_the_api_server(self):
+    def test_replaces_data_whose_loss_was_accepted_although_its_gtids_fit(self):
+        self.found = {**MARK, 'given-up': 'shop-1'}
+        with mock.patch.object(actor.peers, 'find_statefulset', lambda _: {'metadata': {}}):
+            self.round(OUT, WITHOUT_ME)
+        self.copied()
+        self.assertIn('copy of shop-0.members', self.done)
+        self.round(OUT, WITHOUT_ME)
+        self.assertIn('join ' + GROUP, self.round(dict(OUT, cloning=True), WITHOUT_ME))
+
+    def test_joins_new_members_that_neither_its_file_nor_the_marker_has_yet(self):
+        self.found = dict(MARK, members='shop-1')
+        with mock.patch.object(group, 'declared', lambda: {'shop-1': 'shop-1.members'}):
+            self.assertEqual(['shop-1 is None', 'join ' + GROUP], self.round(OUT, WITHOUT_ME, online(sees=(0, 2))))
+
+    def test_does_not_restart_a_group_that_another_member_has_restarted_before_the_marker_was_read(self):
+        def read(_):
+            self.answers['shop-2'] = online(sees=(2,), role='PRIMARY')
+            return MARK
+
+        with mock.patch.object(bootstrap_marker.Marker, 'read', read):
+            self.assertEqual(['shop-1 is None', 'join ' + GROUP], self.round(OUT, answer(upto=8), OUT))
+
+    def test_rejoins_without_the_api_server(self):
+        self.round(online())
         with mock.patch.object(bootstrap_marker.Marker, 'read', side_effect=OSError('away')):
             self.assertIn('join ' + GROUP, self.round(OUT, WITHOUT_ME))
 
@@ -283,6 +310,11 @@ class RoleLabels(ActorTest):
     def test_marker_records_which_members_have_been_in_the_group(self):
         self.found = YOUNG
         self.assertEqual(['shop-1 is primary', "note {'members': 'shop-0 shop-1 shop-2'}"], self.round(PRIMARY))
+
+    def test_marker_gets_a_member_as_soon_as_it_is_online(self):
+        self.found = dict(MARK, members='shop-0 shop-1')
+        self.round(dict(PRIMARY, group={**PRIMARY['group'], 'shop-2': 'RECOVERING'}))
+        self.assertIn("note {'members': 'shop-0 shop-1 shop-2'}", self.round(PRIMARY))
 
     def test_scaled_down_members_are_removed_from_the_marker_immediately(self):
         self.number = 2

@@ -63,7 +63,7 @@ class ClaimRestart(unittest.TestCase):
         with mock.patch.object(kube_api, 'call', side_effect=error) as call, mock.patch.object(bootstrap_marker, 'find', return_value=found):
             marker = bootstrap_marker.Marker('default', 'shop')
             marker.read()
-            return marker.claim('shop-1'), call
+            return marker.claim('shop-1', ['shop-0', 'shop-1']), call
 
     def test_records_which_member_restarts_the_group_with_the_resource_version_that_was_read(self):
         claimed, call = self.claim()
@@ -73,6 +73,14 @@ class ClaimRestart(unittest.TestCase):
     def test_begins_a_new_history_after_an_accepted_loss(self):
         _, call = self.claim(data={**MARK, 'accept-loss-of': 'shop-0'})
         self.assertIn('history', call.call_args.args[2]['data'])
+
+    def test_records_the_removed_members_whose_loss_was_accepted(self):
+        _, call = self.claim(data={**MARK, 'accept-loss-of': 'shop-0 shop-2', 'given-up': 'shop-4'})
+        marker = call.call_args.args[2]['data']
+        self.assertEqual('shop-2 shop-4', marker['given-up'])
+        for returned, rest in [(['shop-2'], 'shop-4'), (['shop-2', 'shop-4'], None)]:
+            status = {'group': dict.fromkeys(returned, 'ONLINE')}
+            self.assertEqual(rest, bootstrap_marker.needed_patch(marker, status, returned)['given-up'])
 
     def test_fails_if_the_marker_changed_since_it_was_read(self):
         self.assertFalse(self.claim(urllib.error.HTTPError('', 409, 'conflict', {}, None))[0])

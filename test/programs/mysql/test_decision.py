@@ -117,6 +117,9 @@ class NoPrimary(unittest.TestCase):
         self.assertIn('shop-0 has lost the majority', self.why(NO_QUORUM, NO_QUORUM, OUT))
         self.assertIn('shop-0 is in a group that the majority has left, and restarts its server', self.why(NO_QUORUM, OUT, OUT))
 
+    def test_reports_a_primary_that_rejects_writes(self):
+        self.assertIn('the primary shop-0 rejects writes', self.why(dict(PRIMARY, read_only=True), online(), online()))
+
     def test_has_no_leader_if_two_members_report_to_be_the_primary(self):
         self.assertIsNone(seen(PRIMARY, PRIMARY, online())['leader'])
 
@@ -190,7 +193,7 @@ class ObserveCluster(unittest.TestCase):
         self.config_map, self.databases, self.sessions = None, '["mysql", "shop"]', []
         for where, name, what in ((engine.group, 'session_status', self.answer), (engine.Marker, 'object', lambda _: self.config_map),
                                   (engine.sql, 'Session', self.start), (engine, 'claimed', lambda *_: CLAIMS),
-                                  (engine.reports, 'read', lambda *_: {})):
+                                  (engine.reports, 'read', lambda *_: {}), (engine.Engine, 'check_passwords', lambda _: None)):
             patcher = mock.patch.object(where, name, what)
             patcher.start()
             self.addCleanup(patcher.stop)

@@ -20,7 +20,7 @@ def answer(state='OFFLINE', upto=0, **changes):
 def online(upto=9, sees=(0, 1, 2), role='SECONDARY', **changes):
     group = {'shop-%d' % i: 'ONLINE' for i in sees}
     return answer('ONLINE', upto, **{'role': role, 'majority': True, 'group': group, 'view': '17:3', 'name': GROUP,
-                               'expel_timeout': 5 if len(sees) == 1 else 0, **changes})
+                               'read_only': role != 'PRIMARY', 'expel_timeout': 5 if len(sees) == 1 else 0, **changes})
 
 
 PRIMARY = online(role='PRIMARY')
@@ -89,6 +89,8 @@ SITUATIONS = {
     'one stopped, there is a group': ([None, OUT, online(sees=(2,), role='PRIMARY')], RECORDED, 'join'),
     'a stopped member is running again': ([OUT, OUT, OUT], RECORDED, 'wait'),
     'a stopped member is running again, this one claimed the restart': ([OUT, OUT, OUT], dict(RECORDED, restarts='shop-1'), 'restart'),
+    'the first member is ahead with data that was given up': (
+        [answer(upto=12), OUT, OUT], {**MARK, 'members': 'shop-1 shop-2', 'given-up': 'shop-0'}, 'restart'),
     'another member claimed the restart': ([answer(upto=8), OUT, OUT], dict(MARK, restarts='shop-2'), 'wait'),
     'another member claimed the restart and lacks transactions': ([answer(upto=8), OUT, OUT], dict(MARK, restarts='shop-0'), 'restart'),
     'another member claimed the restart and does not respond': ([None, OUT, OUT], dict(RECORDED, restarts='shop-0'), 'restart'),

@@ -55,13 +55,13 @@ class Decisions(hooks.Engine[Want, Seen]):
         steps = {name: step_of(name, seen) for name in want['members'] if name in members}
         alarms = [step.why for step in steps.values() if step.what == 'alarm']
         alarms += filter(None, (healing.clone_request(seen['statefulset'], name, members[name]) for name, step in steps.items()
-                                if step.what == 'join' and healing.needs_clone(members[name], members)))
+                                if step.what == 'join' and must_clone(name, members[name], seen)))
         return ('wait', '; '.join(alarms)) if alarms else None
 
     def finish(self, want: Want, seen: Seen) -> Optional[hooks.Step]:
         if seen.get('empty_keyless'):
             return 'add_keys', seen['empty_keyless']
-        why = outdated_passwords(seen)
+        why = read_only_primary(seen) or outdated_passwords(seen)
         return ('wait', why) if why else None
 
     def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
@@ -131,6 +131,18 @@ def step_of(name: str, seen: Seen) -> healing.Step:
     statuses = {declared: seen['members'].get(declared) for declared in seen['declared']}
     scaled_down = {other: status for other, status in seen['members'].items() if other not in statuses}
     return healing.decide(name, statuses, seen['marker'], scaled_down)
+
+
+def must_clone(name: str, member: Member, seen: Seen) -> bool:
+    return healing.needs_clone(member, seen['members']) or healing.is_given_up(name, member, seen['marker'])
+
+
+def read_only_primary(seen: Seen) -> Optional[str]:
+    name = seen['leader']
+    if name is None or group.is_writable(seen['members'][name]):
+        return None
+    return ('the primary %s rejects writes: it is still applying the transactions of its predecessor, '
+            'or super_read_only was set manually' % name)
 
 
 def outdated_passwords(seen: Seen) -> Optional[str]:

@@ -8,6 +8,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Optional, TypeVar
 
 import accounts
+import given_up_data
 import group
 import healing
 import image_check
@@ -90,6 +91,7 @@ class Actor:
         if healing.is_online(mine):
             self.log(None)
             self.close_sessions()
+            given_up_data.record_membership()
             self.gate.follow_provisioning()
             lost = group.has_shrunk(self.group_size, mine)
             stable = group.all_online(mine)
@@ -103,19 +105,32 @@ class Actor:
                 self.group_size = len(mine['group'])
             return FAILOVER_PAUSE_SECONDS if 'UNREACHABLE' in mine['group'].values() else PAUSE_SECONDS
         self.group_size = 0
-        hosts = group.declared()
-        statuses, marker = self.statuses(hosts, mine), None
-        scaled_down: Statuses = {}
+        self.heal(mine)
+        return PAUSE_SECONDS
+
+    def heal(self, mine: Status) -> None:
+        """Decides and runs the step of a member that isn't online."""
+        declared, marker = group.declared(), None
+        hosts, statuses = declared, self.statuses(declared, mine)
         if not healing.any_online(statuses):
             marker = self.marker.read()
-            # a scaled-down member may still be the primary: its preStop hook waits for a successor
-            removed = data_holders(marker) - set(hosts) if self.me in hosts else ()
-            away = {name: '%s.%s' % (name, hosts[self.me].partition('.')[2]) for name in removed}
-            scaled_down, hosts = self.statuses(away, mine), {**hosts, **away}
-        step = healing.decide(self.me, statuses, marker, scaled_down)
+            # A scaled-down member may still be the primary: its preStop hook waits for a successor. And after a
+            # scale-up, new members can be in the group before members.json and the marker have them.
+            others = {*data_holders(marker), *peers.see(self.me).leaving} - set(declared) if self.me in declared else ()
+            away = {name: '%s.%s' % (name, declared[self.me].partition('.')[2]) for name in sorted(others)}
+            hosts, statuses = {**declared, **away}, {**statuses, **self.statuses(away, mine)}
+
+        def decide() -> healing.Step:
+            return healing.decide(self.me, {name: statuses[name] for name in declared}, marker,
+                                  {name: statuses[name] for name in hosts if name not in declared})
+
+        step = decide()
+        if step.what == 'restart':
+            # The claim excludes another member's restart only after the marker was read, so the statuses must be newer.
+            statuses = self.statuses(hosts, mine)
+            step = decide()
         self.log(': '.join(step) if step.why else None)
-        self.act(step, mine, {**statuses, **scaled_down}, hosts)
-        return PAUSE_SECONDS
+        self.act(step, mine, statuses, hosts)
 
     def rest(self, seconds: float) -> None:
         """Waits for the next loop, which begins early if the server of an online member is promoted, demoted or gone."""
@@ -212,7 +227,8 @@ class Actor:
         self.sessions.clear()
 
     def act(self, step: healing.Step, mine: Status, statuses: Statuses, hosts: dict[str, str]) -> None:
-        if step.what == 'join' and healing.needs_clone(mine, statuses):
+        if step.what == 'join' and (healing.needs_clone(mine, statuses)
+                                    or given_up_data.must_be_replaced(self.me, mine, self.marker)):
             why = self.unconfirmed(mine)
             if why:
                 self.log(why)
@@ -231,8 +247,9 @@ class Actor:
             else:
                 self.gate.begin_empty()
                 group.bootstrap(marker['name'], hosts.values())
-        elif step.what == 'restart' and self.gate.may_restart(healing.transactions(mine)) and self.marker.claim(self.me):
-            group.bootstrap(mine['name'] or (self.marker.read() or {})['name'], hosts.values())
+        elif step.what == 'restart' and self.gate.may_restart(healing.transactions(mine)):
+            if self.marker.claim(self.me, group.declared()):
+                group.bootstrap(mine['name'] or (self.marker.read() or {})['name'], hosts.values())
         elif step.what == 'kill':
             shutdown.request_restart()
 

@@ -16,13 +16,13 @@ REFRESH_SECONDS, AFTER_FAILURE_SECONDS = 5, 1
 class RolePublisher:
     def __init__(self, me: str, namespace: str, marker: Marker) -> None:
         self.me, self.namespace, self.cluster, self.marker = me, namespace, me.rsplit('-', 1)[0], marker
-        # the role and the view ID
-        self.labelled: Optional[tuple[Optional[str], Optional[str]]] = None
+        # the role, the view ID, and for a primary the states of the members
+        self.labelled: Optional[tuple[Optional[str], Optional[str], Optional[dict[str, str]]]] = None
         self.due = 0.0
 
     def publish(self, mine: Optional[Status]) -> None:
-        """Sets the role label: immediately when the role changes, otherwise periodically."""
-        now = (roles.role(mine), mine['view'] if mine else None)
+        """Sets the role label: immediately after a change, otherwise periodically."""
+        now = (roles.role(mine), mine['view'] if mine else None, mine['group'] if mine and group.is_primary(mine) else None)
         if now == self.labelled and time.monotonic() < self.due:
             return
         self.labelled = now

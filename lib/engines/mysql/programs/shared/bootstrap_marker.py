@@ -8,6 +8,7 @@ from member_status import Status
 from objects import find
 
 RECORD_PREFIX = 'ended-'
+GIVEN_UP = 'given-up'
 # The keys for `restoreFrom` as it was at the bootstrap, and for restored data until the controller has provisioned it.
 SOURCE, UNPROVISIONED = 'restore-from', 'unprovisioned'
 
@@ -50,12 +51,14 @@ class Marker:
         metadata = {'metadata': {'resourceVersion': version}} if version else {}
         kube_api.call('PATCH', self.path, {'data': data, **metadata}, 'application/merge-patch+json')
 
-    def claim(self, member: str) -> bool:
+    def claim(self, member: str, declared: Collection[str] = ()) -> bool:
         """Records which member restarts the group. Returns False if the marker has changed since it was read. A missing marker needs no claim."""
         try:
             if self.version:
                 history = {'history': str(uuid.uuid4())} if 'accept-loss-of' in (self.data or {}) else {}
-                self.change({'restarts': member, **history}, self.version)
+                removed = set((self.data or {}).get('accept-loss-of', '').split()) - set(declared)
+                lost = {GIVEN_UP: ' '.join(sorted(removed | given_up(self.data)))} if removed else {}
+                self.change({'restarts': member, **history, **lost}, self.version)
             return True
         except urllib.error.HTTPError as error:
             if error.code != 409:
@@ -68,6 +71,11 @@ def data_holders(marker: Optional[MarkerData]) -> set[str]:
     return set((marker or {}).get('members', '').split())
 
 
+def given_up(marker: Optional[MarkerData]) -> set[str]:
+    """Returns the members that were scaled down when their loss was accepted. Their volumes may return."""
+    return set((marker or {}).get(GIVEN_UP, '').split())
+
+
 def shutdown_records(marker: Optional[MarkerData]) -> dict[str, str]:
     """Returns the GTID set of each member that has a shutdown record (shutdown.py)."""
     return {key[len(RECORD_PREFIX):]: gtid_set for key, gtid_set in (marker or {}).items() if key.startswith(RECORD_PREFIX)}
@@ -77,11 +85,13 @@ def needed_patch(marker: MarkerData, status: Status, declared: Collection[str]) 
     """Returns the patch that the primary has to apply to the marker, or None.
 
     It adds members that are ONLINE, and removes those that are neither declared nor in the group. It also clears an accepted loss, the claim of a
-    restart, and the shutdown records of ONLINE members.
+    restart, and what it says about ONLINE members: their shutdown records, and that their data was given up.
     """
     before = data_holders(marker)
     online = {name for name, state in status['group'].items() if state == 'ONLINE'}
     now = sorted({name for name in before if name in declared} | online)
-    changed = {} if now == sorted(before) else {'members': ' '.join(now)}
+    changed: dict[str, Optional[str]] = {} if now == sorted(before) else {'members': ' '.join(now)}
+    if given_up(marker) & online:
+        changed[GIVEN_UP] = ' '.join(sorted(given_up(marker) - online)) or None
     obsolete = ['accept-loss-of', 'restarts', *(RECORD_PREFIX + name for name in sorted(online))]
     return {**changed, **{key: None for key in obsolete if key in marker}} or None

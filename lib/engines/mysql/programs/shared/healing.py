@@ -15,13 +15,14 @@ The bootstrap marker is the data of a ConfigMap, or None if that is missing:
     members             the members that have been in the group: only these may have had data
     accept-loss-of      set manually: the members whose data may be given up
     history             a new UUID after each accepted loss: the group may reuse the lost GTIDs, so its backups need another path
+    given-up            the removed members among those: their volumes have other transactions under these GTIDs
     restarts            the member that is about to restart the group
 """
 from typing import Literal, Mapping, NamedTuple, Optional
 
 import gtids
 from approval import request
-from bootstrap_marker import MarkerData, data_holders, shutdown_records
+from bootstrap_marker import MarkerData, data_holders, given_up, shutdown_records
 from member_status import Holdings, Status, Statuses
 
 OUTSIDE = ('OFFLINE', 'ERROR')
@@ -37,7 +38,7 @@ def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_dow
     """Returns the next step of the member `me`: none, wait, alarm (requires manual action), join, bootstrap, restart (the group), or kill (its
     server). The reason of `join` is the member to join through.
 
-    `statuses`: of all declared members. `scaled_down`: of removed members that may still be running.
+    `statuses`: of all declared members. `scaled_down`: of other members that may be running.
     """
     if me not in statuses:
         return Step('wait', '%s isn\'t declared any more' % me)
@@ -60,7 +61,9 @@ def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_dow
     busy = sorted((name, status['state']) for name, status in all_members.items() if status and status['state'] not in OUTSIDE)
     if busy:
         return Step('wait', 'no majority, and %s is %s' % busy[0])
-    return restart_step(me, {name: status or records[name] for name, status in statuses.items()}, marker, unresponsive)
+    holdings = {name: recorded_status('') if name in given_up(marker) else status or records[name]
+                for name, status in statuses.items()}
+    return restart_step(me, holdings, marker, unresponsive)
 
 
 def online_members(statuses: Statuses) -> dict[str, Status]:
@@ -91,6 +94,11 @@ def needs_clone(mine: Status, statuses: Statuses) -> bool:
     if not mine['partial_clone'] and all(empty(status) for status in online):
         return False
     return empty(mine) or not any(gtids.contains(transactions(mine), status['purged']) for status in online)
+
+
+def is_given_up(name: str, status: Status, marker: Optional[MarkerData]) -> bool:
+    """Returns whether a member still has data whose loss was accepted. It has to clone, whatever its GTIDs say."""
+    return name in given_up(marker) and not empty(status) and not status['cloning']
 
 
 def clone_request(statefulset: dict, name: str, status: Status) -> Optional[str]:

@@ -105,8 +105,8 @@ class ApiServer:
                               and request.selected in ('', name) and selects(request.selector, one['metadata'].get('labels', {}))]}
         found = self.objects.get((resource, name))
         if request.verb == 'create' or 'apply-patch' in content_type:
-            # Secrets are applied by a new field manager each time, which conflicts with existing values
-            if found and (request.verb == 'create' or resource == 'secrets'):
+            # Secrets and MySQL's marker are applied by a new field manager each time, which conflicts with existing values
+            if found and (request.verb == 'create' or resource == 'secrets' or name.endswith('-founded')):
                 raise Rejection(409, '%s %s already exists' % (resource, name))
             return self.patch(resource, name, body)
         if found is None:

@@ -1,0 +1,19 @@
+"""Safety rules of MySQL's programs."""
+from simulation.loader import Mutation
+
+MUTATIONS = [
+    Mutation('the member with all transactions restarts the group', 'healing.py',
+             'candidates = [name for name in up_to_date if', 'candidates = [name for name in with_data if', invariant='rollback'),
+    Mutation('a restart waits for every member', 'healing.py',
+             "unresponsive = sorted(name for name, status in statuses.items() if status is None)",
+             "statuses, unresponsive, marker = {name: one for name, one in statuses.items() if one}, [], None"),
+    Mutation('a lost volume needs a decision', 'healing.py', 'lost = missing(statuses, marker)', 'lost = []', invariant='rollback'),
+    Mutation('removed members may have data', 'bootstrap.py', '    if others:', '    if False:', invariant='bootstrap'),
+    Mutation('only one member restarts the group', 'healing.py',
+             "first = marker['restarts'] if marker and marker.get('restarts') in candidates else candidates[0]",
+             'first = me if me in candidates else candidates[0]', invariant='two groups'),
+    Mutation('no restart while a member is in a group', 'healing.py', '    if busy:', '    if False:'),
+    Mutation('a shutdown record is removed before the start', 'shutdown.py',
+             'if os.path.isdir(data) and not os.path.exists(RECORDED):', 'if True:'),
+    Mutation('an incomplete clone is no data', 'group.py', "bool(result['cloning']) and not result['cloned']", 'False'),
+]

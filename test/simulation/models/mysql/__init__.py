@@ -37,8 +37,7 @@ class Model(model.Model):
         super().__init__(world)
         self.groups: list[Group] = []
         self.processes: list[Process] = []
-        # counts what the members can observe, except writes
-        self.changes, self.changed_at, self.last_version = 0, 0.0, 0
+        self.changes, self.changed_at, self.last_version = 0, 0.0, (0, 0, '')
         # the probability of a glitch in each call of a member
         self.jitter = world.random.choice((0, 0, 0.03, 0.15))
         self.is_sluggish = world.chance(0.5)
@@ -64,9 +63,10 @@ class Model(model.Model):
     def duration(self, *seconds: float) -> float:
         return self.world.random.choice(seconds if self.is_sluggish else seconds[:2])
 
-    def version(self) -> int:
+    def version(self) -> tuple[int, int, str]:
+        """Changes with what the members can observe, except writes."""
         marker = self.world.api.get('configmaps', MARKER)
-        return self.changes + len(self.world.cuts) * 10 ** 6 + (int(marker['metadata']['resourceVersion']) * 10 ** 9 if marker else 0)
+        return self.changes, len(self.world.cuts), marker['metadata']['resourceVersion'] if marker else ''
 
     def owner(self, name: str) -> MemberPod | None:
         return self.world.cluster.running[name].server if self.world.cluster.is_reachable(name) else None
@@ -145,21 +145,23 @@ class Model(model.Model):
             names = ', '.join(seat.server.name for seat in other.seats)
             world.violate('two groups', '%s starts a group beside that of %s' % (server.name, names))
         if data.is_incomplete or data.log and data.source != data.group_name:
-            world.violate('divergence', '%s starts a group with an incomplete clone, or under another name' % server.name)
+            world.violate('divergence', '%s starts a group with incomplete or foreign data' % server.name)
         if not data.log:
             world.ledger.bootstrapped(server.name)
             self.has_lost_data, self.promised = self.has_lost_data or bool(self.promised), 0
             return
         world.note('%s restarts the group' % server.name)
         world.count('model restart of the group')
-        if self.promised & ~data.writes:
-            world.violate('rollback', '%s restarts the group without %s' % (server.name, listed(self.promised & ~data.writes)))
+        lost = self.promised & ~data.writes
+        if lost:
+            world.violate('rollback', '%s restarts the group without %s' % (server.name, listed(lost)))
 
     def before_clone(self, server: Server) -> None:
         cluster, data = self.world.cluster, server.data
         self.world.note('%s begins a clone' % server.name)
         self.world.count('model clone')
-        if data.writes and not server.seat and cluster.annotation(REQUIRED) == 'true' and not cluster.annotation(APPROVED):
+        is_allowed = cluster.annotation(REQUIRED) != 'true' or cluster.annotation(APPROVED)
+        if data.writes and not server.seat and not is_allowed:
             self.world.violate('confirmation', 'a clone replaces the data of %s without a confirmation' % server.name)
 
     def trouble(self) -> str | None:
@@ -183,7 +185,7 @@ class Model(model.Model):
         removed = [volume for name, volume in cluster.volumes.items() if name not in world.want['members']]
         if removed and ('scale up again' in why or 'as many members as before' in why and world.chance(0.5)):
             self.manual('scale up')
-            world.faults.apply({**world.props, 'members': min(count for count in (3, 5) if count >= len(cluster.volumes))})
+            world.faults.apply({**world.props, 'members': 5 if len(cluster.volumes) > 3 else 3})
         elif accept:
             self.manual('accept a loss')
             kept = 0

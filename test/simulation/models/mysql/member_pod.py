@@ -89,13 +89,18 @@ class MemberPod:
         return self.main.is_done
 
     def run_hook(self) -> None:
-        command = self.pod.variant.statefulset['spec']['template']['spec']['containers'][0]['lifecycle']['preStop']['exec']['command']
+        container = self.pod.variant.statefulset['spec']['template']['spec']['containers'][0]
+        command = container['lifecycle']['preStop']['exec']['command']
         os.environ['HOSTNAME'], sys.argv = self.name, command[-3:]
         switchover.main()
 
     def run_sidecar(self) -> None:
         process, model, world = self.sidecar[0], self.model, self.world
         self.actor = sidecar = actor.Actor(self.name, NAMESPACE)
+
+        def has_changed() -> bool:
+            return seen != model.version()
+
         while True:
             seen, failed = model.version(), False
             world.count('loops of members')
@@ -104,13 +109,13 @@ class MemberPod:
             except actor.FAILURES as error:
                 sidecar.log('retrying after an error: %s' % error)
                 failed = True
-            if failed or seen != model.version() or self.server is None:
+            if failed or has_changed() or self.server is None:
                 process.pause(world.now + 1)
             else:
                 # after a change, the primary's next periodic check of the marker is not skipped
                 due = sidecar.label.due
                 seconds = due - world.now if due - REFRESH_SECONDS <= model.changed_at else IDLE_SECONDS
-                process.pause(world.now + max(seconds, 1), lambda: seen != model.version())
+                process.pause(world.now + max(seconds, 1), has_changed)
 
     def run_server(self) -> None:
         """What start.py and supervise.py do, without settings, disks and restores."""
@@ -118,6 +123,9 @@ class MemberPod:
 
         def is_stopping() -> bool:
             return self.hook is not None and self.hook.is_done
+
+        def ends() -> bool:
+            return is_stopping() or not server.is_alive or shutdown.RESTART_REQUESTED in self.files
 
         shutdown.remove_record(self.name, 'data')
         volume.data = volume.data or Data(self.model.uuid())
@@ -129,7 +137,7 @@ class MemberPod:
                 process.pause(world.now + seconds)
             server = self.server = Server(self.model, self.name, volume.data)
             self.model.changes += 1
-            process.pause(float('inf'), lambda: is_stopping() or not server.is_alive or shutdown.RESTART_REQUESTED in self.files)
+            process.pause(float('inf'), ends)
             if is_stopping():
                 break
             world.note('%s restarts its server' % self.name)

@@ -83,12 +83,15 @@ class Server:
         data, seat = self.data, self.seat
         members = [[data.uuid, self.name, 'ERROR', '']] if self.has_failed else []
         if seat:
-            members = [[other.server.data.uuid, other.server.name, 'UNREACHABLE' if other in seat.unreachable else state,
+            members = [[other.server.data.uuid, other.server.name,
+                        'UNREACHABLE' if other in seat.unreachable else state,
                         'PRIMARY' if other is seat.view.primary else 'SECONDARY'] for other, state in seat.view.states]
         return json.dumps({
             'uuid': data.uuid, 'name': data.group_name, 'executed': data.gtids(data.applied),
-            'purged': data.gtids(data.purged), 'received': data.gtids(len(data.log)) if len(data.log) > data.applied else '',
-            'members': members, 'view': seat.view.id if seat else '', 'read_only': self.read_only, 'offline': self.offline,
+            'purged': data.gtids(data.purged),
+            'received': data.gtids(len(data.log)) if len(data.log) > data.applied else '',
+            'members': members, 'view': seat.view.id if seat else '',
+            'read_only': self.read_only, 'offline': self.offline,
             'expel_timeout': self.expel_timeout, 'transaction_limit': 0, 'cache_size': 1 << 32,
             'bootstrap_settings': self.world.want['bootstrapSettings'],
             'cloning': data.clone_threshold == 1, 'cloned': data.clone_state == 'Completed',
@@ -97,7 +100,10 @@ class Server:
     def tick(self) -> None:
         for operation in (self.operation, self.clone):
             if operation and self.world.now >= operation.ends_at and not self.is_frozen:
-                self.operation, self.clone = (None, self.clone) if operation is self.operation else (self.operation, None)
+                if operation is self.clone:
+                    self.clone = None
+                else:
+                    self.operation = None
                 self.model.changes += 1
                 operation.is_done = True
                 try:

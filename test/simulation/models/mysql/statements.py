@@ -61,7 +61,8 @@ HANDLERS: dict[str, Handler] = {
     r"clone instance from 'replication'@'(.*?)'.*": clone,
     r"set persist group_replication_group_name = '(.*)'": set_name,
     r'set persist group_replication_clone_threshold = (\d+)': set_threshold,
-    r"set global group_replication_group_seeds = '(.*)'": setter('seeds', lambda hosts: re.findall(r'(?:^|,)([^.]+)', hosts)),
+    r"set global group_replication_group_seeds = '(.*)'":
+        setter('seeds', lambda hosts: re.findall(r'(?:^|,)([^.]+)', hosts)),
     r'set global group_replication_bootstrap_group = (on|off)': setter('bootstraps', is_on),
     r'set global group_replication_member_expel_timeout = (\d+)': setter('expel_timeout', int),
     r'set global offline_mode = (on|off)': setter('offline', is_on),

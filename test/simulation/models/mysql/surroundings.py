@@ -40,7 +40,8 @@ def install() -> None:
     def pause(seconds: float) -> None:
         Process.current.pause(current().now + seconds) if Process.current else sleep(seconds)
 
-    def call(method: str, path: str, body: Any = None, content_type: str = 'application/json', timeout: float = 5) -> Any:
+    def call(method: str, path: str, body: Any = None, content_type: str = 'application/json',
+             timeout: float = 5) -> Any:
         if Process.current is None:
             return request(method, path, body, content_type, timeout)
         return from_member(Process.current, API, lambda: request(method, path, body, content_type, timeout), timeout)
@@ -50,7 +51,8 @@ def install() -> None:
     replace(kube_api, call=call)
     replace(sql, run=run)
     replace(sql.Session, line=line)
-    replace(group, declared=lambda: pod().declared(), os=types.SimpleNamespace(environ={'REPLICATION_PASSWORD': 'secret'}))
+    replace(group, declared=lambda: pod().declared(),
+            os=types.SimpleNamespace(environ={'REPLICATION_PASSWORD': 'secret'}))
     replace(bootstrap_marker, uuid=types.SimpleNamespace(uuid4=lambda: model().uuid()))
     replace(actor, ThreadPoolExecutor=Executor, Renewal=lambda: types.SimpleNamespace(on_change=lambda act: None))
     replace(settings, ON_TRIAL=Flag(settings.ON_TRIAL))
@@ -59,10 +61,12 @@ def install() -> None:
     replace(engine, lacks_password=lambda *_: False)
     replace(password_rotation, load=lambda variables: None)
     replace(requirements, lacking=list)
-    replace(provisioning, provision=lambda query, databases: query(''.join('create database %s;' % one['name'] for one in databases)))
-    path = types.SimpleNamespace(exists=lambda file: file in files(file), isdir=lambda _: pod().pod.volume.data is not None, dirname=str)
+    replace(provisioning, provision=provision)
+    path = types.SimpleNamespace(exists=lambda file: file in files(file),
+                                 isdir=lambda _: pod().pod.volume.data is not None, dirname=str)
     replace(shutdown, os=types.SimpleNamespace(
-        path=path, remove=lambda file: files(file).remove(file), open=ignore, fsync=ignore, close=ignore, O_RDONLY=os.O_RDONLY))
+        path=path, remove=lambda file: files(file).remove(file),
+        open=ignore, fsync=ignore, close=ignore, O_RDONLY=os.O_RDONLY))
     vars(shutdown)['open'] = create
 
 
@@ -73,6 +77,10 @@ def model() -> Any:
 def pod() -> Any:
     assert Process.current
     return Process.current.owner
+
+
+def provision(query: Callable[[str], str], databases: list[dict]) -> None:
+    query(''.join('create database %s;' % database['name'] for database in databases))
 
 
 def ignore(*_: object) -> None:
@@ -130,7 +138,8 @@ def from_member(process: Process, target: str, perform: Callable[[], T], timeout
         raise TimeoutError('timed out')
     if not (simulated.jitter and world.random.random() < simulated.jitter):
         return perform()
-    glitch = world.random.choice(('late', 'stale', 'failed', 'failed but applied') if world.noise else ('late', 'stale'))
+    glitch = world.random.choice(('late', 'stale', 'failed', 'failed but applied') if world.noise
+                                 else ('late', 'stale'))
     world.count('glitch of a member, ' + glitch)
     world.note('GLITCH %s: %s to %s' % (glitch, process.owner.name, target))
     if glitch == 'late':
@@ -153,7 +162,8 @@ def wait(seconds: float, condition: Callable[[], bool] | None = None) -> None:
 
 def line(session: sql.Session, text: str, timeout: float = 4) -> str:
     if not hasattr(session, 'host'):
-        vars(session)['host'] = next((word[len('--host='):] for word in session.start() if word.startswith('--host=')), None)
+        hosts = [word[len('--host='):] for word in session.start() if word.startswith('--host=')]
+        vars(session)['host'] = hosts[0] if hosts else None
     return run(text, vars(session)['host'], timeout)
 
 

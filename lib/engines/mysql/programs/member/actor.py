@@ -33,7 +33,7 @@ from role_publisher import RolePublisher
 from sql import LOGIN_SECONDS, Session, command, is_down
 from stalled_recovery import StalledRecovery
 
-# Between reconcile loops, and while a member is unreachable: the group expels it and elects a primary about a second later.
+# Between reconcile loops, and while a member is unreachable: an election may follow about a second later.
 PAUSE_SECONDS, FAILOVER_PAUSE_SECONDS = 1, 0.1
 # Between two loops, a much cheaper query detects a switchover.
 WATCH_SECONDS = 0.25
@@ -42,8 +42,8 @@ CONNECT_SECONDS = 5
 # A server on a busy node may miss a check and still serve clients, so it keeps its label for a while. A status stays valid for as long as a slow
 # API server can delay the next check.
 UNRESPONSIVE_SECONDS, STATUS_VALID_SECONDS = 10, 20
-# For how long after a scrape the counters are collected in advance, so that a scrape never waits for the server; how often; and the
-# query's timeout.
+# For how long after a scrape the counters are collected in advance, so that a scrape never waits for the server;
+# how often; and the query's timeout.
 SCRAPED_SECONDS, RECOUNT_SECONDS, COUNT_SECONDS = 600, 5, 2
 FAILURES = (OSError, http.client.HTTPException, ValueError, KeyError)
 
@@ -133,7 +133,7 @@ class Actor:
         self.act(step, mine, statuses, hosts)
 
     def rest(self, seconds: float) -> None:
-        """Waits for the next loop, which begins early if the server of an online member is promoted, demoted or gone."""
+        """Waits for the next loop. It begins early if an online member is promoted or demoted, or its server ends."""
         mine, until = self.last_status[0], time.monotonic() + seconds
         while mine and healing.is_online(mine) and until - time.monotonic() > WATCH_SECONDS:
             time.sleep(WATCH_SECONDS)

@@ -1,4 +1,4 @@
-"""Publishes a member's role as the label of its pod (roles.py). The primary also keeps the other labels and the marker current."""
+"""Sets the role label of a member (roles.py). The primary also keeps the other labels and the marker current."""
 import time
 from typing import Optional
 
@@ -22,7 +22,8 @@ class RolePublisher:
 
     def publish(self, mine: Optional[Status]) -> None:
         """Sets the role label: immediately after a change, otherwise periodically."""
-        now = (roles.role(mine), mine['view'] if mine else None, mine['group'] if mine and group.is_primary(mine) else None)
+        now = (roles.role(mine), mine['view'] if mine else None,
+               mine['group'] if mine and group.is_primary(mine) else None)
         if now == self.labelled and time.monotonic() < self.due:
             return
         self.labelled = now
@@ -39,7 +40,8 @@ class RolePublisher:
     def publish_primary(self, mine: Status) -> None:
         hosts = group.declared()
         found = roles.holders(self.namespace, self.cluster)
-        kept_by = next((name for name, view_id in found.items() if name != self.me and not self.may_take(mine, view_id, hosts.get(name))), None)
+        kept_by = next((name for name, view_id in found.items()
+                        if name != self.me and not self.may_take(mine, view_id, hosts.get(name))), None)
         if kept_by:
             print('%s keeps the primary label: it has a newer view, or reports that it is the primary' % kept_by, flush=True)
             return
@@ -61,4 +63,5 @@ class RolePublisher:
 
     @staticmethod
     def may_take(mine: Status, view_id: str, host: Optional[str]) -> bool:
-        return roles.may_take(mine['view'], view_id, lambda: host is not None and group.is_primary(group.query_status(host)))
+        return roles.may_take(mine['view'], view_id,
+                              lambda: host is not None and group.is_primary(group.query_status(host)))

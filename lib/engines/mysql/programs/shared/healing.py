@@ -58,7 +58,8 @@ def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_dow
     unknown = [name for name in unresponsive if name not in records]
     if unknown or len(unresponsive) * 2 >= len(statuses):
         return Step('wait', 'no majority, and no response from ' + ' '.join(unknown or unresponsive))
-    busy = sorted((name, status['state']) for name, status in all_members.items() if status and status['state'] not in OUTSIDE)
+    busy = sorted((name, status['state']) for name, status in all_members.items()
+                  if status and status['state'] not in OUTSIDE)
     if busy:
         return Step('wait', 'no majority, and %s is %s' % busy[0])
     holdings = {name: recorded_status('') if name in given_up(marker) else status or records[name]

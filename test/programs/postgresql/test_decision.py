@@ -76,6 +76,8 @@ def no_primary(reason):
 
 
 QUOTA_EXCEEDED = 'pods "orders-2" is forbidden: exceeded quota: team, requested: memory=1Gi'
+BLOCKS_2 = ('wait', 'orders-2 blocks the rollout: damaged; revert the change, or, if its data is damaged, replace its volume: '
+                    'kubectl --namespace shop delete pvc/data-orders-2 pod/orders-2 --wait=false')
 NO_LEADER = no_primary('the last primary is unknown, and may have acknowledged writes alone, as durability allows: all members have to run')
 MAY_LEAD = no_primary('another member may still hold the leader lock, according to orders-0: it expires within 20 s')
 PAUSED = ('wait', 'Patroni is paused, and no pod is replaced meanwhile: patronictl resume')
@@ -224,8 +226,8 @@ STEPS = {
     'a member whose server fails to start is reinitialized': (
         cluster(broken=[2], failing={'orders-2': 'damaged'}), want(),
         ('reinitialize', {'member': 'orders-2', 'because': 'damaged'})),
-    'a changed shared parameter may be the cause of a failing member': (pending(0, broken=[2], failing={'orders-2': 'damaged'}), want(), BEHIND_2),
-    'a rollout may be the cause of a failing member': (cluster(outdated=[0], broken=[2], failing={'orders-2': 'damaged'}), want(), BEHIND_2),
+    'a changed shared parameter may be the cause of a failing member': (pending(0, broken=[2], failing={'orders-2': 'damaged'}), want(), BLOCKS_2),
+    'a rollout may be the cause of a failing member': (cluster(outdated=[0], broken=[2], failing={'orders-2': 'damaged'}), want(), BLOCKS_2),
 
     'a primary that rejects connections because of missing files switches over': (
         cluster(sql_error=SHUT, damaged=LOST), want(), ('switchover', {'member': 'orders-0', 'because': 'it rejects connections: ' + LOST})),

@@ -11,6 +11,12 @@ BEST_EFFORT = {**CONFIG, 'synchronous_mode': 'off'}
 ALONE = {'leader': 'orders-0', 'standbys': [], 'quorum': 0}
 DELETED = {**ALONE, 'leader': 'nobody'}
 FIVE = ['orders-1', 'orders-2', 'orders-3', 'orders-4']
+NAMESPACE = {'statefulset': {'namespace': 'shop'}}
+
+
+def give_up(lost, survivor):
+    return ('; if the data of %s is lost, continue at the risk of losing acknowledged writes: kubectl --namespace shop exec orders-%d -- '
+            'patronictl failover orders --candidate orders-%d --force' % (lost, survivor, survivor))
 
 
 def wait(reason):
@@ -58,7 +64,18 @@ SITUATIONS = {
     'one more member is empty': (down(STANDBY, EMPTY), wait('no data on orders-2, which may have had the latest writes: ' + START_0)),
     'all members are empty: bootstrapped, then all volumes were lost': (
         without_leader(EMPTY, EMPTY, EMPTY, sync=ALONE),
-        wait('no data on orders-1 and orders-2, which may have had the latest writes: orders-0, the last primary, must be promoted: see its log')),
+        wait('no data on orders-1 and orders-2, which may have had the latest writes: '
+             'orders-0, the last primary, has no data: attach its volume again')),
+    'the last primary and one more member are empty: the user has to decide': (
+        without_leader(EMPTY, EMPTY, STANDBY, sync=ALONE),
+        wait('no data on orders-1, which may have had the latest writes: orders-0, the last primary, has no data: attach its volume again'
+             + give_up('orders-0 and orders-1', 2))),
+    'the last primary does not start, and may have acknowledged writes alone': (
+        without_leader({**STARTING, 'failed': 3}, STANDBY, member(position=201), sync=ALONE, config=AVAILABLE),
+        wait('orders-0 was the last primary, and may have acknowledged writes alone, as durability allows: orders-0, the last primary, must be '
+             'promoted: see its log' + give_up('orders-0', 2))),
+    'the WAL cannot be compared': (down(STANDBY, STANDBY, uncompared='too many clients'),
+                                   wait('the WAL of the members has to be compared first, but a query fails: too many clients')),
     'one member is being initialized': (
         down(STANDBY, {**EMPTY, 'state': 'creating replica'}),
         wait('no data on orders-2, which may have had the latest writes: ' + START_0)),
@@ -129,7 +146,7 @@ SITUATIONS = {
 
 
 # Patroni's ConfigMaps were deleted while no member was running; the observed state, the step
-DECIDE = 'the last primary is unknown: start all members with their data, or choose the primary with patronictl failover'
+DECIDE = 'the last primary is unknown: start all members with their data'
 SYNC_STATE_DELETED = {
     'all members have data: the lowest ordinal is promoted': (without_leader(STANDBY, STANDBY, STANDBY, sync=DELETED), candidate(0)),
     'one member has more WAL': (without_leader(STANDBY, member(position=201), STANDBY, sync=DELETED), candidate(1)),
@@ -138,7 +155,7 @@ SYNC_STATE_DELETED = {
     'any durability': (without_leader(STANDBY, STANDBY, member(position=201), sync=DELETED, config=AVAILABLE), candidate(2)),
     'one member does not respond': (without_leader(STANDBY, STANDBY, None, sync=DELETED), SILENT_2),
     'one is empty': (without_leader(STANDBY, STANDBY, EMPTY, sync=DELETED),
-                     wait('no data on orders-2, which may have had the latest writes: ' + DECIDE)),
+                     wait('no data on orders-2, which may have had the latest writes: ' + DECIDE + give_up('orders-2', 0))),
     'one member is starting': (without_leader(STANDBY, STANDBY, STARTING, sync=DELETED),
                         wait('the server of orders-2 doesn\'t run yet: see its log for the progress')),
     'a removed member may have received WAL': (
@@ -249,7 +266,7 @@ class FailoverModel(unittest.TestCase):
     def violations(self, size, first=False):
         declared, config = want(size), CONFIG
         for fates, found, sync, confirmations in models(size):
-            seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': config, 'paused': False, 'forked': [], 'uncompared': None,
+            seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': config, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
                     'pods': {}, 'refused': {}, 'receivers': declared['members']}
             step, leader = failover.next_step(declared, seen)
             if step == 'failover' and not kept(fates, sync, confirmations, leader):
@@ -265,7 +282,7 @@ class FailoverModel(unittest.TestCase):
     def test_no_confirmed_write_is_lost_after_the_sync_state_was_deleted(self):
         for fates in itertools.product(FATES, repeat=3):
             found = dict(zip(want()['members'], (FATES[fate] for fate in fates)))
-            seen = {'members': found, 'sync': DELETED, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, 'pods': {}, 'refused': {},
+            seen = {'members': found, 'sync': DELETED, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE, 'pods': {}, 'refused': {},
                     'receivers': want()['members']}
             step, leader = failover.next_step(want(), seen)
             if step == 'failover':
@@ -277,7 +294,7 @@ class FailoverModel(unittest.TestCase):
             for last in (0, size - 1):
                 for fates, found, sync, confirmations in models(size, last):
                     # a removed member that doesn't respond is gone; the position of members that don't stand still is unknown
-                    seen = {'members': {**found, member_name(last): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None,
+                    seen = {'members': {**found, member_name(last): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
                             'receivers': want(size)['members'], 'pods': {}, 'refused': {}}
                     step, leader = failover.next_step(want(declared), seen)
                     if step == 'failover':
@@ -287,7 +304,7 @@ class FailoverModel(unittest.TestCase):
         for size in (3, 5):
             for fates, found, sync, _ in models(size):
                 if set(fates.values()) <= {'full', 'behind', 'elected'}:
-                    seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None,
+                    seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
                     'pods': {}, 'refused': {},
                             'receivers': want(size)['members']}
                     self.assertEqual('failover', failover.next_step(want(size), seen)[0])
@@ -295,7 +312,7 @@ class FailoverModel(unittest.TestCase):
     def test_decision_does_not_depend_on_the_last_primary(self):
         for fates, found, sync, _ in models(3):
             steps = [failover.next_step(want(), {'members': {**found, member_name(0): state}, 'sync': sync, 'config': CONFIG, 'paused': False,
-                                                'pods': {}, 'refused': {}, 'forked': [], 'uncompared': None, 'receivers': want()['members']})
+                                                'pods': {}, 'refused': {}, 'forked': [], 'uncompared': None, **NAMESPACE, 'receivers': want()['members']})
                      for state in (None, EMPTY, STARTING, STANDBY)]
             # except for the message on how to restore the last primary
             self.assertEqual(1, len({step if step[0] == 'failover' else 'wait' for step in steps}), (fates, sync))
@@ -303,7 +320,7 @@ class FailoverModel(unittest.TestCase):
     def test_no_member_is_promoted_while_there_is_or_may_be_a_primary(self):
         for fates in itertools.product(list(FATES.values()) + [LEADER, REPLICA, member(unlocked=False)], repeat=3):
             found = dict(zip(want()['members'], fates))
-            seen = {'members': found, 'sync': ALONE, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None,
+            seen = {'members': found, 'sync': ALONE, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
                     'pods': {}, 'refused': {}, 'receivers': want()['members']}
             if any(state and not state['unlocked'] for state in fates):
                 self.assertEqual('wait', failover.next_step(want(), seen)[0])

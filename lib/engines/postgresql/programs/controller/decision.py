@@ -12,6 +12,7 @@ from hooks import Step
 from member_problem import describe
 from order import outdated_pods
 from patroni_state import is_healthy, is_strict
+from placement import delete_command
 
 
 class Decisions(hooks.Engine[Want, Seen]):
@@ -67,10 +68,11 @@ class Decisions(hooks.Engine[Want, Seen]):
         """Reinitialises a member that can't replicate any more, if a majority is healthy and so has its data."""
         following = [name for name in want['members'] if is_healthy(seen['members'].get(name))]
         unrecoverable = dict(failing(seen), **seen['unrecoverable'])
+        is_safe = len(following) > len(want['members']) // 2
         if not unrecoverable:
-            return None
+            return blocks_rollout(seen) if is_safe else None
         name = min(unrecoverable)
-        if len(following) > len(want['members']) // 2:
+        if is_safe:
             return 'reinitialize', {'member': name, 'because': unrecoverable[name]}
         return 'wait', ('%s can\'t replicate: %s; too few members are healthy to delete its data: check that they have all of it, then run '
                         'patronictl reinit' % (name, unrecoverable[name]))
@@ -83,6 +85,15 @@ def failing(seen: Seen) -> dict[str, str]:
     """Returns the members with a failing server, each with the reason. During a rollout, the cause may be the change instead of the data."""
     changing = outdated_pods(seen) or any(member and member['pending_restart'] for member in seen['members'].values())
     return {} if changing else seen['failing']
+
+
+def blocks_rollout(seen: Seen) -> Optional[Step]:
+    """A failing member waits for the end of the rollout, and the rollout for that member. Only the user can tell the cause."""
+    name = min(set(seen['failing']) - {seen['leader']}, default=None)
+    if name is None:
+        return None
+    return 'wait', '%s blocks the rollout: %s; revert the change, or, if its data is damaged, replace its volume: %s' % (
+        name, seen['failing'][name], delete_command(name, seen))
 
 
 def restart(leader: Optional[str], members: Members) -> Optional[Step]:

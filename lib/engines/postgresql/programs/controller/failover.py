@@ -32,7 +32,7 @@ def next_step(want: Want, seen: Seen) -> Step:
     for rule in RULES:
         reason = rule(want, seen)
         if reason:
-            return 'wait', 'no primary: ' + reason
+            return 'wait', 'no primary: ' + reason + manual_failover(want, seen, rule)
     return 'failover', most_up_to_date(answers(want, seen))
 
 
@@ -116,6 +116,8 @@ def one_branch(want: Want, seen: Seen) -> Optional[str]:
 
 
 RULES = [no_primary, lock_expired, not_paused, synchronous, all_respond, receivers_respond, all_idle, one_cluster, one_branch]
+# The rules that wait for data which may be lost for good.
+GIVE_UP = [synchronous, receivers_respond, all_idle]
 
 
 def last_leader(seen: Seen) -> Optional[str]:
@@ -166,13 +168,29 @@ def last_primary_advice(want: Want, seen: Seen) -> str:
     """Returns the advice that restores the last primary, which has every acknowledged write."""
     name = last_leader(seen)
     if name is None:
-        return 'the last primary is unknown: start all members with their data, or choose the primary with patronictl failover'
+        return 'the last primary is unknown: start all members with their data'
     if name not in want['members']:
         return '%s, the last primary, must return%s' % (name, scale_up_advice(want, [name]))
     if seen['members'].get(name) is None:
         wrong = pod_problem(name, seen)
         return 'start %s, the last primary, or its node' % name + (': it %s' % wrong if wrong else '')
+    if responding(seen['members'])[name]['empty']:
+        return '%s, the last primary, has no data: attach its volume again' % name
     return '%s, the last primary, must be promoted: see its log' % name
+
+
+def manual_failover(want: Want, seen: Seen, rule: Callable) -> str:
+    """Returns the command that continues with the best usable member. It is empty while waiting may still bring a better one."""
+    members = responding(seen['members'])
+    idle = {name: member for name, member in members.items() if member['idle']}
+    unusable = [name for name, member in members.items() if member['empty'] or member['failed'] or member['rejecting']]
+    is_stuck = bool(unusable) or not seen['sync']['leader']
+    if rule not in GIVE_UP or not (is_stuck and idle and set(want['members']) <= {*idle, *unusable}):
+        return ''
+    name = most_up_to_date(idle)
+    return '; if %s, continue at the risk of losing acknowledged writes: kubectl --namespace %s exec %s -- %s' % (
+        'the data of %s is lost' % listed(sorted(unusable)) if unusable else 'none is elected', seen['statefulset']['namespace'], name,
+        'patronictl failover %s --candidate %s --force' % (want['name'], name))
 
 
 def lease(want: Want) -> int:

@@ -4,7 +4,9 @@ from typing import Iterator
 
 import logical_slots
 import roles
+from cluster_state import Want
 from psql import Sql
+from state import Database
 
 DATABASE = r"""
     select format('create database %I owner %I', :'database', :'owner')
@@ -70,7 +72,7 @@ END_RESTORE = r"""
 """
 
 
-def provision(sql: Sql, databases: list[dict], want: dict) -> None:
+def provision(sql: Sql, databases: list[Database], want: Want) -> None:
     """Provisions `databases`, the part of `want` whose Secrets exist. A failure doesn't stop the other parts: OSError reports all at the end."""
     errors = []
 

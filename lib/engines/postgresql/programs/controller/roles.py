@@ -7,6 +7,7 @@ import hashlib
 
 import password_hash
 from psql import Sql
+from state import Database, Login
 
 # Leaves room for the level within PostgreSQL's 63 bytes.
 MAX_PREFIX = 51
@@ -73,7 +74,7 @@ GRANT = r"""
 """
 
 
-def provision_login(sql: Sql, name: str, declared: dict, group: str = '') -> None:
+def provision_login(sql: Sql, name: str, declared: Login, group: str = '') -> None:
     """Creates a role with its declared attributes, and removes it from all managed groups except `group`. An invalid password is None."""
     sql(LOGIN, {
         'LOGIN': name, 'GROUP': group, 'COMMENT': COMMENT, 'CONNECTION_LIMIT': str(declared.get('connectionLimit', '')),
@@ -84,7 +85,7 @@ def provision_login(sql: Sql, name: str, declared: dict, group: str = '') -> Non
         password_hash.set_password(sql, name, declared['password'])
 
 
-def provision_user(sql: Sql, database: dict, user: dict) -> None:
+def provision_user(sql: Sql, database: Database, user: Login) -> None:
     level = user['privileges']
     group = group_name(database['name'], level)
     provision_login(sql, user['name'], user, group)

@@ -4,6 +4,7 @@ import json
 import locale
 from typing import Iterator
 
+from cluster_state import Seen, Want
 from hooks import Problem
 
 # The source of a standby cluster commits a heartbeat every minute.
@@ -17,7 +18,7 @@ INITDB = """
 
 OVERRIDDEN = "array(select lower(name) from pg_settings where sourcefile ~ 'postgresql.auto.conf$')"
 
-def problems(want: dict, seen: dict) -> Iterator[Problem]:
+def problems(want: Want, seen: Seen) -> Iterator[Problem]:
     yield from reported_problems(seen)
     yield from rejected_parameters(want, seen)
     for name in sorted(set(seen['overridden']) & set(want['parameters'])):
@@ -37,7 +38,7 @@ def problems(want: dict, seen: dict) -> Iterator[Problem]:
         yield Problem('SettingRejected', 'wal_level remains logical while logical slots exist (%s): drop them on every member' % ', '.join(names))
 
 
-def reported_problems(seen: dict) -> Iterator[Problem]:
+def reported_problems(seen: Seen) -> Iterator[Problem]:
     """Yields the problems of bootstraps and restores (member_report.py)."""
     for text in sorted({pod.get('reported') or '' for pod in seen['pods'].values()}):
         reason, _, message = text.partition(': ')
@@ -45,9 +46,10 @@ def reported_problems(seen: dict) -> Iterator[Problem]:
             yield Problem(reason, message)
 
 
-def rejected_parameters(want: dict, seen: dict) -> Iterator[Problem]:
+def rejected_parameters(want: Want, seen: Seen) -> Iterator[Problem]:
     """Only values that are still declared count, and no outdated pods, so that a corrected value or image is rolled out."""
-    rejected = {name: rejection for pod, member in sorted(seen['members'].items()) if member and not seen['pods'].get(pod, {}).get('outdated')
+    outdated = [name for name, pod in seen['pods'].items() if pod['outdated']]
+    rejected = {name: rejection for pod, member in sorted(seen['members'].items()) if member and pod not in outdated
                 for name, rejection in member['rejected'].items() if want['parameters'].get(name) == rejection['value']}
     for name, rejection in sorted(rejected.items()):
         yield Problem('SettingRejected', 'the server rejects the parameter %s (%s), and runs with the previous value: correct it' % (

@@ -27,6 +27,8 @@ class Faults:
         self.rate = 0.0
         self.repairs: list[tuple[float, Callable[[], object]]] = []
         self.controller_down = 0
+        # the number of faults and repairs so far
+        self.changes = 0
         # when the Deployment replaces the controller after an apply
         self.replace_controller_at: float | None = None
 
@@ -39,6 +41,7 @@ class Faults:
     def cause(self, name: str) -> None:
         description = getattr(self.world.model if name in self.world.model.FAULTS else self, 'fault_' + name)()
         if description is not None:
+            self.changes += 1
             self.world.count('fault ' + name)
             self.world.note('FAULT %s: %s' % (name, description))
 
@@ -58,6 +61,7 @@ class Faults:
 
     def repair(self, until: float) -> None:
         due, self.repairs = [one for one in self.repairs if one[0] <= until], [one for one in self.repairs if one[0] > until]
+        self.changes += len(due)
         for _, undo in due:
             undo()
 

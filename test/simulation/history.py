@@ -15,22 +15,27 @@ from simulation.world import API, CONTROLLER, Restart, World
 WHY = 'cdk8s-patterns/why'
 PAUSE_SECONDS = 3
 START_SECONDS = 90
+REPEATED_LOOPS, SKIPPED_LOOPS = 3, 2
 # A trouble that lasts this long, in undisturbed loops, is a stall.
 STALL_SECONDS, STALL_LOOPS = 45, 10
-# How long a user lets the same `why` stand before following its advice, and how often.
-PATIENCE_SECONDS, MAX_INTERVENTIONS = 90, 8
+# How often a user follows the advice in `why`.
+MAX_INTERVENTIONS = 8
 CONFIRM = re.compile(r'kubectl --namespace \S+ annotate statefulset \S+ --overwrite (\S+)=([\w.-]+)')
 REPLACE = re.compile(r'kubectl --namespace \S+ delete pvc/data-(\S+) pod/')
 
 
 class History:
-    def __init__(self, world: World) -> None:
+    def __init__(self, world: World, faults: tuple[str, ...] = ()) -> None:
         self.world, self.cluster = world, world.cluster
         self.faults = world.faults = Faults(world)
+        self.faults.names = list(faults) or self.faults.names
         self.process: Any = None
         self.trouble: str | None = None
         # what the controller hasn't explained yet, since when, and for how many loops
         self.unexplained: tuple[Any, float, int] = (None, 0, 0)
+        self.step: tuple[str, Any] | None = None
+        self.repeated: tuple[Any, int] = (None, 0)
+        self.confirmed: str | None = None
         self.reported: set[str] = set()
         world.before_tick = self.faults.tick
         for spec in world.want['secrets']:
@@ -51,7 +56,7 @@ class History:
         self.faults.rate = world.noise = 0
         world.note('NO NEW FAULTS')
         until = world.now + random.choice((0, 0, 30))
-        while self.trouble and (world.now < until or self.unexplained[2] and world.now < until + 2 * STALL_SECONDS):
+        while self.trouble and (world.now < until or self.unexplained[2] and world.now < until + 3 * STALL_SECONDS):
             self.loop()
         world.note('THE FAULTS END')
         self.faults.end()
@@ -64,7 +69,7 @@ class History:
         while self.trouble or self.why() or self.faults.replace_controller_at is not None:
             if self.why() != why:
                 why, since = self.why(), world.now
-            is_due = world.now - since >= (PAUSE_SECONDS if CONFIRM.search(why or '') else PATIENCE_SECONDS) or world.now >= until
+            is_due = world.now - since >= (PAUSE_SECONDS if CONFIRM.search(why or '') else world.model.PATIENCE_SECONDS) or world.now >= until
             if why and is_due and interventions < MAX_INTERVENTIONS:
                 since = world.now
                 if self.intervene(why):
@@ -77,7 +82,11 @@ class History:
     def intervene(self, why: str) -> bool:
         """Runs a command that `why` names. The invariants apply to it too."""
         confirm, replace = CONFIRM.search(why), REPLACE.search(why)
+        if confirm and self.confirmed == confirm[2]:
+            self.confirmed = None  # `why` is older than the confirmation
+            return False
         if confirm:
+            self.confirmed = confirm[2]
             self.world.note('MANUAL ' + confirm[0])
             self.world.count('manual confirmation')
             self.world.api.patch('statefulsets', self.cluster.name, {'metadata': {'annotations': {confirm[1]: confirm[2]}}})
@@ -104,9 +113,23 @@ class History:
                 self.process.loop()
             except Restart:
                 self.process = None
-        self.trouble = world.model.trouble() or self.cluster.trouble()
+        self.trouble = self.find_trouble()
         self.check_explanation()
+        self.pause()
+
+    def pause(self) -> None:
+        """To save CPU time, a controller that repeats itself skips a few loops, until something happens."""
+        world = self.world
+        state = (self.process, self.step, self.trouble, self.faults.changes)
+        self.repeated = (state, self.repeated[1] + 1 if state == self.repeated[0] else 1)
         world.sleep(self.process.pause if self.process else PAUSE_SECONDS)
+        for _ in range(SKIPPED_LOOPS if self.repeated[1] >= REPEATED_LOOPS else 0):
+            if self.faults.changes != state[-1] or self.find_trouble() != self.trouble:
+                break
+            world.sleep(PAUSE_SECONDS)
+
+    def find_trouble(self) -> str | None:
+        return self.world.model.trouble() or self.cluster.trouble()
 
     def start_controller(self) -> Any:
         world = self.world
@@ -117,6 +140,7 @@ class History:
         act = process.act
 
         def counted(want: Any, step: str, argument: Any) -> None:
+            self.step = step, argument
             world.count('step ' + step)
             world.model.before_step(step, argument)
             act(want, step, argument)

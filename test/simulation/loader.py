@@ -24,6 +24,9 @@ class Mutation(NamedTuple):
     seed: int = 0
     # The invariant that has to fail, or None for any.
     invariant: str | None = None
+    # The faults and the initial props of the searched histories, which makes the search short. By default they are random.
+    faults: tuple[str, ...] = ()
+    props: dict[str, Any] | None = None
 
 
 class Programs:

@@ -24,6 +24,8 @@ class Model:
     FIXED: tuple[str, ...] = ()
     # After the faults have ended.
     CONVERGENCE_SECONDS = 600
+    # How long a user lets the same `why` stand before following its advice.
+    PATIENCE_SECONDS = 90
 
     def __init__(self, world: World) -> None:
         self.world = world

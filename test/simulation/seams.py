@@ -1,12 +1,15 @@
 """Replaces what all programs use of their surroundings: the clock, randomness, the environment, threads and the API server."""
 from __future__ import annotations
 
+import functools
 import importlib
+import io
 import logging  # noqa: F401 (it reads the clock when it is imported)
 import os
 import secrets
 import sys
 import time
+from pathlib import Path
 from typing import Any
 
 from simulation.api_server import NAMESPACE
@@ -26,6 +29,12 @@ def install(engine: str, mutation: Mutation | None) -> None:
     replace(os, environ={})
     replace(importlib.import_module('kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
     replace(importlib.import_module('observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
+    vars(importlib.import_module('declaration')).update(open=lambda path: io.StringIO(content(path)))
+
+
+@functools.cache
+def content(path: str) -> str:
+    return Path(path).read_text()
 
 
 def replace(target: Any, **attributes: Any) -> None:

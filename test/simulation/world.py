@@ -42,7 +42,8 @@ class World:
     active: World
     faults: Faults
 
-    def __init__(self, seed: int, variants: Variants, model: type[Model], coverage: Counter[str], traces: bool) -> None:
+    def __init__(self, seed: int, variants: Variants, model: type[Model], coverage: Counter[str], traces: bool,
+                 props: dict[str, Any] | None = None) -> None:
         World.active = self
         self.random = random.Random(seed)
         self.variants, self.coverage = variants, coverage
@@ -61,7 +62,8 @@ class World:
         self.refused: list[tuple[str, str]] = []
         self.before_tick: Callable[[], None] = lambda: None
         # the first value of each prop is the most frequent
-        self.variant: Variant = variants.with_props({name: self.random.choice([values[0], *values]) for name, values in variants.axes.items()})
+        chosen = {name: self.random.choice([values[0], *values]) for name, values in variants.axes.items()}
+        self.variant: Variant = variants.with_props({**chosen, **(props or {})})
         self.api, self.ledger = ApiServer(self), Ledger(self)
         self.cluster = Cluster(self)
         self.model = model(self)

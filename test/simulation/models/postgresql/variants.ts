@@ -1,13 +1,27 @@
 import { Chart, Size } from 'cdk8s';
 import { DatabaseEngine, Durability, PostgresVersion, ReplicatedDatabase } from '../../../../lib';
 
-export const axes = { members: [3, 1, 5], durability: Object.values(Durability) };
+export const axes = {
+  members: [3, 1, 5],
+  durability: [Durability.ZERO_LOSS, Durability.AVAILABLE, Durability.BEST_EFFORT],
+  confirmDataDeletion: [false, true],
+  // a parameter whose change requires restarts
+  connections: [100, 200],
+};
 
-export function create(chart: Chart, { members, durability }: { members: number; durability: Durability }): void {
+interface Props {
+  members: number;
+  durability: Durability;
+  confirmDataDeletion: boolean;
+  connections: number;
+}
+
+export function create(chart: Chart, { members, durability, confirmDataDeletion, connections }: Props): void {
   new ReplicatedDatabase(chart, 'orders', {
-    engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
+    engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18, parameters: { max_connections: String(connections) } }),
     storage: { size: Size.gibibytes(10) },
     members,
     durability: members === 1 ? undefined : durability,
+    confirmDataDeletion,
   });
 }

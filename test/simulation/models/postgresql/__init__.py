@@ -1,0 +1,223 @@
+"""PostgreSQL with Patroni. The controller, the preStop hook and the restore of Patroni's ConfigMaps are the real programs."""
+from __future__ import annotations
+
+import functools
+
+import damage
+import password_hash
+import patroni_api
+import psql
+import requirements
+import state_restore
+from simulation import model, seams
+from simulation.api_server import NAMESPACE
+from simulation.models.postgresql import manual, pre_stop, queries, rest_api
+from simulation.models.postgresql.data_directory import SEGMENT_BYTES
+from simulation.models.postgresql.patroni import Patroni
+from simulation.models.postgresql.store import Store, is_synchronous
+from simulation.statefulset import Pod, Volume
+from simulation.world import API, CONTROLLER, World, current
+
+WRITES_PER_TICK = 0.7
+
+
+class Model(model.Model):
+    FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3}
+    PATIENCE_SECONDS = 30
+
+    def __init__(self, world: World) -> None:
+        super().__init__(world)
+        self.store = Store(world)
+        self.records = 0
+        self.hooks: dict[str, pre_stop.PreStop] = {}
+        # the pods that have passed start.py once
+        self.started: set[str] = set()
+        # who has requested the pending failover, and the one that is being carried out
+        self.requester: str | None = None
+        self.requested: str | None = None
+
+    @classmethod
+    def install(cls) -> None:
+        seams.replace(patroni_api, call=rest_api.call)
+        seams.replace(psql, run=queries.run)
+        seams.replace(damage, damage=queries.damage)
+        seams.replace(requirements, lacking=lambda *_, **__: [])
+        seams.replace(password_hash, verifier=lambda password, *_: verifier(password))
+        seams.replace(state_restore, last_settings=lambda name: current().cluster.volumes[name].data.settings)
+        pre_stop.install()
+
+    def patroni(self, name: str | None) -> Patroni | None:
+        pod = self.world.cluster.running.get(name or '')
+        return pod.server if pod else None
+
+    def members(self) -> list[str]:
+        """Patroni's members are annotations of pods."""
+        return [name for name, pod in self.world.cluster.pods.items() if pod.uid in self.started]
+
+    def reaches(self, name: str, other: str) -> bool:
+        """NetworkPolicies block new connections of a force-deleted pod."""
+        cluster = self.world.cluster
+        return cluster.is_reachable(name) and cluster.is_reachable(other) and self.world.connected(name, other)
+
+    def system_passwords(self) -> dict[str, str]:
+        return self.world.api.secret(self.world.want['system']['secretName'])
+
+    def start(self, pod: Pod) -> None:
+        pod.server, pod.last_exit = Patroni(self, pod), ''
+
+    def prepare(self, pod: Pod) -> bool:
+        """What start.py does before Patroni starts in a new pod."""
+        try:
+            if pod.volume.data is not None:
+                with self.world.acting(pod.name):
+                    state_restore.restore(NAMESPACE, self.world.cluster.name, pod.volume.data.system, pod.name)
+        except OSError:
+            return False
+        self.started.add(pod.uid)
+        return True
+
+    def pre_stop(self, pod: Pod) -> bool:
+        if pod.uid not in self.hooks:
+            self.hooks[pod.uid] = pre_stop.PreStop(self.world, pod)
+        return self.hooks[pod.uid].step()
+
+    def stop(self, pod: Pod, clean: bool) -> None:
+        if clean:
+            pod.server.shut_down()
+        pod.server.server.stop(clean=False)
+
+    def ready(self, pod: Pod) -> bool:
+        server = pod.server.server
+        return pod.server.is_connected and (server.is_primary or server.source is not None)
+
+    def tick(self) -> None:
+        world = self.world
+        pods = list(world.cluster.running.values())
+        world.random.shuffle(pods)
+        for pod in pods:
+            if pod.uid in self.started or self.prepare(pod):
+                pod.server.loop()
+        patronis: list[Patroni] = [pod.server for pod in pods if pod.server]
+        primaries = [one.server for one in patronis if one.server.is_primary]
+        for server in primaries:
+            if world.chance(WRITES_PER_TICK):
+                server.commit()
+        passwords = self.system_passwords()
+        for one in patronis:
+            one.label()
+            if one.server.runs and not one.server.is_primary:
+                one.server.receive()
+            if one.passwords != passwords and world.connected(one.name, API) and world.chance(0.5):
+                one.passwords = passwords
+        for server in primaries:
+            server.acknowledge()
+
+    def before_promotion(self, patroni: Patroni) -> None:
+        """Asynchronous replication may lose writes in Patroni's own failover, and so may the user. The controller never may."""
+        writes, requested, self.requested = patroni.data.head.writes, self.requested, None
+        self.world.count('promotion by %s' % (requested if requested in (CONTROLLER, 'user') else 'hook' if requested else 'Patroni'))
+        if requested == 'user' or (requested != CONTROLLER and not is_synchronous(patroni.config)):
+            self.world.ledger.forgive(~writes)
+        self.world.ledger.promoted(patroni.name, writes)
+
+    def writes_on(self, volume: Volume) -> int:
+        return volume.data.head.writes
+
+    @property
+    def has_lost_data(self) -> bool:
+        return self.world.ledger.destructions > 0
+
+    def primary(self) -> str | None:
+        return next((name for name, pod in self.world.cluster.running.items() if pod.server.server.is_primary), None)
+
+    def trouble(self) -> str | None:
+        want, primary = self.world.want, self.patroni(self.primary())
+        if primary is None:
+            return 'there is no primary'
+        if primary.data.damage:
+            return 'the primary rejects connections'
+        servers = [primary.server, *primary.server.receivers()]
+        if sorted(server.name for server in servers) != want['members']:
+            return 'only %s follow %s' % (', '.join(sorted(server.name for server in servers)), primary.name)
+        if any(primary.config.get(key) != want['config'][key] for key in ('synchronous_mode', 'synchronous_mode_strict', 'synchronous_node_count')):
+            return 'the durability is not the declared one'
+        if any(server.connections != want['config']['postgresql']['parameters']['max_connections'] for server in servers):
+            return 'max_connections is not the declared one'
+        head = primary.data.head
+        for database in want['databases']:
+            password = self.world.api.secret(database['secretName']).get('password', '')
+            if database['name'] not in head.databases or head.verifiers.get(database['owner']) != verifier(password):
+                return 'clients can\'t log in'
+        return None
+
+    def resolve(self, why: str) -> bool:
+        for name, volume in self.world.cluster.volumes.items():
+            if volume.data is not None:
+                head = volume.data.head
+                self.world.note('%s is at %d on timeline %d, after %s' % (name, head.position, head.timeline, head.history))
+        done = manual.resolve(self, why)
+        if done:
+            self.world.note('MANUAL ' + done)
+            self.world.count('manual ' + done)
+        return bool(done)
+
+    def fault_server_crash(self) -> str | None:
+        return self.world.faults.on_victim(lambda pod: bool(pod.server) and pod.server.server.stop(clean=False))
+
+    def fault_standbys_then_primary(self) -> str | None:
+        """Leaves a sync state that lists only the primary, from which Patroni elects no other member."""
+        primary, faults, random = self.patroni(self.primary()), self.world.faults, self.world.random
+        if primary is None or not primary.server.receivers():
+            return None
+        pods, seconds = [standby.pod for standby in primary.server.receivers()], 0
+        random.shuffle(pods)
+        for pod in pods:
+            faults.after(seconds, functools.partial(self.crash, pod))
+            seconds += random.choice((0, 3, 6))
+        faults.after(seconds + 3, lambda: faults.switch_off(primary.pod))
+        return 'the standbys of %s crash one by one, and then its node' % primary.name
+
+    def crash(self, pod: Pod) -> str:
+        self.world.cluster.stop(pod, back_off=self.world.random.choice((12, 18, 60)))
+        return pod.name + ' has crashed'
+
+    def fault_damaged_files(self) -> str | None:
+        """Of one member of a healthy cluster, which the controller promises to heal."""
+        pod, volumes = self.world.faults.victim(), self.world.cluster.volumes.values()
+        if pod is None or not pod.server or len(volumes) < 3 or self.trouble() or any(one.data and one.data.damage for one in volumes):
+            return None
+        pod.volume.data.damage = self.world.random.choice(('rejects', 'rejects', 'unstartable'))
+        self.world.ledger.destructions += 1
+        if pod.volume.data.damage == 'unstartable':
+            pod.server.server.stop(clean=False)
+        return '%s %s' % (pod.name, pod.volume.data.damage)
+
+    def fault_removed_wal(self) -> str | None:
+        """A bulk write, after which the primary no longer keeps WAL for absent standbys."""
+        primary = self.patroni(self.primary())
+        if primary is None or len(primary.server.confirming()) < primary.server.confirmations:
+            return None
+        primary.server.append(4 * SEGMENT_BYTES)
+        head = primary.server.append()
+        for server in [*primary.server.receivers(), primary.server]:
+            server.data.head, server.data.oldest = head, head.position // SEGMENT_BYTES * SEGMENT_BYTES
+        return primary.name
+
+    def fault_deleted_state(self) -> str | None:
+        """As when a namespace is created again with its old volumes."""
+        cluster = self.world.cluster
+        if cluster.down or not all(cluster.volumes.get(name) and cluster.volumes[name].data for name in self.world.want['members']):
+            return None
+        for pod in list(cluster.running.values()):
+            cluster.stop(pod)
+        cluster.pods.clear()
+        self.store.delete_all()
+        return 'all pods and ConfigMaps'
+
+    def fault_dropped_database(self) -> str | None:
+        primary = self.patroni(self.primary())
+        return primary.server.append(databases=('postgres',)) and primary.name if primary else None
+
+
+def verifier(password: str) -> str:
+    return 'SCRAM-SHA-256$1:c2FsdA==$' + password

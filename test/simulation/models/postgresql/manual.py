@@ -1,0 +1,43 @@
+"""What a user does who follows `why` and docs/how-to/troubleshooting.md. A command that gives up data counts only if a fault has destroyed some."""
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from simulation.models.postgresql import Model
+
+SCALE_UP = re.compile(r'with (\d) members declared again')
+REINITIALIZE = re.compile(r'(\S+) can\'t replicate: .*patronictl reinit')
+FAILOVER = re.compile(r'patronictl failover \S+ --candidate (\S+) --force')
+REPLACE = re.compile(r'if its data is damaged, .* delete pvc/data-(\S+)')
+
+
+def resolve(model: Model, why: str) -> str | None:
+    """Returns the name of what was done, or None."""
+    world = model.world
+    scale_up, reinitialize = SCALE_UP.search(why), REINITIALIZE.search(why)
+    if scale_up or 'scale up again' in why:
+        world.faults.apply({**world.props, 'members': int(scale_up[1]) if scale_up else max(world.variants.axes['members'])})
+        return 'scale-up'
+    if reinitialize and model.primary():
+        world.cluster.running[reinitialize[1]].server.reinitialize()
+        return 'patronictl reinit'
+    if not model.has_lost_data:
+        return None
+    if 'To start empty, delete the ConfigMap' in why:
+        model.store.delete_all()
+        return 'deletion of the marker'
+    failover, replace = FAILOVER.search(why), REPLACE.search(why)
+    if replace and world.cluster.volumes[replace[1]].data.damage:
+        world.cluster.volumes[replace[1]].deleted = True
+        world.cluster.terminate(world.cluster.pods[replace[1]])
+        return 'replacement of a damaged volume'
+    if failover:
+        model.store.write('failover', member=failover[1])
+        model.requester = 'user'
+        return 'patronictl failover'
+    volumes = [world.cluster.volumes[name].data for name in world.want['members']]
+    if any(volumes) and all(data is None or data.damage for data in volumes):
+        world.end('waits for a restore, because all copies are damaged')
+    return None

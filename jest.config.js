@@ -5,6 +5,8 @@ module.exports = {
   testTimeout: 600_000,
   // the default leaves one core free, and each further worker loads the library again
   maxWorkers: 2,
+  // a worker without open handles can take longer than the default of 500 ms to free the heap of its test files
+  workerGracefulExitTimeout: 10_000,
   setupFilesAfterEnv: ['<rootDir>/test/jest/shared-modules.ts', '<rootDir>/test/jest/no-output.ts'],
   // globals are slow to read in jest's sandbox
   sandboxInjectedGlobals: ['Array', 'JSON', 'Math', 'Number', 'Object', 'String'],

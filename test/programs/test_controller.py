@@ -51,6 +51,11 @@ class ReconcileLoop(unittest.TestCase):
     def test_the_controller_reports_what_it_waits_for_and_that_it_no_longer_waits(self):
         self.assertEqual((['a', 'a', None], ['wait "a"', 'done']), self.loops(('wait', 'a'), ('wait', 'a'), ('done', None)))
 
+    def test_the_controller_reports_a_step_that_succeeds_repeatedly_without_effect(self):
+        steps = [('evict', 'orders-1'), ('evict', 'orders-2')] * (controller.MAX_REPEATS - 1)
+        self.assertEqual(['a'], self.loops(*steps, ('wait', 'a'), *steps)[0])
+        self.assertEqual(['this step is repeated without effect, see the logs of the members: evict "orders-1"'], self.loops(*steps, steps[0])[0])
+
     def test_the_controller_reports_nothing_during_a_step_and_an_error_if_the_step_is_rejected(self):
         self.assertEqual(([], ['evict "orders-1"']), self.loops(('evict', 'orders-1')))
         self.assertEqual((['can\'t evict orders-1: no'], ['evict "orders-1"', 'wait "can\'t evict orders-1: no"']),
@@ -161,7 +166,7 @@ class CompleteLoop(unittest.TestCase):
                 json.dump(self.WANT, file)
             runs = controller.Controller(path, 'ns', engine.Engine('ns'))
             for _ in range(number):
-                runs.reconcile()
+                runs.loop()
         return printed.getvalue().splitlines()
 
     def test_the_controller_provisions_databases_and_evicts_an_outdated_pod(self):
@@ -188,6 +193,18 @@ class CompleteLoop(unittest.TestCase):
         with mock.patch.object(engine.Engine, 'problems', return_value=[hooks.Problem('SettingRejected', 'bad', True)]):
             self.assertEqual('wait "the rolling update is paused; bad"', self.loops(4)[-1])
         self.assertEqual(2, self.requests.count(('POST', 'events')))
+
+    def test_an_error_of_any_hook_or_read_reaches_the_annotation_and_the_events(self):
+        places = [(engine.Engine, hook) for hook in ('observe', 'problems', 'available', 'reconcile', 'provision')]
+        for target, name in [*places, (controller, 'declared'), (controller.Pods, 'get_statefulset')]:
+            for error in (OSError('refused'), TypeError('a bug')):
+                if name != 'get_statefulset' or isinstance(error, OSError):
+                    with self.subTest(name=name, error=error), mock.patch.object(target, name, side_effect=error):
+                        self.setUp()
+                        self.pods[2]['metadata']['deletionTimestamp'] = 'now'
+                        self.assertIn(str(error), ' '.join(self.loops(3)))
+                        self.assertLessEqual({('POST', 'events'), ('PATCH', '/apis/apps/v1/namespaces/ns/statefulsets/orders/status')},
+                                             set(self.requests))
 
     def test_the_controller_reports_what_it_waits_for(self):
         self.pods[2]['metadata']['deletionTimestamp'] = 'now'

@@ -102,6 +102,21 @@ class StatusReport(unittest.TestCase):
         self.loops('a' * 2000, 'a' * 2000, 'a' * 2000)
         self.assertEqual(['a' * status_report.MAX_LENGTH], self.patches)
 
+    def test_the_controller_reports_a_reason_that_keeps_changing(self):
+        self.loops(*'abcdefghij')
+        self.assertEqual(['e', 'j'], self.patches)
+
+    def test_the_controller_sets_the_annotation_while_events_are_rejected_and_creates_the_event_later(self):
+        def without_events(method, *request):
+            if method == 'POST':
+                raise OSError('exceeded quota')
+            self.call(method, *request)
+        with mock.patch.object(self.report, 'call', without_events):
+            self.loops('a', 'a')
+        self.assertEqual((['a'], []), (self.patches, self.events))
+        self.loops('a', 'a')
+        self.assertEqual([('Warning', 'Waiting', 'a', 1)], self.reported())
+
     def test_the_controller_retries_if_the_api_server_rejects_the_patch(self):
         with mock.patch.object(self.report, 'call', side_effect=OSError('refused')):
             self.report.waiting(self.object, 'a')

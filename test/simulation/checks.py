@@ -42,7 +42,8 @@ def results(engine: str) -> Iterator[tuple[bool, str]]:
         found = summary(engine, '--mutation', mutation.name)
         conviction = found.get('conviction')
         # a history that fails with the rule too says nothing about it
-        convicted = conviction and not summary(engine, '--seeds', '%d:%d' % (conviction['seed'], conviction['seed'] + 1))['failed']
+        convicted = conviction and not summary(engine, '--mutation', mutation.name, '--keep-rule',
+                                               '--seeds', '%d:%d' % (conviction['seed'], conviction['seed'] + 1))['failed']
         yield bool(convicted), 'the mutation %r: %s' % (mutation.name, conviction or found['failures'] or 'no history fails')
 
 

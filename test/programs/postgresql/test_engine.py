@@ -172,6 +172,11 @@ class Engine(unittest.TestCase):
             self.assertEqual((['orders-1'], None), self.engine.forked())
         self.assertEqual(('orders-1', 'orders-0'), differ.call_args[0][2:])
 
+    def test_reports_the_error_if_a_standby_rejects_the_comparison_without_a_primary(self):
+        self.engine.leader, self.engine.members = None, {'orders-0': member(position=300), 'orders-1': member()}
+        with mock.patch.object(self.engine, 'sql', side_effect=OSError('too many clients')):
+            self.assertEqual(([], 'too many clients'), self.engine.forked())
+
     def test_treats_a_missing_configmap_of_patroni_as_empty(self):
         self.kube.side_effect = urllib.error.HTTPError('https://api', 404, 'not found', {}, None)
         self.assertEqual({}, self.engine.store().annotations('sync'))

@@ -266,7 +266,8 @@ class FailoverModel(unittest.TestCase):
     def violations(self, size, first=False):
         declared, config = want(size), CONFIG
         for fates, found, sync, confirmations in models(size):
-            seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': config, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
+            seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': config, 'paused': False, 'forked': [],
+                    'uncompared': None, **NAMESPACE,
                     'pods': {}, 'refused': {}, 'receivers': declared['members']}
             step, leader = failover.next_step(declared, seen)
             if step == 'failover' and not kept(fates, sync, confirmations, leader):
@@ -282,7 +283,8 @@ class FailoverModel(unittest.TestCase):
     def test_no_confirmed_write_is_lost_after_the_sync_state_was_deleted(self):
         for fates in itertools.product(FATES, repeat=3):
             found = dict(zip(want()['members'], (FATES[fate] for fate in fates)))
-            seen = {'members': found, 'sync': DELETED, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE, 'pods': {}, 'refused': {},
+            seen = {'members': found, 'sync': DELETED, 'config': CONFIG, 'paused': False, 'forked': [],
+                    'uncompared': None, **NAMESPACE, 'pods': {}, 'refused': {},
                     'receivers': want()['members']}
             step, leader = failover.next_step(want(), seen)
             if step == 'failover':
@@ -294,7 +296,8 @@ class FailoverModel(unittest.TestCase):
             for last in (0, size - 1):
                 for fates, found, sync, confirmations in models(size, last):
                     # a removed member that doesn't respond is gone; the position of members that don't stand still is unknown
-                    seen = {'members': {**found, member_name(last): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
+                    seen = {'members': {**found, member_name(last): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [],
+                            'uncompared': None, **NAMESPACE,
                             'receivers': want(size)['members'], 'pods': {}, 'refused': {}}
                     step, leader = failover.next_step(want(declared), seen)
                     if step == 'failover':
@@ -304,7 +307,8 @@ class FailoverModel(unittest.TestCase):
         for size in (3, 5):
             for fates, found, sync, _ in models(size):
                 if set(fates.values()) <= {'full', 'behind', 'elected'}:
-                    seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
+                    seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [],
+                    'uncompared': None, **NAMESPACE,
                     'pods': {}, 'refused': {},
                             'receivers': want(size)['members']}
                     self.assertEqual('failover', failover.next_step(want(size), seen)[0])
@@ -312,7 +316,8 @@ class FailoverModel(unittest.TestCase):
     def test_decision_does_not_depend_on_the_last_primary(self):
         for fates, found, sync, _ in models(3):
             steps = [failover.next_step(want(), {'members': {**found, member_name(0): state}, 'sync': sync, 'config': CONFIG, 'paused': False,
-                                                'pods': {}, 'refused': {}, 'forked': [], 'uncompared': None, **NAMESPACE, 'receivers': want()['members']})
+                                                'pods': {}, 'refused': {}, 'forked': [],
+                                                'uncompared': None, **NAMESPACE, 'receivers': want()['members']})
                      for state in (None, EMPTY, STARTING, STANDBY)]
             # except for the message on how to restore the last primary
             self.assertEqual(1, len({step if step[0] == 'failover' else 'wait' for step in steps}), (fates, sync))

@@ -136,7 +136,7 @@ class History:
         world.note('the controller starts')
         os.environ.clear()
         os.environ.update(world.variant.env)
-        process = controller.Controller(world.variant.want_file, NAMESPACE, engine.Engine(NAMESPACE).as_hooks())
+        process: Any = controller.Controller(world.variant.want_file, NAMESPACE, engine.Engine(NAMESPACE).as_hooks())
         act = process.act
 
         def counted(want: Any, step: str, argument: Any) -> None:

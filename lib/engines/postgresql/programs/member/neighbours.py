@@ -1,5 +1,6 @@
 """Observes the cluster for a terminating member: its own status, the primary, and the sync state."""
 import urllib.error
+from typing import Optional
 
 import kube_api
 import patroni_api
@@ -8,12 +9,12 @@ import peers
 import shutdown
 
 
-def confirmations(me):
+def confirmations(me: str) -> int:
     """Returns the minimum number of standbys that a commit waits for."""
     return 1 if patroni_state.is_strict(store(me).config()) else 0
 
 
-def observe(me):
+def observe(me: str) -> tuple[tuple, dict[str, str]]:
     """Returns the arguments of `shutdown.decide`, and the addresses of all pods."""
     leaving, addresses, primary = peers.see(me)
     own = patroni_api.call('localhost', 'GET', '/patroni')
@@ -22,7 +23,7 @@ def observe(me):
     return (own, leaving, (primary, status(addresses[primary]) if primary else None), None, []), addresses
 
 
-def recorded_sync(me):
+def recorded_sync(me: str) -> tuple[Optional[str], list[str]]:
     """Returns the primary and the other synchronous standbys in Patroni's sync state."""
     try:
         sync = store(me).sync()
@@ -31,10 +32,10 @@ def recorded_sync(me):
     return sync['leader'], [name for name in sync['standbys'] if name != me]
 
 
-def store(me):
+def store(me: str) -> patroni_state.Store:
     return patroni_state.Store(kube_api.read('namespace'), peers.statefulset(me))
 
 
-def status(address):
+def status(address: str) -> Optional[dict]:
     """Returns the status of a member, or None. The timeout is short, because writes may be paused meanwhile."""
     return patroni_api.status(address, timeout=1)

@@ -5,13 +5,14 @@ volume would bootstrap a new database. So the bootstrap marker and this member's
 last primary. No election succeeds then, and the controller requests a failover when all members respond (failover.py).
 """
 import json
+from typing import Optional
 
 import kube_api
 from objects import find
 from patroni_state import UNKNOWN_PRIMARY, parse_config
 
 
-def missing_annotations(found, system, settings):
+def missing_annotations(found: dict[str, dict], system: str, settings: Optional[dict]) -> dict[str, dict]:
     """Returns the annotations to restore. `found` has those of the existing ConfigMaps, `settings` this member's last settings or None."""
     again = {}
     config = found.get('config', {})
@@ -25,7 +26,7 @@ def missing_annotations(found, system, settings):
     return again
 
 
-def last_settings(file):
+def last_settings(file: str) -> Optional[dict]:
     """Returns Patroni's copy of the dynamic configuration in the data directory, or None if a crash has truncated it."""
     try:
         with open(file) as content:
@@ -34,7 +35,7 @@ def last_settings(file):
         return None
 
 
-def restore(namespace, scope, system, file):
+def restore(namespace: str, scope: str, system: str, file: str) -> None:
     """Makes one attempt. Raises OSError if the API server rejects it, or if another member restores the state concurrently."""
     path = '/api/v1/namespaces/%s/configmaps' % namespace
     there = {suffix: find('%s/%s-%s' % (path, scope, suffix)) for suffix in ('config', 'sync')}
@@ -43,9 +44,11 @@ def restore(namespace, scope, system, file):
         name = '%s-%s' % (scope, suffix)
         print('the ConfigMap %s is missing or empty: restoring %s' % (name, ', '.join(sorted(annotations))), flush=True)
         # Patroni selects its ConfigMaps by these labels
-        metadata = {'annotations': annotations, 'labels': {'app.kubernetes.io/instance': scope, 'app.kubernetes.io/component': 'database'}}
-        if there[suffix]:
-            metadata['resourceVersion'] = there[suffix]['metadata']['resourceVersion']
+        labels = {'app.kubernetes.io/instance': scope, 'app.kubernetes.io/component': 'database'}
+        metadata: dict = {'annotations': annotations, 'labels': labels}
+        existing = there[suffix]
+        if existing:
+            metadata['resourceVersion'] = existing['metadata']['resourceVersion']
             kube_api.call('PATCH', '%s/%s' % (path, name), {'metadata': metadata}, 'application/merge-patch+json')
         else:
             kube_api.call('POST', path, {'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': dict(metadata, name=name)})

@@ -14,6 +14,8 @@ const MAX_MEMBERS = 5;
 /** How long the removed primary is observed while no other member can replace it. */
 const HELD_SECONDS = 25;
 
+const IS_DATABASE = engine.component === 'database';
+
 /** A change of the number of members, with the ordinal of the primary. */
 interface Change {
   readonly from: number;
@@ -29,6 +31,9 @@ const CHANGES = ALL_COMBINATIONS ? [[3, 1], [1, 3], [3, 5], [5, 3], [1, 5], [5, 
 
 const declare = (members: number): Promise<string> => apply(engine.synth({ members }));
 const controllerLog = async (): Promise<string> => (await kubectl(['logs', `deployment/${engine.cluster}-controller`, '--tail=1'])).trim();
+
+/** As documented for a member of a broker that was killed before it could leave: its volume can't join again. */
+const deleteOutdatedClaim = async (member: string): Promise<unknown> => IS_DATABASE || deleteLeftClaims([member]);
 
 /** Runs `body` while a member is down and its pod can't be created. */
 async function whileDown(member: string, body: () => Promise<void>): Promise<void> {
@@ -86,7 +91,8 @@ describe('changes of the number of members under constant writes', () => {
       await declare(1);
       await sleep(HELD_SECONDS);
       expect((await memberPods()).map((pod) => pod.metadata.name)).toContain(memberName(2));
-      expect(await controllerLog()).toContain(`${memberName(2)} is the primary and is being removed`);
+      const reason = IS_DATABASE ? `${memberName(2)} is the primary and is being removed` : 'scaling down';
+      expect(await controllerLog()).toContain(reason);
     }));
   });
 
@@ -96,6 +102,7 @@ describe('changes of the number of members under constant writes', () => {
       await declare(1);
       await rolled(1);
     }));
+    await deleteOutdatedClaim(memberName(2));
   });
 
   for (const [from, to] of [[3, 5], [5, 3]]) {
@@ -118,5 +125,6 @@ describe('changes of the number of members under constant writes', () => {
       await declare(1);
       await deleteByForce(memberName(2));
     }, engine.pauses.abandoned);
+    await deleteOutdatedClaim(memberName(2));
   });
 });

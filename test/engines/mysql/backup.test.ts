@@ -15,7 +15,7 @@ const missingImports = (files: { [name: string]: string }): string[] => [...Obje
 describe('backups of MySQL', () => {
   test.each([
     ['neither prop', {}, [], ['actor']],
-    ['backup', { backup: { store } }, ['archiver.py'], ['actor', 'archiver']],
+    ['backup', { backup: { store } }, ['archiver.py', 'backup_restore.py'], ['actor', 'archiver']],
     ['restoreFrom', { restoreFrom }, ['backup_restore.py'], ['actor']],
   ])('with %s, members have only the programs that they need', (_, props, programs, containers) => {
     const database = aMysql(props);

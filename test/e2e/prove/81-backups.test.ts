@@ -24,7 +24,7 @@ const location = { store, path: 'orders', passphrase: STORE_SECRET };
 
 function manifests(props: object): string {
   const chart = new Chart(new App(), 'shop', { namespace: NAMESPACE });
-  const common = { members: 1, storage: { size: Size.gibibytes(5) }, resources: { cpu: '50m' }, ...props };
+  const common = { members: 1, storage: { size: Size.gibibytes(5) }, resources: { cpu: '500m' }, ...props };
   if (PRODUCT === 'rabbitmq') {
     new MessageBroker(chart, 'orders', { ...common, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE }) });
   } else {

@@ -59,12 +59,13 @@ describe('cdk8s-patterns backups', () => {
     await waitFor('the first backup', ROLLED_SECONDS, async () => (await find('configmap/orders-backup-status'))?.data?.['backup.success']);
     await runDocumented(documentedCommands('how-to/backup.md', 'Back up now'));
 
-    const { code, listing, stderr } = await backups(['--cluster', `--namespace=${NAMESPACE}`]).result;
+    const fromCluster = () => backups(['--cluster', `--namespace=${NAMESPACE}`]).result;
+    const { code, listing, stderr } = await fromCluster();
 
     expect({ code, stderr, listing }).toMatchObject({ code: 0, listing: { path: `${prefix}/orders`, problems: [] } });
     names = listing.backups.map(({ name }: any) => name);
     expect(names).toHaveLength(2);
-    expect(listing.windows).not.toEqual([]);
+    await waitFor('a time to restore to', ROLLED_SECONDS, async () => listing.windows[0] ?? (await fromCluster()).listing.windows[0]);
     expect(await list('pods,configmaps,networkpolicies', 'cdk8s-patterns/listing')).toEqual([]);
   });
 

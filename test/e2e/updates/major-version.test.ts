@@ -22,7 +22,8 @@ function objectsOf(name: string, version: PostgresVersion, gibibytes = 1): any[]
 }
 
 const applyAll = (items: object[]) => apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-const commandsOf = (rule: string, before: any[], after: any[]) => analyzeUpdate(before, after).findings.find((found) => found.rule === rule)!.commands!;
+const commandsOf = (rule: string, before: any[], after: any[]) =>
+  analyzeUpdate(before, after).findings.find((found) => found.rule === rule)!.commands!;
 const why = async (name: string) => (await get(`statefulset/${name}`)).metadata.annotations?.['cdk8s-patterns/why'];
 const eventsOf = (name: string) => list('events', '', `--field-selector=involvedObject.kind=StatefulSet,involvedObject.name=${name}`) as Promise<any[]>;
 

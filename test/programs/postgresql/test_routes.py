@@ -111,6 +111,17 @@ class Listing(unittest.TestCase):
         self.assertEqual([('00:21', '00:35'), ('00:51', '01:35')],
                          [(one['from'][14:19], one['to'][14:19]) for one in found])
 
+    def test_knows_that_a_new_archive_has_no_commit_yet(self):
+        archive, store = archive_of('1:1-30', THREE, {}), mock.Mock(**{'content.return_value': b''})
+        archive.size, names = 1, sorted(archive.segments)
+        zstd = mock.Mock(**{'ZSTD_decompress.return_value': 1})
+        for count, stdout, stderr, expected in (
+                (3, 'desc: COMMIT 1970-01-01 00:01:05.5 UTC', '', 65), (3, '', 'could not find file', 0),
+                (30, '', 'could not find file', None), (3, '', 'could not find a valid record after 0/1000000', None)):
+            with mock.patch('ctypes.CDLL', return_value=zstd), \
+                    mock.patch('subprocess.run', return_value=subprocess.CompletedProcess([], 1, stdout, stderr)):
+                self.assertEqual(expected, listing.last_commit(store, 'bin', archive, names[:count]))
+
     def test_finds_each_missing_or_short_file_also_in_an_earlier_backup(self):
         text = manifest(empty={'size': 0}, own={'size': 9, 'repo-size': 5},
                         shared={'size': 9, 'repo-size': 5, 'bni': 2, 'bno': 10, 'reference': 'F'})

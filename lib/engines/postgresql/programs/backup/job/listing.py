@@ -50,7 +50,10 @@ def damage(repository: Repository, label: str, files: dict[str, dict]) -> Option
 
 
 def last_commit(repository: Repository, programs: str, archive: Archive, names: list[str]) -> Optional[int]:
-    """Returns the time of the last commit in these segments. A recovery to a time needs a commit after it."""
+    """Returns the time of the last commit in these segments, 0 if they have none, or None if that is unknown.
+
+    A recovery to a time needs a commit after it.
+    """
     zstd = ctypes.CDLL('libzstd.so.1')  # pgBackRest links it
     zstd.ZSTD_decompress.restype = ctypes.c_ssize_t
     for name in reversed(names[-MAX_SEGMENTS:]):
@@ -64,11 +67,13 @@ def last_commit(repository: Repository, programs: str, archive: Archive, names: 
             file.write_bytes(content)
             # fails at the end of the file
             dump = subprocess.run([programs + '/pg_waldump', '--rmgr=Transaction', str(file)], capture_output=True,
-                                  encoding='utf-8', errors='replace', env={**os.environ, 'TZ': 'UTC'}).stdout
-        times = re.findall(r'desc: COMMIT (\d+-\d+-\d+ \d+:\d+:\d+)', dump)
+                                  encoding='utf-8', errors='replace', env={**os.environ, 'TZ': 'UTC'})
+        if 'could not find a valid record' in dump.stderr:  # of another major version
+            return None
+        times = re.findall(r'desc: COMMIT (\d+-\d+-\d+ \d+:\d+:\d+)', dump.stdout)
         if times:
             return calendar.timegm(time.strptime(max(times), '%Y-%m-%d %H:%M:%S'))
-    return None
+    return 0 if len(names) <= MAX_SEGMENTS else None
 
 
 def windows(backups: list[dict], archive: Archive, end_of: Callable[[list[str]], int]) -> list[dict]:
@@ -106,7 +111,7 @@ def read(repository: Repository, given: str) -> dict:
             commit = None
         if commit is None:
             problems['the last commit up to %s is unknown: its window ends with the upload' % names[-1]] = None
-        return commit or archive.segments[names[-1]]['time']
+        return archive.segments[names[-1]]['time'] if commit is None else commit
 
     def entry(backup: dict) -> dict:
         problem = unusable[backup['label']] or is_flagged(backup) and 'it has pages with invalid checksums'

@@ -7,7 +7,7 @@ import {
 import { print } from '../scenario';
 import { withOwnApp } from '../shared-app';
 import { waitForReason } from '../wait-reason';
-import { JOB_SECONDS, archived, now, result, withoutStoreAccess } from './backups';
+import { JOB_SECONDS, archived, now, result, runJob, withoutStoreAccess } from './backups';
 import { BlogOptions, synth } from './blog-under-test';
 import { asOwner } from './members';
 
@@ -132,6 +132,14 @@ describe('a MySQL cluster whose backup path holds a history', () => {
     print(62, await waitFor('the reason', JOB_SECONDS, () => waitForReason('the volumes are older than the backups')));
     expect(await readyMembers()).toBe(0);
     await deleteObject(later);
+    expect(await rowsWhenReady()).toBe('1\n2\n3');
+  });
+
+  scenarioWithStore('recovers three members after their claims are deleted', async () => {
+    expect(await runJob('backup', 62)).toMatch(/^backup.success/);
+    await kubectl(['delete', 'statefulset/posts', 'pvc/data-posts-0', '--cascade=foreground'], { seconds: JOB_SECONDS });
+    await deploy({ ...RECOVERING, members: 3 });
+    await waitFor('three ready members', JOB_SECONDS, async () => await readyMembers() === 3);
     expect(await rowsWhenReady()).toBe('1\n2\n3');
   });
 });

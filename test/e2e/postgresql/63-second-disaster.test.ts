@@ -114,10 +114,10 @@ describe('a cluster whose backup path has a history', () => {
     const why = await waitFor('the report', SECONDS, async () => {
       await asSuperuser('select txid_current(), pg_switch_wal()');
       const text = (await find('statefulset/copy'))?.metadata.annotations?.['cdk8s-patterns/why'];
-      return text?.includes('archiving failed') && text;
+      return text?.includes('passphrase') && text;
     });
     print(63, String(why));
-    expect(why).toMatch(/^[ -~]*is encrypted with another passphrase[ -~]*$/);
+    expect(why).toMatch(/^[ -~]*archiving failed: [ -~]*is encrypted with another passphrase[ -~]*$/);
     await setPassphrase(PASSPHRASE);
     await kubectl(['annotate', 'pod/copy-0', 'e2e/remount-']);
     await archiveStep(5);

@@ -1,4 +1,4 @@
-"""The WAL in a path: its newest timeline, and how far it leads from each backup.
+"""The WAL in a path: its newest timeline, and how far each backup can be replayed.
 
 pgBackRest reports only the first and the last segment, and PostgreSQL takes a missing segment for the end.
 """

@@ -26,8 +26,8 @@ function median(values: number[]): number {
 }
 
 function printTable(): void {
-  const figure = (value: number): string => value.toFixed(value < 20 ? 1 : 0);
-  const cell = (values: number[]): string => (values.length > 1 ? `${figure(median(values))} (${figure(p95(values))})` : values.map(figure).join());
+  const rounded = (value: number): string => value.toFixed(value < 20 ? 1 : 0);
+  const cell = (values: number[]): string => (values.length > 1 ? `${rounded(median(values))} (${rounded(p95(values))})` : values.map(rounded).join());
   print(POINT, `| median (95th percentile) | ${OURS.title} | ${THEIRS.title} | ratio | runs |`);
   for (const [row, cells] of results) {
     const [ours, theirs] = [cells.get(OURS) ?? [], cells.get(THEIRS) ?? []];

@@ -234,7 +234,9 @@ STEPS = {
     'the switchover comes before all steps that need the primary': (
         cluster(sql_error=SHUT, damaged=LOST, provisioned=None, settled=False, leader=1), want(), ('switchover', mock.ANY)),
     'no switchover without a majority of streaming members': (
-        cluster(sql_error=SHUT, damaged=LOST, broken=[2]), want(), BEHIND_2),
+        cluster(sql_error=SHUT, damaged=LOST, broken=[2]), want(),
+        ('wait', "orders-2 doesn't stream from the primary, and the controller can't query orders-0 (%s): if its files are damaged, "
+                 'delete its pod' % SHUT)),
     'no switchover without a replica': (cluster(members=1, sql_error=SHUT, damaged=LOST), want(1), BLIND),
     'no switchover while Patroni is paused': (cluster(sql_error=SHUT, damaged=LOST, paused=True), want(), PAUSED),
     'no switchover without missing files': (cluster(sql_error=SHUT), want(), BLIND),

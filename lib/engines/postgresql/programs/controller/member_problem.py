@@ -9,6 +9,9 @@ def describe(name: str, seen: Seen) -> str:
     if member['role'] == 'replica' and member['state'] != 'streaming':
         if not seen['leader']:
             return '%s isn\'t the primary yet (%s): see its log' % (name, member['state'])
+        if seen['sql_error']:
+            return '%s doesn\'t stream from the primary, and the controller can\'t query %s (%s): if its files are damaged, delete its pod' % (
+                name, seen['leader'], seen['sql_error'])
         return '%s doesn\'t stream from the primary (%s): see its log' % (name, member['state'])
     if member['state'] not in ('streaming', 'running'):
         return '%s holds the leader lock, but its server isn\'t running (%s): see its log' % (name, member['state'])

@@ -35,6 +35,8 @@ class Model(model.Model):
         # who has requested the pending failover, and the one that is being carried out
         self.requester: str | None = None
         self.requested: str | None = None
+        # whether a fault has deleted the bootstrap marker, and no member has restored it yet
+        self.lacks_marker = False
 
     @classmethod
     def install(cls) -> None:
@@ -97,10 +99,11 @@ class Model(model.Model):
         for pod in pods:
             if pod.uid in self.started or self.prepare(pod):
                 pod.server.loop()
+        self.lacks_marker = self.lacks_marker and not self.store.read('config').get('initialize')
         patronis: list[Patroni] = [pod.server for pod in pods if pod.server]
         primaries = [one.server for one in patronis if one.server.is_primary]
         for server in primaries:
-            if world.chance(WRITES_PER_TICK):
+            if world.chance(WRITES_PER_TICK) and server.serves:
                 server.commit()
         passwords = self.system_passwords()
         for one in patronis:
@@ -212,6 +215,7 @@ class Model(model.Model):
             cluster.stop(pod)
         cluster.pods.clear()
         self.store.delete_all()
+        self.lacks_marker = True
         return 'all pods and ConfigMaps'
 
     def fault_dropped_database(self) -> str | None:

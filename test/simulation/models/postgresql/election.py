@@ -66,4 +66,7 @@ def is_lagging(me: Patroni, member: Patroni) -> bool:
 
 
 def responding(me: Patroni, names: Iterable[str]) -> list[Patroni]:
-    return [me.world.cluster.running[name].server for name in names if name != me.name and me.model.reaches(me.name, name)]
+    """The first requests of a force-deleted pod still pass."""
+    world = me.world
+    return [world.cluster.running[name].server for name in names
+            if name != me.name and world.cluster.is_reachable(name) and world.connected(me.name, name)]

@@ -4,6 +4,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from patroni_state import UNKNOWN_PRIMARY
+
 if TYPE_CHECKING:
     from simulation.models.postgresql import Model
 
@@ -23,7 +25,8 @@ def resolve(model: Model, why: str) -> str | None:
     if reinitialize and model.primary():
         world.cluster.running[reinitialize[1]].server.reinitialize()
         return 'patronictl reinit'
-    if not model.has_lost_data:
+    # a pod that is replaced just after the bootstrap can't tell a sync state that was never written from a deleted one
+    if not model.has_lost_data and model.store.sync().leader != UNKNOWN_PRIMARY:
         return None
     if 'To start empty, delete the ConfigMap' in why:
         model.store.delete_all()
@@ -33,6 +36,10 @@ def resolve(model: Model, why: str) -> str | None:
         world.cluster.volumes[replace[1]].deleted = True
         world.cluster.terminate(world.cluster.pods[replace[1]])
         return 'replacement of a damaged volume'
+    primary = model.patroni(model.primary())
+    if 'if its files are damaged, delete its pod' in why and primary and primary.data.damage:
+        world.cluster.terminate(primary.pod)
+        return 'deletion of the pod of a damaged primary'
     if failover:
         model.store.write('failover', member=failover[1])
         model.requester = 'user'

@@ -108,6 +108,8 @@ class Patroni:
             self.begin('creating replica', self.finish_copy)
 
     def finish_bootstrap(self) -> None:
+        if self.model.lacks_marker and any(volume.data for volume in self.world.cluster.volumes.values()):
+            self.world.end('documented limit: an empty member has started first after the deletion of the ConfigMaps')
         self.world.ledger.bootstrapped(self.name)
         self.config = self.config or {key: value for key, value in self.pod.variant.want['config'].items() if key != 'cdk8s_patterns'}
         self.model.records += 1
@@ -177,6 +179,7 @@ class Patroni:
             return
         if self.data.head.timeline > 1 and self.store.timeline() != self.data.head.timeline:
             self.store.write('config', timeline=self.data.head.timeline)
+        self.server.serves = True
         quorum.maintain(self)
 
     def renew(self) -> None:

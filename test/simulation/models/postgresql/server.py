@@ -27,6 +27,8 @@ class Server:
         self.waiting: list[tuple[int, int]] = []
         self.confirmed = 0
         self.connections = 0
+        # clients find a new primary after Patroni's next loop, which records its timeline
+        self.serves = True
         # the end of WAL that it has received, but can't replay
         self.mismatched = 0
 
@@ -55,7 +57,7 @@ class Server:
         head = self.data.head
         self.append(timeline=head.timeline + 1, history=(*head.history, (head.timeline, head.position)))
         self.is_primary, self.upstream, self.source, self.confirmed = True, None, None, head.position
-        self.mismatched = 0
+        self.mismatched, self.serves = 0, False
 
     def append(self, size: int = RECORD_BYTES, **changes: Any) -> Record:
         head = self.data.head
@@ -100,5 +102,6 @@ class Server:
         if not self.model.reaches(self.name, source.name) or other.damage or other.system != own.system or own.head.position < other.oldest:
             return False
         end = other.head.position if other.head.timeline == own.head.timeline else dict(other.head.history).get(own.head.timeline, 0)
-        self.mismatched = (self.mismatched or other.head.position) if own.head.position <= end and not other.head.includes(own.head) else 0
+        receives = own.head.position <= end and own.head.position < other.head.position and not other.head.includes(own.head)
+        self.mismatched = (self.mismatched or other.head.position) if receives else 0
         return other.head.includes(own.head)

@@ -117,6 +117,9 @@ class NoPrimary(unittest.TestCase):
         self.assertIn('shop-0 has lost the majority', self.why(NO_QUORUM, NO_QUORUM, OUT))
         self.assertIn('shop-0 is in a group that the majority has left, and restarts its server', self.why(NO_QUORUM, OUT, OUT))
 
+    def test_reports_the_way_out_if_only_an_incomplete_clone_is_left(self):
+        self.assertIn('the clone of shop-1 is incomplete: to give up that data', self.why(EMPTY, HALF, EMPTY))
+
     def test_reports_a_primary_that_rejects_writes(self):
         self.assertIn('the primary shop-0 rejects writes', self.why(dict(PRIMARY, read_only=True), online(), online()))
 

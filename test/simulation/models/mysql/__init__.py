@@ -21,7 +21,7 @@ from simulation.world import World
 
 MARKER = 'orders-founded'
 ACCEPT = re.compile(r'accept-loss-of: "([^"]+)"')
-REINITIALIZE = re.compile(r'(orders-\d) (?:has transactions|belongs to)[^;]*delete its PersistentVolumeClaim')
+REINITIALIZE = re.compile(r'(orders-\d) (?:has transactions|belongs to|is incomplete)[^;]*delete its Persistent')
 
 
 class Model(model.Model):
@@ -183,6 +183,7 @@ class Model(model.Model):
         world, cluster = self.world, self.world.cluster
         accept, reinitialize = ACCEPT.search(why), REINITIALIZE.search(why)
         removed = [volume for name, volume in cluster.volumes.items() if name not in world.want['members']]
+        intact = [volume for volume in cluster.volumes.values() if volume.data]
         if removed and ('scale up again' in why or 'as many members as before' in why and world.chance(0.5)):
             self.manual('scale up')
             world.faults.apply({**world.props, 'members': 5 if len(cluster.volumes) > 3 else 3})
@@ -194,7 +195,7 @@ class Model(model.Model):
             self.has_lost_data, self.promised = True, self.promised & kept
             world.ledger.forgive(~kept)
             world.api.patch('configmaps', MARKER, {'data': {'accept-loss-of': accept[1]}})
-        elif reinitialize and self.has_lost_data:
+        elif reinitialize and (self.has_lost_data or not any(map(self.has_data, intact))):
             self.manual('delete a claim')
             cluster.volumes[reinitialize[1]].deleted = True
             cluster.terminate(cluster.pods[reinitialize[1]])

@@ -1,0 +1,223 @@
+"""RabbitMQ behind the controller's HTTP client.
+
+Left out: exchanges, policies, links, feature flags, plugins, alarms, settings, the administrator's password, backups,
+and the stream coordinator's own Raft group. The members' shell scripts are modelled from their text (scripts.py).
+"""
+from __future__ import annotations
+
+import functools
+import re
+from typing import Any, Callable
+
+import declaration
+import http_client
+import management
+from simulation import model, seams
+from simulation.models.rabbitmq.broker import CLASSIC, Broker
+from simulation.models.rabbitmq.clients import Clients
+from simulation.models.rabbitmq.management_api import ManagementApi, parse
+from simulation.models.rabbitmq.scripts import Scripts
+from simulation.models.rabbitmq.servers import JOINING, Data, Server
+from simulation.statefulset import Pod, Volume
+from simulation.world import World, current
+
+# The kubelet updates a mounted ConfigMap within about a minute.
+MOUNT_SECONDS = 60
+FORGET = re.compile(r'exec -n \S+ (\S+) -- rabbitmqctl forget_cluster_node rabbit@([\w-]+)')
+REPLACE = re.compile(r'delete pvc/data-(\S+) pod/')
+
+
+def request(method: str, url: str, body: Any = None, *, timeout: float = 5, **_: Any) -> Any:
+    world, (name, path) = current(), parse(url)
+    api = world.model.api
+    what = '%s %s' % (method, path[0])
+    return world.call(name, what, lambda: api.request(name, method, path, body, timeout), timeout)
+
+
+def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
+    """Only for speed. A path can contain a dictionary, which has no hash."""
+    known: dict[str, str] = {}
+    return lambda path: known.get(repr(path)) or known.setdefault(repr(path), encode(path))
+
+
+class Model(model.Model):
+    FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2}
+    WEIGHTS = {'system_password': 0}
+    # a removed member is held for seven minutes
+    CONVERGENCE_SECONDS = 1200
+
+    def __init__(self, world: World) -> None:
+        super().__init__(world)
+        self.broker = Broker(world)
+        self.api, self.scripts, self.clients = ManagementApi(self.broker), Scripts(self.broker), Clients(self.broker)
+        self.cuts: list[tuple[str, str]] = []
+        self.has_classic_queue = world.chance(0.25)
+
+    @classmethod
+    def install(cls) -> None:
+        seams.replace(http_client, request=request)
+        seams.replace(management, encode_path=cached(management.encode_path))
+        seams.replace(declaration, violation=functools.lru_cache(declaration.violation))
+
+    def start(self, pod: Pod) -> None:
+        pod.volume.data = pod.volume.data or Data()
+        pod.server = self.broker.servers[pod.name] = Server(pod, self.world.now, self.world.props['members'])
+        self.scripts.start(pod.server)
+
+    def pre_stop(self, pod: Pod) -> bool:
+        pod.server.hook = pod.server.hook or self.scripts.stop(pod.server)
+        return next(pod.server.hook, True) is True
+
+    def stop(self, pod: Pod, clean: bool) -> None:
+        del self.broker.servers[pod.name]
+        self.broker.refresh()
+
+    def ready(self, pod: Pod) -> bool:
+        return pod.server.listens
+
+    def tick(self) -> None:
+        if self.cuts != self.world.cuts:
+            self.cuts = list(self.world.cuts)
+            self.broker.refresh()
+        for server in list(self.broker.servers.values()):
+            is_outdated = server.members != self.world.props['members']
+            if is_outdated and self.world.chance(2 * self.TICK_SECONDS / MOUNT_SECONDS):
+                server.members = self.world.props['members']
+            self.scripts.step(server)
+        self.broker.tick()
+        self.clients.tick()
+        if self.has_classic_queue and len(self.broker.running.servers) == self.world.props['members']:
+            self.has_classic_queue = self.clients.declare_classic_queue() is None
+
+    def writes_on(self, volume: Volume) -> int:
+        writes = 0
+        for queue in self.broker.queues:
+            if queue.group in volume.data.replicas:
+                writes |= volume.data.replicas[queue.group].entry.state
+        return writes
+
+    def has_data(self, volume: Volume) -> bool:
+        """The volume of a removed member can keep a cluster that all declared members have lost."""
+        declared = [self.world.cluster.volumes.get(name) for name in self.world.want['members']]
+        return volume.data.khepri is not None and volume in declared
+
+    def trouble(self) -> str | None:
+        declared, servers = self.world.want['members'], self.broker.running.servers
+        down = [name for name in declared if name not in servers]
+        if down:
+            return ', '.join(down) + ' not running'
+        server = servers[declared[0]]
+        is_split = any(servers[name].data.khepri is not server.data.khepri for name in declared)
+        if is_split or server.metadata.members != set(declared):
+            return 'the cluster has ' + ', '.join(sorted(server.metadata.members))
+        return self.missing_definitions(server) or self.missing_replicas(server)
+
+    def missing_definitions(self, server: Server) -> str | None:
+        state, virtual_hosts = server.metadata.state, self.world.want['virtualHosts']
+        keys = [('users', 'shop'), *(('queues', queue['name']) for one in virtual_hosts for queue in one['queues'])]
+        missing = [' '.join(key) for key in keys if key not in state]
+        if self.world.want['removed'] and ('queues', 'old') in state:
+            return 'the queue old exists'
+        return ', '.join(missing) + ' missing' if missing else None
+
+    def missing_replicas(self, server: Server) -> str | None:
+        for queue, nodes in self.broker.records(server):
+            if queue.kind != CLASSIC and nodes != server.metadata.members:
+                return 'the queue %s is on %s' % (queue.name, ', '.join(sorted(nodes)))
+            if queue.kind != CLASSIC and queue.group.leader is None:
+                return 'the queue %s has no leader' % queue.name
+        return None
+
+    def fault_slow_member(self) -> str | None:
+        pod = self.world.faults.victim()
+        if pod is None:
+            return None
+        self.broker.slow_until[pod.name] = self.world.now + self.world.random.choice((6, 15, 40))
+        return '%s replicates nothing until %d' % (pod.name, self.broker.slow_until[pod.name])
+
+    def fault_classic_queue(self) -> str | None:
+        return self.clients.declare_classic_queue()
+
+    def fault_scaling(self) -> str | None:
+        return self.change('members')
+
+    def fault_removal(self) -> str | None:
+        return self.change('old')
+
+    def change(self, prop: str) -> str:
+        before = self.world.props[prop]
+        value = self.world.random.choice([value for value in self.world.variants.axes[prop] if value != before])
+        self.world.faults.apply({**self.world.props, prop: value})
+        return '%s from %s to %s' % (prop, before, value)
+
+    def resolve(self, why: str) -> bool:
+        if self.has_lost_majority():
+            self.world.end('the volumes of a majority are lost')
+        if self.has_lost_seed():
+            self.world.end('all volumes with data are lost while a member joins')
+        return self.consume(why) or self.scale_up(why) or self.forget(why) or self.replace(why) or self.free_node(why)
+
+    def has_lost_majority(self) -> bool:
+        """docs/how-to/troubleshooting.md: the library doesn't force a majority."""
+        volumes = {name: volume.data for name, volume in self.world.cluster.volumes.items() if volume.data}
+        for khepri in self.broker.khepris:
+            entries = {name: data.replicas[khepri].entry for name, data in volumes.items() if data.khepri is khepri}
+            members = max(entries.values(), key=lambda entry: entry[:2]).members if entries else None
+            if members and 2 * len(members.intersection(entries)) <= len(members):
+                return True
+        return False
+
+    def has_lost_seed(self) -> bool:
+        """start.sh takes a member that has a seed for one with data, so no new cluster starts until its claim is
+        deleted too.
+        """
+        servers = self.broker.servers.values()
+        return any(server.phase == JOINING for server in servers) and not any(one.data.khepri for one in servers)
+
+    def manually(self, command: str) -> bool:
+        self.world.note('MANUAL ' + command)
+        self.world.count('manual ' + command)
+        return True
+
+    def consume(self, why: str) -> bool:
+        is_finished = (self.clients.publishes, self.clients.consumes) == (0, 1)
+        if is_finished or not re.search('consume its messages|is not deleted yet', why):
+            return False
+        self.clients.finish()
+        return self.manually('consume the messages')
+
+    def scale_up(self, why: str) -> bool:
+        if 'scale up again' not in why or (FORGET.search(why) and self.world.chance(0.5)):
+            return False
+        self.world.faults.apply({**self.world.props, 'members': max(self.world.variants.axes['members'])})
+        return self.manually('scale up again')
+
+    def forget(self, why: str) -> bool:
+        command = FORGET.search(why)
+        if not command or command[1] not in self.broker.running.servers:
+            return False
+        server = self.broker.servers[command[1]]
+        for queue, nodes in self.broker.records(server, CLASSIC):
+            self.world.ledger.forgive(queue.published if command[2] in nodes else 0)
+        return self.manually('forget_cluster_node') and self.broker.forget(server, command[2])
+
+    def replace(self, why: str) -> bool:
+        command = REPLACE.search(why)
+        return command is not None and command[1] in self.world.cluster.pods and self.delete_claim(command[1])
+
+    def free_node(self, why: str) -> bool:
+        """docs/how-to/troubleshooting.md: the new volume of a member is on the node that another member needs."""
+        pods = self.world.cluster.pods.values()
+        needed = {pod.volume.node: pod.volume.created for pod in pods if pod.unschedulable}
+        newer = next((pod for pod in pods
+                      if pod.server and pod.node in needed and pod.volume.created >= needed[pod.node]), None)
+        if 'can\'t be scheduled' not in why or newer is None:
+            return False
+        self.world.faults.empty(newer)
+        return self.delete_claim(newer.name)
+
+    def delete_claim(self, name: str) -> bool:
+        cluster = self.world.cluster
+        cluster.volumes[name].deleted = True
+        cluster.terminate(cluster.pods[name])
+        return self.manually('replacement of a claim')

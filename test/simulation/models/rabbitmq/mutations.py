@@ -1,0 +1,18 @@
+"""The safety rules of RabbitMQ's controller that the simulation has to miss."""
+from simulation.loader import Mutation
+
+SEEDS = 300
+
+MUTATIONS = [
+    Mutation('a member leaves with the only replica of a queue', 'decision.py',
+             'has_replicas(name, seen) or unreplicated_queues(name, seen) else', 'has_replicas(name, seen) else',
+             invariant='last copy', faults=('classic_queue', 'scaling'), props={'members': 5}),
+    # mostly harmless faults, so that a scale-down has time to finish
+    Mutation('a member leaves with its streams', 'decision.py', '        return SHED\n', '        pass\n',
+             faults=('scaling', *['client_password'] * 5), props={'members': 3, 'stream': True}),
+    Mutation('a node is forgotten with the only replica of a queue', 'decision.py',
+             'lost and not forget_blocker(seen)', 'lost',
+             invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5}),
+    Mutation('a removed queue is deleted with messages', 'removal.py', "statistics['messages'] > 0", 'False',
+             invariant='last copy', faults=('removal',), props={'members': 1, 'old': 'declared'}),
+]

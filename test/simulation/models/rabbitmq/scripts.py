@@ -1,0 +1,131 @@
+"""The members' shell scripts, modelled from their text: start.sh, maintenance.sh and stop.sh. The scripts themselves
+don't run.
+"""
+from __future__ import annotations
+
+from typing import Iterator
+
+from simulation.models.rabbitmq.broker import CLASSIC, STREAM, Broker
+from simulation.models.rabbitmq.servers import BOOTING, JOINING, RUNNING, SEEKING, STOPPED, Server
+
+MAINTENANCE_SECONDS = 5
+COMMAND_SECONDS, QUORUM_SECONDS, HOLD_SECONDS = 40, 75, 420
+ORDERS = ('global-parameters', 'orders')
+
+
+def member(ordinal: int) -> str:
+    return 'orders-%d' % ordinal
+
+
+class Scripts:
+    def __init__(self, broker: Broker) -> None:
+        self.broker, self.world = broker, broker.world
+
+    def others(self, server: Server) -> list[Server]:
+        """The declared members that it reaches."""
+        found = (self.broker.servers.get(member(ordinal)) for ordinal in range(server.members))
+        return [other for other in found
+                if other and other is not server and self.world.connected(server.name, other.name)]
+
+    def start(self, server: Server) -> None:
+        data = server.data
+        if data.left:
+            data.reset()
+            data.seed, data.left = None, False
+        self.broker.enter(server, BOOTING if data.khepri else JOINING if data.seed else SEEKING)
+
+    def step(self, server: Server) -> None:
+        if server.phase == SEEKING:
+            server.data.seed = self.seed(server)
+            if server.data.seed:
+                self.broker.enter(server, JOINING)
+        elif server.phase == JOINING:
+            self.discover(server)
+        elif server.phase == BOOTING:
+            self.broker.boot(server)
+        elif server.phase == RUNNING and self.world.now >= server.next_maintenance:
+            server.next_maintenance = self.world.now + MAINTENANCE_SECONDS
+            self.maintain(server)
+
+    def seed(self, server: Server) -> str | None:
+        others = self.others(server)
+        empty = [other for other in others if other.phase == SEEKING]
+        seeds = [*(other for other in others if other.listens),
+                 *(other for other in others if other.name == member(0) and other not in empty)]
+        if seeds:
+            return seeds[0].name
+        return server.name if server.name == member(0) and len(empty) == server.members - 1 else None
+
+    def discover(self, server: Server) -> None:
+        """The server's peer discovery: the seed bootstraps, and the others retry until it has booted."""
+        name = server.data.seed
+        seed = self.broker.servers.get(name)
+        if name == server.name:
+            self.broker.bootstrap(server)
+        elif seed and seed.phase == RUNNING and self.world.connected(server.name, name):
+            self.broker.join(server, seed)
+
+    def command_for(self, server: Server, key: str) -> str | None:
+        source = server if server.listens else next((other for other in self.others(server) if other.listens), None)
+        return source and source.metadata.state.get(ORDERS, {}).get('value', {}).get(key)
+
+    def maintain(self, server: Server) -> None:
+        verb, _, name = (self.command_for(server, server.name) or '').rpartition(' ')
+        if verb == 'forget' and self.broker.forget(server, name):
+            self.world.note('%s forgets %s' % (server.name, name))
+            self.world.count('model forgotten node')
+        elif verb == 'copy streams to':
+            for record in self.broker.records(server, STREAM):
+                self.broker.add_replica(server, record, name)
+
+    def stop(self, server: Server) -> Iterator[None]:
+        """Yields wherever the hook waits. CLI calls fail at once unless the server runs."""
+        began, limit, command = self.world.now, COMMAND_SECONDS, None
+        while self.world.now - began < limit:
+            if self.is_awaited(server):
+                return
+            command = self.command_for(server, server.pod.uid)
+            if command not in (None, 'hold', 'drain', 'shed'):
+                break
+            limit = HOLD_SECONDS if command else limit
+            if command == 'drain' and server.phase == RUNNING:
+                self.broker.store(server, ('drained', server.name), True)
+            if command == 'shed' and server.phase == RUNNING:
+                self.shed(server)
+            yield
+        if command == 'leave':
+            yield  # the CLI starts
+            self.leave(server)
+        elif command != 'end' and server.phase == RUNNING:
+            yield from self.drain(server)
+
+    def is_awaited(self, server: Server) -> bool:
+        successor = self.world.cluster.pods.get(server.name)
+        return successor is not None and successor is not server.pod and successor.volume is server.pod.volume
+
+    def shed(self, server: Server) -> None:
+        records = [record for record in self.broker.records(server, STREAM) if server.name in record.nodes]
+        if all(self.broker.are_current(queue, nodes - {server.name}) for queue, nodes in records):
+            self.broker.delete_replicas(server, server.name, STREAM)
+
+    def leave(self, server: Server) -> None:
+        """`stop_app` and `reset`, which needs Khepri's majority."""
+        if server.phase != RUNNING:
+            return
+        classic = [queue for queue, nodes in self.broker.records(server, CLASSIC) if server.name in nodes]
+        if self.broker.leave(server, server.name):
+            self.world.ledger.forgive(sum(queue.just_published() for queue in classic))
+            server.data.reset()
+            server.data.left = True
+            self.world.note('%s has left the cluster' % server.name)
+            self.world.count('model member that left')
+        self.broker.enter(server, STOPPED)
+
+    def drain(self, server: Server) -> Iterator[None]:
+        began = self.world.now
+        while self.world.now - began < QUORUM_SECONDS and not self.broker.has_spare_member(server):
+            if self.is_awaited(server):
+                return
+            yield
+        self.broker.store(server, ('drained', server.name), True)
+        server.suspended = True

@@ -4,7 +4,7 @@ import { restartApp } from './start-app';
 /** An annotation of the namespace, which ends with it. */
 const DISCARDED = 'cdk8s-patterns/e2e-discarded';
 
-/** Of the current file: each file loads its modules anew. */
+/** Of the current file: each file has its own copy of the modules. */
 let hasOwnApp = false;
 
 /** Marks the app as unfit for other files. It is replaced only if another file needs it. */

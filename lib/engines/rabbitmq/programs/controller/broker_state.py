@@ -49,7 +49,7 @@ class Member(TypedDict):
 
 
 class Node(TypedDict):
-    """A member of the cluster, as the member that was asked knows it."""
+    """A member of the cluster, as the queried member knows it."""
 
     # its Erlang name
     node: str

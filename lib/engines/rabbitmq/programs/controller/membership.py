@@ -43,7 +43,7 @@ def queue_without_majority(name: str, seen: Seen) -> Optional[str]:
 
 
 def boot_advice(seen: Seen) -> str:
-    """A member boots only with a majority, and until then nothing tells which members it waits for."""
+    """A member boots only with a majority, and until then it doesn't report which members it waits for."""
     if not seen['removed_claims']:
         return ''
     return '. If a scale-down was interrupted, they wait for the removed members: scale up again'

@@ -49,16 +49,16 @@ class Seat:
 
 
 class Group:
-    def __init__(self, model: Model, founder: Server) -> None:
+    def __init__(self, model: Model, first: Server) -> None:
         self.model, self.world = model, model.world
-        self.name, self.log = founder.data.group_name, list(founder.data.log)
+        self.name, self.log = first.data.group_name, list(first.data.log)
         self.stamp, self.counter = int(self.world.now * 10) * 100 + len(model.groups), 0
         self.seats: list[Seat] = []
         self.primary: Seat | None = None
         self.view = View('', (), None)
         # all that may still believe that they are members
         self.believers: list[Seat] = []
-        self.primary = self.add(founder)
+        self.primary = self.add(first)
 
     def add(self, server: Server) -> Seat:
         now = self.world.now

@@ -199,7 +199,7 @@ def bootstrap_step(me: str, statuses: Mapping[str, Holdings], marker: Optional[M
         lost = sorted(name for name in statuses if statuses[name]['partial_clone'])
         if lost:
             return Step('alarm', 'no member has the data of the group, and the clone of %s is incomplete: to give up '
-                        'that data and start anew, delete its PersistentVolumeClaim and its pod' % lost[0])
+                        'that data and bootstrap again, delete its PersistentVolumeClaim and its pod' % lost[0])
         if not begun:
             return Step('alarm', 'a group was bootstrapped before, and no member has its data')
         first = begun[0]

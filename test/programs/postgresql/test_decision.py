@@ -227,6 +227,10 @@ STEPS = {
         cluster(broken=[2], failing={'orders-2': 'damaged'}), want(),
         ('reinitialize', {'member': 'orders-2', 'because': 'damaged'})),
     'a changed shared parameter may be the cause of a failing member': (pending(0, broken=[2], failing={'orders-2': 'damaged'}), want(), BLOCKS_2),
+    'a removed primary waits for a member that cannot follow it': (
+        cluster(leader=2, broken=[0], unrecoverable={'orders-0': 'forked'}), want(1),
+        ('wait', "orders-2 is the primary and is being removed: it switches over as soon as orders-0 follows it; "
+                 "orders-0 can't replicate: forked; scale up again, so that it is reinitialised")),
     'a rollout may be the cause of a failing member': (cluster(outdated=[0], broken=[2], failing={'orders-2': 'damaged'}), want(), BLOCKS_2),
 
     'a primary that rejects connections because of missing files switches over': (

@@ -60,10 +60,14 @@ class UnableToFollow(unittest.TestCase):
 class Diverged(unittest.TestCase):
     def test_member_is_diverged_if_its_wal_goes_beyond_the_end_of_its_timeline(self):
         reason = 'it has WAL of timeline 4 that the primary lacks'
-        for timeline, replayed, why_not in ((4, BEGIN, None), (4, BEGIN + 1, reason), (4, BEGIN - 1, None), (5, HERE, None), (2, HERE, None)):
+        for timeline, replayed, why_not in ((4, BEGIN, None), (4, BEGIN + 1, reason), (4, BEGIN - 1, None), (5, HERE, None),
+                                            (2, HERE, reason.replace('4', '2')), (6, HERE, reason.replace('4', '6'))):
             with self.subTest(timeline=timeline, replayed=replayed):
                 members = {'a': LEADER, 'b': member(timeline=timeline, replayed=replayed)}
                 self.assertEqual(why_not, wal.diverged(Servers(), members, 'b', 'a'))
+
+    def test_member_is_not_diverged_if_the_history_of_the_primary_is_missing(self):
+        self.assertIsNone(wal.diverged(lambda *_: None, {'a': LEADER, 'b': member(timeline=4)}, 'b', 'a'))
 
 
 class CompareWal(unittest.TestCase):

@@ -26,7 +26,7 @@ class Decisions(hooks.Engine[Want, Seen]):
         return describe(name, seen)
 
     def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
-        return [*settings.problems(want, seen), *logical_slots.problems(want, seen)]
+        return [*settings.problems(want, seen), *logical_slots.problems(want, seen), *blocked_scale_down(want, seen)]
 
     def heal(self, want: Want, seen: Seen) -> Step:
         return rebootstrap(want, seen['mark'], seen['claims']) if seen['mark'] else failover.next_step(want, seen)
@@ -85,6 +85,15 @@ def failing(seen: Seen) -> dict[str, str]:
     """Returns the members with a failing server, each with the reason. During a rollout, the cause may be the change instead of the data."""
     changing = outdated_pods(seen) or any(member and member['pending_restart'] for member in seen['members'].values())
     return {} if changing else seen['failing']
+
+
+def blocked_scale_down(want: Want, seen: Seen) -> list[hooks.Problem]:
+    """A removed primary waits for a follower until its grace period ends, and no member is reinitialised during a scale-down."""
+    if seen['leader'] in (None, *want['members']):
+        return []
+    reasons = {**seen['failing'], **seen['unrecoverable']}
+    return [hooks.Problem('ScaleDownBlocked', '%s can\'t replicate: %s; scale up again, so that it is reinitialised' % (name, reasons[name]))
+            for name in want['members'] if name in reasons]
 
 
 def blocks_rollout(seen: Seen) -> Optional[Step]:

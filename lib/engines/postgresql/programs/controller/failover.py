@@ -65,7 +65,8 @@ def synchronous(want: Want, seen: Seen) -> Optional[str]:
     if len(want['members']) == 1 and last_leader(seen) in (None, want['members'][0]):
         return 'there is only one member, and ' + member_problem(want['members'][0], seen, describe)
     if not last_leader(seen):
-        return 'the last primary is unknown, and may have acknowledged writes alone, as durability allows: all members have to run'
+        return 'the last primary is unknown, and may have acknowledged writes alone, as durability allows: all members have to run' + ''.join(
+            '; %s %s' % (name, pod_problem(name, seen)) for name in want['members'] if pod_problem(name, seen))
     if seen['sync']['standbys'] or (seen['config'].get('synchronous_mode') == 'quorum' and seen['config'].get('synchronous_mode_strict')):
         return None
     return '%s was the last primary, and may have acknowledged writes alone, as durability allows: %s' % (

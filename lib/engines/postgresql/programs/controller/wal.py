@@ -52,10 +52,15 @@ def differ(sql: Query, members: Mapping[str, Status], name: str, other: str) -> 
 
 
 def diverged(sql: Query, members: Mapping[str, Status], name: str, leader: str) -> Optional[str]:
-    """Returns why a member on an older timeline can't replicate, or None: it has replayed WAL beyond the end of that timeline in the
-    primary's history. Patroni rewinds such a member, unless data deletion requires confirmation."""
+    """Returns why a member on another timeline can't replicate, or None: the primary's history lacks that timeline, or ends it
+    earlier. Patroni rewinds such a member, unless data deletion requires confirmation."""
     timeline, _, replayed = place(members[name])
-    end = dict(history(sql, leader, members[leader]['timeline'] or 0)).get(timeline)
+    current = members[leader]['timeline']
+    if current is None or current == timeline:
+        return None
+    ends = dict(history(sql, leader, current))
+    # without a history file, only the first timeline is known to have no ancestors
+    end = ends.get(timeline, 0 if ends or current == 1 else None)
     return 'it has WAL of timeline %d that the primary lacks' % timeline if end is not None and replayed > end else None
 
 

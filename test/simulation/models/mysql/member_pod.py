@@ -34,7 +34,8 @@ class MemberPod:
         self.files = model.run_folders.setdefault(pod.uid, set())
         self.ready_at: float | None = None
         # members.json, and when the kubelet updates it
-        self.members, self.updated_at = self.world.variant.files['members.json'], None
+        self.members = self.world.variant.files['members.json']
+        self.updated_at: float | None = None
         self.main = self.spawn(self.run_server, model.late.pop(self.name, 0))
         self.start_sidecar(0)
 

@@ -29,6 +29,8 @@ class Model(model.Model):
         super().__init__(world)
         self.store = Store(world)
         self.records = 0
+        # the writes that were made without a sync state
+        self.asynchronous = 0
         self.hooks: dict[str, pre_stop.PreStop] = {}
         # the pods that have passed start.py once
         self.started: set[str] = set()
@@ -121,6 +123,8 @@ class Model(model.Model):
         self.world.count('promotion by %s' % (requested if requested in (CONTROLLER, 'user') else 'hook' if requested else 'Patroni'))
         if requested == 'user' or (requested != CONTROLLER and not is_synchronous(patroni.config)):
             self.world.ledger.forgive(~writes)
+        elif requested != CONTROLLER:
+            self.world.ledger.forgive(~writes & self.asynchronous)
         self.world.ledger.promoted(patroni.name, writes)
 
     def writes_on(self, volume: Volume) -> int:

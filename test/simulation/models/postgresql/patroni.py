@@ -102,14 +102,14 @@ class Patroni:
         if self.leader == self.name:
             self.release()
         elif self.leader is None and 'initialize' not in self.store.read('config'):
+            if self.model.lacks_marker and any(volume.data for volume in self.world.cluster.volumes.values()):
+                self.world.end('documented limit: an empty member has started first after the deletion of the ConfigMaps')
             self.store.write('config', initialize='')
             self.begin('initializing new cluster', self.finish_bootstrap)
         elif self.leader:
             self.begin('creating replica', self.finish_copy)
 
     def finish_bootstrap(self) -> None:
-        if self.model.lacks_marker and any(volume.data for volume in self.world.cluster.volumes.values()):
-            self.world.end('documented limit: an empty member has started first after the deletion of the ConfigMaps')
         self.world.ledger.bootstrapped(self.name)
         self.config = self.config or {key: value for key, value in self.pod.variant.want['config'].items() if key != 'cdk8s_patterns'}
         self.model.records += 1
@@ -144,6 +144,8 @@ class Patroni:
     def start_server(self) -> None:
         if self.data.damage == 'unstartable':
             self.state = 'start failed'
+            if self.leader == self.name:
+                self.release()
             return
         self.server.start(self.connections())
         self.is_connected = not self.data.damage

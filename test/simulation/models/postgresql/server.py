@@ -67,6 +67,8 @@ class Server:
 
     def commit(self) -> None:
         write = self.world.ledger.write()
+        if not self.model.store.sync().leader:
+            self.model.asynchronous |= write
         self.waiting.append((self.append(writes=self.data.head.writes | write).position, write))
 
     def receivers(self) -> list[Server]:

@@ -117,7 +117,7 @@ export class Account {
     });
     const callsApiServer = permissions.length > 0 || existing?.mountToken === true;
     const { podLabels, agents } = this.identity ?? {};
-    return { existingName: existing?.name, permissions, annotations, podLabels, agents, callsApiServer, mountToken };
+    return { existingName: existing?.name, permissions, annotations, podLabels, agents, callsApiServer, isOfApp: callsApiServer, mountToken };
   }
 }
 
@@ -132,6 +132,8 @@ export interface ResolvedAccount {
   readonly agents?: Agent[];
   /** Whether the pods need a token and access to the API server. */
   readonly callsApiServer: boolean;
+  /** Whether the user's containers call it, not the library's programs. */
+  readonly isOfApp?: boolean;
   /** Whether the pods get a token in any case. */
   readonly mountToken?: boolean;
 }

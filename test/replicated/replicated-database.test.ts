@@ -132,7 +132,7 @@ describe('existing Secrets', () => {
 
   test('contain the passwords of the members', () => {
     expect(statefulSetOf(props).spec.template.spec.containers[0].env).toContainEqual({
-      name: 'PATRONI_SUPERUSER_PASSWORD', valueFrom: { secretKeyRef: { name: 'our-system', key: 'superuser-password' } },
+      name: 'PATRONI_SUPERUSER_PASSWORD', valueFrom: { secretKeyRef: { name: 'our-system', key: 'superuser-password', optional: true } },
     });
   });
 

@@ -54,7 +54,7 @@ export class Gate implements OrderingStrategy {
     emitFiles(construct, 'Tools', toolsName(job.name), workload.labels, this.files(job.name));
     pod.addVolume({ name: 'tools', configMap: { name: toolsName(job.name) } });
     pod.addVolume({ name: 'api-token', projected: { sources: tokenSources(), defaultMode: 0o440 } });
-    networkPolicy._allowApiServer();
+    networkPolicy._allowApiServer(true);
     if (before.length > 0) {
       Names.of(construct).claim(construct, { kind: 'core/ConfigMap', name: configMap, creator: 'a Job creates' });
     }

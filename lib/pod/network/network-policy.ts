@@ -126,10 +126,11 @@ export class NetworkPolicy extends Construct {
    *
    * @internal
    */
-  public _allowApiServer(): void {
+  public _allowApiServer(isForApp = false): void {
     const { cidrs, ports } = apiServerOf(this);
-    const [peer, rules] = cidrs === undefined ? [Peer.anywhere(), this.anyApiServer] : [Peer.cidrs(cidrs), this.egress];
-    this.allowNode(NodeEntity.API_SERVER, peer, ports, rules);
+    // released apps may reach other hosts through the rule for all addresses, so they keep it
+    const rules = cidrs === undefined && !isForApp ? this.anyApiServer : this.egress;
+    this.allowNode(NodeEntity.API_SERVER, cidrs === undefined ? Peer.anywhere() : Peer.cidrs(cidrs), ports, rules);
   }
 
   /**

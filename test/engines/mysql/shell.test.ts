@@ -17,8 +17,8 @@ describe('programs in mysqlsh', () => {
   test('ignore the socket in the option file of the official image', () => {
     const calls = JSON.stringify(containersWith({})).match(/exec mysqlsh \S+/g);
 
-    // six containers, the server, and its preStop hook
-    expect(calls).toEqual(Array(8).fill('exec mysqlsh --no-defaults'));
+    // seven containers, the server, and its preStop hook
+    expect(calls).toEqual(Array(9).fill('exec mysqlsh --no-defaults'));
   });
 
   test.each([undefined, { resources: { tools: small, helpers: small } }])('have room for it with the defaults %j', (defaults) => {

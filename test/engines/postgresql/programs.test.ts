@@ -19,8 +19,9 @@ describe.each([['orders-controller', 'controller'], ['orders', 'patroni']])('the
   test('contain all imported modules', () => {
     const files = programs.map(([file]) => file);
     const imported = programs.flatMap(([, text]) => [...text.matchAll(/^ *(?:import|from) (\w+)/gm)].map(([, name]) => `${name}.py`));
-    // these two are imported only with `backup`
-    expect(imported.filter((file) => PROGRAMS.includes(file) && ![...files, 'backup_agent.py', 'backup_monitor.py'].includes(file))).toEqual([]);
+    // these are imported only with `backup` or `restoreFrom`
+    const optional = ['backup_agent.py', 'backup_monitor.py', 'old_volume.py', 'restore_watch.py'];
+    expect(imported.filter((file) => PROGRAMS.includes(file) && ![...files, ...optional].includes(file))).toEqual([]);
   });
 
   test('contain no unused module', () => {

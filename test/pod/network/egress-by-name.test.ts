@@ -88,6 +88,12 @@ describe('access to nodes with Cilium', () => {
     expect(policies.flatMap(({ spec }) => spec.egress).filter(({ to }) => to === undefined)).toEqual([]);
   });
 
+  test('an app with rights keeps the rule for all addresses, on which it may rely', () => {
+    const chart = database(true);
+    aWebApp(chart, { account: Account.withRights([{ resource: 'pods', verbs: ['list'] }]) }, 'watcher');
+    expect(objectOf(chart, 'NetworkPolicy', 'watcher').spec.egress.filter(({ to }: any) => to === undefined)).toHaveLength(1);
+  });
+
   test('a declared rule for all addresses on the same ports remains', () => {
     const chart = database(true);
     (chart.node.findChild('orders') as ReplicatedDatabase).networkPolicy.allowTo(Peer.anywhere(), [443, 6443]);

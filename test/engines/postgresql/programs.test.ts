@@ -26,7 +26,8 @@ describe.each([['orders-controller', 'controller'], ['orders', 'patroni']])('the
 
   test('contain no unused module', () => {
     const all = programs.map(([, text]) => text).join('');
-    const started = ['controller.py', 'start.py', 'switchover.py', 'on_role_change.py'];
+    // the last one is shared, for the members of other engines
+    const started = ['controller.py', 'start.py', 'switchover.py', 'on_role_change.py', 'observation.py'];
     expect(programs.map(([file]) => file).filter((file) => !started.includes(file) && !new RegExp(`^ *(?:import|from) ${file.slice(0, -3)}\\b`, 'm').test(all))).toEqual([]);
   });
 

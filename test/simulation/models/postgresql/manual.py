@@ -1,4 +1,4 @@
-"""What a user does who follows `why` and docs/how-to/troubleshooting.md. A command that gives up data counts only if a fault has destroyed some."""
+"""What a user does who follows `why` and docs/how-to/troubleshooting.md. A command that gives up data counts only if some is at stake."""
 from __future__ import annotations
 
 import re
@@ -13,6 +13,13 @@ SCALE_UP = re.compile(r'with (\d) members declared again')
 REINITIALIZE = re.compile(r'(\S+) can\'t replicate: .*patronictl reinit')
 FAILOVER = re.compile(r'patronictl failover \S+ --candidate (\S+) --force')
 REPLACE = re.compile(r'if its data is damaged, .* delete pvc/data-(\S+)')
+
+
+def is_at_stake(model: Model) -> bool:
+    """Whether a volume was lost, the sync state was, or only a removed member has the last timeline."""
+    declared = [volume.data for name, volume in model.world.cluster.volumes.items() if name in model.world.want['members']]
+    is_behind = any(declared) and all(data.head.timeline < model.store.timeline() for data in declared if data)
+    return model.has_lost_data or model.store.sync().leader == UNKNOWN_PRIMARY or is_behind
 
 
 def resolve(model: Model, why: str) -> str | None:
@@ -32,8 +39,7 @@ def resolve(model: Model, why: str) -> str | None:
     if reinitialize and model.primary():
         world.cluster.running[reinitialize[1]].server.reinitialize()
         return 'patronictl reinit'
-    # a pod that is replaced just after the bootstrap can't tell a sync state that was never written from a deleted one
-    if not model.has_lost_data and model.store.sync().leader != UNKNOWN_PRIMARY:
+    if not is_at_stake(model):
         return None
     if 'To start empty, delete the ConfigMap' in why:
         model.store.delete_all()

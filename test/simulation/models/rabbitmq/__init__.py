@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import functools
 import re
-from typing import Any, Callable
+from typing import Any, cast, Callable
 
 import declaration
 import http_client
@@ -29,7 +29,7 @@ REPLACE = re.compile(r'delete pvc/data-(\S+) pod/')
 
 def request(method: str, url: str, body: Any = None, *, timeout: float = 5, **_: Any) -> Any:
     world, (name, path) = current(), parse(url)
-    api = world.model.api
+    api = cast(Model, world.model).api
     what = '%s %s' % (method, path[0])
     return world.call(name, what, lambda: api.request(name, method, path, body, timeout), timeout)
 

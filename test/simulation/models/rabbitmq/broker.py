@@ -222,7 +222,7 @@ class Broker:
     def reconcile_membership(self, queue: Queue, entry: Entry) -> None:
         """The leader removes nodes that aren't members of the cluster, or adds one if that can lead to an odd number.
         """
-        via = self.servers[queue.group.leader]
+        via = self.servers[queue.group.leader or '']
         record = via.metadata.state.get(('queues', queue.name))
         queue.reconcile_at = self.world.now + RECONCILE_SECONDS
         if record is None or record.queue is not queue or self.is_drained(via, via.name):

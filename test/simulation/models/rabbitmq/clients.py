@@ -22,7 +22,9 @@ class Clients:
 
     def tick(self) -> None:
         server = self.connect()
-        for queue, _ in self.broker.records(server) if server else ():
+        if server is None:
+            return
+        for queue, _ in self.broker.records(server):
             if self.world.chance(self.publishes if queue.name in CONSUMED else 0.7):
                 self.publish(server, queue)
             elif queue.name in CONSUMED and self.world.chance(self.consumes):

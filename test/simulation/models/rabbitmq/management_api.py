@@ -27,7 +27,7 @@ def node(name: str) -> str:
 
 
 def status(code: int, reason: str) -> urllib.error.HTTPError:
-    return urllib.error.HTTPError('', code, reason, None, None)
+    return urllib.error.HTTPError('', code, reason, None, None)  # type: ignore[arg-type]
 
 
 class ManagementApi:

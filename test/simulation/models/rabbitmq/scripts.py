@@ -67,7 +67,7 @@ class Scripts:
 
     def command_for(self, server: Server, key: str) -> str | None:
         source = server if server.listens else next((other for other in self.others(server) if other.listens), None)
-        return source and source.metadata.state.get(ORDERS, {}).get('value', {}).get(key)
+        return source.metadata.state.get(ORDERS, {}).get('value', {}).get(key) if source else None
 
     def maintain(self, server: Server) -> None:
         verb, _, name = (self.command_for(server, server.name) or '').rpartition(' ')

@@ -92,6 +92,14 @@ class Engine(unittest.TestCase):
                     self.engine.query_members()
                 self.assertEqual(found, self.engine.unrecoverable())
 
+    def test_gives_an_empty_member_time_to_notice_a_new_primary(self):
+        self.engine.leader = None
+        self.answers(**{'host-0': {'role': 'primary', 'state': 'running'}, 'host-1': {'role': 'uninitialized', 'state': 'stopped'}})
+        for now, found in ((0, {}), (0.4, {}), (engine.FOLLOW_SECONDS, {'orders-1': engine.UNREADABLE})):
+            with mock.patch.object(engine.time, 'monotonic', return_value=now):
+                self.engine.query_members()
+                self.assertEqual(found, self.engine.unrecoverable())
+
     LOST = 'a file is missing (SQLSTATE 58P01)'
 
     def rejecting(self, *states, **errors):

@@ -41,6 +41,8 @@ UNSTARTABLE = 'its server doesn\'t start with the data that it has'
 FAILED_CHECKS = 20
 # Patroni responds to a failover request when there is a new primary, or after twenty seconds.
 FAILOVER_SECONDS = 30
+# Until each member has noticed a new primary. Checks can be closer together than Patroni's loops.
+FOLLOW_SECONDS = 5
 SLOT_RETRY_SECONDS = 30
 # For each slot, so that advancing the anchors of a busy database takes only a small share of the reconcile loops.
 ADVANCE_SECONDS = 20
@@ -60,6 +62,7 @@ class Engine(Decisions):
     def __init__(self, namespace: str) -> None:
         super().__init__(namespace)
         self.leader: Optional[str] = None
+        self.follow_until = 0.0
         self.members: Members = {}
         self.leaving: list[str] = []
         self.stale_marker: Twice[Marker] = Twice()
@@ -118,7 +121,9 @@ class Engine(Decisions):
         members = responding(self.members)
         self.reinitialized -= {name for name, member in members.items() if member['state'] == 'streaming'}
         leaders = [name for name, member in members.items() if member['role'] == 'leader']
-        self.leader = leaders[0] if len(leaders) == 1 else None
+        previous, self.leader = self.leader, leaders[0] if len(leaders) == 1 else None
+        if self.leader != previous:
+            self.follow_until = time.monotonic() + FOLLOW_SECONDS
         for name, member in members.items():
             if self.leader and member_history.is_ahead(before.get(name), member, members[self.leader]):
                 member['state'], member['idle'] = 'running', True
@@ -184,7 +189,7 @@ class Engine(Decisions):
 
     def unrecoverable(self) -> dict[str, str]:
         """Returns the members that can't replicate from the primary any more, each with the reason."""
-        if self.leader is None:
+        if self.leader is None or time.monotonic() < self.follow_until:
             return {}
         reasons = {name: UNREADABLE if member['stays_empty'] else self.why_unrecoverable(name, self.leader)
                    for name, member in self.members.items() if member and (member['idle'] or member['stays_empty'])}

@@ -34,7 +34,7 @@ class Model(model.Model):
         self.hooks: dict[str, pre_stop.PreStop] = {}
         # the pods that have passed start.py once
         self.started: set[str] = set()
-        # who has requested the pending failover, and the one that is being carried out
+        # the origin of the pending failover request, and of the one that is being carried out
         self.requester: str | None = None
         self.requested: str | None = None
         # whether a fault has deleted the bootstrap marker, and no member has restored it yet

@@ -16,7 +16,7 @@ MUTATIONS = [
              invariant='bootstrap', faults=('changed_props', 'changed_props', 'all_claims_lost'), props={**THREE, 'members': 5}),
     Mutation('a deleted sync state is not restored', 'state_restore.py', "again['sync'] = {'leader': UNKNOWN_PRIMARY, 'quorum': '0'}", 'pass',
              invariant='promotion', faults=('deleted_state', 'node_down', 'partition'), props=THREE),
-    Mutation('the preStop hook hands over to any standby', 'shutdown.py', ' if positions(answers[name])[1] >= end]', ']',
+    Mutation('the preStop hook switches over to any standby', 'shutdown.py', ' if positions(answers[name])[1] >= end]', ']',
              seed=196, invariant='promotion', faults=('force_delete', 'server_crash'), props=THREE),
     Mutation('a loop that fails reports nothing', 'controller.py', 'self.status.waiting(self.pods.statefulset_for_report(self.name), message)',
              'pass', invariant='why', faults=('refused_calls', 'node_down'), props=THREE),

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import functools
 import re
-from typing import Any, cast, Callable
+from typing import Any, Callable, cast
 
 import declaration
 import http_client

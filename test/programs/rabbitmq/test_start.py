@@ -1,6 +1,7 @@
 import fcntl
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import tempfile
@@ -62,7 +63,8 @@ class StartProgram(unittest.TestCase):
     def seed(self, name, *open_ports):
         """What the function `seed` prints for one of three members. An open port is written as '1:25672'."""
         text = pathlib.Path(self.member, 'start.sh').read_text()
-        ports = ''.join(line + '\n' for line in text.splitlines() if line.startswith(('EMPTY=', 'SERVER=', 'BOOTED=')))
+        constants = ('EMPTY=', 'SERVER=', 'BOOTED=', 'MOST_MEMBERS=')
+        ports = ''.join(line + '\n' for line in text.splitlines() if line.startswith(constants))
         function = text[text.index('seed() {'):text.index('find_seed() {')]
         listening = 'is_listening() { [[ " %s " = *" ${1#shop-}:$2 "* ]]; }\n' % ' '.join(open_ports)
         self.write('members', '3')
@@ -80,6 +82,17 @@ class StartProgram(unittest.TestCase):
         self.assertEqual('', self.seed('shop-0', '1:4370'))
         self.assertEqual('', self.seed('shop-0', '1:4370', '2:4370', '2:25672'))
         self.assertEqual('', self.seed('shop-1', '0:4370', '2:4370'))
+
+    def test_does_not_bootstrap_while_a_member_runs_that_is_not_declared(self):
+        empty = ('1:4370', '2:4370')
+        self.assertEqual('shop-4', self.seed('shop-0', *empty, '3:25672', '4:25672', '4:15672'))
+        self.assertEqual('', self.seed('shop-0', *empty, '3:25672'))
+        self.assertEqual('', self.seed('shop-0', *empty, '3:4370'))
+
+    def test_looks_for_every_member_that_a_cluster_can_have(self):
+        facts = pathlib.Path(LIB, 'engines', 'cluster-facts.ts').read_text()
+        last = int(re.search(r'MOST_MEMBERS = (\d+)', facts)[1]) - 1
+        self.assertEqual('', self.seed('shop-0', '1:4370', '2:4370', '%d:25672' % last))
 
     def test_exits_on_sigterm_while_it_looks_for_a_cluster(self):
         self.assertEqual(0, self.exit_code_after('the volume is empty: looking for a member to join'))

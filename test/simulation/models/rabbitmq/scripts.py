@@ -7,7 +7,9 @@ from typing import Iterator
 
 from simulation.models.rabbitmq.broker import CLASSIC, STREAM, Broker
 from simulation.models.rabbitmq.servers import BOOTING, JOINING, RUNNING, SEEKING, STOPPED, Server
+from simulation.statefulset import Volume
 
+MOST_MEMBERS = 7
 MAINTENANCE_SECONDS = 5
 COMMAND_SECONDS, QUORUM_SECONDS, HOLD_SECONDS = 40, 75, 420
 ORDERS = ('global-parameters', 'orders')
@@ -20,10 +22,12 @@ def member(ordinal: int) -> str:
 class Scripts:
     def __init__(self, broker: Broker) -> None:
         self.broker, self.world = broker, broker.world
+        # when the first member last decided to bootstrap
+        self.overlooked: list[Volume] = []
 
-    def others(self, server: Server) -> list[Server]:
-        """The declared members that it reaches."""
-        found = (self.broker.servers.get(member(ordinal)) for ordinal in range(server.members))
+    def others(self, server: Server, ordinals: range | None = None) -> list[Server]:
+        """The members that it reaches, by default the declared ones."""
+        found = (self.broker.servers.get(member(ordinal)) for ordinal in ordinals or range(server.members))
         return [other for other in found
                 if other and other is not server and self.world.connected(server.name, other.name)]
 
@@ -37,6 +41,8 @@ class Scripts:
     def step(self, server: Server) -> None:
         if server.phase == SEEKING:
             server.data.seed = self.seed(server)
+            if server.data.seed == server.name:
+                self.overlooked = self.out_of_sight(server)
             if server.data.seed:
                 self.broker.enter(server, JOINING)
         elif server.phase == JOINING:
@@ -54,7 +60,16 @@ class Scripts:
                  *(other for other in others if other.name == member(0) and other not in empty)]
         if seeds:
             return seeds[0].name
-        return server.name if server.name == member(0) and len(empty) == server.members - 1 else None
+        return self.seed_beyond(server) if server.name == member(0) and len(empty) == server.members - 1 else None
+
+    def seed_beyond(self, server: Server) -> str | None:
+        running = self.others(server, range(server.members, MOST_MEMBERS))
+        return next((other.name for other in running if other.listens), None) if running else server.name
+
+    def out_of_sight(self, server: Server) -> list[Volume]:
+        """docs/how-to/troubleshooting.md: the volumes of members that it neither counts nor reaches."""
+        known = {*map(member, range(server.members)), *(one.name for one in self.others(server, range(MOST_MEMBERS)))}
+        return [volume for name, volume in self.world.cluster.volumes.items() if name not in known]
 
     def discover(self, server: Server) -> None:
         """The server's peer discovery: the seed bootstraps, and the others retry until it has booted."""
@@ -62,6 +77,10 @@ class Scripts:
         seed = self.broker.servers.get(name)
         if name == server.name:
             self.broker.bootstrap(server)
+            for volume in self.overlooked:
+                if volume.data and volume.data.khepri:
+                    self.world.count('model volume that a bootstrap overlooks')
+                    self.world.ledger.forgive(self.world.model.writes_on(volume))
         elif seed and seed.phase == RUNNING and self.world.connected(server.name, name):
             self.broker.join(server, seed)
 

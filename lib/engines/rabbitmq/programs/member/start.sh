@@ -13,6 +13,7 @@ set -eu
 EMPTY=4370
 SERVER=25672
 BOOTED=15672
+MOST_MEMBERS=7
 POLL_SECONDS=1
 REASON_LINES=3
 # The Erlang VM allocates memory for the whole open files limit, which is very high on some nodes.
@@ -41,7 +42,28 @@ seed() {
       empty=$((empty + 1))
     fi
   done
-  if [ "$name" = "$cluster-0" ] && [ $empty = $((members - 1)) ]; then echo "$name"; else echo "$early"; fi
+  if [ "$name" = "$cluster-0" ] && [ $empty = $((members - 1)) ]; then seed_beyond "$members"; else echo "$early"; fi
+}
+
+# Like seed, for the members from an ordinal on. If one runs, a scale-down isn't finished, or the mounted number of
+# members is outdated. The probes are parallel, because the lookup of a name that doesn't exist can time out.
+seed_beyond() {
+  local running other
+  running=$(
+    for ((i = $1; i < MOST_MEMBERS; i++)); do
+      for port in $SERVER $EMPTY; do
+        if is_listening "$cluster-$i" "$port"; then echo "$cluster-$i"; fi &
+      done
+    done
+    wait
+  )
+  [ -n "$running" ] || echo "$name"
+  for other in $running; do
+    if is_listening "$other" $BOOTED; then
+      echo "$other"
+      return
+    fi
+  done
 }
 
 find_seed() {

@@ -32,7 +32,7 @@ def member_problem(name: str, seen: Seen, diagnose: Callable[[str, Any], str]) -
 def unreachable(names: List[str], seen: Observed) -> str:
     """Lists members that don't respond, each with the problem of its pod."""
     described = [name + (', which %s,' % pod_problem(name, seen) if pod_problem(name, seen) else '') for name in names]
-    return '%s %s respond' % (listed(described), 'doesn\'t' if len(names) == 1 else 'don\'t')
+    return '%s %s respond' % (listed(described).replace(',,', ','), 'doesn\'t' if len(names) == 1 else 'don\'t')
 
 
 def start_advice(names: List[str]) -> str:

@@ -7,7 +7,7 @@ Only fields of the API decide. The scheduler's message is written for people: a 
 controller sees neither nodes nor PersistentVolumes, so it can't tell a node that is gone for good from one that returns, nor a volume of a node from
 one of a zone. So it never deletes a claim that may have data: `advice` names the command that does it manually.
 """
-from typing import Any, Callable, Dict, Optional
+from typing import Any, Callable, Dict, Optional, cast
 
 from hooks import Step
 from state import Claim, Seen, Want
@@ -26,7 +26,9 @@ def advice(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[s
     """Returns what can be done manually about a member that can't be scheduled, or None. A pure function."""
     for name, claim in pending(want, seen).items():
         others = [other for other in want['members'] if other != name]
-        if seen['leader'] and others and all(healthy(seen['members'].get(other)) for other in others):
+        # only an engine without a leader has this key
+        is_replicated = seen['leader'] or name in cast(dict, seen).get('replicated_elsewhere', [])
+        if is_replicated and others and all(healthy(seen['members'].get(other)) for other in others):
             node = claim['node']
             return 'the volume of %s is kept, as its node%s may return: if the volume can\'t be used any more, replace it: %s' % (
                 name, ' ' + node if node else '', delete_command(name, seen))

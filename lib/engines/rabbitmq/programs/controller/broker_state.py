@@ -103,6 +103,8 @@ class Cluster(TypedDict):
     plugins_enabled: bool
     # whether any are declared
     streams: bool
+    # whether a quorum queue elects none, although all members run
+    lacks_leader: bool
 
 
 class Settings(TypedDict):
@@ -123,3 +125,5 @@ class Seen(state.Observed, Cluster, Settings):
     outsiders: List[str]
     # the kept claims of removed members; read only while no member responds
     removed_claims: List[str]
+    # the members that can't be scheduled, and whose data the running members have too (placement.py)
+    replicated_elsewhere: List[str]

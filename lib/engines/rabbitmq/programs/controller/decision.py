@@ -15,6 +15,7 @@ from approval import request
 from broker_state import Cluster, Feature, Member, Queue, Seen, Want
 from diagnosis import unreachable
 from hooks import Problem, Step
+from leaders import leader_problems
 from membership import running
 from scale_down import ordinal
 
@@ -30,7 +31,8 @@ class Decisions(hooks.Engine[Want, Seen]):
     def heal(self, want: Want, seen: Seen) -> Step:
         silent = [name for name in want['members'] if seen['members'].get(name) is None]
         reason = ': ' + unreachable(silent, seen) + membership.boot_advice(seen) if silent else ''
-        return 'wait', 'the management API is unavailable' + reason
+        reasons = ['the management API is unavailable' + reason, *membership.occupied_nodes(seen['pods'])]
+        return 'wait', '; '.join(reasons)
 
     def healthy(self, member: Optional[Member]) -> bool:
         return member is not None and member['serves']
@@ -44,7 +46,7 @@ class Decisions(hooks.Engine[Want, Seen]):
     def problems(self, want: Want, seen: Seen) -> List[Problem]:
         source = [Problem('RestoreSourceChanged', seen['changed_source'])] if seen['changed_source'] else []
         return [*settings.fallback_problems(seen), *settings.feature_problems(seen), *settings.plugin_problems(seen),
-                *membership.join_problems(seen), *source]
+                *membership.join_problems(seen), *leader_problems(seen), *source]
 
     def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the controller's next step of a scale-down, or None."""
@@ -55,7 +57,7 @@ class Decisions(hooks.Engine[Want, Seen]):
             return None
         without = lacking_queue_replica(seen)
         if without:
-            return 'grow', without[0]
+            return grow(without[0], seen)
         why = unconfirmed(name, seen)
         if why:
             return 'wait', why
@@ -213,8 +215,13 @@ def replicate(seen: Seen) -> Optional[Step]:
     """The server adds replicas to new members too, but only within minutes. Until then, fewer members confirm each message."""
     queues, of_streams = lacking_queue_replica(seen), lacking_stream_replica(seen)
     if queues:
-        return 'grow', queues[0]
+        return grow(queues[0], seen)
     return ('wait', '%s has no replica of each stream yet' % of_streams[0]) if of_streams else None
+
+
+def grow(name: str, seen: Seen) -> Step:
+    """Only its leader adds a replica to a queue, and the request succeeds without one."""
+    return ('wait', '%s has no replica of each quorum queue yet' % name) if seen['lacks_leader'] else ('grow', name)
 
 
 def enable(seen: Seen) -> Optional[Step]:

@@ -13,6 +13,7 @@ import provisioning
 import settings
 from broker_state import Cluster, Member, Node, Queue, Settings, Want
 from declaration import hosts, lacks_password, provisionable
+from leaders import Leaders
 from management import LONG_SECONDS, Management
 from observation import poll
 from password_hash import matches
@@ -32,7 +33,7 @@ QUEUES_SECONDS = 60
 FAILURES = (OSError, ValueError)
 UNKNOWN: Tuple[Cluster, Settings] = (
     {'nodes': {}, 'queues': None, 'orders': None, 'features': [], 'versions': {}, 'streams': False, 'plugins_enabled': True,
-     'removals': [], 'links': {'wrong': [], 'waits': []}},
+     'removals': [], 'links': {'wrong': [], 'waits': []}, 'lacks_leader': False},
     {'denied_in_use': [], 'missing_plugins': {}, 'changed_source': None})
 
 
@@ -53,6 +54,7 @@ class Engine(decision.Decisions):
         super().__init__(namespace)
         self.hosts: Dict[str, str] = {}
         self.removals = Removals()
+        self.leaders = Leaders()
         self.plugins_enabled = False
         self.blocker: Optional[str] = None
         self.ready_since: Dict[str, float] = {}
@@ -60,6 +62,8 @@ class Engine(decision.Decisions):
         self.queues_seen: Optional[float] = None
         self.listed_nodes: Dict[str, Node] = {}
         self.outside_since: Dict[str, float] = {}
+        # why a write may lack its majority
+        self.obstacles: List[str] = []
 
     def observe(self, want: Want, pods: Dict[str, Pod]) -> dict:
         self.want, self.hosts = want, hosts(want, pods)
@@ -73,7 +77,9 @@ class Engine(decision.Decisions):
             except FAILURES:
                 cluster, found = UNKNOWN  # retried in the next reconcile loop
         self.blocker = decision.definitions_blocker(cluster, want['members'])
+        self.obstacles = membership.unscheduled(pods) + membership.occupied_nodes(pods)
         return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
+                'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster),
                 'outsiders': self.outsiders(pods, responding, cluster), 'removed_claims': [] if responding else self.removed_claims()}
 
     def observe_majority(self, responding: List[str], pods: Dict[str, Pod]) -> Cluster:
@@ -105,12 +111,15 @@ class Engine(decision.Decisions):
         nodes = {member(node['name']): Node(node=node['name'], running=node['running'], drained=node.get('being_drained', False))
                  for node in self.management.get('nodes', COLUMNS)}
         # not by the declared members: the StatefulSet is scaled down before the controller gets its new configuration
-        self.refresh_queues(any(name not in pods or pods[name]['leaving'] for name in [*pods, *nodes]), nodes)
+        leave = any(name not in pods or pods[name]['leaving'] for name in [*pods, *nodes])
+        if self.refresh_queues(leave or self.leaders.needs_check(), nodes):
+            self.check_leaders(nodes)
         orders = self.management.get('global-parameters', ORDERS)
         features = self.management.get('feature-flags', FEATURES)
         # only needed after an upgrade
         versions = {name: version(host) for name, host in self.hosts.items()} if decision.features_to_enable(features) else {}
         return {'nodes': nodes, 'queues': self.queues, 'orders': (orders and orders['value']) or {},
+                'lacks_leader': self.leaders.are_missing,
                 'features': features, 'versions': versions, 'removals': self.removals.observe(self.management, self.want['removed']),
                 'plugins_enabled': self.has_plugins(), 'links': link.observe(self.management, self.want['virtualHosts']),
                 'streams': any(queue['type'] == 'stream' for virtual_host in self.want['virtualHosts'] for queue in virtual_host['queues'])}
@@ -139,13 +148,25 @@ class Engine(decision.Decisions):
             wanted <= set(node.get('enabled_plugins', [])) for node in self.management.get('nodes', PLUGINS) if node['running'])
         return self.plugins_enabled
 
-    def refresh_queues(self, leave: bool, nodes: Dict[str, Node]) -> None:
-        """Lists the queues periodically, when the nodes change, and in each loop while a member may leave or lacks a replica."""
+    def refresh_queues(self, is_urgent: bool, nodes: Dict[str, Node]) -> bool:
+        """Lists the queues periodically, when the nodes change, and in each loop while a member lacks a replica.
+
+        Returns whether the list is new.
+        """
         now = time.monotonic()
         replicated = [queue for queue in self.queues or [] if queue['type'] in ('quorum', 'stream')]
-        changes = leave or nodes != self.listed_nodes or any(name not in queue['members'] for queue in replicated for name in nodes)
+        lacks_replica = any(name not in queue['members'] for queue in replicated for name in nodes)
+        changes = is_urgent or lacks_replica or nodes != self.listed_nodes
         if changes or self.queues_seen is None or now - self.queues_seen >= QUEUES_SECONDS:
             self.queues, self.queues_seen, self.listed_nodes = self.all_queues(), now, nodes
+            return True
+        return False
+
+    def check_leaders(self, nodes: Dict[str, Node]) -> None:
+        were_missing = self.leaders.are_missing
+        self.leaders.check(self.queues or [], nodes, self.hosts)
+        if were_missing and not self.leaders.are_missing:
+            self.provisioned = None  # a declared queue may have been deleted for it
 
     def all_queues(self) -> List[Queue]:
         return [{'name': queue['name'], 'vhost': queue['vhost'], 'type': queue['type'], 'messages': queue.get('messages'),
@@ -178,7 +199,7 @@ class Engine(decision.Decisions):
 
     def act(self, step: str, argument: Any) -> None:
         if step == 'order':
-            self.management.put(('global-parameters', ORDERS), {'name': ORDERS, 'value': argument})
+            self.send_commands(argument)
         elif step == 'enable':
             for feature in argument:
                 self.management.put(('feature-flags', feature, 'enable'), {}, LONG_SECONDS)
@@ -192,6 +213,13 @@ class Engine(decision.Decisions):
                                  {'strategy': 'all', 'vhost_pattern': '.*', 'queue_pattern': '.*'})
         elif step == 'shrink':
             self.management.delete('queues', 'quorum', 'replicas', 'on', self.node(argument), 'shrink')
+
+    def send_commands(self, commands: Dict[str, str]) -> None:
+        """This step precedes all others, so while it fails, nothing else reports the members that are missing."""
+        try:
+            self.management.put(('global-parameters', ORDERS), {'name': ORDERS, 'value': commands})
+        except OSError as error:
+            raise OSError('; '.join([str(error) or repr(error), *self.obstacles])) from error
 
     def node(self, name: str) -> str:
         return 'rabbit@' + self.hosts[name]

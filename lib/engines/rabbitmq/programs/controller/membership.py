@@ -1,10 +1,11 @@
 """Explains why members can't leave or join the cluster, with the way out. Pure functions of the observed state."""
-from typing import Collection, List, Optional
+from typing import Collection, Dict, List, Optional
 
 from broker_state import Cluster, Seen
 from diagnosis import listed
 from hooks import Problem
 from scale_down import is_scaled_down
+from state import Pod
 
 # A member that has a seed joins within seconds.
 JOIN_SECONDS = 120
@@ -40,6 +41,38 @@ def queue_without_majority(name: str, seen: Seen) -> Optional[str]:
             return '%s has stopped, and %s in %s has no majority without it: start the other members, or scale up again' % (
                 name, queue['name'], queue['vhost'])
     return None
+
+
+def replicated_elsewhere(pods: Dict[str, Pod], seen: Cluster) -> List[str]:
+    """Returns the members that can't be scheduled, and without which Khepri and each queue have a majority.
+
+    A queue without statistics may have no leader, because its other replicas are still empty.
+    """
+    queues = seen['queues']
+    if queues is None or not has_majority(seen['nodes'], seen):
+        return []
+    return [name for name, pod in pods.items() if pod['pending'] and not running(name, seen)
+            and all(has_majority(queue['members'], seen) and queue['messages'] is not None
+                    for queue in queues if name in queue['members'])]
+
+
+def unscheduled(pods: Dict[str, Pod]) -> List[str]:
+    return ['%s can\'t be scheduled (%s)' % (name, pod['unschedulable'])
+            for name, pod in sorted(pods.items()) if pod['pending']]
+
+
+def occupied_nodes(pods: Dict[str, Pod]) -> List[str]:
+    """A member without data has no management API, so only its log tells it from one that waits for a majority."""
+    return ['%s runs on the node that has the volume of %s: if it has never joined the cluster, delete its claim and '
+            'its pod' % (other, name)
+            for name, pod in sorted(pods.items()) if pod['pending'] and pod['own_node']
+            for other, occupant in sorted(pods.items()) if is_newer_on_same_node(occupant, pod)]
+
+
+def is_newer_on_same_node(occupant: Pod, pod: Pod) -> bool:
+    claim, newer = pod['claim'], occupant['claim']
+    return bool(claim and newer and claim['bound'] and claim['node'] and occupant['node'] == claim['node']
+                and not occupant['ready'] and not occupant['leaving'] and newer['created'] > claim['created'])
 
 
 def boot_advice(seen: Seen) -> str:

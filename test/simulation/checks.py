@@ -27,6 +27,10 @@ def seeds(engine: str) -> int:
     return runpy.run_path(str(HERE / 'models' / engine / 'mutations.py')).get('SEEDS', SEEDS)
 
 
+def regressions(engine: str) -> tuple[int, ...]:
+    return runpy.run_path(str(HERE / 'models' / engine / 'mutations.py')).get('REGRESSIONS', ())
+
+
 def summary(*arguments: str, hash_seed: str = 'random') -> dict:
     done = subprocess.run([sys.executable, str(HERE), *arguments], env={**os.environ, 'PYTHONHASHSEED': hash_seed},
                           capture_output=True, text=True)
@@ -36,6 +40,9 @@ def summary(*arguments: str, hash_seed: str = 'random') -> dict:
 def results(engine: str) -> Iterator[tuple[bool, str]]:
     fixed = summary(engine, '--seeds', '0:%d' % seeds(engine))
     yield not fixed['failed'], '%d seeds: %s' % (seeds(engine), fixed['failures'] or fixed['coverage']['outcome'])
+    for seed in regressions(engine):
+        one = summary(engine, '--seeds', '%d:%d' % (seed, seed + 1))
+        yield not one['failed'], 'the seed %d: %s' % (seed, one['failures'] or one['coverage']['outcome'])
     digests = [summary(engine, '--seeds', REPLAYED, '--traces', hash_seed=seed).get('digest') for seed in ('1', '2')]
     yield digests[0] is not None and digests[0] == digests[1], 'the same traces with another PYTHONHASHSEED'
     for mutation in mutations(engine):

@@ -13,7 +13,7 @@ import declaration
 import http_client
 import management
 from simulation import model, seams
-from simulation.models.rabbitmq.broker import CLASSIC, Broker
+from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, Broker
 from simulation.models.rabbitmq.clients import Clients
 from simulation.models.rabbitmq.management_api import ManagementApi, parse
 from simulation.models.rabbitmq.scripts import Scripts
@@ -97,9 +97,8 @@ class Model(model.Model):
         return writes
 
     def has_data(self, volume: Volume) -> bool:
-        """The volume of a removed member can keep a cluster that all declared members have lost."""
-        declared = [self.world.cluster.volumes.get(name) for name in self.world.want['members']]
-        return volume.data.khepri is not None and volume in declared
+        """The volume of a removed member that has stopped can keep a cluster that all declared members have lost."""
+        return volume.data.khepri is not None and volume not in self.scripts.overlooked
 
     def trouble(self) -> str | None:
         declared, servers = self.world.want['members'], self.broker.running.servers
@@ -151,19 +150,22 @@ class Model(model.Model):
         return '%s from %s to %s' % (prop, before, value)
 
     def resolve(self, why: str) -> bool:
-        if self.has_lost_majority():
+        if self.has_lost_majority(lambda name: name):
             self.world.end('the volumes of a majority are lost')
+        if self.has_lost_majority(lambda name: self.world.cluster.volumes[name].node):
+            self.world.end('the majority needs two volumes that are on one node')
         if self.has_lost_seed():
             self.world.end('all volumes with data are lost while a member joins')
-        return self.consume(why) or self.scale_up(why) or self.forget(why) or self.replace(why) or self.free_node(why)
+        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace, self.free_node
+        return any(remedy(why) for remedy in remedies)
 
-    def has_lost_majority(self) -> bool:
-        """docs/how-to/troubleshooting.md: the library doesn't force a majority."""
+    def has_lost_majority(self, place: Callable[[str], Any]) -> bool:
+        """docs/how-to/troubleshooting.md: the library doesn't force a majority. One member can run in each place."""
         volumes = {name: volume.data for name, volume in self.world.cluster.volumes.items() if volume.data}
         for khepri in self.broker.khepris:
             entries = {name: data.replicas[khepri].entry for name, data in volumes.items() if data.khepri is khepri}
             members = max(entries.values(), key=lambda entry: entry[:2]).members if entries else None
-            if members and 2 * len(members.intersection(entries)) <= len(members):
+            if members and 2 * len(set(map(place, members.intersection(entries)))) <= len(members):
                 return True
         return False
 
@@ -178,6 +180,17 @@ class Model(model.Model):
         self.world.note('MANUAL ' + command)
         self.world.count('manual ' + command)
         return True
+
+    def delete_queue(self, why: str) -> bool:
+        """The server forces the deletion without a majority. Only messages that have lost a copy may be lost."""
+        server = self.clients.connect() if 'rabbitmqctl delete_queue' in why else None
+        if server is None:
+            return False
+        for queue, _ in self.broker.records(server, QUORUM):
+            if queue.group.leader is None and self.broker.delete(server, queue):
+                self.world.ledger.forgive(queue.published & self.world.ledger.endangered)
+                return self.manually('delete_queue')
+        return False
 
     def consume(self, why: str) -> bool:
         is_finished = (self.clients.publishes, self.clients.consumes) == (0, 1)

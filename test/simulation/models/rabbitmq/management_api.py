@@ -49,6 +49,10 @@ class ManagementApi:
 
     def get(self, server: Server, path: tuple[str, ...]) -> Any:
         state, kind = server.metadata.state, path[0]
+        if kind == 'health' and path[2] == 'quorum-queues-without-elected-leaders':
+            if not all(self.knows_leader(server, record) for record in self.broker.records(server, QUORUM)):
+                raise status(503, 'Detected quorum queues without an elected leader')
+            return {'status': 'ok'}
         if kind == 'health':
             if self.broker.is_drained(server, server.name):
                 raise status(503, 'this rabbit node is not currently available to serve')
@@ -71,6 +75,11 @@ class ManagementApi:
         if len(path) == 1:
             return [{**found, 'name': key[1]} for key, found in state.items() if key[0] == kind]
         return state.get(path)
+
+    def knows_leader(self, server: Server, record: Record) -> bool:
+        """`leader_health_check` pings the leader that the node's own replica has seen."""
+        group = record.queue.group
+        return group in server.data.replicas and group.leader in self.broker.running.peers[server.name]
 
     def describe(self, server: Server, record: Record) -> dict:
         """Statistics are on the node that emitted them."""

@@ -67,8 +67,8 @@ class Scripts:
         return next((other.name for other in running if other.listens), None) if running else server.name
 
     def out_of_sight(self, server: Server) -> list[Volume]:
-        """docs/how-to/troubleshooting.md: the volumes of members that it neither counts nor reaches."""
-        known = {*map(member, range(server.members)), *(one.name for one in self.others(server, range(MOST_MEMBERS)))}
+        """docs/how-to/troubleshooting.md: the volumes of scaled-down members that it doesn't reach."""
+        known = {*self.world.want['members'], *(one.name for one in self.others(server, range(MOST_MEMBERS)))}
         return [volume for name, volume in self.world.cluster.volumes.items() if name not in known]
 
     def discover(self, server: Server) -> None:

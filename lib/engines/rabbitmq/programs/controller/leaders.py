@@ -1,6 +1,6 @@
 """Detects quorum queues that elect no leader although all members run, as when the volumes of their voters are lost.
 
-The list of queues shows them as running, with their last leader. Only a health check of the server tells.
+The list of queues shows them as running, with their last leader. Only a health check of the server detects them.
 """
 import time
 from typing import Dict, List, Optional

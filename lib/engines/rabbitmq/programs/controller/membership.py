@@ -62,7 +62,7 @@ def unscheduled(pods: Dict[str, Pod]) -> List[str]:
 
 
 def occupied_nodes(pods: Dict[str, Pod]) -> List[str]:
-    """A member without data has no management API, so only its log tells it from one that waits for a majority."""
+    """A member without data has no management API, so it looks like one that waits for a majority."""
     return ['%s runs on the node that has the volume of %s: if it has never joined the cluster, delete its claim and '
             'its pod' % (other, name)
             for name, pod in sorted(pods.items()) if pod['pending'] and pod['own_node']

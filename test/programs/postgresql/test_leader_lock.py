@@ -2,6 +2,7 @@ import contextlib
 import io
 import socket
 import unittest
+import urllib.error
 from unittest import mock
 
 from postgresql import leader_lock, member
@@ -22,6 +23,28 @@ class SwitchoverToRemainingMember(unittest.TestCase):
                 mock.patch.object(leader_lock.patroni_api, 'call', return_value=REPLICA), mock.patch.object(leader_lock.time, 'sleep'):
             member.Member('orders-1', 'bin', 'data', 'socket').switchover(seen, away=True)
         request_failover.assert_called_once_with('orders-0')
+
+
+class ForceDeletedPrimary(unittest.TestCase):
+    def test_stops_its_server_and_leaves_the_lock_to_patroni_if_no_standby_responds(self):
+        seen = member.Observation('hand over', 3, LEADER, {**leaving(), ME: False}, ['orders-1'], dict.fromkeys(leaving(), 'address'))
+        with mock.patch.object(leader_lock.neighbours, 'status', return_value=None) as status, mock.patch.object(leader_lock, 'stop') as stop, \
+                mock.patch.object(leader_lock.patroni_api, 'call') as call, mock.patch.object(leader_lock, 'record_switchover') as record:
+            record.side_effect = lambda _: stop.assert_called()
+            leader_lock.switchover(member.Member(ME, 'bin', 'data', 'socket'), seen, away=False)
+        stop.assert_called_once_with('bin', 'data')
+        record.assert_called_once_with(ME)
+        call.assert_not_called()
+        self.assertLess(sum(one[0][1] for one in status.call_args_list), 0.5)
+
+    def test_records_a_switchover_without_a_candidate_also_if_there_was_none_before(self):
+        answers = [urllib.error.HTTPError('', 404, '', {}, None), {'metadata': {'labels': {'a': 'b'}}}, {}]
+        with mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
+                mock.patch.object(leader_lock.kube_api, 'call', side_effect=answers) as call:
+            leader_lock.record_switchover(ME)
+        patch, _, create = (one[0] for one in call.call_args_list)
+        self.assertEqual({'leader': ME, 'member': None, 'scheduled_at': None}, patch[2]['metadata']['annotations'])
+        self.assertEqual({'name': 'orders-failover', 'labels': {'a': 'b'}, 'annotations': {'leader': ME}}, create[2]['metadata'])
 
 
 class RequestSwitchover(unittest.TestCase):
@@ -46,7 +69,7 @@ class RespondingMembers(unittest.TestCase):
 
     def responding(self, pods, status=FOLLOWED, confirming=(), declared=None, silent=()):
         seen = member.Observation('hand over', declared, status, pods, confirming, self.ADDRESSES)
-        with mock.patch.object(leader_lock.neighbours, 'status', side_effect=lambda address: None if address in ('', *silent) else address):
+        with mock.patch.object(leader_lock.neighbours, 'status', side_effect=lambda address, _: None if address in ('', *silent) else address):
             return list(leader_lock.responding(ME, seen))
 
     def test_are_those_that_were_streaming_and_remain(self):

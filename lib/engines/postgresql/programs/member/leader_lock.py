@@ -7,13 +7,16 @@ A clean shutdown sends all remaining WAL to the standbys. Patroni then finds its
 own switchover does the same, but waits a full second. After a force deletion, NetworkPolicies block the pod's address, and the other members would
 wait two seconds for its response before an election. So the hook then requests a failover to a member with every acknowledged write, which acquires
 the lock without querying other members.
+
+If the hook can't reach any member, it stops the server, records a switchover and exits. On SIGTERM, Patroni then releases the lock at once. Had
+Patroni stopped the server, it would first wait for the other members, and the API server may reject its token by then.
 """
-import contextlib
 import os
 import re
 import socket
 import subprocess
 import time
+import urllib.error
 
 import kube_api
 import neighbours
@@ -30,13 +33,10 @@ TIMEOUT_SECONDS = 20
 CHECKS_PER_SECOND = 5
 # In a full shutdown, pods are deleted one after the other. The server continues to serve during this delay.
 RECHECK_SECONDS = 1.5
-# Each loop of Patroni sets the label again. A loop this long before the release keeps the next one until after the stop.
-WAKE_SECONDS = 0.3
 # Patroni responds only after the promotion, and keeps the request if the client doesn't wait.
 REQUEST_SECONDS = 0.5
-# kube-proxy adds the new primary one second after it has removed the old one (role_label.py), and the failover takes less. Open
-# connections continue to write for this part of that second.
-DRAIN_SECONDS = 0.3
+# For each standby, after a force deletion: the kubelet ends the hook after a second or two.
+REACH_SECONDS = 0.1
 
 
 def switchover(member, seen, away):
@@ -45,19 +45,20 @@ def switchover(member, seen, away):
     forced = is_force_deleted(me, seen.leaving)
     # after a force deletion no client reaches this member, so every check prolongs the outage
     if forced:
-        if not any(responding(me, seen)):
-            return  # the other members were force-deleted too: their names belong to new pods
+        if not any(responding(me, seen, REACH_SECONDS)):
+            # NetworkPolicies block this pod already, or the other members were force-deleted too
+            if not away:
+                disconnect_consumers(member, seen.status)
+                stop(programs, data)
+                record_switchover(me)
+            return
     else:
         checkpoint(programs, member.folder)
-        time.sleep(RECHECK_SECONDS - WAKE_SECONDS)
-        with contextlib.suppress(OSError):
-            patroni_api.wake()
-        time.sleep(WAKE_SECONDS)
+        time.sleep(RECHECK_SECONDS)
         seen = member.observe(peers.declared_members(me), away)
         if seen.step != 'hand over':
             return  # the other members are terminating now, or no longer stream
         role_label.release(kube_api.read('namespace'), me)
-        time.sleep(DRAIN_SECONDS)
     disconnect_consumers(member, seen.status)
     stop(programs, data)
     end = end_of_wal(programs, data)
@@ -100,13 +101,30 @@ def end_of_wal(programs, data):
     return (int(high, 16) << 32) + int(low, 16)
 
 
-def responding(me, seen):
+def responding(me, seen, timeout=1):
     """Yields the name and status of each standby that was streaming, remains, and responds at its pod's IP address."""
     for name in followers(me, streaming(seen.status), seen.leaving, seen.confirming):
         stays = name != me and not seen.leaving.get(name, True) and not is_scaled_down(name, seen.declared)
-        answer = neighbours.status(seen.addresses[name]) if stays else None
+        answer = neighbours.status(seen.addresses[name], timeout) if stays else None
         if answer:
             yield name, answer
+
+
+def record_switchover(me: str) -> None:
+    """Stores what `POST /switchover` without a candidate stores, which Patroni rejects while it reaches no member.
+
+    The standbys then elect by their quorum as always, but don't wait two seconds for a response from this member.
+    """
+    store = neighbours.store(me)
+    annotations = {'leader': me, 'member': None, 'scheduled_at': None}
+    try:
+        kube_api.call('PATCH', store.path('failover'), {'metadata': {'annotations': annotations}}, kube_api.MERGE_PATCH)
+    except urllib.error.HTTPError as error:
+        if error.code != 404:
+            raise
+        folder, _, name = store.path('failover').rpartition('/')
+        labels = store.metadata('leader').get('labels')
+        kube_api.call('POST', folder, {'metadata': {'name': name, 'labels': labels, 'annotations': {'leader': me}}})
 
 
 def request_failover(name):

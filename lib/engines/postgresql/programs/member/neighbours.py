@@ -36,6 +36,6 @@ def store(me: str) -> patroni_state.Store:
     return patroni_state.Store(kube_api.read('namespace'), peers.statefulset(me))
 
 
-def status(address: str) -> Optional[dict]:
+def status(address: str, timeout: float = 1) -> Optional[dict]:
     """Returns the status of a member, or None. The timeout is short, because writes may be paused meanwhile."""
-    return patroni_api.status(address, timeout=1)
+    return patroni_api.status(address, timeout)

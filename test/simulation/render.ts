@@ -12,7 +12,8 @@ interface Variants {
 }
 
 function combinations(axes: Variants['axes']): Props[] {
-  return Object.entries(axes).reduce<Props[]>((all, [name, values]) => all.flatMap((props) => values.map((value) => ({ ...props, [name]: value }))), [{}]);
+  return Object.entries(axes).reduce<Props[]>((all, [name, values]) =>
+    all.flatMap((props) => values.map((value) => ({ ...props, [name]: value }))), [{}]);
 }
 
 function render({ create }: Variants, props: Props, wantFile: string): object {

@@ -33,6 +33,7 @@ class SwitchoverProgram(unittest.TestCase):
                 mock.patch.object(leader_lock.patroni_api, 'call', side_effect=call), \
                 mock.patch.object(leader_lock, 'checkpoint', side_effect=failure or (lambda *_: done.append('checkpoint'))), \
                 mock.patch.object(leader_lock, 'stop', side_effect=lambda *_: done.append('stop')), \
+                mock.patch.object(leader_lock, 'record_switchover', side_effect=lambda *_: done.append('record')), \
                 mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
                 mock.patch.object(leader_lock.role_label, 'release', side_effect=lambda *_: done.append('unlabel')), \
                 mock.patch.object(leader_lock, 'end_of_wal', return_value=200), \
@@ -43,7 +44,7 @@ class SwitchoverProgram(unittest.TestCase):
 
     def test_the_hook_stops_the_server_and_starts_an_election(self):
         done, _ = self.run_with(LEADER, LEADER, own=(LEADER, NO_PRIMARY, REPLICA))
-        self.assertEqual(['checkpoint', 'unlabel', 'stop', ('PATCH', '/config', leader_lock.WAKE_UP)], done)
+        self.assertEqual(['checkpoint', 'unlabel', 'stop', ('PATCH', '/config', {'hand_over': None})], done)
 
     def test_the_hook_names_the_most_up_to_date_member_if_its_pod_was_force_deleted(self):
         for pods in ({**leaving(), ME: False}, {name: gone for name, gone in leaving().items() if name != ME}):
@@ -52,13 +53,13 @@ class SwitchoverProgram(unittest.TestCase):
                 done, _ = self.run_with(seen)
                 self.assertEqual(['stop', ('POST', '/failover', {'candidate': 'orders-1'})], done)
 
-    def test_the_hook_does_nothing_if_the_other_pods_were_force_deleted_too(self):
-        self.assertEqual([], self.run_with((LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY), answering=())[0])
+    def test_the_hook_of_a_force_deleted_pod_requests_nothing_from_patroni_if_no_member_responds(self):
+        self.assertEqual(['stop', 'record'], self.run_with((LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY), answering=())[0])
 
     def test_the_hook_starts_an_election_if_no_member_has_all_wal(self):
         seen = (LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY)
         done, _ = self.run_with(seen, heir=None)
-        self.assertEqual(['stop', ('PATCH', '/config', leader_lock.WAKE_UP)], done)
+        self.assertEqual(['stop', ('PATCH', '/config', {'hand_over': None})], done)
 
     def test_the_hook_does_nothing_without_a_replica(self):
         self.assertEqual([], self.run_with(ALONE)[0])
@@ -69,7 +70,7 @@ class SwitchoverProgram(unittest.TestCase):
 
     def test_the_hook_stops_waiting_if_all_other_pods_are_deleted_during_the_stop(self):
         done, _ = self.run_with(LEADER, LEADER, (LEADER, leaving(1, 2), NO_OTHER_PRIMARY), own=leader_lock.CHECKS_PER_SECOND * [NO_PRIMARY])
-        self.assertEqual(['checkpoint', 'unlabel', 'stop', ('PATCH', '/config', leader_lock.WAKE_UP)], done)
+        self.assertEqual(['checkpoint', 'unlabel', 'stop', ('PATCH', '/config', {'hand_over': None})], done)
 
     def test_replica_waits_while_a_terminating_primary_is_still_running(self):
         working, stopping = ((REPLICA, leaving(1, 2), primary(status)) for status in (LEADER, STOPPING))

@@ -11,7 +11,7 @@ class BinlogCacheSize(unittest.TestCase):
         for title, status, limit, size, needed in [
             ('new primary', WRITABLE, 9000, UNLIMITED, 8192),
             ('already limited', WRITABLE, 9000, 8192, None),
-            ('still applies its queue', PRIMARY, 9000, UNLIMITED, None),
+            ('still applies its queue', dict(PRIMARY, read_only=True), 9000, UNLIMITED, None),
             ('no limit', WRITABLE, 0, UNLIMITED, None),
             ('value of the user on the primary', WRITABLE, 9000, 40960, None),
             ('value of the user on a replica', online(), 9000, 40960, None),

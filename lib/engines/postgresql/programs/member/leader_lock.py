@@ -122,9 +122,9 @@ def record_switchover(me: str) -> None:
     except urllib.error.HTTPError as error:
         if error.code != 404:
             raise
-        folder, _, name = store.path('failover').rpartition('/')
         labels = store.metadata('leader').get('labels')
-        kube_api.call('POST', folder, {'metadata': {'name': name, 'labels': labels, 'annotations': {'leader': me}}})
+        metadata = {'name': store.cluster + '-failover', 'labels': labels, 'annotations': {'leader': me}}
+        kube_api.call('POST', '/api/v1/namespaces/%s/configmaps' % store.namespace, {'metadata': metadata})
 
 
 def request_failover(name):

@@ -4,6 +4,8 @@ import { breakingChanges } from './breaking-changes';
 import { Project } from './project';
 import { RELEASES, Results, readRecording } from './release';
 
+/** A security fix: with Cilium, the library's own pods reach the API server through its entity. */
+const API_SERVER_ONLY = /NetworkPolicy (database(-controller)?|\w+-credentials): TCP 6?443 to "anywhere" is missing$/;
 /** The deliberate changes since each release. docs/reference/compatibility.md explains them. */
 const DELIBERATE: { [release: string]: RegExp[] } = {
   'd211080': [
@@ -15,7 +17,9 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
   '447f567': [
     // browsers could keep a stale page, and nginx didn't start without IPv6
     /: file \/etc\/static-site\/nginx\.conf was /,
+    API_SERVER_ONLY,
   ],
+  '15708ba': [API_SERVER_ONLY],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
 const UNRECORDED = '15708ba docs/cluster-profiles-3.ts';

@@ -62,7 +62,7 @@ describe('restores', () => {
     };
     await backUpTo(`${location.path}-first`);
     await kubectl(['delete', 'pvc/data-copy-0', 'pod/copy-0']);
-    print(61, await reportOf('copy', 'set another backup.path to start anew'));
+    print(61, await reportOf('copy', 'set another backup.path to start without them'));
     expect(isReady(await get('pod/copy-0'))).toBe(false);
     const began = Date.now();
     print(61, `${await backUpTo(`${location.path}-second`)}, ${((Date.now() - began) / 1000).toFixed(0)} s after the change of the path`);

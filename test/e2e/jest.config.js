@@ -10,7 +10,10 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 // the scenarios for every engine, those of the engine, and those of apps, which use the shop with PostgreSQL
 const FOLDERS = ['.', ENGINE, ...(ENGINE === 'postgresql' ? ['app'] : [])];
 // the scenarios in these folders deploy their own apps
-const OWN_APPS = ['updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation'];
+const OWN_APPS = [
+  'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
+  'pooler', 'import', 'cert-manager', 'monitoring',
+];
 // they, `mutation`, `operations` and `measurements` run only when they are named on the command line
 const ARGUMENTS = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
 const isNamed = (folder) => ARGUMENTS.some((argument) => argument.includes(folder));

@@ -100,6 +100,7 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'StaticSiteProps.basePath': ['subpath'],
   'IngressExposure.controller': ['ingressClassName'],
   'LoadBalancerExposure.sourceRanges': ['loadBalancerSourceRanges'],
+  'ServerTls.certManager': ['cert-manager', 'ca.crt'],
   'Tls.certManager': ['cert-manager', 'ClusterIssuer'],
   'NetworkPolicy.allowFrom': ['ingress'],
   'NetworkPolicy.allowTo': ['egress'],

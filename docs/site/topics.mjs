@@ -22,7 +22,7 @@ export const TOPICS = [
     title: 'Databases and brokers',
     main: ['ReplicatedDatabase', 'DatabaseEngine', 'MessageBroker', 'BrokerEngine', 'KeyValueStore', 'KeyValueEngine', 'ReplicatedWorkload'],
     folders: ['replicated'],
-    also: ['DatabasePrivileges', 'Durability', 'ServerTls'],
+    also: ['DatabasePrivileges', 'Durability', 'IssuerOptions', 'ServerTls'],
   },
   {
     id: 'postgresql',

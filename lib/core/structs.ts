@@ -236,8 +236,8 @@ export const STRUCTS = {
     props: [
       'image', 'user', 'userName', 'outsideMesh', 'command', 'args', 'env', 'variables', 'noSecrets', 'folder', 'files', 'restartFor',
       'volumes', 'dataPath', 'ports', 'endpoints', 'memberServicePorts', 'startup', 'readiness', 'liveness', 'preStop', 'terminationGrace',
-      'init', 'sidecars', 'connections', 'rights', 'clientUri', 'clientType', 'clientEntries', 'clientCa', 'clientJdbc', 'userSupport',
-      'keyValueSupport', 'metrics', 'backup', 'reservedConfigMaps', 'exemptions', 'controller', 'tools',
+      'init', 'sidecars', 'connections', 'rights', 'clientUri', 'verifyingClientUri', 'clientType', 'clientEntries', 'clientCa',
+      'clientJdbc', 'userSupport', 'keyValueSupport', 'metrics', 'backup', 'reservedConfigMaps', 'exemptions', 'controller', 'tools',
     ],
     required: ['image', 'user', 'command', 'dataPath', 'ports', 'endpoints', 'terminationGrace'],
     struct: {
@@ -345,6 +345,9 @@ export const STRUCTS = {
       'plainHttp', 'maxBodySize', 'annotations', 'name',
     ],
     required: ['host', 'tls'],
+  },
+  IssuerOptions: {
+    props: ['issuerKind', 'issuerGroup'],
   },
   KafkaTriggerProps: {
     props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'bootstrapServers', 'consumerGroup', 'topic', 'lagThreshold'],
@@ -923,7 +926,7 @@ export const STRUCTS = {
     props: ['name', 'retain', 'parameters'],
   },
   TlsCertificateProps: {
-    props: ['dnsNames', 'issuer', 'issuerKind', 'issuerGroup', 'name'],
+    props: ['issuerKind', 'issuerGroup', 'dnsNames', 'issuer', 'name'],
     required: ['dnsNames', 'issuer'],
   },
   TlsRouteExposure: {

@@ -1,10 +1,14 @@
 import { Duration } from 'cdk8s';
 import type { Size } from 'cdk8s';
+import type { Construct } from 'constructs';
 import { AppSecret, KeyOptions, Variable } from '../pod/config';
 import { Check, copyOf } from '../core';
+import type { ClusterFacts } from './cluster-facts';
 import type { EndpointSpec } from './endpoint-spec';
 import { Engine } from './engine';
+import type { EngineSpec } from './engine-spec';
 import type { Release } from './releases';
+import { ServerTls } from './server-tls';
 
 /**
  * How long a scaled-down member waits for a remaining member to take over. With two more minutes for its shutdown, this is the time that Cluster
@@ -19,7 +23,7 @@ export const HELD_SECONDS = 480;
 export const STARTS_WITHIN_A_DAY = { period: Duration.seconds(5), failureThreshold: Duration.days(1).toSeconds() / 5 };
 
 /** The base of the library's engines. Their props are checked in `bind()`, where errors can name the path of the cluster. */
-export abstract class BuiltInEngine<Props extends { readonly version: Release }> extends Engine {
+export abstract class BuiltInEngine<Props extends { readonly version: Release; readonly tls?: ServerTls }> extends Engine {
   public readonly props: Props;
 
   public constructor(props: Props) {
@@ -30,6 +34,17 @@ export abstract class BuiltInEngine<Props extends { readonly version: Release }>
   public get version(): string {
     return this.props?.version?.version;
   }
+
+  public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
+    const given = this.props?.tls;
+    const tls = given instanceof ServerTls ? cluster.resolveTls(given) : given;
+    // clusters can share an engine, and each has its own certificate
+    const engine = tls === given ? this : new (this.constructor as new (props: Props) => this)({ ...this.props, tls });
+    return engine.specFor(scope, cluster);
+  }
+
+  /** Like `bind()`, with the cluster's Secret in `props.tls`. */
+  protected abstract specFor(scope: Construct, cluster: ClusterFacts): EngineSpec;
 }
 
 /** Refuses less memory or storage than a server needs. */

@@ -7,6 +7,7 @@ import { IpFamily, familiesOf } from '../pod/network';
 import type { ResolvedResources } from '../pod';
 import { ResolvedStorage, headlessName, memberHosts, memberNames, serviceHost } from '../workload';
 import type { ClientAccount } from './client-account';
+import { ServerTls } from './server-tls';
 
 /** Whether acknowledged writes survive a failover, and whether writes continue while members are missing. */
 export enum Durability {
@@ -148,6 +149,12 @@ export class ClusterFacts {
     this.check.that(this._passwords.length === 0, 'passwords was called twice: name all keys at once');
     this._passwords = [...keys];
     return AppSecret._generatedBy(this.scope, this.settings.systemSecret, this._passwords);
+  }
+
+  /** Returns `tls` with its Secret. For `ServerTls.certManager()`, the cluster gets a Certificate, and clients get its CA. */
+  public resolveTls(tls: ServerTls): ServerTls {
+    this.check.instance('resolveTls: tls', tls, ServerTls, 'ServerTls.certManager()');
+    return tls._forCluster(this.scope, this.name);
   }
 
   /** Rejects invalid props: throws an error that begins with the path of the cluster. */

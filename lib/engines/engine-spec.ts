@@ -246,6 +246,13 @@ export interface EngineSpec {
   readonly clientUri?: string;
 
   /**
+   * Like `clientUri`, with the parameters that verify the server by `ServerTls.clientCaFile`. Bindings have it as `uri`.
+   *
+   * @default - bindings have `clientUri`
+   */
+  readonly verifyingClientUri?: string;
+
+  /**
    * The `type` of the clients' binding and Secrets, if clients know the protocol by the name of another product.
    *
    * @default - the product

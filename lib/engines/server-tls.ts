@@ -1,11 +1,24 @@
-import { AppSecret, FileSource } from '../pod/config';
-import { Check } from '../core';
+import { Chart } from 'cdk8s';
+import type { Construct } from 'constructs';
+import { AppSecret, FileSource, IssuerOptions, issuerRefOf } from '../pod/config';
+import { Check, Slot, copyOf } from '../core';
+import { mountedCaFile } from '../pod/network';
 
 /** The keys of the Secret: the certificate, its private key, and the CA certificate. */
 const KEYS = ['tls.crt', 'tls.key', 'ca.crt'];
 
 /** Also in renewal.py. */
 const FOLDER = '/etc/member-tls';
+
+/** The certificate that cert-manager issues for a cluster. */
+export interface RequestedCertificate {
+  /** The name of the Certificate and of its Secret. */
+  readonly name: string;
+  readonly issuerRef: object;
+}
+
+/** The certificate that the engine of a construct has requested. */
+export const REQUESTED_CERTIFICATE = new Slot<RequestedCertificate>('requested-certificate');
 
 /** The TLS certificates that members present to clients and, if the engine supports it, to each other. */
 export class ServerTls {
@@ -40,15 +53,48 @@ export class ServerTls {
     return new ServerTls(false, secret);
   }
 
+  /**
+   * A certificate from an issuer of cert-manager, for the names of all Services and members. The bindings of clients get
+   * its CA as `ca.crt`, and the path of that file as `ca-file`. The issuer must be a private CA, not an ACME server.
+   *
+   * @see https://cert-manager.io/docs/configuration/ca/
+   */
+  public static certManager(issuer: string, options?: IssuerOptions): ServerTls {
+    return new ServerTls(false, undefined, undefined, { name: issuer, options: copyOf(options) });
+  }
+
   private constructor(
     private readonly isSelfSigned: boolean,
-    /** The Secret, unless the certificates are self-signed. */
+    /** The Secret, unless the certificates are self-signed. `certManager()` has it after `cluster.resolveTls()`. */
     public readonly secret?: AppSecret,
+    /** The path of the CA certificate in the pods of clients. Only `certManager()` has it, after `cluster.resolveTls()`. */
+    public readonly clientCaFile?: string,
+    private readonly issuer?: { readonly name: string; readonly options?: IssuerOptions },
   ) {}
 
   /** The mount of the Secret, for `EngineSpec.files`. Empty for self-signed certificates. */
   public get files(): { [path: string]: FileSource } {
+    if (this.issuer !== undefined) {
+      throw new Error('ServerTls.certManager() has no files until it belongs to a cluster: use cluster.resolveTls(tls).files');
+    }
     return this.secret === undefined ? {} : { [FOLDER]: FileSource.secretFolder(this.secret) };
+  }
+
+  /**
+   * Returns the certificates of the cluster with this name. For an issuer, it records the request in `scope`.
+   *
+   * @internal
+   */
+  public _forCluster(scope: Construct, cluster: string): ServerTls {
+    if (this.issuer === undefined) {
+      return this;
+    }
+    const [check, name] = [new Check(scope), `${cluster}-server-tls`];
+    const options = check.optionalProps('tls: options', this.issuer.options, 'IssuerOptions');
+    REQUESTED_CERTIFICATE.set(scope, { name, issuerRef: issuerRefOf(check, 'tls: ', this.issuer.name, options) });
+    check.that(Chart.of(scope).namespace !== undefined,
+      'tls is ServerTls.certManager(), and the DNS names in a certificate need the namespace: set namespace of the chart');
+    return new ServerTls(false, AppSecret._generatedBy(scope, name, KEYS), mountedCaFile(name));
   }
 
   /**
@@ -58,7 +104,7 @@ export class ServerTls {
    */
   public _check(check: Check, prop: string, product?: string): void {
     check.that(product === undefined || !this.isSelfSigned,
-      `${prop} is ServerTls.selfSigned(), and ${product} can't create certificates: use ServerTls.fromSecret(), or leave it out`);
+      `${prop} is ServerTls.selfSigned(), and ${product} can't create certificates: use ServerTls.certManager() or fromSecret(), or leave it out`);
     if (!this.isSelfSigned) {
       check.instance(`${prop}: the Secret`, this.secret, AppSecret, 'AppSecret.existing(\'orders-tls\', [\'tls.crt\', \'tls.key\', \'ca.crt\'])');
       KEYS.forEach((key) => this.secret!._checkKey(check, prop, key));

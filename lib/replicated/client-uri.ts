@@ -43,3 +43,8 @@ export function hasDatabases(uri: string | undefined): boolean {
 export function databaseOf({ database, databaseNumber = 0 }: Pick<ClientAccount, 'database' | 'databaseNumber'>, uri = '') {
   return uri.includes(`{${NUMBER}}`) ? { database: String(databaseNumber), [NUMBER]: String(databaseNumber) } : { database };
 }
+
+/** Returns the key of a URI in the Secret of a client. Each has its own, so that running pods keep theirs during a rollout. */
+export function uriKeyOf({ verifies }: { readonly verifies?: boolean }): string {
+  return `${verifies ? 'verifying-' : ''}uri`;
+}

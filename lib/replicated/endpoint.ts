@@ -2,15 +2,15 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { POD_NAME_LABEL } from '../analysis/objects';
 import { Labels, exemptionAnnotations } from '../core';
-import type { EndpointSpec, EngineSpec, MemberPort } from '../engines';
+import { EndpointSpec, EngineSpec, MemberPort, REQUESTED_CERTIFICATE } from '../engines';
 import { Connection, NetworkPolicy, serviceEntries } from '../pod/network';
 import { emitPodService, memberNames, serviceHost } from '../workload';
-import { databaseOf, fillPlaceholders } from './client-uri';
+import { databaseOf, fillPlaceholders, uriKeyOf } from './client-uri';
 import type { Cluster } from './cluster';
 import { Login, inObjectName } from './login';
 
 /** The Service that clients connect to, and its pods. */
-interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clientJdbc' | 'clientCa' | 'clientUri'> {
+interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clientJdbc' | 'clientCa' | 'clientUri' | 'verifyingClientUri'> {
   /** The name of the cluster. */
   readonly name: string;
   readonly product: string;
@@ -79,10 +79,10 @@ export function additionalConnection(
 
 function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoint: EndpointSpec): ClientService {
   const { name, engine, labels, spec: { clientType: product = engine.product, ...spec } } = cluster;
-  const { clientEntries, clientJdbc, clientCa, clientUri } = spec;
+  const { clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri } = spec;
   const { service, ports } = addressOf(cluster, endpoint);
   const numbers = ports.map(({ port }) => port);
-  return { name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri };
+  return { name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri };
 }
 
 /** Like `clientConnection`, for any pods. */
@@ -92,6 +92,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const suffix = login && inObjectName(login.name);
   // independent of all other logins, so that adding a login moves no binding folder
   const binding = suffix === undefined || suffix === name ? name : `${name}-${suffix}`;
+  const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined });
   return Connection._toPods({
     scope,
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,
@@ -106,8 +107,9 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
         ...(clientJdbc === undefined ? {} : { jdbc: fillPlaceholders(clientJdbc, { host, port: String(port), database }) }),
         ...clientEntries,
       },
-      secret: login && { name: login.secretName, generated: login.generated, withoutUri },
+      secret: login && { name: login.secretName, generated: login.generated, withoutUri, uriKey },
       caSecret: clientCa?.name,
+      mountedCa: REQUESTED_CERTIFICATE.get(scope)?.name,
     },
   });
 }

@@ -1,6 +1,7 @@
 export * from './backup-check';
 export * from './broker-account';
 export * from './broker-engine';
+export * from './certificate';
 export * from './cluster';
 export * from './cluster-kind';
 export * from './database';

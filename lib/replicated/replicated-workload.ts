@@ -2,10 +2,11 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import type { RecoveryTarget, RestoreSource } from '../backup';
 import { Check, checkScope, quote } from '../core';
-import type { EndpointSpec } from '../engines';
+import { EndpointSpec, REQUESTED_CERTIFICATE } from '../engines';
 import type { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../pod/network';
 import { ExpansionController, StatefulWorkload, connectionTo, quorum } from '../workload';
 import { emitBackups, emitSnapshotBackup } from './backup-job';
+import { certifiedServices, emitServerCertificate } from './certificate';
 import { Cluster, toolPodOptions } from './cluster';
 import { kindOf } from './cluster-kind';
 import { Controller } from './controller';
@@ -40,6 +41,8 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
   public readonly disruptionBudget: ApiObject;
   /** The NetworkPolicy of the members, for ingress and egress. */
   public readonly networkPolicy: NetworkPolicy;
+  /** The Certificate of `ServerTls.certManager()`. */
+  public readonly serverCertificate?: ApiObject;
   /** The CronJobs of `backup`, by the suffix of their names: `backup`, `backup-diff`, `backup-incr`, `drill`. */
   public readonly cronJobs: { [suffix: string]: ApiObject };
   /** The number of members that form a majority. */
@@ -64,6 +67,8 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     const isSubclass = Object.getPrototypeOf(new.target) !== ReplicatedWorkload;
     const cluster = resolveCluster(this, id, given, kindOf(new Check(this), component), isSubclass);
     const { name, labels, spec, isHibernated } = cluster;
+    const requested = REQUESTED_CERTIFICATE.get(this);
+    this.serverCertificate = requested && emitServerCertificate(this, requested, labels, certifiedServices(cluster));
     const members = new Members(this, cluster);
     const { workload, workload: { statefulSet, networkPolicy } } = members;
     this.services = new Map(spec.endpoints.map((endpoint) => [endpoint.suffix, emitEndpoint(this, cluster, endpoint)]));

@@ -1,7 +1,7 @@
 import type { Construct } from 'constructs';
 import { serviceEntries } from '../pod/network';
 import { GeneratedSecret, GeneratedSecrets, ProtectedSecret } from '../workload';
-import { databaseOf, fillPlaceholders } from './client-uri';
+import { databaseOf, fillPlaceholders, uriKeyOf } from './client-uri';
 import { Cluster, toolPodOptions } from './cluster';
 import { addressOf } from './endpoint';
 import type { Login } from './login';
@@ -12,13 +12,16 @@ interface ClientAddress {
   readonly port: number;
   /** A template like `EngineSpec.clientUri`. */
   readonly uri: string;
+  /** A template like `EngineSpec.verifyingClientUri`. */
+  readonly verifyingUri?: string;
 }
 
 /** Creates the Job that generates the Secrets of system users and clients, if there are any, and returns these Secrets. */
 export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSecret[] {
   const { name, tools, programs, logins, systemSecret, systemPasswords: passwords, metadata: { partOf, labels } } = cluster;
   const { service, ports: [{ port }] } = addressOf(cluster);
-  const address = { product: cluster.spec.clientType ?? cluster.engine.product, service, port, uri: cluster.spec.clientUri! };
+  const { clientType: product = cluster.engine.product, clientUri, verifyingClientUri: verifyingUri } = cluster.spec;
+  const address = { product, service, port, uri: clientUri!, verifyingUri };
   const secrets = [
     ...(cluster.isSystemSecretGenerated && passwords.length > 0 ? [{ name: systemSecret, type: 'Opaque', passwords, strings: {} }] : []),
     ...logins.filter(({ generated }) => generated).map((login) => loginSecret(address, login)),
@@ -29,11 +32,12 @@ export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSe
 }
 
 /** The Secret follows the Service Binding specification, so that other tools can project it too. */
-export function loginSecret({ product, service, port, uri }: ClientAddress, login: Login): GeneratedSecret {
+export function loginSecret({ product, service, port, uri, verifyingUri }: ClientAddress, login: Login): GeneratedSecret {
   const { username, secretName } = login;
   const { database, ...number } = databaseOf(login, uri);
   // the Job inserts its own namespace, because a chart may have none
   const host = `${service}.{namespace}.svc`;
+  const values = { username, host, port: String(port), database, ...number };
   return {
     name: secretName,
     type: `servicebinding.io/${product}`,
@@ -42,7 +46,8 @@ export function loginSecret({ product, service, port, uri }: ClientAddress, logi
       ...serviceEntries(product, host, port),
       username,
       ...(database === undefined ? {} : { database }),
-      uri: fillPlaceholders(uri, { username, host, port: String(port), database, ...number }),
+      uri: fillPlaceholders(uri, values),
+      ...verifyingUri && { [uriKeyOf({ verifies: true })]: fillPlaceholders(verifyingUri, values) },
     },
   };
 }

@@ -61,6 +61,10 @@ function checkClients(check: Check, plain: PlainText, spec: EngineSpec): void {
   if (spec.clientUri !== undefined) {
     checkUri(check, 'engine.clientUri', spec.clientUri, spec.keyValueSupport !== undefined);
   }
+  if (spec.verifyingClientUri !== undefined) {
+    check.that(spec.clientUri !== undefined, 'engine.verifyingClientUri needs clientUri: give both, or leave it out');
+    checkUri(check, 'engine.verifyingClientUri', spec.verifyingClientUri, spec.keyValueSupport !== undefined);
+  }
   if (spec.clientType !== undefined) {
     check.dnsLabel('engine.clientType', spec.clientType);
   }

@@ -47,7 +47,7 @@ testRejected('invalid parameters and versions', [
   ['a maximum replica lag that is too low', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, maximumReplicaLag: Size.kibibytes(0) }) }),
     '[shop/orders] maximumReplicaLag must be more than 0, got 0Ki'],
   ['an invalid TLS option', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: ServerTls.selfMade() }) }),
-    '[shop/orders] tls is ServerTls.selfSigned(), and PostgreSQL can\'t create certificates: use ServerTls.fromSecret(), or leave it out'],
+    '[shop/orders] tls is ServerTls.selfSigned(), and PostgreSQL can\'t create certificates: use ServerTls.certManager() or fromSecret(), or leave it out'],
   ['a Secret name as TLS option', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: untyped('orders-tls') }) }),
     '[shop/orders] tls must be made by ServerTls.fromSecret(), got \'orders-tls\''],
   ['TLS parameters beside tls', database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls, parameters: { ssl: 'on' } }) }),

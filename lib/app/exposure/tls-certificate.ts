@@ -1,31 +1,16 @@
 import { ApiObject, Chart } from 'cdk8s';
 import { Construct } from 'constructs';
-import { AppSecret } from '../../pod/config';
+import { AppSecret, IssuerOptions, emitCertificate, issuerRefOf } from '../../pod/config';
 import { Check, Labels, checkScope, checkUnique, quote } from '../../core';
-import { Names, emit } from '../../core/manifest';
-import { CERT_MANAGER, Tls } from './tls';
+import { Tls } from './tls';
 
 /** Props of a `TlsCertificate`. */
-export interface TlsCertificateProps {
+export interface TlsCertificateProps extends IssuerOptions {
   /** The host names: `shop.example.com`, `*.example.com`, or those of a Service. With Let's Encrypt, a wildcard needs a DNS-01 solver. */
   readonly dnsNames: string[];
 
   /** The name of cert-manager's issuer (`issuerRef`). */
   readonly issuer: string;
-
-  /**
-   * The kind of the issuer: `ClusterIssuer`, `Issuer` for one in the same namespace, or that of an external issuer.
-   *
-   * @default 'ClusterIssuer'
-   */
-  readonly issuerKind?: string;
-
-  /**
-   * The API group of an external issuer: `awspca.cert-manager.io`.
-   *
-   * @default 'cert-manager.io'
-   */
-  readonly issuerGroup?: string;
 
   /**
    * The name of the Certificate and of its Secret.
@@ -34,8 +19,6 @@ export interface TlsCertificateProps {
    */
   readonly name?: string;
 }
-
-const GROUP = 'cert-manager.io';
 
 /**
  * A Certificate of cert-manager, for several apps of one host, for the listener of a Gateway, or for pods that serve TLS:
@@ -57,22 +40,15 @@ export class TlsCertificate extends Construct {
   public constructor(scope: Construct, id: string, props: TlsCertificateProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { dnsNames, issuer, issuerKind: kind = 'ClusterIssuer', issuerGroup: group = GROUP, name = id } =
+    const { dnsNames, issuer, name = id, ...options } =
       check.constructProps(props, 'TlsCertificateProps', new.target !== TlsCertificate);
-    check.all(
+    const [, , issuerRef] = check.all(
       () => check.dnsLabel('name', name),
       () => checkDnsNames(check, dnsNames),
-      () => check.objectName('issuer', issuer),
-      () => check.objectName('issuerGroup', group),
-      () => group === GROUP
-        ? check.oneOf('issuerKind', kind, ['ClusterIssuer', 'Issuer'])
-        : check.that(typeof kind === 'string' && /^[A-Z][A-Za-z0-9]*$/.test(kind), `issuerKind must be a kind such as 'AWSPCAIssuer', got ${quote(kind)}`),
+      () => issuerRefOf(check, '', issuer, options),
     );
-    Names.of(this).claim(this, { kind: 'core/Secret', name, creator: CERT_MANAGER });
-    this.certificate = emit<{ spec: object }>(this, 'Certificate', { GVK: { apiVersion: `${GROUP}/v1`, kind: 'Certificate' } }, {
-      metadata: { name, labels: new Labels(this, { instance: name, component: 'certificate' }).all },
-      props: { spec: { secretName: name, dnsNames, issuerRef: { name: issuer, kind, group } } },
-    });
+    const labels = new Labels(this, { instance: name, component: 'certificate' });
+    this.certificate = emitCertificate(this, name, labels, { dnsNames, issuerRef });
     this.node.defaultChild = this.certificate;
     this.tls = Tls._ofCertificate(name, (user, hosts) => this.checkUse(user, hosts, dnsNames));
     this.secret = AppSecret._generatedBy(this, name, ['tls.crt', 'tls.key']);

@@ -2,9 +2,9 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { ISSUERS, Names, emitShared } from '../../core/manifest';
+import { CERT_MANAGER } from '../../pod/config';
 
 const CLUSTER_ISSUER = 'cert-manager.io/cluster-issuer';
-export const CERT_MANAGER = 'cert-manager creates';
 /** Makes cert-manager answer an ACME challenge through the Ingress itself. */
 export const EDIT_IN_PLACE = 'acme.cert-manager.io/http01-edit-in-place';
 

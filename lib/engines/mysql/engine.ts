@@ -85,7 +85,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
     return [Durability.ZERO_LOSS, Durability.BEST_EFFORT];
   }
 
-  public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
+  protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     this.check(new Check(scope), cluster);
     const passwords = cluster.passwords([...SYSTEM_USERS]);
     const { options: { image }, user } = this.image;
@@ -131,6 +131,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       userSupport: { privileges: Object.values(DatabasePrivileges), connectionLimit: true },
       clientUri: 'mysql://{username}:{password}@{host}:{port}/{database}',
       clientJdbc: 'jdbc:mysql://{host}:{port}/{database}?sslMode=REQUIRED',
+      ...this.tls.clientCaFile && { clientEntries: { 'ssl-mode': 'VERIFY_IDENTITY' } },
       reservedConfigMaps: [marker],
       exemptions: [{ checkov: 'CKV_K8S_35', reason: 'the programs in a member read passwords from environment variables' }],
       backup: (cluster.backup ?? cluster.restoreFrom) && backupSpec(passwords, marker, PRODUCT),

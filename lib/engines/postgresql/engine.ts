@@ -10,6 +10,7 @@ import { Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
 import { alerts } from './alerts';
 import { archiveParameters, checkBackups, readinessTag, withBackups } from './backup';
+import { clientSpec } from './clients';
 import {
   CLIENT_PORT, CONFIG_PATH, DATA_PATH, PATRONI_PORT, PGDATA, PRODUCT, PatroniConfigOptions, REPLICATION_USER, REWIND_USER,
   SOCKET_PATH, SUPERUSER, patroniConfig, patroniConfigMaps, restartSettings, trialConfig,
@@ -56,7 +57,7 @@ export interface PostgresqlEngineProps {
   readonly maximumReplicaLag?: Size;
 
   /**
-   * The TLS (SSL) server certificate, from a Secret. With it, clients and members must use TLS, so enable TLS in existing clients first.
+   * The TLS (SSL) server certificate. With it, clients and members must use TLS, so enable TLS in existing clients first.
    *
    * @default - no TLS: only NetworkPolicies protect the connections
    */
@@ -125,14 +126,13 @@ const MIN_MEMORY = Size.mebibytes(256);
 export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
   public readonly product = PRODUCT;
 
-  public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
+  protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const check = new Check(scope);
     const declared = this.check(check, cluster);
     const { image, user, programs: folder } = this.image.options;
     const config = this.configOptions(check, cluster, declared);
     const processMemory = this.props.processMemoryLimit ?? defaultProcessMemory(cluster.memory, { ...config.derived, ...config.declared });
     const passwords = cluster.passwords(PASSWORDS);
-    const encrypted = this.props.tls === undefined ? '' : '?sslmode=require';
     return withBackups(cluster, { programs: folder, passwords }, {
       image,
       user,
@@ -164,8 +164,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       preStop: [...INTERPRETER, `${CONFIG_PATH}/switchover.py`, folder, PGDATA, SOCKET_PATH, String(HELD_SECONDS)],
       terminationGrace: Duration.seconds(HELD_SECONDS + STOP_SECONDS),
       rights: rights(cluster, passwords.name),
-      clientUri: `postgresql://{username}:{password}@{host}:{port}/{database}${encrypted}`,
-      clientJdbc: `jdbc:postgresql://{host}:{port}/{database}${encrypted}`,
+      ...clientSpec(this.props.tls),
       reservedConfigMaps: patroniConfigMaps(cluster.name),
       exemptions: [PASSWORDS_IN_VARIABLES],
       controller: controllerSpec(config, declared),

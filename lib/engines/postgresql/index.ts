@@ -1,3 +1,4 @@
+export * from './clients';
 export * from './engine';
 export * from './extensions';
 export * from './image';

@@ -92,7 +92,7 @@ export interface RabbitmqEngineProps {
   readonly virtualHost?: string;
 
   /**
-   * Server certificate from a Secret. With it, clients can connect only with TLS (`amqps`), on port 5671.
+   * The server certificate. With it, clients can connect only with TLS (`amqps`), on port 5671.
    *
    * @default - no TLS: clients connect to port 5672
    */
@@ -149,7 +149,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
     return [Durability.ZERO_LOSS, Durability.BEST_EFFORT];
   }
 
-  public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
+  protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const check = new Check(scope);
     this.check(check, cluster);
     const accounts = accessConfig(this.access, accountsOf(cluster), this.virtualHosts.map(({ name }) => name));

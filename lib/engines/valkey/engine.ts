@@ -83,7 +83,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
     return [Durability.BEST_EFFORT];
   }
 
-  public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
+  protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const settings = this.check(new Check(scope), cluster);
     const { options: { image }, user } = this.image;
     const { tls } = this.props;

@@ -1,5 +1,6 @@
 export * from './app-config';
 export * from './app-secret';
+export * from './cert-manager';
 export * from './configuration';
 export * from './credentials';
 export * from './env-from';

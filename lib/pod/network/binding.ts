@@ -17,6 +17,16 @@ export interface BindingContent {
   readonly legacyFolder?: string;
   /** The Secret with the `ca.crt` that verifies the server. Not an entry. */
   readonly caSecret?: string;
+  /** The Secret whose `ca.crt` is also mounted at `mountedCaFile()`. */
+  readonly mountedCa?: string;
+}
+
+/** The key of the CA certificate in Secrets and bindings. */
+export const CA_CERTIFICATE = 'ca.crt';
+
+/** Returns the path of a CA certificate in clients. It doesn't depend on the name of a binding, so a URI can have it. */
+export function mountedCaFile(secret: string): string {
+  return `/etc/server-ca/${secret}/${CA_CERTIFICATE}`;
 }
 
 /** The entries that a Secret holds. */
@@ -72,13 +82,16 @@ export class Binding extends Construct {
 }
 
 /** A variable with the value of one entry of the binding in a folder. */
-export function bindingVariable(check: Check, folder: string, { entries, secrets }: BindingContent, name: string, entry: string): k8s.EnvVar {
+export function bindingVariable(check: Check, folder: string, facts: BindingContent, name: string, entry: string): k8s.EnvVar {
+  const { entries, secrets, mountedCa } = facts;
   const known = [entries, ...secrets.map(({ keys }) => keys)].flatMap((some) => Object.keys(some));
   check.variableName('connectTo', name);
   check.that(known.includes(entry), `${name} refers to ${quote(entry)} of '${folder}', which has ${known.join(', ')}: use one of these`);
   const secret = secrets.find(({ keys }) => Object.keys(keys).includes(entry));
+  // an entry names a file relative to the binding, but a variable needs its whole path
+  const value = mountedCa !== undefined && entries[entry] === CA_CERTIFICATE ? mountedCaFile(mountedCa) : entries[entry];
   return secret === undefined
-    ? { name, value: escapeReferences(entries[entry]) }
+    ? { name, value: escapeReferences(value) }
     : { name, valueFrom: { secretKeyRef: { name: secret.name, key: secret.keys[entry] } } };
 }
 

@@ -1,7 +1,7 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import type { Check } from '../../core';
-import type { BindingContent, SecretEntries } from './binding';
+import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
 import type { NetworkPolicy } from './network-policy';
 import { Peer } from './peer';
 import type { OpenPort } from './port-aliases';
@@ -20,7 +20,7 @@ export interface PodTarget {
 }
 
 /** The connection details of the pods. */
-interface PodBinding extends Pick<BindingContent, 'entries' | 'legacyFolder' | 'caSecret'> {
+interface PodBinding extends Pick<BindingContent, 'entries' | 'legacyFolder' | 'caSecret' | 'mountedCa'> {
   /** The Secret with the credentials, in the namespace of the pods. */
   readonly secret?: Credentials;
 }
@@ -31,6 +31,8 @@ interface Credentials {
   readonly generated: boolean;
   /** Whether its `uri` belongs to other pods. */
   readonly withoutUri?: boolean;
+  /** The key with the URI of these pods. Defaults to `uri`. */
+  readonly uriKey?: string;
 }
 
 /** A target whose NetworkPolicy gets an ingress rule for each client. */
@@ -46,7 +48,7 @@ export function toPods({ scope, name, selector, ports, networkPolicy, facts, ser
         ports,
         destination: Peer.pods(selector, namespace === from ? undefined : namespace),
         targetSide: { networkPolicy, from: (labels) => Peer.pods(labels, namespace === from ? undefined : from) },
-        facts: { ...facts, secrets: facts.secret === undefined ? [] : [entriesOf(facts.secret)] },
+        facts: withCa({ ...facts, secrets: facts.secret === undefined ? [] : [entriesOf(facts.secret)] }),
       };
     },
   };
@@ -56,15 +58,24 @@ export function toPods({ scope, name, selector, ports, networkPolicy, facts, ser
 function checkNamespaces(check: Check, name: string, facts: PodBinding, namespace?: string, from?: string): void {
   check.that(namespace === from || (namespace !== undefined && from !== undefined),
     `connectTo('${name}') connects two charts, but only one has a namespace: set a namespace for both`);
-  check.that(facts.secret === undefined || namespace === from,
+  check.that((facts.secret ?? facts.mountedCa) === undefined || namespace === from,
     `connectTo('${name}') needs a Secret of the namespace '${namespace}', which pods in '${from}' can't mount: put both in one namespace`);
 }
 
+function withCa(facts: BindingContent): BindingContent {
+  const { mountedCa: name, entries, secrets } = facts;
+  return name === undefined ? facts : {
+    ...facts,
+    entries: { ...entries, 'ca-file': mountedCaFile(name) },
+    secrets: [...secrets, { name, keys: { [CA_CERTIFICATE]: CA_CERTIFICATE } }],
+  };
+}
+
 /** In an existing Secret, `uri` is optional. */
-function entriesOf({ name, generated, withoutUri }: Credentials): SecretEntries {
+function entriesOf({ name, generated, withoutUri, uriKey: uri = 'uri' }: Credentials): SecretEntries {
   const credentials = { username: 'username', password: 'password' };
   if (withoutUri) {
     return { name, keys: credentials };
   }
-  return generated ? { name, keys: { ...credentials, uri: 'uri' } } : { name, keys: credentials, optional: { uri: 'uri' } };
+  return generated ? { name, keys: { ...credentials, uri } } : { name, keys: credentials, optional: { uri } };
 }

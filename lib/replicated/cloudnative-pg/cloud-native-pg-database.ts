@@ -3,14 +3,16 @@ import { Construct } from 'constructs';
 import { OperatorPods, ServerPods } from '../operators';
 import type { RecoveryTarget, RestoreSource } from '../../backup';
 import { Check, Labels, checkScope } from '../../core';
+import { REQUESTED_CERTIFICATE } from '../../engines';
+import { clientSpec } from '../../engines/postgresql';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
-import { DatabaseConnections, IDatabase, loginConnection } from '..';
+import { DatabaseConnections, IDatabase, emitServerCertificate, loginConnection } from '..';
 import { alerts } from './alerts';
 import { emitBackups, storesOf } from './backups';
 import { bootstrapFields } from './bootstrap';
-import { CLUSTER_LABEL, PORT, PRODUCT } from './cloudnative-pg';
+import { CLUSTER_LABEL, PORT, PRODUCT, WATCHED } from './cloudnative-pg';
 import { emitCluster, identityOf } from './cluster-resource';
-import { emitDatabases, generateRoleSecrets, uriEnd } from './databases';
+import { emitDatabases, generateRoleSecrets } from './databases';
 import { keepDependencies } from './kept-objects';
 import { emitPooler } from './pooler';
 import type { CloudNativePgDatabaseProps } from './props';
@@ -41,6 +43,8 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
   public readonly databaseResources: { [database: string]: ApiObject };
   /** The `Pooler` of `pooler`. */
   public readonly pooler?: ApiObject;
+  /** The Certificate of `ServerTls.certManager()`. */
+  public readonly serverCertificate?: ApiObject;
   /** The `ScheduledBackup` of `backup`. */
   public readonly scheduledBackup?: ApiObject;
   /** The `ObjectStore` of `backup`. */
@@ -61,6 +65,9 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
     const settings = resolveOperatorSettings(this, id, given, new.target !== CloudNativePgDatabase);
     const { name, props, isHibernated } = settings;
     this.settings = settings;
+    const requested = REQUESTED_CERTIFICATE.get(this);
+    const services = ['rw', 'ro', 'r', 'pooler-rw'].map((suffix) => `${name}-${suffix}`);
+    this.serverCertificate = requested && emitServerCertificate(this, requested, settings.labels, services, WATCHED);
     const instances = this.isolateInstances();
     const { labels, networkPolicy } = instances;
     // EKS opens a Service only for labels of its selector, and those of `-rw` and `-ro` lack `podRole`
@@ -163,7 +170,8 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
 
   private connectionsTo(service: string, labels: Labels, networkPolicy: NetworkPolicy, withoutUri: boolean): DatabaseConnections {
     const { name, settings } = this;
-    const server = { name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, withoutUri, clientJdbc: `jdbc:postgresql://${uriEnd(settings)}` };
+    const { clientJdbc, clientEntries } = clientSpec(settings.server.tls);
+    const server = { name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, withoutUri, clientJdbc, clientEntries };
     return new DatabaseConnections(this, settings, (login, legacyFolder) => loginConnection(this, server, login, legacyFolder));
   }
 

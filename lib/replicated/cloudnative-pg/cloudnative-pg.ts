@@ -14,3 +14,6 @@ export const PORT = 5432;
 export const CLUSTER_LABEL = 'cnpg.io/cluster';
 /** The operator's `emptyDir` in each pod holds a copy of its program, and prefetched WAL. */
 export const SCRATCH = Size.mebibytes(512);
+
+/** The operator watches only its own Secrets, and those with this label. */
+export const WATCHED = { 'cnpg.io/reload': 'true' };

@@ -1,14 +1,12 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../../core';
+import { clientSpec } from '../../engines/postgresql';
 import { resolveResources, unlessEmpty } from '../../pod';
 import { Login, inObjectName, isAdditionalUser, loginSecret, toolPodOptions } from '..';
 import { CREDENTIALS_JOB, GeneratedSecrets, MIN_TOOL_MEMORY, PYTHON } from '../../workload';
-import { CNPG, PORT, PRODUCT } from './cloudnative-pg';
+import { CNPG, PORT, PRODUCT, WATCHED } from './cloudnative-pg';
 import type { Settings } from './settings';
-
-/** The operator watches only its own Secrets, and those with this label. */
-const WATCHED = { 'cnpg.io/reload': 'true' };
 
 /** Creates the `Database` objects, and returns them by the names of the databases. */
 export function emitDatabases(scope: Construct, settings: Settings): { [database: string]: ApiObject } {
@@ -22,7 +20,7 @@ export function emitDatabases(scope: Construct, settings: Settings): { [database
 /** Creates the Job that generates the passwords of additional roles. The operator generates only that of the application's owner. */
 export function generateRoleSecrets(scope: Construct, settings: Settings): void {
   const { name, logins, application, metadata: { partOf, labels }, props: { credentialsResources } } = settings;
-  const address = { product: PRODUCT, service: `${name}-rw`, port: PORT, uri: `postgresql://{username}:{password}@${uriEnd(settings)}` };
+  const address = { product: PRODUCT, service: `${name}-rw`, port: PORT, uri: clientSpec(settings.server.tls).clientUri! };
   const secrets = logins.filter((login) => login.generated && login !== application)
     .map((login) => ({ ...loginSecret(address, login), labels: WATCHED }));
   if (secrets.length === 0) {
@@ -31,11 +29,6 @@ export function generateRoleSecrets(scope: Construct, settings: Settings): void 
   }
   const resources = resolveResources(scope, credentialsResources, CREDENTIALS_JOB, { prop: 'credentialsResources', minMemory: MIN_TOOL_MEMORY });
   new GeneratedSecrets(scope, 'Credentials', { name, tools: PYTHON, secrets, partOf, labels, resources, pod: toolPodOptions(settings) });
-}
-
-/** Returns the template of connection URIs, from the host on. */
-export function uriEnd({ server }: Settings): string {
-  return `{host}:{port}/{database}${server.tls === undefined ? '' : '?sslmode=require'}`;
 }
 
 function databaseSpec({ name: cluster, server }: Settings, { name: database, username: owner }: Login): object {

@@ -45,7 +45,8 @@ const MANAGED_EXTENSIONS = new Map<string, Parameters>([['pg_stat_statements', {
 export function resolveServer(scope: Construct, { engine, imageName }: CloudNativePgDatabaseProps, settings: SettingsWithLogins): Server {
   const check = new Check(scope);
   const props = check.props('DatabaseEngine.postgresql()', (engine as PostgresqlEngine).props, 'PostgresqlEngineProps');
-  const { version, parameters: given = {}, initdb = {}, tls } = props;
+  const { version, parameters: given = {}, initdb = {} } = props;
+  const tls = props.tls instanceof ServerTls ? props.tls._forCluster(scope, settings.name) : props.tls;
   const { memory, memoryRequest = memory, cpuLimit } = settings.resources;
   RELEASES.checkVersion(check, 'DatabaseEngine.postgresql()', version);
   const [image, extensions] = check.all(

@@ -152,7 +152,7 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'RabbitmqQueue.queueType': ['x-queue-type', 'quorum'],
   'RabbitmqQueue.deadLetterExchange': ['dead-letter-exchange', 'DLX'],
   'CloudNativePgDatabase': ['CNPG', 'operator'],
-  'CloudNativePgDatabaseProps.pooler': ['PgBouncer', 'connection pooling'],
+  'ReplicatedDatabaseProps.pooler': ['PgBouncer', 'connection pooling'],
   'RabbitmqQueue.messageTtl': ['message-ttl'],
   'RabbitmqQueue.maxLength': ['max-length'],
   'RabbitmqQueue.deliveryLimit': ['delivery-limit', 'poison'],

@@ -141,7 +141,7 @@ export const STRUCTS = {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'imageName', 'operatorPods', 'pooler',
+      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'imageName', 'operatorPods',
       'importFrom',
     ],
     required: ['engine', 'storage'],
@@ -680,13 +680,13 @@ export const STRUCTS = {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases',
+      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
-      storage: 'MemberStorage', databases: 'Database',
+      storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler',
     },
     moved: {
       hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',

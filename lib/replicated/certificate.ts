@@ -6,11 +6,14 @@ import { MOST_MEMBERS, RequestedCertificate } from '../engines';
 import { emitCertificate } from '../pod/config';
 import { headlessName, memberNames } from '../workload';
 import type { Cluster } from './cluster';
+import { poolerName } from './pooler';
 
-/** Returns the Services that a cluster has or can get, so that a scale-up needs no new certificate. */
-export function certifiedServices({ name, spec }: Cluster): string[] {
+/** Returns the Services that a cluster has or can get, so that a scale-up or a pooler needs no new certificate. */
+export function certifiedServices({ name, engine, spec }: Cluster): string[] {
+  const pooler = poolerName({ name, engine });
   return [
     ...spec.endpoints.map(({ suffix }) => `${name}-${suffix}`),
+    ...pooler === undefined ? [] : [pooler],
     ...spec.memberServicePorts === undefined ? [] : memberNames(name, MOST_MEMBERS),
     `*.${headlessName(name)}`,
   ];

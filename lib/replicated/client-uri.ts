@@ -45,6 +45,6 @@ export function databaseOf({ database, databaseNumber = 0 }: Pick<ClientAccount,
 }
 
 /** Returns the key of a URI in the Secret of a client. Each has its own, so that running pods keep theirs during a rollout. */
-export function uriKeyOf({ verifies }: { readonly verifies?: boolean }): string {
-  return `${verifies ? 'verifying-' : ''}uri`;
+export function uriKeyOf({ verifies, isPooler }: { readonly verifies?: boolean; readonly isPooler?: boolean }): string {
+  return `${verifies ? 'verifying-' : ''}${isPooler ? 'pooler-' : ''}uri`;
 }

@@ -6,11 +6,13 @@ import { hasDatabases } from './client-uri';
 import { Database, resolveDatabases } from './database';
 import { KeyValueAccount, checkKeyValueSupport, resolveKeyValueAccounts } from './key-value-account';
 import type { Login } from './login';
+import type { CloudNativePgPooler } from './pooler';
 
 /** The props that differ between the kinds of clusters. Each accepts at most one of those that declare the logins of clients. */
 export interface LoginProps {
   readonly databases?: Database[];
   readonly accounts?: KeyValueAccount[];
+  readonly pooler?: CloudNativePgPooler;
   readonly storage?: unknown;
 }
 

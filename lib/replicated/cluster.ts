@@ -4,6 +4,7 @@ import { ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
 import { Metrics, Permission, Right, ToolsImage, permission } from '../workload';
 import type { Login } from './login';
+import type { ResolvedPooler } from './pooler';
 import type { ClusterSnapshots } from './snapshots';
 
 /** A database or broker: its checked props with all defaults applied, and the spec of its engine. All its objects are created from this record. */
@@ -21,6 +22,7 @@ export interface Cluster extends ClusterSettings {
   readonly metadata: Metadata;
   readonly security: Security;
   readonly metrics?: Metrics;
+  readonly pooler?: ResolvedPooler;
   readonly snapshots: ClusterSnapshots;
   /** The image of the controller and of the credentials Job. */
   readonly tools: Required<ToolsImage>;

@@ -15,6 +15,7 @@ import { BackupMonitor } from './backup-monitor';
 import { Cluster, permissionsOf, toolPodOptions } from './cluster';
 import { Login, inObjectName, isAdditionalUser } from './login';
 import type { Members } from './members';
+import { POOLER_ROLE } from './pooler';
 
 const PATH = '/etc/controller';
 const SECRETS = '/secrets';
@@ -111,12 +112,13 @@ export class Controller extends Construct {
   }
 
   private config(): object {
-    const { spec, cluster: { name, members, logins, storage, systemSecret, systemPasswords } } = this;
+    const { spec, cluster: { name, members, logins, pooler, storage, systemSecret, systemPasswords } } = this;
     const names = { name, members: memberNames(name, members), hosts: memberHosts(this, name, members), claims: claimNames(name, MOST_MEMBERS) };
     const system = { secretName: systemSecret, folder: SYSTEM, keys: systemPasswords, variables: spec.passwords ?? {} };
     const declared = {
       volumeAttributes: storage.volumeAttributesClassName,
       databases: databasesOf(logins),
+      ...pooler && { pooler: { name: POOLER_ROLE, secretName: pooler.name } },
       ...(systemPasswords.length > 0 ? { system } : {}),
       // a lost Secret of a client can get a new password, but the system passwords must match those that the members have
       secrets: this.secrets.map((secret) => ({ ...secret, renewable: secret.name !== systemSecret })),
@@ -161,10 +163,12 @@ export class Controller extends Construct {
 
   /** Returns the rules that all controllers need, and those of the engine. */
   private allPermissions(): Permission[] {
-    const { spec, cluster, cluster: { logins, systemSecret, systemPasswords, storage: { volumeAttributesClassName } } } = this;
+    const { spec, cluster, cluster: { logins, pooler, systemSecret, systemPasswords, storage: { volumeAttributesClassName } } } = this;
     const permissions = permissionsOf(this.check, 'engine.controller', spec.rights);
     const reads = ({ verbs }: Permission) => verbs.every((verb) => READING.includes(verb));
-    const secrets = [...(systemPasswords.length > 0 ? [systemSecret] : []), ...logins.map(({ secretName }) => secretName)];
+    const secrets = [
+      ...(systemPasswords.length > 0 ? [systemSecret] : []), ...logins.map(({ secretName }) => secretName), ...(pooler ? [pooler.name] : []),
+    ];
     const generated = this.secrets.map(({ name }) => name);
     const existing = logins.filter((login) => !login.generated).map(({ secretName }) => secretName);
     const pods = memberNames(cluster.name, cluster.members);

@@ -44,6 +44,12 @@ export class DatabaseConnections {
   }
 }
 
+/** Returns the connections through a pooler, and throws if the database has none. */
+export function throughPooler(scope: Construct, connections: DatabaseConnections | undefined): DatabaseConnections {
+  new Check(scope).that(connections !== undefined, 'it has no pooler: set pooler: {}, or use database() or user()');
+  return connections!;
+}
+
 /** Warns if the default database of a restored cluster has another name than that of its source. */
 export function warnAboutDefaultDatabase(check: Check, cluster: Pick<Cluster, 'name' | 'logins' | 'restoreFrom'>, { databases }: LoginProps): void {
   const source = cluster.restoreFrom?.facts.location.path;

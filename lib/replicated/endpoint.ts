@@ -10,7 +10,7 @@ import type { Cluster } from './cluster';
 import { Login, inObjectName } from './login';
 
 /** The Service that clients connect to, and its pods. */
-interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clientJdbc' | 'clientCa' | 'clientUri' | 'verifyingClientUri'> {
+export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clientJdbc' | 'clientCa' | 'clientUri' | 'verifyingClientUri'> {
   /** The name of the cluster. */
   readonly name: string;
   readonly product: string;
@@ -20,6 +20,7 @@ interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clientJdbc' 
   readonly ports: number[];
   /** Whether the `uri` in the Secrets has the host of another Service. */
   readonly withoutUri?: boolean;
+  readonly isPooler?: boolean;
   /** The end of the binding's name, for an additional endpoint. */
   readonly suffix?: string;
 }
@@ -77,7 +78,8 @@ export function additionalConnection(
   return loginConnection(scope, { ...server, ports, clientEntries, withoutUri: true, suffix: endpoint.suffix }, login);
 }
 
-function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoint: EndpointSpec): ClientService {
+/** Returns the Service of an endpoint, as clients see it. */
+export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoint: EndpointSpec): ClientService {
   const { name, engine, labels, spec: { clientType: product = engine.product, ...spec } } = cluster;
   const { clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri } = spec;
   const { service, ports } = addressOf(cluster, endpoint);
@@ -92,7 +94,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const suffix = login && inObjectName(login.name);
   // independent of all other logins, so that adding a login moves no binding folder
   const binding = suffix === undefined || suffix === name ? name : `${name}-${suffix}`;
-  const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined });
+  const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined, isPooler: server.isPooler });
   return Connection._toPods({
     scope,
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,

@@ -1,11 +1,13 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../core';
-import type { Connection } from '../pod/network';
+import type { Connection, NetworkPolicy } from '../pod/network';
 import type { Database } from './database';
-import { DatabaseConnections, warnAboutDefaultDatabase } from './database-connections';
+import { DatabaseConnections, throughPooler, warnAboutDefaultDatabase } from './database-connections';
 import type { IDatabase } from './database-interface';
 import { clientConnection } from './endpoint';
+import { PooledEndpoint, emitPooledEndpoint } from './pooled-endpoint';
+import type { CloudNativePgPooler } from './pooler';
 import { ReplicatedWorkload } from './replicated-workload';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 
@@ -17,6 +19,13 @@ export interface ReplicatedDatabaseProps extends ReplicatedWorkloadProps {
    * @default - one, with the name of the cluster, and '_' instead of '-'
    */
   readonly databases?: Database[];
+
+  /**
+   * Connection pooling by PgBouncer, for clients that connect to `pooled()` or `pooledUser()`. Only for PostgreSQL.
+   *
+   * @default - no pooler
+   */
+  readonly pooler?: CloudNativePgPooler;
 }
 
 /**
@@ -28,9 +37,23 @@ export interface ReplicatedDatabaseProps extends ReplicatedWorkloadProps {
  *     });
  */
 export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase {
+  /** The Deployment `<name>-pooler` of `pooler`. */
+  public readonly poolerDeployment?: ApiObject;
+  /** The Service `<name>-pooler`. */
+  public readonly poolerService?: ApiObject;
+  /** The NetworkPolicy of the pooler's pods. */
+  public readonly poolerNetworkPolicy?: NetworkPolicy;
+
+  private readonly pooledEndpoint?: PooledEndpoint;
+
   public constructor(scope: Construct, id: string, given: ReplicatedDatabaseProps) {
     super(scope, id, given, 'database');
     warnAboutDefaultDatabase(new Check(this), this._cluster, given);
+    this.pooledEndpoint = emitPooledEndpoint(this, this._cluster, this.networkPolicy);
+    const pooler = this.pooledEndpoint?.pooler;
+    this.poolerDeployment = pooler?.workload.deployment;
+    this.poolerService = pooler?.service;
+    this.poolerNetworkPolicy = pooler?.workload.networkPolicy;
   }
 
   /** The Service `<name>-primary`, for writes. It follows the primary after a failover. Throws if the engine has no single primary. */
@@ -65,6 +88,24 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
    */
   public user(name: string): Connection {
     return connectionsOf(this).user(name);
+  }
+
+  /**
+   * Like `database()`, through PgBouncer.
+   *
+   * @throws when there is no `pooler`, or no database has this name
+   */
+  public pooled(name: string): Connection {
+    return throughPooler(this, this.pooledEndpoint?.connections).database(name);
+  }
+
+  /**
+   * Like `user()`, through PgBouncer.
+   *
+   * @throws when there is no `pooler`, no database has an additional user with this name, or it is a replication user
+   */
+  public pooledUser(name: string): Connection {
+    return throughPooler(this, this.pooledEndpoint?.connections).user(name);
   }
 }
 

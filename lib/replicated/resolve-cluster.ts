@@ -15,6 +15,7 @@ import type { ClusterKind, LoginProps } from './cluster-kind';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';
 import { accountOf, checkCredentials } from './login';
+import { resolvePooler } from './pooler';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
 import { checkSpec } from './spec-check';
@@ -58,13 +59,14 @@ export function resolveCluster(
     ...bound,
   };
   const zones = zonesOf(scope, scheduling.zones);
-  check.all(
+  const [pooler] = check.all(
+    () => props.pooler === undefined ? undefined : resolvePooler(scope, props.pooler, cluster),
     () => zones && checkQuorumInZones(check, cluster.members, zones),
     () => refuseUnsupported(check, cluster, props),
     () => checkBackupSupport(check, cluster),
   );
   warnAboutSingleMember(check, props);
-  return cluster;
+  return { ...cluster, pooler };
 }
 
 function toolsOf({ image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory }: ToolsImage) {

@@ -5,6 +5,7 @@ import { databaseOf, fillPlaceholders, uriKeyOf } from './client-uri';
 import { Cluster, toolPodOptions } from './cluster';
 import { addressOf } from './endpoint';
 import type { Login } from './login';
+import { POOLER_ROLE } from './pooler';
 
 interface ClientAddress {
   readonly product: string;
@@ -14,17 +15,20 @@ interface ClientAddress {
   readonly uri: string;
   /** A template like `EngineSpec.verifyingClientUri`. */
   readonly verifyingUri?: string;
+  /** The Service of the pooler. */
+  readonly pooler?: string;
 }
 
 /** Creates the Job that generates the Secrets of system users and clients, if there are any, and returns these Secrets. */
 export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSecret[] {
-  const { name, tools, programs, logins, systemSecret, systemPasswords: passwords, metadata: { partOf, labels } } = cluster;
+  const { name, tools, programs, logins, pooler, systemSecret, systemPasswords: passwords, metadata: { partOf, labels } } = cluster;
   const { service, ports: [{ port }] } = addressOf(cluster);
   const { clientType: product = cluster.engine.product, clientUri, verifyingClientUri: verifyingUri } = cluster.spec;
-  const address = { product, service, port, uri: clientUri!, verifyingUri };
+  const address = { product, service, port, uri: clientUri!, verifyingUri, pooler: pooler?.name };
   const secrets = [
     ...(cluster.isSystemSecretGenerated && passwords.length > 0 ? [{ name: systemSecret, type: 'Opaque', passwords, strings: {} }] : []),
     ...logins.filter(({ generated }) => generated).map((login) => loginSecret(address, login)),
+    ...(pooler === undefined ? [] : [{ name: pooler.name, type: 'Opaque', passwords: ['password'], strings: { username: POOLER_ROLE } }]),
   ];
   return secrets.length === 0 ? [] : new GeneratedSecrets(scope, 'Credentials', {
     name, tools, secrets, partOf, labels, programs, pod: toolPodOptions(cluster), resources: cluster.credentialsResources,
@@ -32,22 +36,28 @@ export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSe
 }
 
 /** The Secret follows the Service Binding specification, so that other tools can project it too. */
-export function loginSecret({ product, service, port, uri, verifyingUri }: ClientAddress, login: Login): GeneratedSecret {
+export function loginSecret({ product, service, port, uri, verifyingUri, pooler }: ClientAddress, login: Login): GeneratedSecret {
   const { username, secretName } = login;
   const { database, ...number } = databaseOf(login, uri);
   // the Job inserts its own namespace, because a chart may have none
-  const host = `${service}.{namespace}.svc`;
-  const values = { username, host, port: String(port), database, ...number };
+  const hostOf = (name: string): string => `${name}.{namespace}.svc`;
+  const urisOf = (name: string, isPooler: boolean): { [key: string]: string } => {
+    const values = { username, host: hostOf(name), port: String(port), database, ...number };
+    return {
+      [uriKeyOf({ isPooler })]: fillPlaceholders(uri, values),
+      ...verifyingUri && { [uriKeyOf({ isPooler, verifies: true })]: fillPlaceholders(verifyingUri, values) },
+    };
+  };
   return {
     name: secretName,
     type: `servicebinding.io/${product}`,
     passwords: ['password'],
     strings: {
-      ...serviceEntries(product, host, port),
+      ...serviceEntries(product, hostOf(service), port),
       username,
       ...(database === undefined ? {} : { database }),
-      uri: fillPlaceholders(uri, values),
-      ...verifyingUri && { [uriKeyOf({ verifies: true })]: fillPlaceholders(verifyingUri, values) },
+      ...urisOf(service, false),
+      ...pooler && urisOf(pooler, true),
     },
   };
 }

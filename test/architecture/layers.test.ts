@@ -11,7 +11,7 @@ const LAYERS = [
   'workload', 'backup',
   'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'engines/valkey',
   'app/exposure', 'app', 'app/migration',
-  'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
+  'replicated/pooler', 'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
   'defaults', '.', 'cli', 'cli/jest',
 ];
 

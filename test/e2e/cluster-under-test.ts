@@ -2,7 +2,7 @@ import { App, Chart, Size } from 'cdk8s';
 import { NatsEngine } from '../../apps/events/nats-engine';
 import {
   BrokerEngine, DatabaseEngine, HostSpread, KeyValueEngine, KeyValueStore, MessageBroker, Peer, ReplicatedDatabase,
-  ReplicatedWorkload, ReplicatedWorkloadProps, ValkeyPurpose,
+  ReplicatedDatabaseProps, ReplicatedWorkload, ServerTls, ValkeyPurpose,
 } from '../../lib';
 import { NAMESPACE } from './cluster';
 import { engine } from './engine';
@@ -11,30 +11,31 @@ import {
 } from './engines/images';
 import { LOAD_LABELS } from './load';
 
-type Props = Omit<ReplicatedWorkloadProps, 'engine'>;
+type Props = Omit<ReplicatedDatabaseProps, 'engine'> & { tls?: ServerTls };
 
 /** Little WAL, so that it fits on a small volume. */
 const parameters = { max_wal_size: '128MB', min_wal_size: '32MB' };
 
 /** By the driver of the load, with the names that its clients use. */
 const CLUSTERS: Record<string, (chart: Chart, props: Props) => ReplicatedWorkload> = {
-  postgresql: (chart, props) => new ReplicatedDatabase(chart, engine.cluster,
-    { ...props, engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters }) }),
-  mysql: (chart, props) => new ReplicatedDatabase(chart, engine.cluster,
-    { ...props, engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE }), databases: [{ name: 'blog' }] }),
-  rabbitmq: (chart, props) => new MessageBroker(chart, engine.cluster,
-    { ...props, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE }) }),
-  valkey: (chart, props) => new KeyValueStore(chart, engine.cluster,
-    { ...props, engine: KeyValueEngine.valkey({ version: VALKEY_VERSION, image: VALKEY_IMAGE, purpose: ValkeyPurpose.DATA }) }),
+  postgresql: (chart, { tls, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
+    { ...props, engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, tls }) }),
+  mysql: (chart, { tls, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
+    { ...props, engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, tls }), databases: [{ name: 'blog' }] }),
+  rabbitmq: (chart, { tls, ...props }) => new MessageBroker(chart, engine.cluster,
+    { ...props, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE, tls }) }),
+  valkey: (chart, { tls, ...props }) => new KeyValueStore(chart, engine.cluster,
+    { ...props, engine: KeyValueEngine.valkey({ version: VALKEY_VERSION, image: VALKEY_IMAGE, purpose: ValkeyPurpose.DATA, tls }) }),
   jetstream: (chart, props) => new MessageBroker(chart, engine.cluster, { ...props, engine: new NatsEngine() }),
 };
 
-/** The manifests of the engine's cluster alone, without an app. */
-export function synthCluster(props: Partial<Props>): string {
+/** The manifests of the engine's cluster alone, without an app. `extend` can add clients. */
+export function synthCluster(props: Partial<Props>, extend?: (cluster: ReplicatedWorkload) => void): string {
   const app = new App();
   const cluster = CLUSTERS[engine.clients.driver](new Chart(app, 'alone', { namespace: NAMESPACE }), {
     storage: { size: Size.gibibytes(10) }, resources: { cpu: '50m' }, scheduling: { hostSpread: HostSpread.PREFERRED }, ...props,
   });
   cluster.networkPolicy.allowFrom(Peer.pods(LOAD_LABELS), cluster._cluster.spec.ports.map(({ port }) => port));
+  extend?.(cluster);
   return app.synthYaml();
 }

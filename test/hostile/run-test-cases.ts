@@ -140,7 +140,7 @@ function createWorkloads(chart: Chart): void {
 const TARGETS: [string, (chart: any) => any, ((chart: any) => void)?][] = [
   ['PatternDefaults', (chart) => library.PatternDefaults.of(chart), createWorkloads],
   ['StatelessWebApp', (chart) => aWebApp(chart)],
-  ['ReplicatedDatabase', (chart) => aDatabase(chart)],
+  ['ReplicatedDatabase', (chart) => aDatabase(chart, { pooler: {} })],
   ['CloudNativePgDatabase', (chart) => anOperatorDatabase(chart, { pooler: {} })],
   ['ReplicatedWorkload', (chart) => aDatabase(chart)],
   ['MessageBroker', (chart) => aBroker(chart, () => ({ clientUri: 'memo://{username}:{password}@{host}' }))],

@@ -145,6 +145,12 @@ function checkShared(check: Check, report: Report, name: string, value: string):
 
 type NumberOf = (name: string) => number;
 
+/** Returns the connections that `max_connections` leaves for users other than the system's. */
+export function connectionsForClients(parameters: Parameters): number {
+  const numberOf: NumberOf = (name) => Number(parameters[name] ?? DEFAULTS[name]);
+  return Object.keys(RESERVED_CONNECTIONS).reduce((rest, name) => rest - numberOf(name), numberOf('max_connections'));
+}
+
 function checkReserved(check: Check, numberOf: NumberOf): void {
   const [superuser, reserved, all] = ['superuser_reserved_connections', 'reserved_connections', 'max_connections'].map(numberOf);
   check.that(superuser + reserved < all,

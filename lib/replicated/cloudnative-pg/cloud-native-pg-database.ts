@@ -6,7 +6,7 @@ import { Check, Labels, checkScope } from '../../core';
 import { REQUESTED_CERTIFICATE } from '../../engines';
 import { clientSpec } from '../../engines/postgresql';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
-import { DatabaseConnections, IDatabase, emitServerCertificate, loginConnection } from '..';
+import { DatabaseConnections, IDatabase, emitServerCertificate, loginConnection, throughPooler } from '..';
 import { alerts } from './alerts';
 import { emitBackups, storesOf } from './backups';
 import { bootstrapFields } from './bootstrap';
@@ -126,7 +126,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
    * @throws when there is no `pooler`, or no database has this name
    */
   public pooled(name: string): Connection {
-    return this.pooledConnections().database(name);
+    return throughPooler(this, this.throughPooler).database(name);
   }
 
   /**
@@ -135,7 +135,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
    * @throws when there is no `pooler`, or no database has an additional user with this name
    */
   public pooledUser(name: string): Connection {
-    return this.pooledConnections().user(name);
+    return throughPooler(this, this.throughPooler).user(name);
   }
 
   /**
@@ -173,10 +173,5 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
     const { clientJdbc, clientEntries } = clientSpec(settings.server.tls);
     const server = { name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, withoutUri, clientJdbc, clientEntries };
     return new DatabaseConnections(this, settings, (login, legacyFolder) => loginConnection(this, server, login, legacyFolder));
-  }
-
-  private pooledConnections(): DatabaseConnections {
-    new Check(this).that(this.throughPooler !== undefined, 'it has no pooler: set pooler: {}, or use database() or user()');
-    return this.throughPooler!;
   }
 }

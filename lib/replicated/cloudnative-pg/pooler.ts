@@ -1,13 +1,12 @@
-import { Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { OperatorPods, ServerPods, podSettings } from '../operators';
-import { Check, Defaults, Labels, quote } from '../../core';
-import { Parameters, checkParameterText } from '../../engines';
-import { ContainerKind, HostSpread, ResolvedResources, resolveResources } from '../../pod';
+import { Check, Labels } from '../../core';
+import type { Parameters } from '../../engines';
+import { HostSpread, ResolvedResources } from '../../pod';
 import { ROLLING, disruptionsOf, emitDisruptionBudget, withinQuota } from '../../workload';
 import { CNPG, PORT, SCRATCH } from './cloudnative-pg';
-import { CloudNativePgPooler, PoolMode } from './props';
+import { CloudNativePgPooler, PGBOUNCER_USER, RECONNECT, resolvePoolerSettings } from '../pooler';
 import { Settings, labelsFor } from './settings';
 
 export interface Pooler {
@@ -16,26 +15,12 @@ export interface Pooler {
   readonly pods: OperatorPods;
 }
 
-const IMAGE = 'ghcr.io/cloudnative-pg/pgbouncer:1.26.1';
-const PGBOUNCER_USER = 998;
-const REPLICAS = 2;
-const CONTAINER: ContainerKind = { kind: 'programs', cpu: '100m', cpuLimit: '1', memory: Size.mebibytes(256) };
 const METRICS = { name: 'metrics', port: 9127 };
-/** In seconds. Both default to 15, which PgBouncer would add to the pause of a failover. */
-const RECONNECT = { server_connect_timeout: '3', server_login_retry: '1' };
 
 /** Creates the `Pooler` with its NetworkPolicy, PodDisruptionBudget and PodMonitor. */
 export function emitPooler(scope: Construct, settings: Settings, given: CloudNativePgPooler, primary: ServerPods): Pooler {
-  const check = new Check(scope);
-  const { poolMode = PoolMode.SESSION, image = IMAGE, ...props } = check.props('pooler', given);
-  const { replicas } = Defaults.of(scope).resolve('pooler.', { replicas: props.replicas }, { replicas: REPLICAS }, 'replicas');
-  const [resources, parameters] = check.all(
-    () => resolveResources(scope, props.resources, CONTAINER, { prop: 'pooler.resources', scratch: SCRATCH }),
-    () => parametersOf(check, settings, props.parameters),
-    () => check.integer('pooler.replicas', replicas, 1),
-    () => check.oneOf('pooler.poolMode', poolMode, Object.values(PoolMode)),
-    () => check.image('pooler.image', image),
-  );
+  const { replicas, poolMode, image, resources, parameters: declared } = resolvePoolerSettings(scope, given, checkNames, SCRATCH);
+  const parameters = { ...RECONNECT, ...settings.server.tls && { client_tls_sslmode: 'require' }, ...declared };
   const name = `${settings.name}-pooler-rw`;
   const labels = labelsFor(scope, settings, 'pooler', { 'cnpg.io/poolerName': name });
   const pods = new OperatorPods(scope, 'Pooler', name, labels);
@@ -56,15 +41,11 @@ export function emitPooler(scope: Construct, settings: Settings, given: CloudNat
   return { pods, resource: CNPG.emit(pods, 'Resource', 'Pooler', { name, labels, spec }) };
 }
 
-function parametersOf(check: Check, { server }: Settings, given: Parameters = {}): Parameters {
-  check.map('pooler.parameters', given);
-  check.each(Object.entries(given), ([name, value]) => {
-    check.that(/^[a-z][a-z0-9_]*$/.test(name), `pooler.parameters: ${quote(name)} isn't a valid name: use lower-case letters, digits and '_'`);
+function checkNames(check: Check, parameters: Parameters): void {
+  check.each(Object.keys(parameters), (name) => {
     check.that(name !== 'pool_mode', 'pooler.parameters: pool_mode belongs to CloudNativePG: use pooler.poolMode');
     check.that(name !== 'client_tls_sslmode', 'pooler.parameters: client_tls_sslmode follows from tls of the engine: leave it out');
-    checkParameterText(check, `${name} of the pooler`, value);
   });
-  return { ...RECONNECT, ...server.tls && { client_tls_sslmode: 'require' }, ...given };
 }
 
 function templateOf(scope: Construct, settings: Settings, labels: Labels, options: { image: string; resources: ResolvedResources }): object {

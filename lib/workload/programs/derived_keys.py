@@ -53,7 +53,7 @@ def moved(entries: Dict[str, str], declared: Dict[str, str]) -> Dict[str, str]:
 
 def stale_urls(entries: Dict[str, str], cluster: str) -> Dict[str, str]:
     """The same for keys of any name, such as DATABASE_URL, whose host is a Service of the cluster. Other servers can have a user of the same name."""
-    service = re.compile(r'(@|://)%s-(primary|replicas|client)(?![\w-])' % re.escape(cluster))
+    service = re.compile(r'(@|://)%s-(primary|replicas|client|pooler)(?![\w-])' % re.escape(cluster))
     updated = {key: with_password(value, entries['username'], entries['password']) for key, value in entries.items()
                if key != 'password' and service.search(value) and len(value.split()) == 1}
     return {key: value for key, value in updated.items() if value != entries[key]}

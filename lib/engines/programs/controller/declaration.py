@@ -26,15 +26,17 @@ def declared(path: str, read: Callable) -> Want:
         login['password'], problem, login['waits'] = check_secret(user, login, entries)
         if problem:
             want['unfit'].append(problem)
-    want['digest'] = hashlib.sha256(json.dumps(want['databases']).encode()).hexdigest()
+    want['digest'] = hashlib.sha256(json.dumps([want['databases'], want.get('pooler')]).encode()).hexdigest()
     return want
 
 
 def logins(want: Want) -> Iterator[Tuple[str, Login]]:
-    """Yields the name and the declaration of each owner and each additional user."""
+    """Yields the name and the declaration of each owner, each additional user, and the user of the pooler."""
     for database in want['databases']:
         yield database['owner'], database
         yield from ((user['name'], user) for user in database['users'])
+    if 'pooler' in want:
+        yield want['pooler']['name'], want['pooler']
 
 
 def provisionable(want: Want) -> List[Database]:

@@ -44,6 +44,8 @@ class System(TypedDict):
 
 class WantOptions(TypedDict, total=False):
     system: System
+    # the user of the connection pooler
+    pooler: Login
     volumeAttributes: str
     volumeExpansion: dict
     backupStatus: dict

@@ -3,6 +3,7 @@ import contextlib
 from typing import Iterator
 
 import logical_slots
+import pooler_role
 import roles
 from cluster_state import Want
 from psql import Sql
@@ -84,8 +85,11 @@ def provision(sql: Sql, databases: list[Database], want: Want) -> None:
             errors.append('%s: %s' % (name, error))
 
     with part('system users'):
-        sql(SYSTEM + EXEMPT_SYSTEM_USERS,
+        sql(SYSTEM + EXEMPT_SYSTEM_USERS + ('' if 'pooler' in want else pooler_role.DISABLE),
             {'REWINDER': want['rewinder'], 'REPLICATOR': want['replicator'], 'PARAMETERS': ','.join(want['parameters'])})
+    if 'pooler' in want:
+        with part('the pooler'):
+            pooler_role.provision(sql, want['pooler'], want['rewinder'])
     declared = [name for database in want['databases'] for name in (database['owner'], *(user['name'] for user in database['users']))]
     for database in databases:
         name = database['name']

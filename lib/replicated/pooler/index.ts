@@ -1,0 +1,4 @@
+export * from './pooler';
+export * from './pools';
+export * from './props';
+export * from './resolve-pooler';

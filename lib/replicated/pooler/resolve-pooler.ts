@@ -1,0 +1,76 @@
+import { Size } from 'cdk8s';
+import type { Construct } from 'constructs';
+import { Check, Defaults, quote } from '../../core';
+import { ClusterSettings, Engine, Parameters, checkParameterText } from '../../engines';
+import { PostgresqlEngine } from '../../engines/postgresql';
+import { ContainerKind, ResolvedResources, resolveResources } from '../../pod';
+import { checkPoolerParameters } from './parameters';
+import { PooledLogin, Pools, sizePools } from './pools';
+import { CloudNativePgPooler, PoolMode } from './props';
+
+/** The prop `pooler` with all defaults applied. */
+export interface PoolerSettings extends Required<Omit<CloudNativePgPooler, 'resources'>> {
+  readonly resources: ResolvedResources;
+}
+
+/** The pooler of a `ReplicatedDatabase`. */
+export interface ResolvedPooler extends PoolerSettings {
+  /** The name of its Deployment, its Service and its Secret. */
+  readonly name: string;
+  readonly pools: Pools;
+}
+
+/** The user ID in the default image. */
+export const PGBOUNCER_USER = 998;
+/** The role that looks up the verifiers of clients, also in pooler_role.py and follow.sh. No declared user can have this name. */
+export const POOLER_ROLE = '_pooler';
+/** In seconds. Both default to 15, which PgBouncer would add to the pause of a failover. */
+export const RECONNECT = { server_connect_timeout: '3', server_login_retry: '1' };
+const IMAGE = 'ghcr.io/cloudnative-pg/pgbouncer:1.26.1';
+const REPLICAS = 2;
+const CONTAINER: ContainerKind = { kind: 'programs', cpu: '100m', cpuLimit: '1', memory: Size.mebibytes(256) };
+
+/** Returns the name that the pooler of a cluster has or would have, if the engine supports one. */
+export function poolerName({ name, engine }: { readonly name: string; readonly engine: Engine }): string | undefined {
+  return engine instanceof PostgresqlEngine ? `${name}-pooler` : undefined;
+}
+
+/** Checks the rules that hold with and without an operator. `checkNames` refuses the parameters that users can't set. */
+export function resolvePoolerSettings(
+  scope: Construct, given: CloudNativePgPooler, checkNames: (check: Check, parameters: Parameters) => void, scratch?: Size,
+): PoolerSettings {
+  const check = new Check(scope);
+  const { poolMode = PoolMode.SESSION, image = IMAGE, parameters = {}, ...props } = check.props('pooler', given);
+  const { replicas } = Defaults.of(scope).resolve('pooler.', { replicas: props.replicas }, { replicas: REPLICAS }, 'replicas');
+  const [resources] = check.all(
+    () => resolveResources(scope, props.resources, CONTAINER, { prop: 'pooler.resources', scratch }),
+    () => {
+      check.map('pooler.parameters', parameters);
+      check.each(Object.entries(parameters), ([name, value]) => {
+        check.that(/^[a-z][a-z0-9_]*$/.test(name), `pooler.parameters: ${quote(name)} isn't a valid name: use lower-case letters, digits and '_'`);
+        checkParameterText(check, `${name} of the pooler`, value);
+      });
+      checkNames(check, parameters);
+    },
+    () => check.integer('pooler.replicas', replicas, 1),
+    () => check.oneOf('pooler.poolMode', poolMode, Object.values(PoolMode)),
+    () => check.image('pooler.image', image),
+  );
+  return { replicas, poolMode, image, parameters, resources };
+}
+
+/** Checks `pooler` of a `ReplicatedDatabase`, and sizes its pools. */
+export function resolvePooler(
+  scope: Construct, given: CloudNativePgPooler, cluster: ClusterSettings & { readonly engine: Engine; readonly logins: PooledLogin[] },
+): ResolvedPooler {
+  const [check, name, { engine, logins, restoreFrom }] = [new Check(scope), poolerName(cluster), cluster];
+  check.that(name !== undefined, `pooler is PgBouncer, which works only with DatabaseEngine.postgresql(), got ${engine.product}: leave it out`);
+  const [settings] = check.all(
+    () => resolvePoolerSettings(scope, given, checkPoolerParameters),
+    () => check.that(!restoreFrom?.facts.standby,
+      'pooler needs a role, which can\'t be created while restoreFrom.standby is true: add it with the promotion'),
+    () => check.that(logins.every(({ database, username }) => ![database, username].includes('pgbouncer')),
+      'pooler reserves the name \'pgbouncer\' for its console: rename that database or user'),
+  );
+  return { ...settings, name: name!, pools: sizePools(check, settings, logins, (engine as PostgresqlEngine).props.parameters) };
+}

@@ -1,0 +1,66 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { Chart } from 'cdk8s';
+import { ReplicatedDatabase, ServerTls, Worker } from '../../../lib';
+import { NAMESPACE, apply, exec, get, kubectl, list, resetNamespaces, waitFor } from '../cluster';
+import { synthCluster } from '../cluster-under-test';
+import { documentedCommands, runDocumented } from '../documented-commands';
+import { engine } from '../engine';
+import { IDLE, LOAD_IMAGE } from '../load';
+import { print, scenario } from '../scenario';
+import { SETTLED_SECONDS } from '../time-budgets';
+
+const { driver, service, image = LOAD_IMAGE } = engine.clients;
+const SECRET = `${engine.cluster}-server-tls`;
+const hasPooler = driver === 'postgresql';
+const CLIENTS = hasPooler ? ['direct', 'pooled'] : ['direct'];
+/** The kubelet's sync period, and the engine's own checks. */
+const RENEWED_SECONDS = 300;
+
+const ofCertManager = (kind: string, name: string, spec: object) => ({ apiVersion: 'cert-manager.io/v1', kind, metadata: { name }, spec });
+const PREREQUISITES = [
+  ofCertManager('Issuer', 'self-signed', { selfSigned: {} }),
+  ofCertManager('Certificate', 'ca', { isCA: true, commonName: 'ca', secretName: 'ca', issuerRef: { name: 'self-signed' } }),
+  ofCertManager('Issuer', 'internal', { ca: { secretName: 'ca' } }),
+  { apiVersion: 'v1', kind: 'Service', metadata: { name: 'alias' }, spec: { type: 'ExternalName', externalName: `${service}.${NAMESPACE}.svc.cluster.local` } },
+];
+
+const synth = (): string => synthCluster({ tls: ServerTls.certManager('internal', { issuerKind: 'Issuer' }), ...hasPooler && { pooler: {} } },
+  (cluster) => CLIENTS.forEach((name) => new Worker(Chart.of(cluster), name, { image, command: IDLE, replicas: 1, env: { NODE_PATH: '/app/node_modules' } })
+    .connectTo(name === 'pooled' ? (cluster as ReplicatedDatabase).pooled('orders') : cluster, { env: { URI: 'uri', CA_FILE: 'ca-file' } })));
+
+const presented = (client: string, ...host: string[]): Promise<string> =>
+  exec(`deployment/${client}`, ['node', '-', driver, ...host], { input: readFileSync(`${__dirname}/verify.js`, 'utf8') });
+const issued = async (): Promise<string> => new X509Certificate(atob((await get(`secret/${SECRET}`)).data!['tls.crt'])).serialNumber;
+const containers = async (): Promise<string[]> =>
+  (await list('pods')).flatMap(({ status }) => status.containerStatuses.map(({ containerID }: any) => containerID));
+
+async function waitForCertificate(serial: string): Promise<void> {
+  for (const client of CLIENTS) await waitFor(`the certificate for ${client} clients`, RENEWED_SECONDS, async () => await presented(client) === serial);
+}
+
+describe('a certificate of cert-manager', () => {
+  afterAll(resetNamespaces);
+
+  scenario('is verified by clients, and renewed without a restart', async () => {
+    await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: PREREQUISITES }));
+    await apply(synth());
+    await runDocumented(documentedCommands('how-to/tls.md', 'Certificates from cert-manager').map((block) => block.replace('ledger', engine.cluster)));
+    await waitFor('all members', SETTLED_SECONDS, async () => (await get(`statefulset/${engine.cluster}`)).status.readyReplicas === 3);
+    const first = await issued();
+    await waitForCertificate(first);
+    for (const host of [service, `${service}.${NAMESPACE}.svc.cluster.local`]) expect(await presented('direct', host)).toBe(first);
+    await expect(presented('direct', 'alias')).rejects.toThrow('altnames');
+    if (hasPooler) {
+      const withoutTls = 'new (require("pg").Client)(process.env.URI.split("?")[0]).connect().then(() => process.exit())';
+      await expect(exec('deployment/pooled', ['node', '-e', withoutTls])).rejects.toThrow('SSL required');
+    }
+
+    const [before, began] = [await containers(), Date.now()];
+    await kubectl(['patch', 'certificate', SECRET, '--type=merge', '-p', '{"spec":{"duration":"1000h"}}']);
+    await waitFor('a new certificate', 60, async () => await issued() !== first);
+    await waitForCertificate(await issued());
+    print(77, `the renewed certificate is presented after ${((Date.now() - began) / 1000).toFixed(0)} s`);
+    expect(await containers()).toEqual(before);
+  });
+});

@@ -4,6 +4,7 @@ import { Finding, withoutContent } from './finding';
 import { idOf } from './object-set';
 import { backups } from './rules/backups';
 import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
+import { cloudNativePgBackups } from './rules/cloudnative-pg-backups';
 import { configuration } from './rules/configuration';
 import { customResources } from './rules/custom-resources';
 import { ephemeralData } from './rules/ephemeral-data';
@@ -27,7 +28,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
   rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
-  pruningProtection, backups, confusedEntries, valkey,
+  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups,
 ];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [

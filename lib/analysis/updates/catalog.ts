@@ -58,6 +58,7 @@ export const RULES = {
   'config-reloaded': rule('other', 'note', 'Running pods get new configuration files'),
   'scaled': rule('other', 'note', 'The number of pods changes'),
   'volume-expanded': rule('other', 'note', 'A volume gets larger'),
+  'backup-missing': rule('other', 'warning', 'A new WAL archive has no base backup'),
   'drain-blocked': rule('other', 'warning', 'A PodDisruptionBudget allows no eviction'),
 };
 export type RuleId = keyof typeof RULES;

@@ -33,6 +33,11 @@ const PRODUCTS: Product[] = [
   ...['Cassandra', 'Cockroach', 'Consul', 'Elasticsearch', 'Kafka', 'MinIO', 'NATS', 'OpenBao', 'OpenSearch', 'Redpanda', 'Vault', 'ZooKeeper']
     .map((name) => ({ name, image: new RegExp(`\\b${name}\\b`, 'i'), hasQuorum: true })),
 ];
+/** Data stores whose version numbers and members aren't evaluated. */
+const OTHER_STORES = [
+  'ArangoDB', 'ClickHouse', 'Couchbase', 'CouchDB', 'InfluxDB', 'KeyDB', 'Meilisearch', 'Neo4j', 'Qdrant', 'QuestDB', 'RethinkDB',
+  'Scylla', 'Solr', 'SurrealDB', 'Typesense', 'Weaviate',
+];
 /** Images that are named after a product, but aren't its server. */
 const COMPANION = /exporter|operator|reloader|backup|dashboards|express|insight|postgrest|-ui\b/;
 const CLIENT = /-(admin|agent|api|box|bridge|cli|client|commander|connect|connector|console|consumer|csi|k8s|producer|proxy|rest|router|worker)\b/;
@@ -48,6 +53,11 @@ export const imageName = (image: unknown): string => nameAndTag(image)[0];
 export function productOf(image: unknown): Product | undefined {
   const name = imageName(image);
   return COMPANION.test(name) || CLIENT.test(name) ? undefined : PRODUCTS.find((product) => product.image.test(name));
+}
+
+/** Returns the name of any known data store that an image runs. */
+export function storeNameOf(image: unknown): string | undefined {
+  return productOf(image)?.name ?? OTHER_STORES.find((name) => name.toLowerCase() === imageName(image).replace(/-server$/, ''));
 }
 
 /** Returns the version in the tag of an image. Dates and commit hashes are no versions. */

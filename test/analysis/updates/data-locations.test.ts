@@ -28,6 +28,8 @@ test.each<UpdateCase>([
   ['an explicit PGDATA', ...edit(statefulSet, {}, pgdata('/data/')), [RESTART]],
   ['a database on an emptyDir', ...edit(deployment, { ...mounting({ emptyDir: {} }, { mountPath: '/var/lib/mysql' }), [IMAGE]: 'mysql:8.4.1' }, { [IMAGE]: 'mysql:8.4.2' }),
     [AT_RISK, RESTART]],
+  ...['clickhouse/clickhouse-server', 'qdrant/qdrant', 'neo4j'].map((name): UpdateCase =>
+    [`${name} without a volume`, ...change(deployment, IMAGE, `${name}:5.1`, `${name}:5.2`), [AT_RISK, RESTART]]),
   ['a Deployment with a claim that becomes a StatefulSet', [deployment(CLAIMED)], [statefulSet()], [LOST, 'warning recreated']],
   ['a renamed Deployment that keeps its claim', ...edit(deployment, CLAIMED, { 'metadata.name': 'b' }), ['warning recreated']],
   ['a claim that becomes a hook', ...edit(claim, {}, hook('pre-install')), ['error data-removed']],

@@ -101,7 +101,7 @@ function* changedValues(update: Update, { references }: Links): Iterable<Finding
         yield finding('restart', from, `Reloader replaces the pods, because ${source} changes`);
       } else if (read === 'at-start') {
         yield finding('stale-config', from, `${source} changes, but running pods keep their variables and subPath mounts`,
-          { solution: 'restart the pods after the apply', commands: [kubectl('rollout restart', from)] });
+          { solution: 'restart the pods after the apply', commands: [kubectl('rollout restart', from, '--field-manager=flux-client-side-apply')] });
       } else {
         const mayRestart = ['database', 'key-value-store'].includes(componentOf(from)!) && hasController(from, update.after);
         yield finding('config-reloaded', from, `the files of ${source} change in running pods${mayRestart ? '; members restart if a setting requires it' : ''}`);

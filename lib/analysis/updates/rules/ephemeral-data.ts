@@ -3,7 +3,7 @@ import { claimTemplatesOf, folderOf } from '../claims';
 import { Finding, finding } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
 import { idOf } from '../object-set';
-import { productOf, versionOf } from '../products';
+import { storeNameOf, versionOf } from '../products';
 import { mapsIn } from '../references';
 import type { Update } from '../update';
 
@@ -28,11 +28,11 @@ export function* ephemeralData(findings: Finding[], update: Update): Iterable<Fi
     // a new member of this library copies the data from the others
     const isReplicated = isOfMembers(workload) && workload.spec.replicas > 1;
     for (const container of componentOf(workload) === 'controller' || isReplicated ? [] : mapsIn(podTemplateOf(workload).spec.containers)) {
-      const [product, commandLine] = [productOf(container.image), [container.command, container.args].flat().join(' ')];
+      const [product, commandLine] = [storeNameOf(container.image), [container.command, container.args].flat().join(' ')];
       const isServer = product && (SERVER_COMMAND.test(commandLine) || !CLIENT_COMMAND.test(commandLine)) && !/--sentinel/.test(commandLine);
       const lack = isServer && missingVolume(workload, container, commandLine);
       if (lack) {
-        yield finding('volume-replaced', workload, `${product.name} has ${lack}, so its data is lost with each pod that stops`,
+        yield finding('volume-replaced', workload, `${product} has ${lack}, so its data is lost with each pod that stops`,
           { severity: 'warning', solution: 'unless it is a cache, export the data before the apply, and give it a claim' });
       }
     }
@@ -51,7 +51,7 @@ function missingVolume(workload: KubeObject, container: any, commandLine: string
   const paths = pathsOf(container);
   if (paths.length === 0) {
     // a second container of the image is a helper of the first
-    return containers.some((other: any) => productOf(other.image) === productOf(container.image) && pathsOf(other).length > 0)
+    return containers.some((other: any) => storeNameOf(other.image) === storeNameOf(container.image) && pathsOf(other).length > 0)
       ? undefined : 'no persistent volume';
   }
   const folder = dataFolderOf(container, commandLine);

@@ -1,8 +1,12 @@
 import { KubeObject, containersOf, podTemplateOf } from '../../objects';
+import { differences } from '../differences';
 import { Finding, finding } from '../finding';
 import { idFor, namespaceOf } from '../object-set';
 import { targetsOfPod } from '../references';
 import { Update, templateChanges } from '../update';
+
+/** The fields of a container that determine what a migration does. */
+const OF_MIGRATION = ['image', 'command', 'args', 'env', 'envFrom'];
 
 /** Pods whose gate is open although their migration has changed: its Job has kept its name, so its key exists. */
 export function* openGates(update: Update): Iterable<Finding> {
@@ -11,9 +15,10 @@ export function* openGates(update: Update): Iterable<Finding> {
     for (const key of gatesOf(after).filter((one) => gatesOf(before).includes(one))) {
       const job = jobs.find(({ after: one }) => one.metadata.name === key && namespaceOf(one) === namespaceOf(after));
       const problem = `the new pods don't wait for the migration ${key}, which keeps its name although`;
-      if (job !== undefined && imagesOf(job.before) !== imagesOf(job.after)) {
-        yield finding('migration-skipped', after, `${problem} its image changes`,
-          { solution: 'set the image in the cdk8s program, not with kustomize or another tool after the synthesis' });
+      const changed = job && OF_MIGRATION.find((field) => differences(valuesOf(job.before, field), valuesOf(job.after, field)).length > 0);
+      if (changed !== undefined) {
+        yield finding('migration-skipped', after, `${problem} the field ${changed} changes`,
+          { solution: `set ${changed} in the cdk8s program, not with kustomize or another tool after the synthesis` });
       } else if (job !== undefined && hasOtherServer(job.after, update)) {
         yield finding('migration-skipped', after, `${problem} its connection changes`,
           { severity: 'warning', solution: 'if the new database needs the migration, set rerunOnUpgrade for it' });
@@ -29,8 +34,8 @@ function gatesOf(workload: KubeObject): string[] {
   return [...new Set(keys.filter((key) => /-done$/.test(key?.name)).map(({ key }) => key))];
 }
 
-function imagesOf(job: KubeObject): string {
-  return containersOf(podTemplateOf(job)?.spec).map(({ image }) => image).join();
+function valuesOf(job: KubeObject, field: string): unknown[] {
+  return containersOf(podTemplateOf(job)?.spec).map((container) => container[field]);
 }
 
 /** Whether a binding of a Job names another host or database. */

@@ -22,6 +22,12 @@ function store(persistent: boolean) {
 }
 
 /** Volumes, quorums and versions. */
+const NO_BACKUP = 'warning backup-missing';
+const archiver = (serverName?: string) =>
+  ({ 'spec.plugins': [{ name: 'barman', isWALArchiver: true, parameters: { barmanObjectName: 'my-app', serverName } }] });
+const ARCHIVER = archiver();
+const objectStore = kind('barmancloud.cnpg.io/v1', 'ObjectStore', { spec: { configuration: { destinationPath: 's3://a/' } } });
+
 export const DATA: UpdateCase[] = [
   ['a renamed StatefulSet', ...edit(statefulSet, {}, { 'metadata.name': 'my-db' }), ['error data-renamed']],
   ['a StatefulSet in another namespace', ...change(statefulSet, 'metadata.namespace', 'a', 'b'), ['error data-renamed']],
@@ -88,6 +94,15 @@ export const DATA: UpdateCase[] = [
   ['CloudNativePG: an older major version', ...edit(cluster, {}, { 'spec.imageName': 'example.com/postgresql:16.1' }), [INVALID]],
   ['CloudNativePG: the name of a StatefulSet', [statefulSet()], [cluster()], ['error data-removed', 'error volume-replaced']],
   ['CloudNativePG: another owner', ...change(cluster, 'spec.bootstrap.initdb.owner', 'a', 'b'), ['error reference-broken']],
+  ['CloudNativePG: a first archive', ...edit(cluster, {}, ARCHIVER), [NO_BACKUP, RESTART]],
+  ['CloudNativePG: a first archive, with a switchover', ...edit(cluster, { 'spec.primaryUpdateMethod': 'switchover' }, ARCHIVER),
+    [NO_BACKUP, RESTART, 'warning rollout-blocked']],
+  ['CloudNativePG: another serverName', ...edit(cluster, ARCHIVER, archiver('b')), [NO_BACKUP, RESTART]],
+  ...['destinationPath', 'endpointURL'].map((field): UpdateCase =>
+    [`CloudNativePG: another ${field}`, ...change(objectStore, `spec.configuration.${field}`, 'a', 'b', cluster(ARCHIVER)), [NO_BACKUP]]),
+  ['CloudNativePG: another retention', ...change(objectStore, 'spec.retentionPolicy', '7d', '9d', cluster(ARCHIVER)), []],
+  ['CloudNativePG: the same archive by the plugin', [cluster({ 'spec.backup.barmanObjectStore.destinationPath': 's3://a/' })],
+    [cluster(ARCHIVER), objectStore()], [RESTART]],
   ['CloudNativePG: work_mem', ...edit(cluster, {}, { 'spec.postgresql.parameters.work_mem': '8MB' }), ['note config-reloaded']],
   ['CloudNativePG: max_connections', ...edit(cluster, {}, { 'spec.postgresql.parameters.max_connections': '200' }), [RESTART]],
   ['CloudNativePG: another bootstrap', ...edit(cluster, {}, { 'spec.bootstrap.initdb.database': 'shop' }), ['warning change-ignored']],

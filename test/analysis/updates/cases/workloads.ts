@@ -64,6 +64,9 @@ export const WORKLOADS: UpdateCase[] = [
   ['mutable fields of a StatefulSet', ...edit(statefulSet, {}, { 'spec.podManagementPolicy': 'OrderedReady', 'spec.minReadySeconds': 5, 'spec.revisionHistoryLimit': 2 }), []],
   ['another image in a Job', ...edit(job, {}, IMAGE), [IMMUTABLE]],
   ['another image in a migration and its app', [gated(), job()], [gated(IMAGE), job(IMAGE)], [IMMUTABLE, RESTART, 'error migration-skipped']],
+  ...Object.entries({ command: ['a'], args: ['a'], env: [{ name: 'A', value: 'a' }], envFrom: [{ secretRef: { name: 'a' } }] })
+    .map(([field, value]): UpdateCase => [`other ${field} in a migration`, [gated(), job()],
+      [gated(IMAGE), job({ [`${MAIN}.${field}`]: value })], [IMMUTABLE, RESTART, 'error migration-skipped']]),
   ['another image in the app of a migration', [gated(), job()], [gated(IMAGE), job()], [RESTART]],
   ['the completions of a Job', ...edit(job, {}, { 'spec.completions': 2 }), [IMMUTABLE]],
   ['mutable fields of a Job', ...edit(job, {}, { 'spec.parallelism': 2, 'spec.backoffLimit': 1 }), []],

@@ -45,6 +45,8 @@ export interface ResolvedTarget {
 /** A destination whose addresses aren't known. */
 export interface HostName {
   readonly hostName: string;
+  /** Other names that clients derive from it. */
+  readonly aliases?: string[];
 }
 
 interface TargetPolicy {

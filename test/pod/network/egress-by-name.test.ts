@@ -1,6 +1,6 @@
 import { App, Chart } from 'cdk8s';
 import { Account, ClusterDns, Connection, EgressByName, Peer, ReplicatedDatabase } from '../../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../../given';
+import { aChart, aDatabase, aWebApp, objectOf, objectsOf, warningsOf } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
 
 const PAY = Connection.external({ host: 'pay.example.com', ports: [443, 8443] });
@@ -179,5 +179,33 @@ describe('EgressByName', () => {
 
   test('rejects a missing scope', () => {
     expect(() => EgressByName.of(undefined as any)).toThrow(new Error('[] EgressByName.of() needs an app, a chart or another construct, got undefined: pass the app'));
+  });
+});
+
+describe('the hosts that the SDK of a cloud calls', () => {
+  test.each([
+    [{ host: 's3.example.com' }, ['files.s3.example.com']],
+    [{ host: 's3.example.com', pathStyle: true }, []],
+    [{ host: 's3.example.com', bucket: 'a..b' }, []],
+    [{ host: 's3.us-east-1.amazonaws.com' }, ['files.s3.amazonaws.com', 'files.s3.us-east-1.amazonaws.com']],
+  ])('are allowed for the bucket at %j', (props, others) => {
+    for (const [plugin, kind] of [[cilium, 'CiliumNetworkPolicy'], [gke, 'FQDNNetworkPolicy']] as const) {
+      const { spec } = objectOf(connected(plugin, Connection.s3({ bucket: 'files', ...props })), kind, 'api');
+
+      expect(JSON.stringify(spec).match(/[\w.-]+\.com/g)!.sort()).toEqual([...others, props.host]);
+    }
+  });
+
+  const [aws, azure] = [Account.aws('arn:aws:iam::123456789012:role/api'), Account.azure('6f1c4c51-8a2c-4b1e-9f0a-3d5b7c9e1a2b')];
+  const [SQS, BLOB] = ['sqs.eu-west-1.amazonaws.com', 'shop.blob.core.windows.net'];
+
+  test.each([
+    [[SQS], 1, aws], [[SQS, 'sts.eu-west-1.amazonaws.com'], 0, aws], [['*.eu-west-1.amazonaws.com'], 0, aws], [[SQS, '10.0.0.7'], 0, aws],
+    [[SQS], 0, Account.eksPodIdentity()], [['pay.example.com'], 0, aws], [[BLOB], 1, azure], [[BLOB, 'login.microsoftonline.com'], 0, azure],
+  ])('include the token service: %j has %d warnings', (hosts, count, account) => {
+    const api = aWebApp(connected(cilium), { account });
+    hosts.forEach((host) => api.connectTo(Connection.external({ host, ports: [443] })));
+
+    expect(warningsOf(() => objectsOf(api))).toEqual(Array(count).fill(expect.stringContaining('blocks the token service')));
   });
 });

@@ -83,12 +83,16 @@ function resolvePods({ check, client, what }: ConnectionContext, pods: Peer): Pi
   return { destination: pods._relativeTo(here), targetSide: { networkPolicy, from } };
 }
 
+export function isHostName(name: string): boolean {
+  return NAME.test(name) && name.length <= MAX_NAME_LENGTH && name.split('.').every((label) => label.length <= MAX_LABEL_LENGTH);
+}
+
 function checkHost({ check, what }: ConnectionContext, host: string, wildcard: boolean): void {
   check.given(`${what}: host`, host, 'set a host name or an IP address');
   check.string(`${what}: host`, host);
   check.that(host !== '*', `${what}: host is '*', but a wildcard needs a domain: open the port with networkPolicy.allowTo(Peer.internet(), [443])`);
   const name = wildcard ? host.replace(/^\*\./, '') : host;
-  const isName = NAME.test(name) && host.length <= MAX_NAME_LENGTH && name.split('.').every((label) => label.length <= MAX_LABEL_LENGTH);
+  const isName = isHostName(name) && host.length <= MAX_NAME_LENGTH;
   check.that(isIP(host) !== 0 ? !host.includes('%') : isName && !/^[\d.]+$/.test(host),
     `${what}: host must be a host name such as 'db.example.com' in lower case, or an address, got ${quote(host)}`);
 }

@@ -1,4 +1,5 @@
 import { quote } from '../../../core';
+import { isHostName } from './external-target';
 import { HTTPS_PORT, HTTP_PORT, ServiceConnectionProps, ServiceKind, httpUrl } from './service-connection';
 
 /** A bucket of an S3-compatible object store. The Secret has the keys `access-key-id` and `secret-access-key`, or `keys` maps them. */
@@ -36,7 +37,7 @@ export const S3: ServiceKind<S3ConnectionProps> = {
   what: WHAT,
   type: 's3',
   struct: 'S3ConnectionProps',
-  describe: (check, { bucket, region, tls = true, pathStyle = false }) => {
+  describe: (check, { host, bucket, region, tls = true, pathStyle = false }) => {
     check.given(`${WHAT}: bucket`, bucket, 'name the bucket');
     check.that(typeof bucket === 'string' && BUCKET.test(bucket), `${WHAT}: bucket must be the name of a bucket (3 to 63 lower-case letters, digits, '-' and '.'), got ${quote(bucket)}`);
     if (region !== undefined) {
@@ -46,7 +47,14 @@ export const S3: ServiceKind<S3ConnectionProps> = {
     check.boolean(`${WHAT}: pathStyle`, pathStyle);
     return {
       port: tls ? HTTPS_PORT : HTTP_PORT,
+      aliases: pathStyle ? [] : virtualHosts(bucket, host),
       entries: ({ host, port }) => ({ 'bucket': bucket, 'region': region, 'path-style': String(pathStyle), 'uri': httpUrl(tls, host, port) }),
     };
   },
 };
+
+/** Clients put the bucket before the host. For us-east-1, botocore uses the global host by default. */
+function virtualHosts(bucket: string, host: string): string[] {
+  const hosts = host === 's3.us-east-1.amazonaws.com' ? [host, 's3.amazonaws.com'] : [host];
+  return hosts.map((one) => `${bucket}.${one}`).filter(isHostName);
+}

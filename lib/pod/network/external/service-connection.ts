@@ -57,6 +57,8 @@ interface ServiceDetails {
   /** The entries that are specific to this type. */
   readonly entries: (address: Address) => { [entry: string]: string | undefined };
   readonly ca?: FileSource;
+  /** Other host names that clients connect to. */
+  readonly aliases?: string[];
 }
 
 interface Address {
@@ -72,7 +74,7 @@ export function toService<P extends ServiceConnectionProps>({ what, type, struct
       const checked = check.props(what, given, struct);
       const { host, pods, podPort } = checked;
       const context = { check, client, what };
-      const location = resolveLocation(context, checked);
+      const { destination, targetSide } = resolveLocation(context, checked);
       const kind = describe(check, checked);
       const { port = kind.port } = checked;
       check.port(`${what}: port`, port);
@@ -81,7 +83,10 @@ export function toService<P extends ServiceConnectionProps>({ what, type, struct
         check.port(`${what}: podPort`, podPort);
       }
       const entries = { ...serviceEntries(type, host, port), ...withoutUndefined(kind.entries({ host, port })) };
-      return { ports: [{ port: podPort ?? port }], facts: externalBinding(context, entries, checked, kind.ca), ...location };
+      return {
+        ports: [{ port: podPort ?? port }], facts: externalBinding(context, entries, checked, kind.ca), targetSide,
+        destination: 'hostName' in destination ? { ...destination, aliases: kind.aliases } : destination,
+      };
     },
   };
 }

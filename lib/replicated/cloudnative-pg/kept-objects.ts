@@ -5,7 +5,7 @@ import { regionSecretNames, storesOf } from './backups';
 import type { Settings } from './settings';
 
 /** The kinds that are a Secret, or result in one of the same name. */
-const SECRET_SOURCES = ['Secret', 'ExternalSecret', 'SealedSecret'];
+const SECRET_SOURCES = ['Secret', 'ExternalSecret', 'SealedSecret', 'Certificate'];
 
 /** Whether Argo CD, Flux and Helm keep the `Cluster`, which owns the volumes. */
 export function isKept({ storage }: Settings): boolean {

@@ -1,6 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import {
   Account, AppSecret, BackupStore, ClaimRetention, CloudNativePgDatabaseProps, EgressByName, EnvFrom, S3StoreProps, ServerTls,
+  TlsCertificate,
 } from '../../../lib';
 import { networkOf, reaches } from '../../../lib/analysis/reachability';
 import { CIDRS, aStore } from '../../backup/given';
@@ -98,6 +99,14 @@ describe('pruning', () => {
       'NetworkPolicy/orders', 'NetworkPolicy/orders-instances-and-jobs', 'ObjectStore/orders-backup', 'ObjectStore/orders-source',
       'ScheduledBackup/orders', 'Secret/orders-source-region',
     ]);
+  });
+
+  test('leaves the Certificate that renews its Secret', () => {
+    const chart = aChart();
+    const { secretWithCa } = new TlsCertificate(chart, 'tls', { issuer: 'ca', dnsNames: ['orders-rw'] });
+    anOperatorDatabase(chart, { engine: postgresqlWith({ tls: ServerTls.fromSecret(secretWithCa) }) });
+
+    expect(objectOf(chart, 'Certificate', 'tls').metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' });
   });
 
   test('leaves nothing with whenDeleted DELETE', () => {

@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { containersOf } from '../analysis/objects';
 import { warnNow } from '../core';
 import { changeLate } from '../core/manifest';
-import { RuntimeOptions, addRuntimeDefaults, lacksRubyTmp } from '../pod';
+import { RuntimeOptions, addRuntimeDefaults, unmetNeedOf } from '../pod';
 import { AppObjects, RERUN_HINT, addInputsDigest, templateOf } from '../workload';
 
 /** What is added to the patched pods of an app. */
@@ -23,8 +23,10 @@ export function completePods(scope: Construct, workload: ApiObject, changes: Pod
     if (!changes.keepsTemplate) {
       addRuntimeDefaults(template, changes);
       addInputsDigest(objects, manifest, template);
-    } else if (containersOf(template.spec).some((container) => lacksRubyTmp(template.spec, container))) {
-      warnNow(scope, 'job-keeps-old-defaults', `Ruby rejects its /tmp, which has no sticky bit: ${RERUN_HINT}`);
+    } else {
+      containersOf(template.spec).filter(({ name }) => changes.containers.includes(name))
+        .flatMap((container) => unmetNeedOf(template.spec, container, changes.passwdFile) ?? [])
+        .forEach((need) => warnNow(scope, 'job-keeps-old-defaults', `${need}: ${RERUN_HINT}`));
     }
   });
 }

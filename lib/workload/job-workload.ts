@@ -35,6 +35,9 @@ export interface JobWorkloadProps extends ProgramPodProps {
   readonly keepsTemplate?: boolean;
 }
 
+/** Cluster Autoscaler removes only nodes that were underused for minutes, so it rarely evicts a shorter Job. */
+const LONG_JOB_SECONDS = 3600;
+
 /** The solution in the warnings of a Job that keeps its template. */
 export const RERUN_HINT = 'set rerunOnUpgrade, so that the Job gets the current defaults. It then runs once more';
 
@@ -99,6 +102,9 @@ export class JobWorkload extends Construct {
       } else if (NODE_AUTOSCALER.of(scope) === NodeAutoscaler.KARPENTER) {
         warnNow(scope, 'job-keeps-old-defaults',
           `Karpenter evicts its running pod to consolidate nodes, because the pod lacks ${key}: ${RERUN_HINT}`);
+      } else if (run.deadlineSeconds > LONG_JOB_SECONDS) {
+        warnNow(scope, 'job-keeps-old-defaults',
+          `it may run for over an hour, and Cluster Autoscaler can evict its pod, which lacks ${key}: ${RERUN_HINT}`);
       }
     });
   }

@@ -1,3 +1,4 @@
+import { Duration } from 'cdk8s';
 import { BootstrapJob, ClusterProfile, RunOnceProps } from '../../lib';
 import { podTemplateOf } from '../../lib/analysis/objects';
 import { aChartOn, allPatterns } from '../defaults/profiles/given';
@@ -37,6 +38,13 @@ describe('a node autoscaler', () => {
     aMigration(chart, { before: [api], rerunOnUpgrade: true }).connectTo(api);
 
     expect(evictionsOf(chart)).toEqual({ annotations: { 'Deployment api': '', 'Job migrate': KARPENTER }, warned: [] });
+  });
+
+  test.each([[1, []], [2, ['import']]])('of GKE causes for a deadline of %d hours warnings for %j', (hours, warned) => {
+    const chart = aChartOn(ClusterProfile.gke());
+    aOneOffJob(chart, { deadline: Duration.hours(hours) });
+
+    expect(evictionsOf(chart).warned).toEqual(warned);
   });
 
   test.each<[keyof typeof ClusterProfile, string]>([

@@ -100,6 +100,23 @@ describe('pods without these defaults', () => {
     expect(workloads.flatMap(runtimeOf)).toEqual([{ variables: {} }, { variables: {} }]);
   });
 
+  test.each<[Partial<ProgramProps>, string[]]>([
+    [{ command: ['sh', '-c', 'cd /app && A=b bin/rails db:migrate'] }, ['Ruby']],
+    [{ command: ['/rails/bin/docker-entrypoint'], args: ['./bin/rails', 'db:prepare'] }, ['Ruby']],
+    [{ env: { RAILS_ENV: 'production' } }, ['Ruby']],
+    [{ command: ['api', 'import', 'bundle', '--dir', '/rails'] }, []],
+    [{ init: [{ name: 'fetch', command: ['scp', 'a:b', '/tmp'] }] }, ['/etc/passwd']],
+    [{ command: ['ssh', 'a'], security: { passwdFile: false } }, []],
+    [{ command: ['dotnet', 'ef', 'database', 'update'] }, ['home directory']],
+    [{ command: ['uv', 'run', 'alembic'] }, ['home directory']],
+    [{ command: ['uv', 'run', 'alembic'], env: { HOME: '/tmp' } }, []],
+    [{ command: ['./mvnw', 'flyway:migrate'], security: { user: 1000 } }, []],
+    [{ command: ['dotnet', 'Migrate.dll'] }, []],
+  ])('with %j are told that they lack %j', (props, needs) => {
+    expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), props)))).toEqual(needs.map((need) => expect.stringContaining(need)));
+    expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), { ...props, rerunOnUpgrade: true })))).toEqual([]);
+  });
+
   test('cause a warning if they are known to run Ruby', () => {
     expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), { command: ['rails', 'db:seed'] })))).toEqual([printed(
       '[shop/import] Ruby rejects its /tmp, which has no sticky bit: set rerunOnUpgrade, so that the Job gets the current defaults. It then runs once more',

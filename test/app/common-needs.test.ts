@@ -47,14 +47,21 @@ describe('a reference to a secret in a file', () => {
   test.each([
     '{ \'@from_env\': X }', '{ "$ref": "#/a" }', '!env X', '!secret db', '\'%env(resolve:X)%\'', 'env("X")', '<%= ENV[\'X\'] %>',
     'ENV.fetch("X")', '{env.X}', '{$X}', 'os.environ/X', 'env://X', 'vault:secret/data/db#password',
-    '$__env{X}', '$__file{/run/x}',
+    '$__env{X}', '$__file{/run/x}', '{{ env "X" }}', '{{.Env.X}}', '$ENV{X}', '~', 'op://shop/db/login', 'ref+vault://db#/login',
+    'arn:aws:secretsmanager:eu-west-1:123456789012:secret:db', 'projects/shop/secrets/db/versions/1',
   ])('isn\'t taken for one: %s', (value) => {
     expect(withLine(`secret: ${value}`)).not.toThrow();
   });
 
-  test.each(['!hunter2', 'envy', 'vault:hunter2', '%hunter2%', '{ \'@a\': b, password: hunter2 }'])('differs from %s', (value) => {
+  test.each(['!hunter2', 'envy', '~hunter2', '{{hunter2', 'vault:hunter2', '%hunter2%', '{ \'@a\': b, password: hunter2 }'])('differs from %s', (value) => {
     expect(withLine(`secret: ${value}`)).toThrow('looks like a secret');
   });
+});
+
+test('a mistyped key of a large Secret is answered with the nearest', () => {
+  const secret = AppSecret.existing('settings', ['DB_HOST', ...'abcdefgh']);
+
+  expect(() => aWorker(aChart(), { files: { '/a': FileSource.secret(secret, 'DB_HOTS') } })).toThrow('which lacks it: use \'DB_HOST\'');
 });
 
 test('a range of ports is open beside a single port', () => {

@@ -1,9 +1,12 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Check, copyOf, isPlain, quote } from '../../core';
+import { Check, copyOf, isPlain, closest, quote } from '../../core';
 import { Names } from '../../core/manifest';
 import { ExternalSecretProps, emitExternalSecret } from './external-secret';
 import { SealedSecretProps, emitSealedSecret } from './sealed-secret';
+
+/** With more keys, an error names only the one that the user may have meant. */
+const MAX_LISTED_KEYS = 8;
 
 /** Creates the ExternalSecret or SealedSecret in the construct that uses the Secret. */
 type Emit = (scope: Construct, prop: string) => void;
@@ -83,7 +86,11 @@ export class AppSecret {
    */
   public _checkKey(check: Check, prop: string, key: string): void {
     this.check(check, prop);
-    check.that(this.keys.includes(key), `${prop} refers to the key ${quote(key)} of the Secret '${this.name}', which has ${this.keys.join(', ')}: use one of these`);
+    check.that(this.keys.includes(key), () => {
+      const meant = this.keys.length > MAX_LISTED_KEYS && typeof key === 'string' ? closest(this.keys, key) : undefined;
+      return `${prop} refers to the key ${quote(key)} of the Secret '${this.name}', which `
+        + (meant === undefined ? `has ${this.keys.join(', ')}: use one of these` : `lacks it: use '${meant}', or declare it`);
+    });
   }
 
   private check(check: Check, prop: string): void {

@@ -11,11 +11,14 @@ const AMOUNT = /^\d[\d_]*([.,]\d+)?\s*([kKmMgG]|[kMG]i)?$/;
 const HARMLESS = /^(\s*|true|false|yes|no|on|off|none|null|(file:(\/\/)?)?(\/[\w.@-]+)+|\$\w+|\$__\w+\{.*\}|\$\([^)]*\)|\$\{[^}]*\}|`[^`]*`|%\(\w+\)s|\{\{.*\}\}|\{[\w.-]+\}|<[\w .-]+>)$/i;
 /**
  * References to a variable, a file or a secret store in the syntax of a program: a YAML tag, Symfony, ERB, Rails, Caddy,
- * LiteLLM, the webhook of Vault. A value without quotes ends before a space or a closing bracket.
+ * LiteLLM, the webhook of Vault, templates, Perl, 1Password, vals, AWS, Google Cloud; and YAML's null.
+ * A value without quotes ends before a space or a closing bracket.
  */
 const REFERENCE = new RegExp(`^(${[
   '!(env|env_var|secret|file|include)', '%env\\([\\w:]+(\\)%)?', '(get)?env\\([\'"]?\\w*[\'"]?\\)?', '<%=(.*%>)?', 'ENV(\\[|\\.fetch\\().*',
   '\\{(\\$|env[.:]|file[.:])[\\w./-]+\\}?', '(os\\.environ/|process\\.env\\.|env:(//)?)[A-Z_]\\w*', 'vault:[\\w/.-]+#\\w+',
+  '\\{\\{-?([.$][\\w.]+|(get)?env)?', '\\$ENV\\{\\w+\\}?', '(op|sm|ref\\+\\w+)://[\\w/.#-]+', 'arn:aws[\\w-]*:(secretsmanager|ssm):[\\w:/.-]+',
+  'projects/[\\w-]+/secrets/[\\w/-]+', '~',
 ].join('|')})$`, 'i');
 const PASSWORD_IN_URL = /:\/\/[^/\s:@]*:([^/?#\s@]+)@/;
 const VALUE = '(\'[^\']*\'|"[^"]*"|\\$\\([^)]*\\)|\\$(?:__\\w+)?\\{[^}]*\\}|`[^`]*`|[^\\s;&\'",)\\]}]*)';

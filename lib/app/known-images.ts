@@ -15,13 +15,19 @@ const SERVERS = new Map<string, string[]>([
 const PHP_APPS = ['wordpress', 'drupal', 'joomla', 'matomo', 'mediawiki', 'nextcloud', 'phpmyadmin'];
 /** An image of Docker Hub's library, of a mirror of it, or of a project's own account. */
 const OFFICIAL = /^(?:.*\/library\/|(?:docker\.io\/)?(?:(?:library|nginxinc|valkey)\/)?)([\w-]+)(?::([\w.-]+))?(?:@|$)/;
+/** Files that a server serves or imports. They change neither its folders nor its routes. */
+const CONTENT = /^\/(usr\/share\/nginx\/html|usr\/local\/apache2\/htdocs|docker-entrypoint-initdb\.d)(?!.*readyz)/;
+/** These add routes, but can't move the PID file. */
+const NGINX_SITES = /^\/etc\/nginx\/(conf\.d|templates)(\/|$)/;
+
+type ImageProps = Pick<ProgramProps, 'image' | 'command' | 'args' | 'files' | 'config' | 'volumes'>;
 
 /** Warns of a well-known image that can't start with the default user and a read-only root file system. */
-export function warnOfReadOnlyImage(check: Check, props: ProgramProps): void {
+export function warnOfReadOnlyImage(check: Check, props: ImageProps): void {
   const { image, volumes = {} } = props;
   // /var/run is a link to /run
   const [mounted, resolve] = [Object.keys(volumes), (path: string) => `${path.replace(/^\/var\/run\b/, '/run')}/`];
-  const missing = foldersOf(props)?.filter((folder) => !mounted.some((path) => resolve(folder).startsWith(resolve(path))));
+  const missing = foldersOf(props, [CONTENT, NGINX_SITES])?.filter((folder) => !mounted.some((path) => resolve(folder).startsWith(resolve(path))));
   if (missing?.length) {
     check.warn('image-needs-settings',
       `${image} writes to ${missing.join(' and ')}, but the root file system is read-only: `
@@ -31,14 +37,15 @@ export function warnOfReadOnlyImage(check: Check, props: ProgramProps): void {
 
 /** Warns of a well-known image that never passes the default probes. Call it if the props have no `health`. */
 export function warnOfDefaultProbes(check: Check, props: ProgramProps): void {
-  check.should(foldersOf(props) === undefined, 'image-needs-settings',
+  check.should(foldersOf(props, [CONTENT]) === undefined, 'image-needs-settings',
     `${props.image} doesn't respond to the default probes /readyz and /healthz, so its pods never become ready: `
     + 'set health, such as Health.single(\'/\') or Health.tcp()');
 }
 
-/** Undefined for other images, and if the props may change what the image does. */
-function foldersOf({ image, command, args, files, config }: ProgramProps): string[] | undefined {
-  const [, name = '', tag = ''] = (command ?? args ?? files ?? config) === undefined ? OFFICIAL.exec(image) ?? [] : [];
+/** Undefined for other images, and if the props may change what the image does. `harmless`: the files that don't. */
+function foldersOf({ image, command, args, files = {}, config }: ImageProps, harmless: RegExp[]): string[] | undefined {
+  const settings = Object.keys(files).find((path) => !harmless.some((paths) => paths.test(path)));
+  const [, name = '', tag = ''] = (command ?? args ?? settings ?? config) === undefined ? OFFICIAL.exec(image) ?? [] : [];
   if (PHP_APPS.includes(name) || (name === 'php' && tag.includes('apache'))) {
     return /fpm|cli/.test(tag) ? [] : ['/var/run/apache2'];
   }

@@ -7,18 +7,31 @@ const HEAP = /(?<![\w-])(?:-Xmx(\d+)([kmg]?)|--max[-_]old[-_]space[-_]size=(\d+)
 const UNITS = ['', 'k', 'm', 'g'];
 /** Variables and options whose value is the address or the port that a server listens on. */
 const LISTENS = new RegExp('^(?:PORT|HTTP_PORT|SERVER_PORT|ASPNETCORE_HTTP_PORTS|ASPNETCORE_URLS|BIND|BIND_ADDR(?:ESS)?'
-  + '|LISTEN|LISTEN_ADDR(?:ESS)?|SERVER_ADDRESS|--port|--server\\.port|--bind|--listen|--listen-addr(?:ess)?)='
-  + '(?:https?://)?(?:(\\D[^:]*|[\\d.]{7,}|\\[.*\\])?(?::|$))?(\\d+)?$');
+  + '|LISTEN|LISTEN_ADDR(?:ESS)?|SERVER_ADDRESS|--port|--bind|--listen|--listen-addr(?:ess)?'
+  + '|-[-D]server\\.(?:port|address)|--urls|runserver|-[bS](?==.*:\\d+$))='
+  + '(?:(?:https?|tcp)://)?(?:(\\D[^:]*|[\\d.]{7,}|\\[.*\\])?(?::|$))?(\\d+)?$');
 /** The same for an address without a port. With another value than a loopback address, they may name another server. */
 const HOST = /^(?:HOST|HTTP_HOST|SERVER_HOST|UVICORN_HOST|FLASK_RUN_HOST|--host|--hostname|--address|--binding|-b)=(.*?)(?::\d+)?$/;
 const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
+/** Servers that listen on 127.0.0.1 unless a setting names a host. */
+const LOCAL_BY_DEFAULT = /^(?:\S*python[\d.]* -m |\S*\/)?(uvicorn|flask(?= .*\brun\b))(?= )/;
+const NAMES_HOST = /^((UVICORN|FLASK_RUN)_HOST=|--(host|uds|fd)\b|-h)/;
+/** Words that only a shell interprets. `${NAME}` may be meant for Flux or the program. */
+const SHELL_SYNTAX = /^(&&|\|\||2>&1|(--[\w-]+=)?([\d.]*:)?\$[A-Z_][A-Z\d_]+)$/;
+/** Programs that are a shell, or may pass their arguments to one. */
+const MAY_BE_SHELL = /sh$|entrypoint|envsubst$|watch$/;
 
 /** Warns of a command and of variables with which a container doesn't start, or is killed. */
 export function warnOfProcess(check: Check, container: ContainerOptions, shared: k8s.EnvVar[] = []): void {
-  const { name, command: [program = ''] = [], resources: { memory } } = container;
-  check.should(!/^[^\s/]+\s/.test(program), 'command-in-one-string',
+  const { name, command = [], command: [program = ''] = [], args = [], resources: { memory } } = container;
+  check.should(!/^[^\s/]+\s|\s--?\w/.test(program), 'command-in-one-string',
     `the container '${name}' runs a program called ${quote(program)}, because no shell splits a command: `
     + 'give each word as an element of its own, or begin with \'sh\', \'-c\'');
+  const words = command.length === 0 ? [] : [...command, ...args];
+  const syntax = words.some((word) => MAY_BE_SHELL.test(word)) ? undefined : words.find((word) => SHELL_SYNTAX.test(word));
+  check.should(syntax === undefined, 'command-without-shell',
+    `the container '${name}' gets ${quote(syntax)} literally, because no shell runs its command: `
+    + 'write $(NAME) for a variable, or give \'sh\', \'-c\' and a script');
   for (const [option, java, javaUnit, node, go, goUnit] of settingsOf(container, shared).join(' ').matchAll(HEAP)) {
     const unit = node === undefined ? javaUnit ?? goUnit ?? '' : 'm';
     const bytes = Number(java ?? node ?? go) * 1024 ** UNITS.indexOf(unit.toLowerCase());
@@ -33,6 +46,11 @@ export function warnOfListener(check: Check, container: ContainerOptions, shared
   const ports = (container.ports ?? []).map(({ port }) => port);
   // a sidecar may forward requests to any address and port
   const settings = ports.length === 0 || container.sidecarPorts?.length ? [] : settingsOf(container, shared);
+  const { command = [], args = [], envFrom = [] } = container;
+  const isKnown = settings.length > 0 && envFrom.length === 0;
+  const server = isKnown ? LOCAL_BY_DEFAULT.exec([...command, ...args].join(' '))?.[1] : undefined;
+  check.should(server === undefined || settings.some((setting) => NAMES_HOST.test(setting)), 'listens-elsewhere',
+    `${server} listens on 127.0.0.1 by default, but probes and requests go to the address of the pod: add --host 0.0.0.0`);
   for (const setting of settings) {
     const [, address = '', port] = LISTENS.exec(setting) ?? [];
     check.should(port === undefined || ports.includes(Number(port)), 'listens-elsewhere',
@@ -47,7 +65,7 @@ function settingsOf({ env = [], command = [], args = [] }: ContainerOptions, sha
   const words = [...command, ...args].flatMap((word, i, all) => all[i - 1] === '-c' ? lastCommandOf(word) : word);
   return [
     ...[...shared, ...env].flatMap(({ name, value }) => value === undefined ? [] : `${name}=${value}`),
-    ...words.map((word, i) => /^(--[\w.-]+|-b)$/.test(word) && /^[^-]/.test(words[i + 1] ?? '') ? `${word}=${words[i + 1]}` : word),
+    ...words.map((word, i) => /^(--[\w.-]+|-[bS]|runserver)$/.test(word) && /^[^-]/.test(words[i + 1] ?? '') ? `${word}=${words[i + 1]}` : word),
   ];
 }
 

@@ -35,6 +35,20 @@ describe('a valid web app that can\'t work as intended', () => {
     [{ image: 'nginx:1.27', health: Health.single('/'), volumes: { '/var/cache': scratch(), '/run': scratch() } }, []],
     [{ image: 'nginx:1.27', files: { '/etc/nginx/nginx.conf': FileSource.text('') } }, []],
     [{ image: 'ghcr.io/acme/nginx:1.27' }, []],
+    [{ image: 'nginx:1.27', files: { '/usr/share/nginx/html/index.html': FileSource.text('') } }, [IMAGE, IMAGE]],
+    [{ image: 'nginx:1.27', files: { '/etc/nginx/conf.d/default.conf': FileSource.text('') } }, [IMAGE]],
+    [{ sidecars: [{ name: 'proxy', image: 'nginx:1.27' }] }, [IMAGE]],
+    [{ sidecars: [{ name: 'proxy', image: 'nginx:1.27', volumes: { '/var/cache': scratch(), '/run': scratch() } }] }, []],
+    ...[
+      'gunicorn -b 0.0.0.0:8000', 'puma -b tcp://0.0.0.0:3000', 'php -S localhost:8080', 'python manage.py runserver 0.0.0.0:8000',
+      'java -Dserver.port=9000', 'dotnet a.dll --urls http://+:5000', 'uvicorn a:app --port 8080', 'python3 -m flask --app a run',
+    ].map((line): [Props, string[]] => [{ command: line.split(' ') }, [LISTENS]]),
+    ...['gunicorn -b :8080', 'uwsgi -b 32768', 'python manage.py runserver 0:8080', 'uvicorn a:app --host 0.0.0.0 --port 8080']
+      .map((line): [Props, string[]] => [{ command: line.split(' ') }, []]),
+    [{ command: ['api', 'migrate', '&&', 'api', 'serve'] }, ['command-without-shell']],
+    [{ command: ['api'], args: ['--bind=0.0.0.0:$PORT'] }, ['command-without-shell']],
+    [{ command: ['/start.sh', '$PORT'] }, []],
+    [{ command: ['./api serve --all'] }, ['command-in-one-string']],
     [{ env: { PORT: '3000' } }, [LISTENS]],
     [{ env: { ASPNETCORE_URLS: 'http://+:5000' } }, [LISTENS]],
     [{ env: { LISTEN_ADDR: '127.0.0.1:8080' } }, [LISTENS]],
@@ -116,6 +130,28 @@ describe('requests without TLS for a host with a certificate', () => {
 
   test.each([[{}, ['plain-http-served']], [{ 'konghq.com/protocols': 'https' }, []]])('with Kong and %j cause %j', (annotations, ids) => {
     expect(idsOf((chart) => aWebApp(chart, { expose: Expose.ingress({ host, tls, controller: unknown, annotations }) }))).toEqual(ids);
+  });
+});
+
+describe('an Ingress that its controller doesn\'t serve as written', () => {
+  const host = 'shop.example.com';
+
+  test.each([['server-snippet', ['controller-setting-required']], ['limit-rps', []]])('has for %s of ingress-nginx the warnings %j', (key, ids) => {
+    const annotations = { [`nginx.ingress.kubernetes.io/${key}`]: '1' };
+    const expose = Expose.ingress({ host, tls: Tls.fromSecret('shop'), controller: IngressController.nginx(), annotations });
+
+    expect(idsOf((chart) => aWebApp(chart, { expose }))).toEqual(ids);
+  });
+
+  test.each([
+    [['/', '/api/docs'], ['/api'], ['path-shadowed']], [['/a/b', '/'], ['/api'], ['path-shadowed']],
+    [['/a', '/b'], ['/'], []], [['/a/b', '/api'], ['/apis'], []],
+  ])('has for %j and %j in a group of an ALB the warnings %j', (first, second, ids) => {
+    const shared = { host, tls: Tls.fromController(), controller: IngressController.awsAlb({ cidrs: ['10.0.0.0/24'], group: 'shop' }) };
+    for (const apps of [[first, second], [second, first]]) {
+      expect(idsOf((chart) => apps.map(([path, ...additionalPaths], i) =>
+        aWebApp(chart, { expose: Expose.ingress({ ...shared, path, additionalPaths }) }, `app-${i}`)))).toEqual(ids);
+    }
   });
 });
 

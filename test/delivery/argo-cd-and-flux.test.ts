@@ -73,6 +73,16 @@ describe('the first sync of Argo CD', () => {
     expect([obstacles('argoCd', waves.slice(0, -1)), obstacles('argoCd', waves)]).toEqual([[], [remaining]]);
   });
 
+  test.each([[true, false, 1], [true, true, 0], [false, false, 0]])(
+    'has for a Job that calls the app (%s) and is ordered (%s) %d warnings', (calls, isOrdered, count) => {
+      const chart = aChart();
+      const [api, other, job] = [aWebApp(chart), aWebApp(chart, {}, 'other'), aOneOffJob(chart)];
+      job.connectTo(calls ? api : other);
+      aMigration(chart, { before: isOrdered ? [api, job] : [api], ordering: Ordering.argoCd() }).connectTo(other);
+      objectsOf(chart);
+      expect(jest.mocked(console.warn).mock.calls).toEqual(Array(count).fill([expect.stringContaining('argo-order-deadlock')]));
+    });
+
   test('would stop if only workloads had waves', () => {
     const objects = objectsOf(migrated(WORKLOADS[0][1]))
       .map((object) => object.spec?.template ? object : { ...object, metadata: { name: object.metadata.name } });
@@ -146,6 +156,30 @@ describe('the substitution of Flux', () => {
     [aWebApp, aWorker, aStatefulApp, aScheduledJob].forEach((create) => create(chart, props));
     aOneOffJob(chart, { ...props, rerunOnUpgrade: true });
     expect(changed(chart)).toEqual([]);
+  });
+
+  const sql = (text: string, fluxSubstitution?: boolean) => ({ files: { '/a.sql': FileSource.text(text, { fluxSubstitution }) } });
+
+  test.each<[string, (chart: Chart) => unknown, string[]]>([
+    ['a Job', (chart) => aOneOffJob(chart, { args: ['a$$b'] }), ['rerunOnUpgrade']],
+    ['a Job with rerunOnUpgrade', (chart) => aOneOffJob(chart, { args: ['a$$b'], rerunOnUpgrade: true }), []],
+    ['a file', (chart) => aWorker(chart, sql('DO $$ BEGIN END $$')), ['fluxSubstitution']],
+    ['a protected file', (chart) => aWorker(chart, sql('DO $$ BEGIN END $$', false)), []],
+    ['an escaped variable', (chart) => aWorker(chart, sql('$${A}')), []],
+    ['dollars beside a variable', (chart) => aWorker(chart, { args: ['a$$b', '${REGION}'] }), ['to disabled']],
+  ])('has a warning only where Flux is known to apply dollars that it halves: %s', (_, build, solutions) => {
+    const [flux, unknown] = [aChart(), aChart()];
+    PatternDefaults.of(flux).set({ ordering: Ordering.flux() });
+    [flux, unknown].forEach((chart) => build(chart) && objectsOf(chart));
+    expect(jest.mocked(console.warn).mock.calls).toEqual(solutions.map((text) => [expect.stringContaining(text)]));
+  });
+
+  test('is known from the ordering of a migration', () => {
+    const [app, ordering] = [new App(), Ordering.flux()];
+    aMigration(aChart('jobs', app), { args: ['a$$b'], before: [aWebApp(aChart('apps', app))], ordering })
+      .connectTo(Connection.http({ host: '203.0.113.7' }));
+    objectsOf(app);
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('flux-halves-dollars'));
   });
 
   test('remains on for variables, for Jobs, which are immutable, and on request', () => {

@@ -1,9 +1,11 @@
 import { ApiObject, Lazy } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { podTemplateOf, selects } from '../../analysis/objects';
-import { annotateLate, isInTree } from '../../core/manifest';
+import { atSynthesis, warnNow } from '../../core';
+import { annotateLate, fieldsOf, isInTree } from '../../core/manifest';
 import { PersistentFolder } from '../../pod/storage';
 import type { JobWorkload } from '../../workload';
+import { OneOffJob } from '..';
 import { OrderedMigration, OrderingStrategy, objectsOf } from './ordering-strategy';
 import { RolloutOrder } from './rollout-order';
 
@@ -33,10 +35,28 @@ export class ArgoWaves implements OrderingStrategy {
     const isOrdered = (user: IConstruct) => ordered.some((workload) => user.node.scopes.includes(workload.construct));
     construct.node.root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && node._users.some(isOrdered))
       .forEach((folder) => setWave(folder.claim, () => waveOfClaim(folder)));
+    atSynthesis(construct, () => warnOfEarlyJobs(this.migration));
     annotateLate(construct, (object, manifest) => {
       const wave = manifest.metadata?.annotations?.[WAVE] === undefined ? lateWave(object, manifest) : undefined;
       return wave !== undefined && isInTree(construct) ? { [WAVE]: String(wave) } : undefined;
     });
+  }
+}
+
+/** A sync waits for a Job in wave 0, which can't succeed before the app that it calls exists. */
+function warnOfEarlyJobs({ construct, before }: OrderedMigration): void {
+  const jobs = construct.node.root.node.findAll().filter((node): node is OneOffJob =>
+    node instanceof OneOffJob && node.job.toJson().metadata.annotations?.[WAVE] === undefined);
+  for (const job of jobs) {
+    const peers: any[] = (fieldsOf(job.networkPolicy.resource).spec.egress ?? []).flatMap(({ to = [] }) => to);
+    const called = before.find(({ object }) => object.chart === job.job.chart && peers.some(({ podSelector, namespaceSelector }) =>
+      !namespaceSelector && Object.keys(podSelector?.matchLabels ?? {}).length > 0
+      && selects(podSelector, podTemplateOf(object.toJson())?.metadata?.labels)));
+    if (called !== undefined) {
+      warnNow(job, 'argo-order-deadlock',
+        `it connects to ${called.construct.node.path}, which Argo CD creates only after this Job has succeeded: `
+        + `add the Job to before of ${construct.node.path}`);
+    }
   }
 }
 

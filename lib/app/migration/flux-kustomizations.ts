@@ -1,5 +1,6 @@
 import { Chart } from 'cdk8s';
 import { warn, warnNow } from '../../core';
+import { markAppliedByFlux } from '../../core/manifest';
 import type { IConnectable } from '../../pod/network';
 import type { JobWorkload } from '../../workload';
 import { OrderedMigration, OrderingStrategy, podsOf } from './ordering-strategy';
@@ -16,7 +17,8 @@ export class FluxKustomizations implements OrderingStrategy {
   }
 
   public apply({ job }: JobWorkload): void {
-    const { construct, before } = this.migration;
+    const { construct, before, after } = this.migration;
+    [this.migration, ...before, ...after].forEach((one) => markAppliedByFlux(Chart.of(one.construct)));
     forEachPrerequisite(job, ({ kind, name, source }) => {
       if (before.some((other) => Chart.of(other.construct) === Chart.of(source))) {
         warnNow(construct, 'flux-order-deadlock',

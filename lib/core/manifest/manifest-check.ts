@@ -1,5 +1,6 @@
 import type { ApiObject, GroupVersionKind } from 'cdk8s';
 import { Check, quote, warnNow } from '..';
+import { warnOfHalvedDollars } from './flux-substitution';
 import { PatternApp } from './pattern-app';
 import { warnOfHelmActions } from './plain-app';
 import { isMisread } from './yaml';
@@ -27,6 +28,7 @@ export function checkManifest(object: ApiObject, manifest: any): void {
   const check = new Check(object);
   checkSizes(check, manifest);
   const json = JSON.stringify(manifest);
+  warnOfHalvedDollars(object, manifest, json);
   if (!PatternApp._contains(object)) {
     checkStrings(check, manifest, isReadable);
     warnOfHelmActions(object, json);

@@ -12,6 +12,7 @@ const MAX_ORDER = 1000;
 interface Member {
   readonly scope: IConstruct;
   readonly group: string;
+  readonly request: IngressRequest;
   readonly settings: { [prop: string]: unknown };
 }
 
@@ -32,6 +33,20 @@ export function joinGroup(request: IngressRequest, group: string, internal: bool
   for (const other of members.filter((member) => member.group === group && isInTree(member.scope))) {
     check.each(Object.entries(settings), ([prop, value]) => check.that(value === undefined || (other.settings[prop] ?? value) === value,
       `expose: ${prop} applies to the whole load balancer of the group '${group}', and differs from that of ${other.scope.node.path}: use the same, or another group`));
+    warnOfShadowedPaths(request, other.request);
+    warnOfShadowedPaths(other.request, request);
   }
-  MEMBERS.set(scope.node.root, [...members, { scope, group, settings }]);
+  MEMBERS.set(scope.node.root, [...members, { scope, group, request, settings }]);
+}
+
+/** All paths of an Ingress have one place in the order of its group, which fits only `path`. */
+function warnOfShadowedPaths(first: IngressRequest, second: IngressRequest): void {
+  const orderOf = ({ annotations }: IngressRequest) => Number(annotations.all['alb.ingress.kubernetes.io/group.order']);
+  if (first.host !== second.host || first.pathType !== IngressPathType.PREFIX || orderOf(first) > orderOf(second)) {
+    return;
+  }
+  const path = second.paths.find((one) => first.paths.some((prefix) => one.startsWith(prefix.replace(/\/?$/, '/'))));
+  second.backend.check.should(path === undefined, 'path-shadowed',
+    `expose: the ALB may send requests for ${path} to ${first.backend.scope.node.path}, because its group.order isn't higher: `
+    + 'use Expose.several() instead of additionalPaths, or change that annotation');
 }

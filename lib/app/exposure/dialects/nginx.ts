@@ -17,6 +17,7 @@ export const NGINX: IngressDialect = {
     const { annotations, timeoutSeconds, maxBodyKibibytes, plainHttp } = request;
     addProtocol(request);
     addAffinity(request);
+    warnOfSnippets(request);
     if (timeoutSeconds !== undefined) {
       ['read', 'send'].forEach((phase) => annotations.addFor('timeout', `${PREFIX}/proxy-${phase}-timeout`, String(timeoutSeconds)));
     }
@@ -29,6 +30,14 @@ export const NGINX: IngressDialect = {
     return { ...stripPrefix(request), ...redirect(request) };
   },
 };
+
+/** @see https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/configmap/#allow-snippet-annotations */
+function warnOfSnippets({ backend: { check }, annotations }: IngressRequest): void {
+  const snippet = Object.keys(annotations.all).find((key) => key.startsWith(`${PREFIX}/`) && key.endsWith('-snippet'));
+  check.should(snippet === undefined, 'controller-setting-required',
+    `expose: by default, ingress-nginx rejects an Ingress with ${snippet}: use another annotation, `
+    + 'or set allow-snippet-annotations and annotations-risk-level in its ConfigMap');
+}
 
 function addProtocol({ backend, annotations, verification, tls }: IngressRequest): void {
   const { check, appProtocol } = backend;

@@ -112,7 +112,7 @@ describe('pods without these defaults', () => {
     [{ command: ['uv', 'run', 'alembic'], env: { HOME: '/tmp' } }, []],
     [{ command: ['./mvnw', 'flyway:migrate'], security: { user: 1000 } }, []],
     [{ command: ['dotnet', 'Migrate.dll'] }, []],
-  ])('with %j are told that they lack %j', (props, needs) => {
+  ])('with %j cause warnings about %j', (props, needs) => {
     expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), props)))).toEqual(needs.map((need) => expect.stringContaining(need)));
     expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), { ...props, rerunOnUpgrade: true })))).toEqual([]);
   });

@@ -1,0 +1,48 @@
+"""follow.sh of the pooler, with scripted sessions in the place of psql, and a record in the place of signals."""
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+FOLLOW = pathlib.Path(__file__).parents[2] / 'lib/replicated/pooler/programs/follow.sh'
+PSQL = r"""#!/bin/bash
+case $* in
+  *'show clients'*) printf 'link|0x1\napplication_name|id|1\nid|7\n\nlink|\nid|8\n' ;;
+  *--host=/tmp*) cat >> record ;;
+  *) next=$(ls sessions | head -n 1); text=$(< "sessions/$next"); rm "sessions/$next"; echo "$text" ;;
+esac
+"""
+# Each attempt takes 20 seconds, and the script ends after the last session.
+SHELL = """
+kill() { case $1 in -USR1) echo pause ;; -USR2) echo resume ;; esac >> record; }
+sleep() { SECONDS=$((SECONDS + 20)); [ -n "$(ls sessions)" ] || exit 0; }
+. "$0"
+"""
+FIRST, SECOND = 'primary|first\nalive\n\nalive\nFATAL: terminating connection', 'primary|second\nalive'
+REFUSED = 'psql: error: server is in hot standby mode'
+
+
+def follow(*sessions):
+    with tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(name)
+        (folder / 'sessions').mkdir()
+        for file, text in {'psql': PSQL, 'record': '', **{'sessions/%d' % i: text for i, text in enumerate(sessions)}}.items():
+            (folder / file).write_text(text)
+        (folder / 'psql').chmod(0o755)
+        subprocess.run(['bash', '-c', SHELL, FOLLOW, 'pgbouncer', os.devnull], cwd=name, env={'PATH': name + os.pathsep + os.environ['PATH']},
+                       check=True, capture_output=True, timeout=60)
+        return (folder / 'record').read_text().splitlines()
+
+
+class Follow(unittest.TestCase):
+    def test_pauses_only_between_two_primaries(self):
+        for name, sessions, steps in (
+            ('it never logs in', [REFUSED, REFUSED], []),
+            ('the primary is lost', [REFUSED, FIRST, REFUSED, REFUSED], ['pause']),
+            ('a false alarm disconnects no client', [FIRST, FIRST], ['pause', 'resume', 'pause']),
+            ('a failover disconnects the clients of the old primary', [FIRST, REFUSED, SECOND], ['pause', 'kill_client 7;', 'resume', 'pause']),
+            ('a pause ends without a primary too', [FIRST] + [REFUSED] * 5, ['pause', 'resume']),
+        ):
+            with self.subTest(name):
+                self.assertEqual(steps, follow(*sessions))

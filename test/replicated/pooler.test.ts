@@ -77,6 +77,11 @@ describe('a pooler', () => {
     }), { numRuns: runs(50), seed: 1 });
   });
 
+  test('gives other users the connections that a connectionLimit leaves', () => {
+    expect(iniOf({ databases: [{ name: 'a' }, { name: 'b', connectionLimit: 4 }] }).match(/(default_pool_size = |b = max_user_connections=)\d+/g))
+      .toEqual(['b = max_user_connections=2', 'default_pool_size = 32']);
+  });
+
   test('accepts the largest pool that fits', () => {
     expect(iniOf(withParameters({ default_pool_size: '42' }))).toContain('max_db_connections=42 ');
   });

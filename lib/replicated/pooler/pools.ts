@@ -36,10 +36,11 @@ export function sizePools(
   // for PgBouncer, 0 means no limit
   const limitOf = (name: string): number => numberOf(name) || Infinity;
   const reserve = numberOf('reserve_pool_size');
-  const share = Math.floor((available / replicas - OWN_CONNECTIONS) * DEFAULT_SHARE / logins.length);
+  const allowed = ({ connectionLimit = Infinity }: PooledLogin): number => Math.floor(connectionLimit / replicas);
+  const share = fairShare((available / replicas - OWN_CONNECTIONS) * DEFAULT_SHARE, logins.map(allowed));
   const size = numberOf('default_pool_size') || Math.max(1, share - reserve);
   const whole = Math.min(size + reserve, limitOf('max_user_connections'));
-  const ofUser = ({ connectionLimit = Infinity }: PooledLogin): number => Math.min(whole, Math.floor(connectionLimit / replicas));
+  const ofUser = (login: PooledLogin): number => Math.min(whole, allowed(login));
   const ofDatabase = (name: string): number =>
     Math.min(sum(logins.filter(({ database }) => database === name).map(ofUser)), limitOf('max_db_connections'));
   const databases: Pools['databases'] = [...new Set(logins.map(({ database }) => database!))].map((name) => [name, ofDatabase(name)]);
@@ -56,6 +57,13 @@ export function sizePools(
       `connectionLimit of '${login.username}' must allow a connection for each of the pooler's ${replicas} pods, got ${login.connectionLimit}: raise it`)),
   );
   return { size, databases, users: logins.filter((login) => ofUser(login) < whole).map((login) => [login.username, ofUser(login)]) };
+}
+
+/** Divides connections evenly among users. Those with a lower limit leave the rest to the others. */
+function fairShare(connections: number, limits: number[]): number {
+  const share = Math.floor(connections / limits.length);
+  const [lower, others] = [limits.filter((limit) => limit < share), limits.filter((limit) => limit >= share)];
+  return lower.length === 0 || others.length === 0 ? share : fairShare(connections - sum(lower), others);
 }
 
 function sum(numbers: number[]): number {

@@ -53,9 +53,11 @@ describe('a pooler that is added to a running database', () => {
 
   scenario('serves 2,000 clients with prepared statements', async () => {
     await inClient('pgbench -i -q -s 10 "$DIRECT"');
-    expect(await inClient('pgbench -n -N -M prepared -c 2000 -j 2 -t 3 "$POOLED"')).toContain('processed: 6000/6000');
+    // one statement: pgbench blocks a thread while it prepares, which deadlocks with the open transactions of its other clients
+    expect(await inClient('echo "insert into visits values (:client_id)" | pgbench -n -f - -M prepared -c 2000 -j 4 -t 3 "$POOLED"'))
+      .toContain('processed: 6000/6000');
     const servers = Number(await inClient('psql "$DIRECT" -Atc "select count(*) from pg_stat_activity where usename in (user, \'_pooler\')"'));
-    const rate = async (uri: string): Promise<number> => Number(/tps = (\S+)/.exec(await inClient(`pgbench -M prepared -c 16 -T 8 "$${uri}"`))![1]);
+    const rate = async (uri: string): Promise<number> => Number(/tps = (\S+)/.exec(await inClient(`pgbench -M prepared -c 16 -j 16 -T 8 "$${uri}"`))![1]);
     const ratios: number[] = [];
     for (let i = 0; i < repeats(5); i++) ratios.push(await rate('POOLED') / await rate('DIRECT'));
     print(76, `2,000 clients on ${servers} server connections; pgbench has ${median(ratios).toFixed(2)} of its direct rate (${ratios.map((one) => one.toFixed(2))})`);

@@ -1,6 +1,5 @@
 import type { Construct } from 'constructs';
 import { Check } from '../core';
-import type { PostgresqlEngine } from '../engines/postgresql';
 import type { NetworkPolicy } from '../pod/network';
 import { serviceHost } from '../workload';
 import { Cluster, toolPodOptions } from './cluster';
@@ -16,7 +15,7 @@ export interface PooledEndpoint {
 
 /** Creates the pooler, if the cluster has one. `networkPolicy`: that of the members. */
 export function emitPooledEndpoint(scope: Construct, cluster: Cluster, networkPolicy: NetworkPolicy): PooledEndpoint | undefined {
-  const { name, labels, metadata, isHibernated, engine, spec, pooler: settings } = cluster;
+  const { name, labels, metadata, isHibernated, spec, pooler: settings } = cluster;
   if (settings === undefined) {
     return undefined;
   }
@@ -25,7 +24,6 @@ export function emitPooledEndpoint(scope: Construct, cluster: Cluster, networkPo
     name, labels, metadata, isHibernated, networkPolicy,
     host: serviceHost(scope, direct.service),
     port: direct.ports[0],
-    tls: (engine as PostgresqlEngine).props.tls?._forCluster(scope, name),
     pod: toolPodOptions(cluster),
   });
   const server = { ...direct, service: settings.name, labels: pooler.labels, networkPolicy: pooler.workload.networkPolicy, isPooler: true };

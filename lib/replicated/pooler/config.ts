@@ -6,7 +6,6 @@ import { POOLER_ROLE, RECONNECT, ResolvedPooler } from './resolve-pooler';
 export interface PooledServer {
   readonly host: string;
   readonly port: number;
-  readonly tls?: ServerTls;
 }
 
 const DEFAULTS: Parameters = {
@@ -32,7 +31,7 @@ const TLS: Parameters = {
 const LEAVE_STANDBY = 'select pg_catalog.pg_terminate_backend(pg_catalog.pg_backend_pid()) where pg_catalog.pg_is_in_recovery()';
 
 /** Returns pgbouncer.ini. @see https://www.pgbouncer.org/config.html */
-export function pgbouncerIni({ poolMode, parameters, pools }: ResolvedPooler, { host, port, tls }: PooledServer): string {
+export function pgbouncerIni({ poolMode, parameters, pools, tls }: ResolvedPooler, { host, port }: PooledServer): string {
   const database = (limit: number): string => `host=${host} port=${port} max_db_connections=${limit}`;
   return [
     section('databases', [

@@ -58,7 +58,7 @@ export class Pooler extends Construct {
   }
 
   private container(): ContainerOptions {
-    const { pooler: { image, resources }, database: { host, port, tls } } = this;
+    const { pooler: { image, resources, tls }, database: { host, port } } = this;
     const env = { PGHOST: host, PGPORT: String(port), ...tls && { PGSSLMODE: 'verify-full', PGSSLROOTCERT: ServerTls.AUTHORITY } };
     return {
       name: PRODUCT, image, resources,
@@ -73,7 +73,7 @@ export class Pooler extends Construct {
   }
 
   private mountVolumes(pod: PodTemplate): void {
-    const { pooler, pooler: { name }, database } = this;
+    const { pooler, pooler: { name, tls }, database } = this;
     const data = { 'pgbouncer.ini': pgbouncerIni(pooler, database) };
     const sources = [
       { configMap: referenceTo(emitVersionedFiles(this, 'ConfigMap', { name, labels: this.labels.all }, { data })) },
@@ -83,8 +83,8 @@ export class Pooler extends Construct {
     const mountSecret = (volume: string, secretName: string, path: string): void =>
       pod.addVolume({ name: volume, secret: { secretName, defaultMode: 0o440 } }, { volume, path, readOnly: true });
     mountSecret('credentials', name, CREDENTIALS);
-    if (database.tls !== undefined) {
-      mountSecret('tls', database.tls.secret!.name, posix.dirname(ServerTls.KEY));
+    if (tls !== undefined) {
+      mountSecret('tls', tls.secret!.name, posix.dirname(ServerTls.KEY));
     }
   }
 }

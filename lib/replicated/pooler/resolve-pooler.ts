@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, Defaults, quote } from '../../core';
-import { ClusterSettings, Engine, Parameters, checkParameterText } from '../../engines';
+import { ClusterSettings, Engine, Parameters, ServerTls, checkParameterText } from '../../engines';
 import { PostgresqlEngine } from '../../engines/postgresql';
 import { ContainerKind, ResolvedResources, resolveResources } from '../../pod';
 import { checkPoolerParameters } from './parameters';
@@ -18,6 +18,8 @@ export interface ResolvedPooler extends PoolerSettings {
   /** The name of its Deployment, its Service and its Secret. */
   readonly name: string;
   readonly pools: Pools;
+  /** The certificate of the members, which the pooler presents too. */
+  readonly tls?: ServerTls;
 }
 
 /** The user ID in the default image. */
@@ -72,5 +74,6 @@ export function resolvePooler(
     () => check.that(logins.every(({ database, username }) => ![database, username].includes('pgbouncer')),
       'pooler reserves the name \'pgbouncer\' for its console: rename that database or user'),
   );
-  return { ...settings, name: name!, pools: sizePools(check, settings, logins, (engine as PostgresqlEngine).props.parameters) };
+  const { parameters, tls } = (engine as PostgresqlEngine).props;
+  return { ...settings, name: name!, pools: sizePools(check, settings, logins, parameters), tls: tls?._forCluster(scope, cluster.name) };
 }

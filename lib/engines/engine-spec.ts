@@ -63,6 +63,7 @@ export interface MemberMetrics {
 
   /**
    * Alerting rules, in addition to those of the user. `{selector}` in `expr` is replaced by a label selector for the metrics of this cluster.
+   * More matchers can follow: `{selector,state="idle"}`.
    *
    * @default - none
    */
@@ -74,6 +75,14 @@ export interface MemberMetrics {
    * @default - there is no dashboard
    */
   readonly panels?: Panel[];
+
+  /**
+   * Python programs for metrics that the members don't export, by file name. They join those of the controller, whose sidecar runs `exporter.py`
+   * with the path of the controller's configuration and a port. Each metric that it serves there names its member in the label `pod`.
+   *
+   * @default - only the members are scraped
+   */
+  readonly exporter?: { [file: string]: string };
 }
 
 /** The result of `Engine.bind()`: the containers, files, ports and Services of a cluster. */

@@ -13,6 +13,7 @@ import {
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { BackupMonitor } from './backup-monitor';
 import { Cluster, permissionsOf, toolPodOptions } from './cluster';
+import { addExporter, exporterPrograms } from './exporter';
 import { Login, inObjectName, isAdditionalUser } from './login';
 import type { Members } from './members';
 
@@ -59,6 +60,7 @@ export class Controller extends Construct {
     this.expansion?.allowTraffic(this.labels, workload.networkPolicy);
     connectStores(cluster, workload, storesOf(cluster, 'controllerUsesStore'));
     this.backups?.emitMetrics(this, this.name, this.labels, workload.networkPolicy);
+    addExporter(this, cluster, { name: this.name, labels: this.labels, workload, path: PATH, configFile: CONFIG_FILE });
   }
 
   private createWorkload(): StatelessWorkload {
@@ -98,7 +100,8 @@ export class Controller extends Construct {
   }
 
   private programs(): ReturnType<typeof splitPrograms> {
-    const { spec: { programs }, cluster: { engine }, backups } = this;
+    const { spec, cluster: { engine }, backups } = this;
+    const programs = { ...spec.programs, ...exporterPrograms(this.cluster) };
     const taken = Object.keys(programs).find((file) => RESERVED_FILES.includes(file));
     this.check.that(taken === undefined, `engine.controller.programs has ${taken}, which every controller has: give it another name`);
     const library = {

@@ -37,7 +37,7 @@ export function checkSpec(check: Check, plain: PlainText, spec: EngineSpec, syst
       check.all(
         () => checkEndpoints(check, plain, spec),
         () => spec.memberServicePorts === undefined || checkPortNames(check, 'engine.memberServicePorts', spec.memberServicePorts, spec),
-        () => checkMetrics(check, spec),
+        () => checkMetrics(check, plain, spec),
       );
     },
     () => check.list('engine.reservedConfigMaps', spec.reservedConfigMaps ?? [], (item, name) => check.objectName(item, name)),
@@ -78,13 +78,25 @@ function checkClients(check: Check, plain: PlainText, spec: EngineSpec): void {
   }
 }
 
-function checkMetrics(check: Check, spec: EngineSpec): void {
+function checkMetrics(check: Check, plain: PlainText, spec: EngineSpec): void {
   if (spec.metrics !== undefined) {
-    const { port, panels = [] } = check.props('engine.metrics', spec.metrics);
+    const { port, panels = [], exporter } = check.props('engine.metrics', spec.metrics);
     checkPanels(check, 'engine.metrics.panels', panels);
+    if (exporter !== undefined) {
+      checkExporter(check, plain, exporter, spec.controller);
+    }
     check.that(spec.ports.some(({ name }) => name === port),
       () => `engine.metrics.port must be the name of one of the engine's ports (${spec.ports.map(({ name }) => name).join(', ')}), got ${quote(port)}`);
   }
+}
+
+function checkExporter(check: Check, plain: PlainText, programs: ControllerSpec['programs'], controller?: ControllerSpec): void {
+  const prop = 'engine.metrics.exporter';
+  checkFiles(check, plain, prop, programs);
+  check.that('exporter.py' in programs, `${prop} has no exporter.py, which the sidecar runs: add it`);
+  check.that(controller !== undefined, `${prop} runs in the pod of the controller, and there is none: set engine.controller, or leave it out`);
+  const taken = Object.keys(programs).find((file) => (controller?.programs?.[file] ?? programs[file]) !== programs[file]);
+  check.that(taken === undefined, `${prop} has ${taken}, which engine.controller.programs has with other content: give it another name`);
 }
 
 function checkConnections(check: Check, spec: EngineSpec): void {

@@ -22,16 +22,26 @@ async function request<T>(path: string): Promise<T> {
   return (await response.json() as { data: T }).data;
 }
 
-const rules = (): Promise<Rule[]> => waitFor('Prometheus to evaluate the rules', ALERT_SECONDS, async () => {
+/** Returns the rules of the app that Prometheus has loaded. */
+export async function loadedRules(): Promise<Rule[]> {
   const { groups } = await request<{ groups: { rules: Rule[] }[] }>('rules');
-  const own = groups.flatMap((group) => group.rules).filter(({ query }) => query.includes(`namespace="${NAMESPACE}"`));
+  return groups.flatMap((group) => group.rules).filter(({ query }) => query.includes(`namespace="${NAMESPACE}"`));
+}
+
+const rules = (): Promise<Rule[]> => waitFor('Prometheus to evaluate the rules', ALERT_SECONDS, async () => {
+  const own = await loadedRules();
   return own.length > 0 && own.every(({ health }) => health !== 'unknown') && own;
 });
 
+/** Returns the current value of each series of a PromQL query. */
+export async function values(query: string): Promise<number[]> {
+  const { result } = await request<{ result: { value: [number, string] }[] }>(`query?query=${encodeURIComponent(query)}`);
+  return result.map(({ value }) => Number(value[1]));
+}
+
 /** Returns the value of a metric of the library in the app's namespace, or NaN. */
 export async function metric(name: string): Promise<number> {
-  const query = encodeURIComponent(`max(cdk8s_patterns_${name}{namespace="${NAMESPACE}"})`);
-  return Number((await request<{ result: { value: [number, string] }[] }>(`query?query=${query}`)).result[0]?.value[1]);
+  return (await values(`max(cdk8s_patterns_${name}{namespace="${NAMESPACE}"})`))[0] ?? NaN;
 }
 
 /** Returns the rules of the app that fire or can't be evaluated. */

@@ -1,11 +1,14 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { Duration, Size } from 'cdk8s';
-import { Metrics, Peer, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../lib';
-import { aChart, aDatabase, mysql, objectOf, objectsOf, postgresql } from '../given';
+import type { Construct } from 'constructs';
+import { Credentials, Metrics, Peer, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../lib';
+import { aStore } from '../backup/given';
+import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql } from '../given';
 import { schemaErrors } from '../schemas/kubernetes-schema';
+import { anOperatorDatabase } from './cloudnative-pg/given';
 
-const SELECTOR = '{namespace="shop",pod=~"orders-[0-9]+"}';
+const SELECTOR = '{namespace="shop",pod=~"orders-[0-9]+"';
 const PROMETHEUS = {
   podSelector: { matchLabels: { 'app.kubernetes.io/name': 'prometheus' } }, namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'monitoring' } },
 };
@@ -14,21 +17,26 @@ const PATRONI = [
   'patroni_primary', 'patroni_replica', 'patroni_postgres_running', 'patroni_postgres_streaming', 'patroni_xlog_location', 'patroni_xlog_replayed_location',
   'patroni_xlog_replayed_timestamp', 'patroni_pending_restart', 'patroni_dcs_last_seen', 'patroni_is_paused',
 ];
-const MYSQL_METRICS = readFileSync(join(__dirname, '../../lib/engines/mysql/programs/member/metrics.py'), 'utf8').match(/'mysql_\w+'/g)!.map((name) => name.slice(1, -1));
+const catalogOf = (file: string): string[] => readFileSync(join(__dirname, '../../lib/engines', file), 'utf8').match(/(?<=')(mysql|pg)_\w+(?=': \()/g)!;
+const MYSQL_METRICS = [...catalogOf('mysql/programs/member/metrics.py'), 'mysql_exporter_collector_success'];
+const EXPORTER = [...catalogOf('postgresql/programs/exporter/metric_queries.py'), 'pg_scrape_collector_success'];
+const OF_CONTROLLER = ['Deployment orders-controller', 'NetworkPolicy orders-controller', 'ConfigMap postgresql-controller-programs'];
 
 const ENGINES = [
-  { what: 'PostgreSQL', engine: () => postgresql(), port: 'patroni', known: PATRONI },
-  { what: 'MySQL', engine: () => mysql(), port: 'actor', known: MYSQL_METRICS },
+  { what: 'PostgreSQL', engine: () => postgresql(), port: 'patroni', known: [...PATRONI, ...EXPORTER], ofExporter: OF_CONTROLLER },
+  { what: 'MySQL', engine: () => mysql(), port: 'actor', known: MYSQL_METRICS, ofExporter: [] },
 ];
+
+const rulesOf = (database: Construct): any[] => objectOf(database, 'PrometheusRule', 'orders').spec.groups[0].rules;
+const panelsOf = (database: Construct): any[] => JSON.parse(objectOf(database, 'ConfigMap', 'orders-dashboard').data['orders.json']).panels;
 
 function ingressOf(database: ReplicatedDatabase): any[] {
   return objectOf(database, 'NetworkPolicy', 'orders').spec.ingress;
 }
 
-describe.each(ENGINES)('metrics of $what', ({ engine, port, known }) => {
+describe.each(ENGINES)('metrics of $what', ({ engine, port, known, ofExporter }) => {
   const aMonitored = (props: Partial<ReplicatedDatabaseProps> = {}) =>
     aDatabase(aChart(), { engine: engine(), metrics: Metrics.prometheus(), ...props });
-  const rulesOf = (database: ReplicatedDatabase): any[] => objectOf(database, 'PrometheusRule', 'orders').spec.groups[0].rules;
 
   test('Prometheus scrapes each member on the port of its probes', () => {
     const { selector, podMetricsEndpoints } = objectOf(aMonitored(), 'PodMonitor', 'orders').spec;
@@ -43,15 +51,17 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known }) => {
     expect(more).toEqual([{ from: [PROMETHEUS], ports: [{ protocol: 'TCP', port: 8008 }] }]);
   });
 
-  test('enabling them changes no other object and restarts no member', () => {
+  test('enabling them changes no other object than those that run an exporter, and restarts no member', () => {
     const rest = (database: ReplicatedDatabase) => objectsOf(database).filter(({ kind, metadata }) =>
-      !['PodMonitor', 'PrometheusRule'].includes(kind) && !(kind === 'NetworkPolicy' && metadata.name === 'orders'));
+      !['PodMonitor', 'PrometheusRule'].includes(kind) && !(kind === 'NetworkPolicy' && metadata.name === 'orders')
+      && !ofExporter.some((name) => `${kind} ${metadata.name}`.startsWith(name)));
     expect(rest(aMonitored())).toEqual(rest(aDatabase(aChart(), { engine: engine() })));
   });
 
-  test('alerts use metrics that members have, of this database only', () => {
-    for (const { expr } of rulesOf(aMonitored())) {
-      const names: string[] = expr.match(/\b(patroni|mysql)_\w+/g);
+  test('alerts and panels use metrics that members have, of this database only', () => {
+    const database = aMonitored({ metrics: Metrics.prometheus({ dashboard: true }) });
+    for (const { expr } of [...rulesOf(database), ...panelsOf(database).flatMap(({ targets }) => targets)]) {
+      const names: string[] = expr.match(/\b(?!mysql_user\b)(patroni|pg|mysql)_\w+/g);
       expect(names.length).toBeGreaterThan(0);
       expect(names.filter((name) => !known.includes(name))).toEqual([]);
       expect(expr.split(SELECTOR).length - 1).toBe(names.length);
@@ -78,6 +88,42 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known }) => {
   test('the peer can be changed, and the port can\'t', () => {
     expect(() => aMonitored({ metrics: Metrics.prometheus({ port: 'client' }) }))
       .toThrow(new Error('[shop/orders] metrics: port is set by the engine, got \'client\': leave it out'));
+  });
+});
+
+describe('the exporter of PostgreSQL', () => {
+  const metrics = Metrics.prometheus({ labels: { release: 'prometheus' } });
+
+  test('exists only with metrics', () => {
+    expect(JSON.stringify(objectsOf(aDatabase(aChart())))).not.toMatch(/exporter|query_metrics/);
+    expect(filesOf(aDatabase(aChart(), { metrics }), 'orders-controller', 'controller')).toHaveProperty(['exporter.py']);
+  });
+
+  test('is open only to Prometheus, which keeps the members as the pods of its metrics', () => {
+    const database = aDatabase(aChart(), { metrics });
+    expect(objectOf(database, 'NetworkPolicy', 'orders-controller').spec.ingress).toEqual([{ from: [PROMETHEUS], ports: [{ protocol: 'TCP', port: 9187 }] }]);
+    expect(objectOf(database, 'PodMonitor', 'orders-controller-exporter')).toMatchObject({
+      metadata: { labels: { release: 'prometheus' } }, spec: { podMetricsEndpoints: [{ port: 'exporter', honorLabels: true }] },
+    });
+  });
+});
+
+describe('a standby cluster', () => {
+  test('has no alert for a missing primary while it has a leader', () => {
+    const restoreFrom = { store: aStore(), path: 'shop/old', standby: true };
+    const [credentials, systemCredentials] = ['owner', 'system'].map((name) => Credentials.fromSecret(name));
+    const database = aDatabase(aChart(), { metrics: Metrics.prometheus(), restoreFrom, systemCredentials, databases: [{ name: 'orders', credentials }] });
+    expect(rulesOf(database)[0].expr).toBe(`(sum(patroni_standby_leader${SELECTOR}}) or vector(0)) < 1`);
+  });
+});
+
+describe('CloudNativePG', () => {
+  test('has the same alerts and panels from its own metrics, except those about Patroni', () => {
+    const [own, operated] = [aDatabase, anOperatorDatabase].map((create) => create(aChart(), { metrics: Metrics.prometheus({ dashboard: true }) }));
+    const missing = rulesOf(own).map(({ alert }) => alert).filter((name) => !rulesOf(operated).some(({ alert }) => alert === name));
+    expect(missing).toEqual(['PostgresqlPendingRestart', 'PostgresqlStoreUnseen', 'PostgresqlPaused']);
+    expect(panelsOf(operated).map(({ title }) => title)).toEqual(panelsOf(own).map(({ title }) => title));
+    expect(JSON.stringify([rulesOf(operated), panelsOf(operated)])).not.toMatch(/\b(pg_|patroni_|selector)/);
   });
 });
 

@@ -54,7 +54,9 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
   // https://github.com/prometheus-operator/prometheus-operator/tree/main/example/prometheus-operator-crd
   'monitoring.coreos.com/v1/PodMonitor': custom(strict({
     selector: SELECTOR,
-    podMetricsEndpoints: list(strict({ port: TEXT, path: TEXT, interval: DURATION, scheme: { enum: ['http', 'https'] }, tlsConfig: TLS_CONFIG })),
+    podMetricsEndpoints: list(strict({
+      port: TEXT, path: TEXT, interval: DURATION, scheme: { enum: ['http', 'https'] }, tlsConfig: TLS_CONFIG, honorLabels: { type: 'boolean' },
+    })),
   }, ['selector'])),
   'monitoring.coreos.com/v1/PrometheusRule': custom(strict({
     groups: list(strict({

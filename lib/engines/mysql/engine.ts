@@ -1,13 +1,14 @@
+import { dirname } from 'path';
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
   BuiltInEngine, ClusterFacts, DatabasePrivileges, Durability, EnginePrograms, EngineSpec, HELD_SECONDS, STARTS_WITHIN_A_DAY, ServerTls,
-  checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, secretVariables,
+  checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, programsIn, secretVariables,
 } from '..';
 import { Check } from '../../core';
 import { HelperContainer, Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
-import { alerts } from './alerts';
+import { PANELS, alerts } from './alerts';
 import { backupProgramsOfMembers, backupSpec, checkRecoveryTarget } from './backup';
 import { bootstrapParameters, bootstrapSettings, checkBootstrapSettings } from './bootstrap-settings';
 import { CONFIG_PATH, DATA_PATH, RUN_PATH, myCnf } from './config';
@@ -106,6 +107,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
           'parameters.json': `${JSON.stringify(Object.keys(this.parameters).sort())}\n`,
           'members.json': membersOf(cluster),
           ...memberPrograms(__dirname),
+          ...programsIn(dirname(__dirname), 'metrics'),
           ...backupProgramsOfMembers(cluster),
           // a clone that replaces data may require a confirmation
           'approval.py': EnginePrograms._ofControllers()['approval.py'],
@@ -118,7 +120,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       dataPath: DATA_PATH,
       ports: [{ name: PRODUCT, port: PORT, betweenMembers: true, forController: true }, SIDECAR_PORT],
       endpoints: primaryAndReplicas(PRODUCT),
-      metrics: { port: SIDECAR_PORT.name, alerts: alerts(cluster.members) },
+      metrics: { port: SIDECAR_PORT.name, alerts: alerts(cluster.members), panels: PANELS },
       startup: Probe.tcp({ port: PORT, ...STARTS_WITHIN_A_DAY }),
       // TCP, because a busy node can take longer to start a client than the timeout. The threshold covers the restart after a clone
       liveness: Probe.tcp({ port: PORT, timeout: Duration.seconds(5), failureThreshold: 30 }),

@@ -5,16 +5,16 @@ import type { Alert } from '../../workload';
 const STALE_SECONDS = 120;
 
 /**
- * Returns the alerting rules on Patroni's metrics. `lag` is the maximum replication lag.
+ * Returns the alerting rules on Patroni's metrics. `lag` is the maximum replication lag, and `primary` the metric of the leader.
  *
  * @see https://patroni.readthedocs.io/en/latest/rest_api.html#monitoring-endpoint
  */
-export function alerts(members: number, lag: Size): Alert[] {
+export function alerts(members: number, lag: Size, primary: string): Alert[] {
   return [
     {
       name: 'PostgresqlNoPrimary', severity: 'critical', lasting: Duration.minutes(1),
       // the sum of no series is empty, and wouldn't fire
-      expr: '(sum(patroni_primary{selector}) or vector(0)) < 1',
+      expr: `(sum(${primary}) or vector(0)) < 1`,
       summary: 'there is no primary: the annotation cdk8s-patterns/why of the StatefulSet has the reason',
     },
     {

@@ -8,7 +8,6 @@ import { PodField, Variable } from '../../pod/config';
 import { Check } from '../../core';
 import { Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
-import { alerts } from './alerts';
 import { archiveParameters, checkBackups, readinessTag, withBackups } from './backup';
 import {
   CLIENT_PORT, CONFIG_PATH, DATA_PATH, PATRONI_PORT, PGDATA, PRODUCT, PatroniConfigOptions, REPLICATION_USER, REWIND_USER,
@@ -20,6 +19,7 @@ import { INTERPRETER, PostgresImage } from './image';
 import { PostgresInitdb, checkInitdb, initdbOptions } from './initdb';
 import { PostgresLogicalSlot, resolveSlots, slotParameters } from './logical-slots';
 import { MIN_PROCESS_MEMORY, defaultProcessMemory } from './memory-limit';
+import { memberMetrics } from './metrics';
 import { checkParameters } from './parameter-check';
 import { PASSWORDS, PASSWORDS_IN_VARIABLES, passwordKeys, systemUsers } from './system-users';
 import { tune } from './tuning';
@@ -156,7 +156,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       endpoints: primaryAndReplicas(PRODUCT),
       userSupport: { privileges: Object.values(DatabasePrivileges), connectionLimit: true, searchPath: true },
       // safe to open to Prometheus: GET requests change nothing, and all others require a password
-      metrics: { port: PATRONI.name, alerts: alerts(cluster.members, this.lag) },
+      metrics: memberMetrics(cluster, PATRONI.name, this.lag),
       startup: STARTUP,
       liveness: LIVENESS,
       // the primary, or a replica within this lag of the position that the primary published in its last loop

@@ -4,5 +4,6 @@ export * from './image';
 export * from './initdb';
 export * from './logical-slots';
 export * from './parameter-check';
+export * from './server-metrics';
 export * from './tuning';
 export * from './version';

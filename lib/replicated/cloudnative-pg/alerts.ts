@@ -1,11 +1,40 @@
 import { Duration } from 'cdk8s';
 import { longestInterval } from '../../backup';
-import type { Alert } from '../../workload';
+import { ServerSeries, serverAlerts, serverPanels } from '../../engines/postgresql';
+import type { Alert, Panel } from '../../workload';
 import type { Settings } from './settings';
 
 const MAXIMUM_LAG_SECONDS = 120;
 const IN_RECOVERY = 'cnpg_pg_replication_in_recovery{selector}';
 const severity = 'critical';
+/** WAL senders don't count for `max_connections`. */
+const CLIENTS = '{selector,usename!="streaming_replica"}';
+const LOGICAL_SLOTS = 'cnpg_pg_replication_slots_pg_wal_lsn_diff{selector,slot_type="logical"}';
+
+/** @see https://github.com/cloudnative-pg/cloudnative-pg/blob/main/config/manager/default-monitoring.yaml */
+const SERIES: ServerSeries = {
+  setting: (name) => `cnpg_pg_settings_setting{selector,name="${name}"}`,
+  counter: (column) => `cnpg_pg_stat_database_${column}{selector}`,
+  primary: `1 - ${IN_RECOVERY}`,
+  lagBytes: 'cnpg_pg_stat_replication_replay_diff_bytes{selector}',
+  connections: `cnpg_backends_total${CLIENTS}`,
+  lockWaits: 'cnpg_backends_waiting_total{selector}',
+  transactionSeconds: `cnpg_backends_max_tx_duration_seconds${CLIENTS}`,
+  xidAge: 'cnpg_pg_database_xid_age{selector}',
+  multixactAge: 'cnpg_pg_database_mxid_age{selector}',
+  slotBytes: 'cnpg_pg_replication_slots_pg_wal_lsn_diff{selector}',
+  // a slot that has lost its WAL has no position, which the operator exports as NaN: the only value that differs from itself
+  lostSlots: `${LOGICAL_SLOTS} != ${LOGICAL_SLOTS}`,
+  databaseBytes: 'cnpg_pg_database_size_bytes{selector}',
+  walBytes: 'cnpg_collector_pg_wal{selector,value="size"}',
+  running: 'cnpg_collector_up{selector} == 1',
+  collected: '1 - cnpg_last_error{selector}',
+};
+
+/** Returns the panels of the Grafana dashboard. */
+export function panels({ members }: Settings): Panel[] {
+  return serverPanels(SERIES, members);
+}
 
 /** Returns the alerting rules on the operator's default metrics. @see https://cloudnative-pg.io/docs/devel/monitoring */
 export function alerts(settings: Settings): Alert[] {
@@ -15,7 +44,8 @@ export function alerts(settings: Settings): Alert[] {
     summary: 'an instance is missing or its server isn\'t running: after one more failure, no replica may be left to confirm writes',
   };
   // a standby has no primary, and takes no backups
-  return settings.restoreFrom?.facts.standby ? [missing] : [missing, ...REPLICATION, ...backupAlerts(settings)];
+  const ofPrimary = settings.restoreFrom?.facts.standby ? [] : [...REPLICATION, ...backupAlerts(settings)];
+  return [missing, ...ofPrimary, ...serverAlerts(SERIES, settings.storage.claim.size)];
 }
 
 const REPLICATION: Alert[] = [

@@ -5,7 +5,7 @@ import type { RecoveryTarget, RestoreSource } from '../../backup';
 import { Check, Labels, checkScope } from '../../core';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
 import { DatabaseConnections, IDatabase, loginConnection } from '..';
-import { alerts } from './alerts';
+import { alerts, panels } from './alerts';
 import { emitBackups, storesOf } from './backups';
 import { bootstrapFields } from './bootstrap';
 import { CLUSTER_LABEL, PORT, PRODUCT } from './cloudnative-pg';
@@ -73,7 +73,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
       () => props.pooler === undefined ? undefined : emitPooler(this, settings, props.pooler, primary),
       () => generateRoleSecrets(this, settings),
       () => props.metrics?._emitForMembers(this, { name, labels, ports: [METRICS], networkPolicy, isHibernated },
-        { port: METRICS.name, alerts: alerts(settings) }),
+        { port: METRICS.name, alerts: alerts(settings), panels: panels(settings) }),
     );
     this.databaseResources = emitDatabases(this, settings);
     keepDependencies(this, settings, [...Object.values(backups), instances, jobs]);

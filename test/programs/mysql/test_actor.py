@@ -18,14 +18,12 @@ class ActorTest(unittest.TestCase):
         self.done, self.holders, self.claimed, self.shutting_down = [], {}, True, False
         self.replicas, self.failure = [], 'no socket'
         self.found, self.answers, self.now, self.error = None, {}, 0, None
-        self.counts = {'certification': 0, 'applier': 7, 'conflicts': 0, 'status': {'Uptime': '60'}, 'max_connections': 130}
         self.actor, self.number = actor.Actor('shop-1', 'default'), 3
         self.actor.responded_at = 0
         do = self.done.append
         for where, name, what in [
             (group, 'declared', lambda: HOSTS), (actor.time, 'monotonic', lambda: self.now),
             (actor.peers, 'declared_members', lambda _: self.number),
-            (group, 'session_counters', self.count),
             (group, 'query_status', lambda host: self.answers[host.partition('.')[0]]), (group, 'session_status', self.look),
             (group, 'join', self.join), (group, 'clone', self.copy),
             (group, 'bootstrap', lambda name, hosts: do('bootstrap ' + name)), (group, 'finish_join', lambda expel_timeout: do('settle')),
@@ -72,12 +70,6 @@ class ActorTest(unittest.TestCase):
         if mine is None:
             raise OSError(self.failure)
         return mine
-
-    def count(self, session, seconds):
-        self.done.append('count')
-        if self.counts is None:
-            raise OSError('no response')
-        return self.counts
 
     def make(self, founder, member, name=None):
         self.done.append('marker')
@@ -381,31 +373,23 @@ class Metrics(ActorTest):
     def setUp(self):
         super().setUp()
         self.found = MARK
-        self.now += actor.RECOUNT_SECONDS
-
-    def test_are_not_collected_if_they_are_not_scraped(self):
-        self.assertNotIn('count', self.round(online()))
-
-    def test_are_collected_periodically_after_the_first_scrape(self):
-        self.round(online())
-        self.assertNotIn('applier', self.actor.metrics())
-        self.assertEqual(['count'], self.round(online()))
-        self.assertEqual([], self.round(online()))
-        self.assertIn('\nmysql_group_applier_queue 7\n', self.actor.metrics())
-        self.now += actor.RECOUNT_SECONDS
-        self.assertIn('count', self.round(online()))
-
-    def test_are_no_longer_collected_without_scrapes(self):
+        self.rows = entered(self, mock.patch.object(actor.server_metrics.Connection, 'rows', return_value=[{'mysql_group_applier_queue': 7}]))
+        entered(self, mock.patch.object(actor.server_metrics.QueryThread, 'start'))
         self.actor.metrics()
-        self.now += actor.SCRAPED_SECONDS + 1
-        self.assertNotIn('count', self.round(online()))
+
+    def test_are_collected_outside_of_the_reconcile_loop(self):
+        self.round(online())
+        self.rows.assert_not_called()
+        self.actor.queries[0].collect()
+        self.assertIn('\nmysql_group_applier_queue 7\n', self.actor.metrics())
 
     def test_failure_to_collect_them_does_not_change_readiness(self):
-        self.counts = None
-        self.actor.metrics()
+        self.rows.side_effect = OSError('no response')
         self.round(PRIMARY)
+        self.actor.queries[0].collect()
         self.assertEqual((True, 'ONLINE'), self.actor.readiness())
         self.assertIn('\nmysql_group_primary 1\n', self.actor.metrics())
+        self.assertIn('\nmysql_exporter_collector_success{collector="group"} 0\n', self.actor.metrics())
         self.assertNotIn('applier', self.actor.metrics())
 
     def test_report_that_the_server_does_not_respond(self):

@@ -5,7 +5,7 @@ import signal
 import sys
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Optional, TypeVar
+from typing import Optional
 
 import accounts
 import given_up_data
@@ -18,6 +18,7 @@ import password_rotation
 import peers
 import requirements
 import restore_request
+import server_metrics
 import settings
 import shutdown
 import transaction_limit
@@ -25,7 +26,7 @@ from bootstrap_gate import BootstrapGate
 from bootstrap_marker import Marker, data_holders
 from log_once import LogOnce
 from maintenance import Maintenance
-from member_status import Counters, Status, Statuses
+from member_status import Status, Statuses
 from observation import poll
 from probes import ProbeServer
 from renewal import Renewal
@@ -42,12 +43,7 @@ CONNECT_SECONDS = 5
 # A server on a busy node may miss a check and still serve clients, so it keeps its label for a while. A status stays valid for as long as a slow
 # API server can delay the next check.
 UNRESPONSIVE_SECONDS, STATUS_VALID_SECONDS = 10, 20
-# For how long after a scrape the counters are collected in advance, so that a scrape never waits for the server;
-# how often; and the query's timeout.
-SCRAPED_SECONDS, RECOUNT_SECONDS, COUNT_SECONDS = 600, 5, 2
 FAILURES = (OSError, http.client.HTTPException, ValueError, KeyError)
-
-Sample = TypeVar('Sample')
 
 
 class Actor:
@@ -62,8 +58,7 @@ class Actor:
         self.responded_at, self.is_down = time.monotonic(), False
         self.group_size: Optional[int] = None
         self.last_status: tuple[Optional[Status], float] = None, 0
-        self.counters: tuple[Optional[Counters], float] = None, 0
-        self.scraped_at: Optional[float] = None
+        self.queries = server_metrics.threads()
         self.renewal = Renewal()
         self.gate = BootstrapGate(self.marker)
         self.recovery = StalledRecovery(self.session.line)
@@ -80,7 +75,6 @@ class Actor:
             self.label.publish(mine)
         if mine is None:
             return PAUSE_SECONDS
-        self.collect_counters(now)
         self.reload_tls()
         if shutdown.begun() or settings.ON_TRIAL.exists() or self.is_cloning():
             return PAUSE_SECONDS
@@ -155,19 +149,8 @@ class Actor:
         return (healing.is_online(mine), mine['state']) if mine else (False, 'no response')
 
     def metrics(self) -> str:
-        """Returns the metrics of the last check, and enables the collection of counters."""
-        self.scraped_at = time.monotonic()
-        return metrics.text(recent(self.last_status), recent(self.counters))
-
-    def collect_counters(self, now: float) -> None:
-        """Queries the counters, if Prometheus has scraped recently."""
-        if self.scraped_at is None or now - self.scraped_at > SCRAPED_SECONDS or now - self.counters[1] < RECOUNT_SECONDS:
-            return
-        self.counters = None, now
-        try:
-            self.counters = group.session_counters(self.session, COUNT_SECONDS), now
-        except (OSError, ValueError) as error:
-            self.log('cannot collect metrics: %s' % error)
+        """Returns the metrics of the last check, and of the last queries."""
+        return metrics.text(recent(self.last_status), [row for thread in self.queries for row in thread.scrape(metrics.PREFIX)])
 
     def limit_transactions(self, mine: Status) -> None:
         size = transaction_limit.needed_cache_size(mine)
@@ -257,7 +240,7 @@ class Actor:
             shutdown.request_restart()
 
 
-def recent(sample: tuple[Optional[Sample], float]) -> Optional[Sample]:
+def recent(sample: tuple[Optional[Status], float]) -> Optional[Status]:
     """Returns the value of a (value, time) pair, or None if it is outdated."""
     value, when = sample
     return None if time.monotonic() - when > STATUS_VALID_SECONDS else value

@@ -4,7 +4,7 @@ import os
 from typing import Iterable, Optional
 
 import sql
-from member_status import Counters, Status
+from member_status import Status
 
 MEMBERS = '/etc/member/members.json'
 # Values of group_replication_clone_threshold. With the second, a joining member never clones by itself: it would count for the quorum while its
@@ -35,16 +35,6 @@ select json_object(
   'cloning', @@group_replication_clone_threshold = %d,
   'cloned', (select count(*) from performance_schema.clone_status where state = 'Completed')
 )""" % CLONE_BEGUN
-# Counters for Prometheus (metrics.py).
-COUNTERS = """
-select json_object(
-  'certification', max(count_transactions_in_queue),
-  'applier', max(count_transactions_remote_in_applier_queue),
-  'conflicts', max(count_conflicts_detected),
-  'status', (select json_objectagg(variable_name, variable_value) from performance_schema.global_status
-             where variable_name in ('Threads_connected', 'Uptime')),
-  'max_connections', @@global.max_connections
-) from performance_schema.replication_group_member_stats where member_id = @@server_uuid"""
 # The number of configurations that XCom keeps in an idle group, each with its members and connections: a configuration takes effect ten messages
 # after it was agreed on, and the last four effective ones are kept too.
 KEPT_CONFIGURATIONS = 14
@@ -71,11 +61,6 @@ def query_status(host: Optional[str] = None) -> Optional[Status]:
 def session_status(session: sql.Session, timeout: float = 4) -> Status:
     """Returns the status of a session's server. Raises OSError if it doesn't respond."""
     return parse_status(json.loads(session.line(STATUS, timeout)))
-
-
-def session_counters(session: sql.Session, timeout: float) -> Counters:
-    """Returns the counters of a session's server. Raises OSError if it doesn't respond."""
-    return json.loads(session.line(COUNTERS, timeout))
 
 
 def is_read_only(session: sql.Session) -> bool:

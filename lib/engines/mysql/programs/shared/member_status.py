@@ -42,15 +42,5 @@ class Status(Holdings):
     bootstrap_settings: dict[str, Union[bool, str]]
 
 
-class Counters(TypedDict):
-    """For Prometheus (metrics.py). A member outside of the group has no queues."""
-
-    certification: Optional[int]
-    applier: Optional[int]
-    conflicts: Optional[int]
-    status: dict[str, str]
-    max_connections: int
-
-
 # By name. None for a member that doesn't respond.
 Statuses = Mapping[str, Optional[Status]]

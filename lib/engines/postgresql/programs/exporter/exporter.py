@@ -1,0 +1,52 @@
+"""A sidecar of the controller that queries each member for Prometheus: exporter.py CONFIGURATION PORT.
+
+It logs in as the superuser, because only reserved connections remain when `max_connections` is exhausted. It uses at most two on each member.
+"""
+import functools
+import json
+import os
+import signal
+import sys
+from pathlib import Path
+from typing import Callable
+
+import backup_metrics
+import psql
+from metric_queries import CATALOG, SIZES, STATISTICS
+from query_metrics import Query, QueryThread, Row, exposition, query_catalog
+
+PREFIX = 'pg_scrape_collector'
+PASSWORD = 'PATRONI_SUPERUSER_PASSWORD'
+# The queries of each thread, with their period and their timeout in seconds.
+THREADS = ((STATISTICS, 15, 3), (SIZES, 60, 25))
+
+
+def read(sql: Callable[[str], str], statements: list[str], timeout: int) -> list[Row]:
+    text = ''.join('select row_to_json(found) from (%s) found;' % statement for statement in statements)
+    return [json.loads(line) for line in sql("set statement_timeout = '%ds';%s" % (timeout, text)).split('\n') if line]
+
+
+class Exporter:
+    def __init__(self, config: dict) -> None:
+        self.config = config
+        self.threads = [
+            QueryThread(*(Query(name, period, functools.partial(read, functools.partial(self.sql, host), statements, timeout), {'pod': member})
+                          for name, statements in queries.items()))
+            for member, host in zip(config['members'], config['hosts']) for queries, period, timeout in THREADS]
+
+    def sql(self, host: str, text: str) -> str:
+        # the kubelet updates the file after a rotation
+        system = self.config['system']
+        os.environ[PASSWORD] = os.fsdecode(Path(system['folder'], system['variables'][PASSWORD]).read_bytes())
+        return psql.run(self.config['psql'], 'host=%s user=postgres dbname=postgres connect_timeout=3 application_name=exporter' % host, text)
+
+    def text(self) -> str:
+        return exposition({**CATALOG, **query_catalog(PREFIX)}, [row for thread in self.threads for row in thread.scrape(PREFIX)])
+
+
+if __name__ == '__main__':
+    # process 1 has no default handler
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    backup_metrics.serve(int(sys.argv[2]), Exporter(json.loads(Path(sys.argv[1]).read_bytes())).text)
+    while True:
+        signal.pause()

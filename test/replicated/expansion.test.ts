@@ -53,7 +53,12 @@ describe.each(WORKLOADS)('the volume expansion of %s', (_, render) => {
     expect(sidecar.volumeMounts).toContainEqual({ name: 'data', mountPath: '/volumes/data', readOnly: true });
     expect(peers.map(({ podSelector }) => podSelector.matchLabels['app.kubernetes.io/component']))
       .toEqual([expect.stringMatching(/^(controller|expansion)$/)]);
-    expect(rules(automatic, plain)).toEqual(['note restart']);
+    expect(rules(plain, automatic)).toEqual(['note restart']);
+  });
+
+  test('with a lower maximum, or none, gets the warning that new claims may be too small', () => {
+    expect(rules(automatic, plain)).toEqual(['warning change-ignored', 'note restart']);
+    expect(rules(automatic, render({ maxSize: GiB(60) }))).toEqual(['warning change-ignored']);
   });
 
   test('to other sizes changes only an annotation', () => {
@@ -65,6 +70,7 @@ describe.each(WORKLOADS)('the volume expansion of %s', (_, render) => {
   test('is the solution that diff names for a larger size, and can\'t be undone', () => {
     expect(findings(plain, render(undefined, 80)).find(({ rule }) => rule === 'immutable-field')!.solution)
       .toBe('keep the size at 50Gi, and set expansion.size to 80Gi (docs/how-to/storage.md)');
+    expect(findings(larger, render(LARGER, 60))[0].solution).toContain('set expansion.size to 80Gi');
     expect(rules(larger, plain)).toEqual(['warning change-ignored']);
   });
 });

@@ -11,8 +11,7 @@ import { anOperatorDatabase } from './cloudnative-pg/given';
 
 const size = Size.gibibytes(50);
 const specsOf = (objects: any[], ...kinds: string[]) => objects.filter(({ kind }) => kinds.includes(kind)).map(({ spec }) => spec);
-const rules = (before: any[], after: any[]) => analyzeUpdate(before, after).findings
-  .filter(({ object }) => object.kind === 'StatefulSet').map(({ severity, rule }) => `${severity} ${rule}`);
+const rules = (before: any[], after: any[]) => analyzeUpdate(before, after).findings.map(({ severity, rule }) => `${severity} ${rule}`);
 
 describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibernation of %s', (_, engine) => {
   const storage = { size, expansion: { size }, whenScaled: ClaimRetention.DELETE };
@@ -36,6 +35,13 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibe
     expect(rules(hibernated, awake)).not.toContain('error below-quorum');
     expect(rules(render({ hibernate: true, members: 5 }), awake)).toContain('error below-quorum');
   });
+
+  test('defers restarts and expansions in diff', () => {
+    const larger = render({ hibernate: true, storage: { ...storage, expansion: { size: Size.gibibytes(80) } }, resources: { cpu: '1' } });
+
+    expect(rules(hibernated, larger)).not.toContain('note restart');
+    expect(analyzeUpdate(hibernated, larger).findings.map(({ message }) => message).join()).toContain('grow to 80Gi when its members run again');
+  });
 });
 
 describe('a hibernated database', () => {
@@ -55,6 +61,12 @@ describe('a hibernated database', () => {
     expect(['Pooler', 'ScheduledBackup'].flatMap((kind) => specsOf(objects, kind)))
       .toMatchObject([{ instances: 0 }, { suspend: true }]);
     expect(specsOf(objects, 'PrometheusRule')).toEqual([{}]);
+  });
+
+  test('of CloudNativePG wakes in diff', () => {
+    const [hibernated, awake] = [true, false].map((hibernate) => objectsOf(anOperatorDatabase(aChart(), { hibernate })));
+
+    expect(rules(hibernated, awake)).toEqual(['note scaled']);
   });
 });
 

@@ -49,7 +49,7 @@ function connectionLimit({ setting }: ServerSeries): string {
 
 /** Returns the alerts that are the same with Patroni and with CloudNativePG. `storage`: the size of a member's volume. */
 export function serverAlerts(series: ServerSeries, storage: Size): Alert[] {
-  // the label `pod` tells two clusters of a namespace apart
+  // the label `pod` distinguishes the clusters of a namespace
   const [xidAge, multixactAge] = [series.xidAge, series.multixactAge].map((age) => max(age, 'pod', 'datname'));
   return [
     {

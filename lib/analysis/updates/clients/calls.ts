@@ -6,7 +6,7 @@ import { settingsOf } from './settings';
 
 /** Returns the Services that the settings of a workload name, which are looked up in `services`. */
 export function servicesNamedBy(workload: KubeObject, objects: ObjectSet, services = objects): { service: KubeObject; port?: number }[] {
-  // these have the addresses that they write into the Secrets of clients
-  return ['controller', 'credentials'].includes(componentOf(workload)!) ? []
+  // these have the addresses that they write into the Secrets of clients, or the domain of the members
+  return ['controller', 'credentials', 'expansion'].includes(componentOf(workload)!) ? []
     : settingsOf(workload, objects).flatMap((text) => servicesIn(text, namespaceOf(workload), services));
 }

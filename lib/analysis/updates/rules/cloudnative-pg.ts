@@ -84,6 +84,8 @@ function* instances({ before, after }: Change): Iterable<Finding> {
   const [wasHibernated, isHibernated] = [before, after].map(({ metadata }) => metadata.annotations?.['cnpg.io/hibernation'] === 'on');
   if (isHibernated && !wasHibernated) {
     yield finding('pods-stopped', after, 'hibernation stops all instances, and keeps their volumes', { solution: 'stop its clients first' });
+  } else if (wasHibernated && !isHibernated) {
+    yield finding('scaled', after, `it wakes from hibernation with ${to} instances`);
   }
 }
 

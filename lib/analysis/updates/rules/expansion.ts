@@ -21,12 +21,19 @@ export function* expansion({ type, before, after }: Change, update: Update): Ite
         });
     } else if (grows) {
       const condition = storageClass ? '' : ', if their StorageClass has allowVolumeExpansion';
+      const when = after.spec.replicas === 0 ? ' when its members run again' : '';
       yield finding('volume-expanded', after,
-        `the claims of ${name} grow to ${to}${condition}; they can't shrink again`);
+        `the claims of ${name} grow to ${to}${when}${condition}; they can't shrink again`);
     } else if (previous !== undefined && growth(from, to) < 0) {
       yield finding('change-ignored', after,
         `the claims of ${name} don't shrink from ${from}, and new claims get only ${to}`,
         { solution: `keep expansion.size at ${from}, unless that expansion has failed` });
+    }
+    const limit = declared?.maxSize ?? to;
+    if (previous?.maxSize !== undefined && growth(previous.maxSize, limit) < 0) {
+      yield finding('change-ignored', after,
+        `the claims of ${name} may have grown up to ${previous.maxSize}: they don't shrink, and new claims get at most ${limit}`,
+        { solution: 'if they are larger, set expansion.size to their size' });
     }
   }
 }
@@ -34,11 +41,13 @@ export function* expansion({ type, before, after }: Change, update: Update): Ite
 /** Returns the solution for a workload of the library whose claim templates change only by larger sizes. */
 export function expandInstead({ before, after, fields }: Change): FindingDetails | undefined {
   const changed = fields.filter((field) => field.startsWith('spec.volumeClaimTemplates'));
-  const resized = claimPairs(before, after).map((pair) => pair.map(sizeOf))
+  const resized = claimPairs(before, after)
+    .map(([old, next]) => [sizeOf(old), sizeOf(next), expansionOf(before, old.metadata.name)?.size ?? sizeOf(next)])
     .filter(([from, to]) => growth(from, to) !== 0);
   const isOnlyLarger = changed.every((field) => field.endsWith('.requests.storage'))
     && resized.every(([from, to]) => growth(from, to) > 0);
-  const steps = resized.map(([from, to]) => `keep the size at ${from}, and set expansion.size to ${to}`);
+  const steps = resized.map(([from, to, expanded]) =>
+    `keep the size at ${from}, and set expansion.size to ${growth(to, expanded) > 0 ? expanded : to}`);
   return isOnlyLarger && (isOfMembers(after) || componentOf(after) === 'stateful')
     ? { solution: `${steps.join('; ')} (docs/how-to/storage.md)` } : undefined;
 }

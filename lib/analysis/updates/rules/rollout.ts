@@ -45,7 +45,7 @@ function deferralOf({ type, before, after }: Change, update: Update): string | u
   if (after.spec.paused) {
     return 'the pods are replaced when the rollout is resumed';
   }
-  const waits = hasController(after, update.after)
+  const waits = hasController(after, update.after) && before.spec.replicas !== 0 && after.spec.replicas !== 0
     ? differences(withoutHookPrograms(before.spec.template), withoutHookPrograms(after.spec.template), '', true).length === 0
     : type.startsWith('Replica') || before.spec.replicas === 0 || heldBack(after.spec) >= (after.spec.replicas ?? 1);
   return waits ? 'no pod is replaced, and only new pods use the new template' : undefined;

@@ -1,8 +1,8 @@
 import { KubeObject, containersOf, selects } from '../../objects';
 import { claimNames, membersOf } from '../claims';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { HIBERNATED, hasController } from '../library-objects';
-import { ObjectSet, idOf, namespaceOf } from '../object-set';
+import { HIBERNATED, componentOf, hasController } from '../library-objects';
+import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
 
@@ -17,7 +17,7 @@ export function* scaling(change: Change, update: Update): Iterable<Finding> {
     yield* hibernation(change);
     return;
   }
-  if (!SCALABLE.includes(type) || !fields.some((path) => /^spec\.(replicas|ordinals)/.test(path))) {
+  if (!SCALABLE.includes(type) || hibernatesWithMembers(after, update) || !fields.some((path) => /^spec\.(replicas|ordinals)/.test(path))) {
     return;
   }
   const [from, to] = [before.spec.replicas, after.spec.replicas];
@@ -42,6 +42,14 @@ export function* scaling(change: Change, update: Update): Iterable<Finding> {
 
 function isHibernated({ metadata, spec }: KubeObject): boolean {
   return spec.replicas === 0 && metadata.annotations?.[HIBERNATED] !== undefined;
+}
+
+/** Whether it is the controller of a StatefulSet that hibernates or wakes, whose finding covers both. */
+function hibernatesWithMembers(object: KubeObject, { before, after }: Update): boolean {
+  return ['controller', 'expansion'].includes(componentOf(object)!) && [before, after].some((objects) => {
+    const members = objects.get(idFor('StatefulSet', namespaceOf(object), object.metadata.labels['app.kubernetes.io/instance']));
+    return members !== undefined && isHibernated(members);
+  });
 }
 
 /** All members stop and start together. Only running members can hand their data over to fewer members. */

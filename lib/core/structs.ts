@@ -141,7 +141,7 @@ export const STRUCTS = {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'imageName', 'operatorPods', 'pooler',
+      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'imageName', 'operatorPods',
       'importFrom',
     ],
     required: ['engine', 'storage'],
@@ -236,8 +236,8 @@ export const STRUCTS = {
     props: [
       'image', 'user', 'userName', 'outsideMesh', 'command', 'args', 'env', 'variables', 'noSecrets', 'folder', 'files', 'restartFor',
       'volumes', 'dataPath', 'ports', 'endpoints', 'memberServicePorts', 'startup', 'readiness', 'liveness', 'preStop', 'terminationGrace',
-      'init', 'sidecars', 'connections', 'rights', 'clientUri', 'clientType', 'clientEntries', 'clientCa', 'clientJdbc', 'userSupport',
-      'keyValueSupport', 'metrics', 'backup', 'reservedConfigMaps', 'exemptions', 'controller', 'tools',
+      'init', 'sidecars', 'connections', 'rights', 'clientUri', 'verifyingClientUri', 'clientType', 'clientEntries', 'clientCa',
+      'clientJdbc', 'userSupport', 'keyValueSupport', 'metrics', 'backup', 'reservedConfigMaps', 'exemptions', 'controller', 'tools',
     ],
     required: ['image', 'user', 'command', 'dataPath', 'ports', 'endpoints', 'terminationGrace'],
     struct: {
@@ -345,6 +345,9 @@ export const STRUCTS = {
       'plainHttp', 'maxBodySize', 'annotations', 'name',
     ],
     required: ['host', 'tls'],
+  },
+  IssuerOptions: {
+    props: ['issuerKind', 'issuerGroup'],
   },
   KafkaTriggerProps: {
     props: ['metadata', 'secret', 'secretKeys', 'authentication', 'target', 'bootstrapServers', 'consumerGroup', 'topic', 'lagThreshold'],
@@ -677,13 +680,13 @@ export const STRUCTS = {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases',
+      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
-      storage: 'MemberStorage', databases: 'Database',
+      storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler',
     },
     moved: {
       hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
@@ -923,7 +926,7 @@ export const STRUCTS = {
     props: ['name', 'retain', 'parameters'],
   },
   TlsCertificateProps: {
-    props: ['dnsNames', 'issuer', 'issuerKind', 'issuerGroup', 'name'],
+    props: ['issuerKind', 'issuerGroup', 'dnsNames', 'issuer', 'name'],
     required: ['dnsNames', 'issuer'],
   },
   TlsRouteExposure: {

@@ -6,6 +6,7 @@ import { ENGINES } from '../engines/list';
 import { MemoEngine } from '../engines/memo';
 import { ClusterProps, aCluster } from '../engines/sample';
 import { aChart, aDatabase, objectsOf } from '../given';
+import { schemaErrors } from '../schemas/kubernetes-schema';
 import { testRejected } from '../wrong-inputs/table';
 import { anOperatorDatabase } from './cloudnative-pg/given';
 
@@ -46,11 +47,13 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibe
 
 describe('a hibernated database', () => {
   const metrics = Metrics.prometheus({ alerts: [{ name: 'Mine', expr: 'absent(up)', summary: 'it is down' }] });
+  const withoutRules = (name: string) => ({ groups: [{ name }] });
 
   test.each([['an object store', aStore], ['snapshots', () => BackupStore.snapshots()]])('with backups in %s has no alerts and starts no Job', (_, store) => {
     const objects = objectsOf(aDatabase(aChart(), { hibernate: true, metrics, backup: { store: store() } }));
 
-    expect(specsOf(objects, 'PrometheusRule')).toEqual([{}, {}]);
+    expect(specsOf(objects, 'PrometheusRule')).toEqual(['orders', 'orders-controller'].map(withoutRules));
+    expect(objects.flatMap((object) => schemaErrors(object, '1.34'))).toEqual([]);
     expect(new Set(specsOf(objects, 'CronJob').map(({ suspend }) => suspend))).toEqual(new Set([true]));
   });
 
@@ -60,7 +63,7 @@ describe('a hibernated database', () => {
     expect(objects.find(({ kind }) => kind === 'Cluster').metadata.annotations['cnpg.io/hibernation']).toBe('on');
     expect(['Pooler', 'ScheduledBackup'].flatMap((kind) => specsOf(objects, kind)))
       .toMatchObject([{ instances: 0 }, { suspend: true }]);
-    expect(specsOf(objects, 'PrometheusRule')).toEqual([{}]);
+    expect(specsOf(objects, 'PrometheusRule')).toEqual([withoutRules('orders')]);
   });
 
   test('of CloudNativePG wakes in diff', () => {

@@ -6,13 +6,13 @@ import { ENGINES } from '../engines/list';
 import { MemoEngine } from '../engines/memo';
 import { ClusterProps, aCluster } from '../engines/sample';
 import { aChart, aDatabase, objectsOf } from '../given';
+import { schemaErrors } from '../schemas/kubernetes-schema';
 import { testRejected } from '../wrong-inputs/table';
 import { anOperatorDatabase } from './cloudnative-pg/given';
 
 const size = Size.gibibytes(50);
 const specsOf = (objects: any[], ...kinds: string[]) => objects.filter(({ kind }) => kinds.includes(kind)).map(({ spec }) => spec);
-const rules = (before: any[], after: any[]) => analyzeUpdate(before, after).findings
-  .filter(({ object }) => object.kind === 'StatefulSet').map(({ severity, rule }) => `${severity} ${rule}`);
+const rules = (before: any[], after: any[]) => analyzeUpdate(before, after).findings.map(({ severity, rule }) => `${severity} ${rule}`);
 
 describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibernation of %s', (_, engine) => {
   const storage = { size, expansion: { size }, whenScaled: ClaimRetention.DELETE };
@@ -36,15 +36,24 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibe
     expect(rules(hibernated, awake)).not.toContain('error below-quorum');
     expect(rules(render({ hibernate: true, members: 5 }), awake)).toContain('error below-quorum');
   });
+
+  test('defers restarts and expansions in diff', () => {
+    const larger = render({ hibernate: true, storage: { ...storage, expansion: { size: Size.gibibytes(80) } }, resources: { cpu: '1' } });
+
+    expect(rules(hibernated, larger)).not.toContain('note restart');
+    expect(analyzeUpdate(hibernated, larger).findings.map(({ message }) => message).join()).toContain('grow to 80Gi when its members run again');
+  });
 });
 
 describe('a hibernated database', () => {
   const metrics = Metrics.prometheus({ alerts: [{ name: 'Mine', expr: 'absent(up)', summary: 'it is down' }] });
+  const withoutRules = (name: string) => ({ groups: [{ name }] });
 
   test.each([['an object store', aStore], ['snapshots', () => BackupStore.snapshots()]])('with backups in %s has no alerts and starts no Job', (_, store) => {
     const objects = objectsOf(aDatabase(aChart(), { hibernate: true, metrics, backup: { store: store() } }));
 
-    expect(specsOf(objects, 'PrometheusRule')).toEqual([{}, {}]);
+    expect(specsOf(objects, 'PrometheusRule')).toEqual(['orders', 'orders-controller'].map(withoutRules));
+    expect(objects.flatMap((object) => schemaErrors(object, '1.34'))).toEqual([]);
     expect(new Set(specsOf(objects, 'CronJob').map(({ suspend }) => suspend))).toEqual(new Set([true]));
   });
 
@@ -54,7 +63,13 @@ describe('a hibernated database', () => {
     expect(objects.find(({ kind }) => kind === 'Cluster').metadata.annotations['cnpg.io/hibernation']).toBe('on');
     expect(['Pooler', 'ScheduledBackup'].flatMap((kind) => specsOf(objects, kind)))
       .toMatchObject([{ instances: 0 }, { suspend: true }]);
-    expect(specsOf(objects, 'PrometheusRule')).toEqual([{}]);
+    expect(specsOf(objects, 'PrometheusRule')).toEqual([withoutRules('orders')]);
+  });
+
+  test('of CloudNativePG wakes in diff', () => {
+    const [hibernated, awake] = [true, false].map((hibernate) => objectsOf(anOperatorDatabase(aChart(), { hibernate })));
+
+    expect(rules(hibernated, awake)).toEqual(['note scaled']);
   });
 });
 

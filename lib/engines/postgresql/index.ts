@@ -5,5 +5,6 @@ export * from './image';
 export * from './initdb';
 export * from './logical-slots';
 export * from './parameter-check';
+export * from './server-metrics';
 export * from './tuning';
 export * from './version';

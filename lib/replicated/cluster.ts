@@ -2,6 +2,7 @@ import type { PlainText, SharedPrograms } from '../pod/config';
 import type { Check } from '../core';
 import { ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
+import type { Connection } from '../pod/network';
 import { Metrics, Permission, Right, ToolsImage, permission } from '../workload';
 import type { Login } from './login';
 import type { ClusterSnapshots } from './snapshots';
@@ -22,6 +23,7 @@ export interface Cluster extends ClusterSettings {
   readonly security: Security;
   readonly metrics?: Metrics;
   readonly snapshots: ClusterSnapshots;
+  readonly dataImport?: ResolvedImport;
   /** The image of the controller and of the credentials Job. */
   readonly tools: Required<ToolsImage>;
   readonly controllerResources: ResolvedResources;
@@ -29,6 +31,26 @@ export interface Cluster extends ClusterSettings {
   /** Checks that the strings of the spec contain no secrets. */
   readonly plain: PlainText;
   readonly programs: SharedPrograms;
+}
+
+/** The checked `DataImport`, with all defaults applied. */
+export interface ResolvedImport {
+  readonly sources: ImportSource[];
+  readonly cutOver: boolean;
+  readonly offline: boolean;
+}
+
+export interface ImportSource {
+  /** The declared database, and its owner. */
+  readonly name: string;
+  readonly owner: string;
+  readonly connection: Connection;
+  /** The name of the database in the source, unless a Secret has it. */
+  readonly database: string;
+  /** Identifies the database, as far as that is known at synthesis. */
+  readonly address: string;
+  /** The source, if it is a `ReplicatedDatabase`. */
+  readonly cluster?: Cluster;
 }
 
 /** Returns the pod options of the controller and of the credentials Job. They hold no data, so the zones and the spread of members don't apply. */

@@ -3,6 +3,7 @@ export * from './broker-account';
 export * from './broker-engine';
 export * from './cluster';
 export * from './cluster-kind';
+export * from './data-import';
 export * from './database';
 export * from './database-connections';
 export * from './database-engine';

@@ -2,10 +2,12 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../core';
 import type { Connection } from '../pod/network';
+import type { DataImport } from './data-import';
 import type { Database } from './database';
 import { DatabaseConnections, warnAboutDefaultDatabase } from './database-connections';
 import type { IDatabase } from './database-interface';
 import { clientConnection } from './endpoint';
+import { Importer } from './importer';
 import { ReplicatedWorkload } from './replicated-workload';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 
@@ -17,6 +19,14 @@ export interface ReplicatedDatabaseProps extends ReplicatedWorkloadProps {
    * @default - one, with the name of the cluster, and '_' instead of '-'
    */
   readonly databases?: Database[];
+
+  /**
+   * Fills new databases from other PostgreSQL servers: a major upgrade, or a migration from RDS, a Helm chart or an operator. Clients can't connect
+   * to them before the cut-over. An existing database is never overwritten.
+   *
+   * @default - nothing is imported
+   */
+  readonly dataImport?: DataImport;
 }
 
 /**
@@ -31,6 +41,7 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
   public constructor(scope: Construct, id: string, given: ReplicatedDatabaseProps) {
     super(scope, id, given, 'database');
     warnAboutDefaultDatabase(new Check(this), this._cluster, given);
+    emitImport(this);
   }
 
   /** The Service `<name>-primary`, for writes. It follows the primary after a failover. Throws if the engine has no single primary. */
@@ -65,6 +76,15 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
    */
   public user(name: string): Connection {
     return connectionsOf(this).user(name);
+  }
+}
+
+function emitImport(database: ReplicatedDatabase): void {
+  const { _cluster: cluster, _cluster: { dataImport } } = database;
+  if (dataImport !== undefined) {
+    new Importer(database, 'Import', cluster, database.networkPolicy);
+    // the primary runs the subscriptions
+    (dataImport.offline ? [] : dataImport.sources).forEach(({ connection }) => database.connectTo(connection, { networkOnly: true }));
   }
 }
 

@@ -12,15 +12,17 @@ import {
 import { checkBackupSupport } from './backup-check';
 import type { Cluster } from './cluster';
 import type { ClusterKind, LoginProps } from './cluster-kind';
+import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';
 import { accountOf, checkCredentials } from './login';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
+import { withImport } from './resolve-import';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
 import { checkSpec } from './spec-check';
 
 export type SettingsWithLogins = ClusterSettings & Pick<Cluster, 'logins' | 'isHibernated'>;
-type Props = ReplicatedWorkloadProps & LoginProps;
+type Props = ReplicatedWorkloadProps & LoginProps & { readonly dataImport?: DataImport };
 
 const MEMBERS = 3;
 const ACCEPTED_MEMBERS = [1, 3, 5, MOST_MEMBERS];
@@ -58,13 +60,14 @@ export function resolveCluster(
     ...bound,
   };
   const zones = zonesOf(scope, scheduling.zones);
-  check.all(
+  const [complete] = check.all(
+    () => withImport(scope, cluster, kind.component === 'database' ? props.dataImport : undefined),
     () => zones && checkQuorumInZones(check, cluster.members, zones),
     () => refuseUnsupported(check, cluster, props),
     () => checkBackupSupport(check, cluster),
   );
   warnAboutSingleMember(check, props);
-  return cluster;
+  return complete;
 }
 
 function toolsOf({ image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory }: ToolsImage) {

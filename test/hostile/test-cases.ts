@@ -29,7 +29,7 @@ const VALID: { [name: string]: unknown } = {
 };
 
 /** Valid keys of maps, by the last part of their path. */
-const KEYS: { [end: string]: string } = { files: '/srv/a', volumes: '/srv/b', registryMirrors: 'ghcr.io' };
+const KEYS: { [end: string]: string } = { files: '/srv/a', volumes: '/srv/b', registryMirrors: 'ghcr.io', sources: 'orders' };
 
 /** Valid values of props whose names are ambiguous. */
 const VALID_BY_STRUCT: { [prop: string]: unknown } = {
@@ -44,6 +44,9 @@ const VALID_BY_STRUCT: { [prop: string]: unknown } = {
   'AdoptedService.portName': 'web', 'LoadBalancerExposure.sourceRanges': ['203.0.113.0/24'],
   'ReplicatedDatabaseProps.engine': postgresql(), 'KeyValueStoreProps.engine': valkey({ purpose: library.ValkeyPurpose.CACHE }),
   'MemberStorage.size': Size.gibibytes(50), 'DatabaseUser.name': 'reader',
+  'DataImport.sources': {
+    orders: library.Connection.postgresql({ host: '203.0.113.7', secret: library.AppSecret.existing('old', ['username', 'password']) }),
+  },
   'SnapshotBackup.store': library.BackupStore.snapshots(),
   'MemberMetrics.port': 'memo', 'RabbitmqAccess.account': 'api', 'RabbitmqPolicy.definition': { 'message-ttl': 60_000 },
   'PostgresLogicalSlot.database': 'orders', 'CloudNativePgDatabaseProps.engine': postgresql(),

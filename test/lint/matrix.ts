@@ -149,6 +149,13 @@ const KINDS: { [kind: string]: { readonly factors: Factors<Level>; readonly make
     }),
   },
   postgresql: { factors: BACKUP, make: (chart, props) => aDatabase(chart, { databases: [{ name: 'orders' }], ...ofCluster(props) }) },
+  import: {
+    factors: BACKUP,
+    make: (chart, props) => {
+      const orders = Connection.postgresql({ host: '203.0.113.7', secret: AppSecret.existing('old', ['username', 'password']) });
+      return aDatabase(chart, { databases: [{ name: 'orders' }], dataImport: { sources: { orders } }, ...ofCluster(props) });
+    },
+  },
   mysql: { factors: BACKUP, make: (chart, props) => aDatabase(chart, { engine: mysql(), databases: [{ name: 'orders' }], ...ofCluster(props) }) },
   valkey: { factors: BACKUP, make: (chart, props) => aKeyValueStore(chart, ofCluster(props)) },
   rabbitmq: { factors: BACKUP, make: (chart, props) => aBroker(chart, undefined, { engine: rabbitmq(), ...ofCluster(props) }) },

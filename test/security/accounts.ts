@@ -33,11 +33,12 @@ function render(): any[] {
   const expansion = { maxSize: Size.gibibytes(100) };
   const storage = { size: Size.gibibytes(10), expansion, volumeAttributes: VolumeAttributesClass.existing('fast') };
   const props = { storage, backup: { store: aStore() }, restoreFrom: { store: aStore(), path: 'old' } };
-  const database = aDatabase(chart, { ...props, databases: [{ name: 'orders' }] }, 'postgresql');
+  const source = anOperatorDatabase(chart, { databases: [{ name: 'orders' }, { name: 'audit' }] }, 'cnpg');
+  const dataImport = { sources: { orders: source.database('orders') }, offline: true };
+  const database = aDatabase(chart, { ...props, dataImport, databases: [{ name: 'orders' }] }, 'postgresql');
   aDatabase(chart, { ...props, engine: mysql(), databases: [{ name: 'orders' }] }, 'mysql');
   new MessageBroker(chart, 'rabbitmq', { ...props, engine: rabbitmq() });
   aKeyValueStore(chart, props, 'valkey');
-  anOperatorDatabase(chart, { databases: [{ name: 'orders' }, { name: 'audit' }] }, 'cnpg');
   const snapshots = { store: BackupStore.snapshots(), before: ['freeze'] };
   aStatefulApp(chart, {
     volumes: { '/data': Volume.perPod(Size.gibibytes(10), { expansion }) },

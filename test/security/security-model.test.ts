@@ -22,6 +22,7 @@ const ROWS: { [title: string]: string[] } = {
   'snapshot drills': ['queue-drill'],
   'snapshot metrics': ['queue-backup-metrics'],
   '`BootstrapJob` launchers': ['seed-launch'],
+  '`dataImport`': ['postgresql-import'],
   'migrations': ['migrate'],
   '`replaceStuckPods`': ['queue-rollback'],
   '`expansion` without a controller': ['queue-expansion'],

@@ -31,9 +31,11 @@ class Runner:
         self.mutation = {one.name: one for one in checks.mutations(engine)}[mutation] if mutation else None
         self.faults = self.mutation.faults if self.mutation else faults
         seams.install(engine, None if keeps_rule else self.mutation)
-        self.model = importlib.import_module('simulation.models.' + engine).Model
+        package = importlib.import_module('simulation.models.' + engine)
+        self.model = package.Model
         self.model.install()
-        self.history = importlib.import_module('simulation.history').History
+        # a program that is no controller has its own kind of history
+        self.history = getattr(package, 'History', None) or importlib.import_module('simulation.history').History
         self.coverage: Counter[str] = collections.Counter()
 
     def run(self, seed: int, traces: bool) -> tuple[World, Violation | None]:

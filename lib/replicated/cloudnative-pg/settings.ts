@@ -50,6 +50,7 @@ export function resolveOperatorSettings(
     () => CNPG.checkSupport(check, '', props, {
       ...MAPPED,
       confirmDataDeletion: props.confirmDataDeletion === false || 'rewinds an old primary without a confirmation: leave it out',
+      dataImport: 'imports only at its bootstrap, without a cut-over: use importFrom, or change version for a major upgrade',
       systemCredentials: 'has no passwords for its system users, which log in by certificates: leave it out',
       controllerResources: 'runs no controller in this namespace: leave it out',
     }),

@@ -2,7 +2,7 @@ import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, DatabasePrivileges, PostgresVersion, ReplicatedDatabase } from '../../../lib';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
+import { runDocumented } from '../documented-commands';
 import { scenario } from '../scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
 
@@ -43,10 +43,11 @@ beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => kubectl(['delete', 'statefulsets,deployments', '--all']));
 
 describe('the commands that diff prints for a database', () => {
-  scenario('copy its data to a new major version, which keeps the passwords of its Secrets', async () => {
-    const commands = commandsOf('major-version', objectsOf('orders', V17), objectsOf('orders', V18));
-    expect(documentedCommands('how-to/postgresql.md', 'Upgrade to a new major version'))
-      .toEqual([`${commands.join('\n').split(` -n ${NAMESPACE}`).join('')}\n`]);
+  scenario('work on a database that was loaded from pg_dumpall, which keeps the passwords of its Secrets', async () => {
+    const commands = [
+      'kubectl exec service/orders-primary -- pg_dumpall > dump.sql',
+      'kubectl exec service/orders-v18-primary -i -- psql --quiet < dump.sql',
+    ];
     await applyAll([...objectsOf('orders', V17), ...objectsOf('orders-v18', V18)]);
     await waitFor('both databases', ROLLED_SECONDS, async () => await asOwner('orders', 'select 1') && asOwner('orders-v18', 'select 1'));
     await asOwner('orders', 'create table items (id serial primary key, hash text default crypt(\'a\', gen_salt(\'md5\')));'

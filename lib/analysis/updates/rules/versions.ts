@@ -1,6 +1,6 @@
 import { KubeObject, podTemplateOf } from '../../objects';
 import { claimTemplatesOf, dataMounts } from '../claims';
-import { Finding, FindingDetails, finding, kubectl, kubectlIn } from '../finding';
+import { Finding, FindingDetails, finding, kubectl } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
 import { POSTGRESQL, Product, Version, imageName, productOf, versionOf } from '../products';
 import type { Change } from '../update';
@@ -46,36 +46,29 @@ function* versionChange(workload: KubeObject, container: string, product: Produc
   const [old, next] = [from, to].map(([major, minor]) => hasSeries && minor !== undefined ? `${major}.${minor}` : major);
   const change = `${product?.name ?? `the container ${container}`} changes from version ${old} to ${next}`;
   if (product === POSTGRESQL) {
-    yield finding('major-version', workload, `${change}, which doesn't start on the existing data`, dumpAndImport(workload, container, to[0]));
+    yield finding('major-version', workload, `${change}, which doesn't start on the existing data`, dumpAndImport(workload, container, to[0], majors > 0));
   } else if ((majors || minors) < 0) {
     yield finding('major-version', workload, `${change}, which may not read the data of a newer version`,
       { severity: product ? 'error' : 'warning', solution: 'keep the version, or restore a backup of the older version into new volumes' });
   } else if (product?.isStepwise && !majors && minors > 1) {
     yield finding('major-version', workload, `${change}, which skips a release series`, { solution: `upgrade to ${from[0]}.${from[1]! + 1} first` });
+  } else if (product?.name === 'MySQL' && componentOf(workload) === 'database') {
+    yield finding('major-version', workload, `${change}, which converts the data so that a rollback is impossible`,
+      { solution: 'take a backup, and accept this finding: the members are upgraded one at a time, the primary last (docs/how-to/mysql.md)' });
   } else {
     yield finding('major-version', workload, `${change}, which may convert the data so that a rollback is impossible`,
       { severity: product && majors ? 'error' : 'warning', solution: 'take a backup, and check the upgrade path in the release notes' });
   }
 }
 
-/** A replica can lag, and cancels a dump that conflicts with its replay, so the commands use the Service of the primary. */
-function dumpAndImport(workload: KubeObject, container: string, major: number): FindingDetails {
+function dumpAndImport(workload: KubeObject, container: string, major: number, isNewer: boolean): FindingDetails {
   if (componentOf(workload) !== 'database') {
     return {
       solution: 'create a second database with the new version, and copy the data with a dump or logical replication',
       commands: [`${kubectl('exec', workload, '-c', container, '--', 'pg_dumpall', '-U', 'postgres')} > dump.sql`],
     };
   }
-  const { name } = workload.metadata;
-  const successor = `${name.replace(/-v\d+$/, '')}-v${major}`;
-  const onPrimary = (cluster: string, ...args: string[]) => kubectlIn(workload, 'exec', `service/${cluster}-primary`, ...args);
-  return {
-    solution: `keep the version, add the database ${successor} with the same databases, stop the apps, and copy the data `
-      + '(docs/how-to/postgresql.md)',
-    commands: [
-      `${onPrimary(name, '--', 'pg_dumpall')} > dump.sql`,
-      `${onPrimary(successor, '-i', '--', 'psql', '--quiet')} < dump.sql`,
-      onPrimary(successor, '--', 'vacuumdb', '--all', '--analyze-only'),
-    ],
-  };
+  const successor = `${workload.metadata.name.replace(/-v\d+$/, '')}-v${major}`;
+  const way = isNewer ? ' and dataImport (docs/how-to/postgresql-import.md)' : ', and load a dump (docs/how-to/connect-dump-inspect.md)';
+  return { solution: `keep the version, and add the database ${successor} with the same databases${way}` };
 }

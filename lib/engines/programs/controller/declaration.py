@@ -45,7 +45,8 @@ def provisionable(want: Want) -> List[Database]:
 
 def lacks_database(want: Want, existing: Collection[str]) -> bool:
     """Whether a declared database was dropped, or isn't provisioned yet."""
-    return any(database['name'] not in existing for database in want['databases'] if not database['waits'])
+    expected = {database['name'] for database in want['databases'] if not database['waits']}
+    return bool(expected.difference(existing, want.get('imported', [])))
 
 
 def lacks_password(want: Want, stored: Mapping[str, Optional[str]], matches: Callable[[str, str], bool]) -> bool:

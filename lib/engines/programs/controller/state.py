@@ -47,6 +47,8 @@ class WantOptions(TypedDict, total=False):
     volumeAttributes: str
     volumeExpansion: dict
     backupStatus: dict
+    # the databases that an import creates
+    imported: List[str]
 
 
 class Want(WantOptions):

@@ -8,6 +8,8 @@ from cluster_state import Want
 from psql import Sql
 from state import Database
 
+# An import creates its database when it is complete. Until then, only the logins are provisioned.
+EXISTS = "select 1 from pg_database where datname = :'database'"
 DATABASE = r"""
     select format('create database %I owner %I', :'database', :'owner')
       where not exists (select from pg_database where datname = :'database') \gexec
@@ -92,6 +94,10 @@ def provision(sql: Sql, databases: list[Database], want: Want) -> None:
         variables = {'DATABASE': name, 'OWNER': database['owner'], 'DECLARED': ','.join(declared)}
         with part('database ' + name):
             roles.provision_login(sql, database['owner'], database)
+            if name in want.get('imported', []) and not sql(EXISTS, variables).strip():
+                for user in database['users']:
+                    roles.provision_login(sql, user['name'], user)
+                continue
             sql(DATABASE, variables)
             sql(CHANGE_OWNER, variables, name)
             for extension in (one for one in want['extensions'] if name in one['databases']):

@@ -12,7 +12,8 @@ REUSE_SECONDS = 15
 def steady_state(want: Want, leader: Optional[str], members: Members, sync: Sync) -> Optional[tuple]:
     """Identifies a state in which all members are healthy and confirm writes, so that no other receiver matters. Otherwise None."""
     confirm = want['members'] == [leader] or are_all_synchronous(want, leader, members, sync)
-    if not confirm or set(members) != set(want['members']) or not all(map(is_healthy, members.values())):
+    # the users of an imported database need their privileges as soon as it exists
+    if want.get('imported') or not confirm or set(members) != set(want['members']) or not all(map(is_healthy, members.values())):
         return None
     return want['digest'], leader, [member['timeline'] for member in members.values() if member]
 

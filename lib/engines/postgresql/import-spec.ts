@@ -1,0 +1,21 @@
+import { programsIn } from '..';
+import type { Files } from '../../pod/config';
+import { SUPERUSER } from './config';
+import type { PostgresqlEngine } from './engine';
+import { PostgresImage } from './image';
+import { passwordKeys } from './system-users';
+
+/** What the pod of an import needs from the engine. */
+export interface ImportSpec {
+  readonly programs: Files;
+  /** The folder of psql, pg_dump and pg_restore. */
+  readonly binaries: string;
+  readonly superuser: string;
+  /** The key of the superuser's password in the system Secret. */
+  readonly passwordKey: string;
+}
+
+export function importSpec({ props: { version, image = PostgresImage.percona(version) } }: PostgresqlEngine): ImportSpec {
+  const [passwordKey] = Object.values(passwordKeys(['SUPERUSER']));
+  return { programs: programsIn(__dirname, 'importer'), binaries: image.options.programs, superuser: SUPERUSER, passwordKey };
+}

@@ -1,0 +1,209 @@
+"""Chooses the next step of the import of one database. All state is in the two servers, so any step can be interrupted.
+
+The data is copied into a staging database that rejects clients, and that gets the declared name in the last step. Only a staging database is
+ever dropped, and each attempt has its own. A row in the source, the claim, decides between the two ends of an attempt: either it is sealed and
+the staging database is opened, or the source accepts writes again. Steps change this row only if it is still as they have seen it.
+"""
+from typing import NamedTuple, Optional, TypedDict
+
+# Writes aren't stopped while the copy is further behind, because the lag adds to the pause.
+MAX_LAG_SECONDS = 5
+# The source accepts writes again if the last changes haven't arrived by then.
+CATCH_UP_SECONDS = 60
+WAY_BACK = 'run the commands of "Cancel, or return to the source" (docs/how-to/postgresql-import.md)'
+
+
+class Claim(TypedDict):
+    attempt: str
+    # the namespace, cluster and database of the import, and the system identifier of this cluster
+    name: str
+    cluster: str
+    # since new sessions are read-only, or None
+    stopped_seconds: Optional[float]
+    # a WAL position after the last write, when no table accepts writes any more
+    fence: Optional[int]
+    sealed: bool
+
+
+class Slot(TypedDict):
+    active: bool
+    lost: bool
+    confirmed: int
+    retained: int
+
+
+class SourceState(TypedDict):
+    # survives a failover
+    identity: str
+    position: int
+    claim: Optional[Claim]
+    slot: Optional[Slot]
+    # whether the publication has exactly the tables that can be followed
+    is_published: bool
+    blockers: list[str]
+    notes: list[str]
+
+
+class Staging(TypedDict, total=False):
+    attempt: str
+    # the following are recorded when the copy is complete
+    source: str
+    schema: str
+    # the fence of an offline copy
+    copied_at: Optional[int]
+    comparison_seconds: int
+    # whether the previous attempt has ended with different tables
+    is_retry: bool
+    outdated: bool
+    different: list[str]
+    # the fence and the server of a successful comparison
+    verified: list
+
+
+class TargetState(TypedDict):
+    cluster: str
+    # changes with each restart and failover
+    server: str
+    exists: bool
+    is_imported: bool
+    staging: Optional[Staging]
+
+
+class Situation(NamedTuple):
+    name: str
+    offline: bool
+    cut_over: bool
+    # None for a server that doesn't respond
+    target: Optional[TargetState]
+    source: Optional[SourceState]
+    # None if it is unknown
+    lag_seconds: Optional[float] = None
+    others_ready: bool = True
+    # after failed steps
+    backs_off: bool = False
+    schema_is_due: bool = False
+
+
+class Step(NamedTuple):
+    phase: str
+    message: str
+    action: Optional[str] = None
+
+
+def decide(now: Situation) -> Step:
+    target, source = now.target, now.source
+    claim = source['claim'] if source else None
+    if target and target['is_imported']:
+        return Step('done', 'imported')
+    if target and target['exists']:
+        has_begun = claim and (claim['name'], claim['cluster']) == (now.name, target['cluster']) and not claim['sealed']
+        return Step('blocked', 'the database exists already, and is never overwritten: import into another name, or drop it',
+                    'release' if has_begun else None)
+    if source is None:
+        return Step('waiting', 'can\'t query the source')
+    if target is None:
+        if claim and claim['name'] == now.name and is_stopped(claim) and not claim['sealed'] and not now.cut_over:
+            return Step('waiting', 'the cut-over is withdrawn', 'resume')
+        return Step('waiting', 'can\'t query the primary')
+    staging = target['staging']
+    if staging and staging.get('source', source['identity']) != source['identity']:
+        return Step('blocked', 'the source isn\'t the database that %s was copied from: connect the previous source, or %s'
+                    % (staging['attempt'], WAY_BACK))
+    if claim and (claim['name'], claim['cluster']) != (now.name, target['cluster']):
+        return Step('blocked', 'the source %s by another cluster (%s): if that has no newer data, %s'
+                    % ('was replaced' if claim['sealed'] else 'is being imported', claim['name'], WAY_BACK))
+    if staging and staging.get('different') and staging['is_retry'] and now.cut_over and not (claim and claim['sealed']):
+        return Step('blocked', 'tables differ in two attempts (%s), and the source accepts writes: inspect %s, and remove cutOver to start again'
+                    % (', '.join(staging['different']), staging['attempt']), 'release' if claim else None)
+    if staging and (claim is None or claim['attempt'] != staging['attempt']):
+        return Step('copying', 'the copy of the previous attempt is dropped', 'discard')
+    if claim and claim['sealed']:
+        return after_seal(target, claim)
+    defect = defect_of(now.offline, source, claim, staging) if claim and staging else None
+    if defect:
+        return Step('copying', defect + ', so the import starts again', 'release')
+    return before_seal(now, source, target)
+
+
+def defect_of(offline: bool, source: SourceState, claim: Claim, staging: Staging) -> Optional[str]:
+    """Returns why an attempt can't lead to a complete copy."""
+    if 'source' not in staging:
+        return 'the copy was interrupted'
+    if staging.get('different'):
+        return 'tables differ (%s)' % ', '.join(staging['different'])
+    if offline != (staging['copied_at'] is not None):
+        return 'offline has changed'
+    if staging.get('outdated') or not (offline or source['is_published']):
+        return 'the schema of the source has changed'
+    if offline:
+        return 'the source has accepted writes after the copy' if staging['copied_at'] != claim['fence'] else None
+    if source['slot'] is None or source['slot']['lost']:
+        return 'the source has lost the slot, by a failover or by max_slot_wal_keep_size'
+    return None
+
+
+def before_seal(now: Situation, source: SourceState, target: TargetState) -> Step:
+    claim, staging = source['claim'], target['staging']
+    may_stop = now.cut_over and not now.backs_off and not source['blockers'] and (now.offline or staging is not None)
+    if claim and is_stopped(claim):
+        return cut_over(now, source, target, claim) if may_stop else Step('waiting', 'the source accepts writes again', 'resume')
+    if source['blockers']:
+        return Step('blocked', '; '.join(source['blockers']))
+    if now.backs_off:
+        return Step('blocked', 'the next try is delayed')
+    if claim is None:
+        return Step('copying', 'the source is prepared', 'claim')
+    if now.offline:
+        ready = Step('ready', 'the cut-over stops writes during the whole copy')
+    elif staging is None:
+        return Step('copying', 'the schema and the tables are copied', 'copy')
+    else:
+        ready = following(now, source, staging)
+    if ready.phase == 'ready' and not ready.action and may_stop and now.others_ready:
+        return Step('cutting-over', 'writes are stopped at the source', 'fence')
+    return ready
+
+
+def following(now: Situation, source: SourceState, staging: Staging) -> Step:
+    slot, check = source['slot'], 'check_schema' if now.schema_is_due else None
+    assert slot
+    lag = 'the lag is %d kB, and the source retains %d MB of WAL' % (max(source['position'] - slot['confirmed'], 0) >> 10, slot['retained'] >> 20)
+    if not slot['active']:
+        return Step('waiting', 'the subscription isn\'t connected (see the log of the primary): ' + lag, check or 'reconnect')
+    if now.lag_seconds is None or now.lag_seconds > MAX_LAG_SECONDS:
+        return Step('catching-up', lag, check)
+    return Step('ready', '%s; the comparison at the cut-over takes about %d s' % (lag, staging['comparison_seconds']), check)
+
+
+def cut_over(now: Situation, source: SourceState, target: TargetState, claim: Claim) -> Step:
+    staging, slot = target['staging'], source['slot']
+    if claim['fence'] is None:
+        return Step('cutting-over', 'writes are stopped at the source', 'fence')
+    if staging is None:
+        return Step('cutting-over', 'the schema and the tables are copied', 'copy')
+    if slot and not now.offline and slot['confirmed'] < claim['fence']:
+        if (claim['stopped_seconds'] or 0) > CATCH_UP_SECONDS:
+            return Step('waiting', 'the last changes haven\'t arrived, so the source accepts writes again', 'resume')
+        return Step('cutting-over', 'the last changes are applied', None if slot['active'] else 'reconnect')
+    if not is_verified(target, claim):
+        return Step('cutting-over', 'the sequences are copied, and the tables compared', 'verify')
+    return Step('cutting-over', 'all tables are equal', 'seal')
+
+
+def after_seal(target: TargetState, claim: Claim) -> Step:
+    """Clients may have written to the new database, so the source never accepts writes again automatically."""
+    staging = target['staging']
+    if not staging or 'source' not in staging or staging.get('different') or staging.get('outdated'):
+        return Step('blocked', 'the import has finished before, and its database is lost: restore a backup, or %s' % WAY_BACK)
+    if is_verified(target, claim):
+        return Step('cutting-over', 'the database is opened', 'open')
+    return Step('cutting-over', 'the tables are compared again on the new primary', 'verify')
+
+
+def is_stopped(claim: Claim) -> bool:
+    return claim['stopped_seconds'] is not None
+
+
+def is_verified(target: TargetState, claim: Claim) -> bool:
+    """Another server may lack the last writes, and a crash empties unlogged tables."""
+    return target['staging'] is not None and target['staging'].get('verified') == [claim['fence'], target['server']]

@@ -1,0 +1,148 @@
+"""What the import changes in the source. It needs the privileges of the owners, and no superuser."""
+import contextlib
+import json
+from typing import Iterator, Optional
+
+import import_findings
+from import_catalog import FACTS, RELATIONS
+from import_decision import Claim, SourceState
+from import_session import NEWER_SETTINGS, PSQL, Session, require
+from import_target import Target
+
+OLDEST = 10
+OBSERVE = require("select where current_setting('server_version_num')::int >= %d0000" % OLDEST,
+                  'the source is older than PostgreSQL %d: copy it with pg_dump' % OLDEST) + r"""
+    select exists (select from pg_namespace where nspname = 'cdk8s_import') as is_claimed \gset
+    \if :is_claimed
+      select to_json(c) from (select attempt, name, cluster, extract(epoch from now() - stopped_at) as stopped_seconds, fence, sealed
+        from cdk8s_import.claim) c;
+    \else
+      select 'null';
+    \endif
+""" + FACTS
+# The table has a key, because the source may publish all tables. An event trigger may log the import's own statements in a table.
+CLAIM = """
+    begin;
+    create schema cdk8s_import;
+    create table cdk8s_import.claim (attempt text primary key, name text, cluster text, stopped_at timestamptz, fence numeric,
+      sealed boolean default false, was_read_only boolean);
+    insert into cdk8s_import.claim values (:'attempt', :'name', :'cluster');
+    create function cdk8s_import.reject() returns trigger language plpgsql as $$ begin
+      if pg_catalog.current_setting('application_name') = 'cdk8s_import' then return null; end if;
+      raise read_only_sql_transaction using message = 'this database is read-only, because it is imported into ' || tg_argv[0];
+    end $$;
+    commit;
+"""
+# Includes the slots of earlier attempts, which a former primary may have. A subscriber reconnects at once.
+UNPUBLISH = r"""
+    drop publication if exists cdk8s_import;
+    set statement_timeout = '10s';
+    do $$ declare slot record; begin loop
+      select * into slot from pg_replication_slots where slot_name ~ '^cdk8s_import_' and database = current_database();
+      exit when not found;
+      begin perform pg_drop_replication_slot(slot.slot_name);
+      exception when object_in_use then perform pg_terminate_backend(slot.active_pid), pg_sleep(0.02); end;
+    end loop; end $$;
+"""
+# A setting of the database applies only to new sessions. Those that the user may not terminate are stopped by the triggers.
+DISCONNECT = """
+    do $$ declare other int; begin
+      for other in select pid from pg_stat_activity where datname = current_database() and application_name <> 'cdk8s_import'
+          and coalesce(backend_type, 'client backend') = 'client backend' loop
+        begin perform pg_terminate_backend(other); exception when insufficient_privilege then null; end;
+      end loop;
+    end $$;
+"""
+
+
+def with_claim(condition: str = 'true') -> str:
+    """Begins a transaction that fails if another process has sealed, released or changed the claim."""
+    return 'begin;' + require("select from cdk8s_import.claim where attempt = :'attempt' and not sealed and %s for update" % condition,
+                              'the state of the import has changed')
+
+
+PUBLISH = with_claim() + RELATIONS + r"""
+    select 'create publication cdk8s_import' || coalesce(' for table ' || string_agg('only ' || name, ', '), '') from tables where is_followed \gexec
+    commit;
+"""
+STOP_SESSIONS = with_claim() + r"""
+    update cdk8s_import.claim set stopped_at = now(), was_read_only = exists (
+        select from pg_db_role_setting join pg_database d on d.oid = setdatabase, unnest(setconfig) setting
+          where datname = current_database() and setrole = 0 and setting ~* '^default_transaction_read_only=(on|t|y|1)')
+      where stopped_at is null;
+    alter database :"DBNAME" set default_transaction_read_only = on;
+    commit;
+""" + DISCONNECT
+# Some drivers override the default with BEGIN READ WRITE. The creation of a trigger also waits for the transactions that have written to its table.
+FENCE = with_claim('stopped_at is not null and fence is null') + RELATIONS + r"""
+    select string_agg(format('create trigger cdk8s_import before insert or update or delete or truncate on %1$s
+        execute procedure cdk8s_import.reject(%2$L); alter table only %1$s enable always trigger cdk8s_import', name, :'name'), ';')
+      from relations where relkind in ('r', 'p') and not of_extension \gexec
+    update cdk8s_import.claim set fence = pg_current_wal_insert_lsn() - '0/0';
+    commit;
+"""
+SEAL = with_claim("fence = :'fence'") + 'update cdk8s_import.claim set sealed = true; commit;'
+# The first disconnection ends the queries that DROP TRIGGER would wait for, and the second one the sessions that are still read-only.
+RESUME = with_claim() + DISCONNECT + r"""
+    select string_agg(format('drop trigger cdk8s_import on %s', tgrelid::regclass), ';') from pg_trigger where tgname = 'cdk8s_import' \gexec
+    select format('alter database %I reset default_transaction_read_only', current_database()) from cdk8s_import.claim where not was_read_only \gexec
+    update cdk8s_import.claim set fence = null;
+    commit;
+""" + DISCONNECT + with_claim('fence is null') + 'update cdk8s_import.claim set stopped_at = null; commit;'
+RELEASE = with_claim('stopped_at is null') + 'drop schema cdk8s_import cascade; commit;'
+
+
+class Source:
+    def __init__(self, session: Session, target: Target, config: dict) -> None:
+        self.session, self.target, self.config = session, target, config
+        self.major = 0
+
+    def observe(self) -> SourceState:
+        claim, facts = map(json.loads, self.session.sql(OBSERVE).split('\n', 1))
+        slot, offline, target = facts['slots'].get(claim and claim['attempt']), self.config['offline'], self.target.facts
+        self.major = facts['major']
+        return {
+            'identity': facts['identity'], 'position': facts['position'], 'claim': claim, 'slot': slot, 'is_published': facts['is_published'],
+            'blockers': list(import_findings.blockers(facts, target, offline, slot is not None)) if target else [],
+            'notes': list(import_findings.notes(facts, target, offline, self.target.owner, self.config['logins'])) if target else [],
+        }
+
+    def claim(self, attempt: str, name: str, cluster: str) -> None:
+        self.session.sql(CLAIM, attempt=attempt, name=name, cluster=cluster)
+
+    def synchronizes_slots(self) -> bool:
+        return self.session.sql("select current_setting('sync_replication_slots', true)") == 'on'
+
+    @contextlib.contextmanager
+    def snapshot(self, slot: Optional[str]) -> Iterator[str]:
+        """Yields a snapshot for pg_dump. With `slot`, it creates the publication, and the slot that has exactly the later changes."""
+        session, command = self.session, "begin isolation level repeatable read; select '', '', pg_export_snapshot();"
+        if slot:
+            session.sql(PUBLISH, attempt=slot)
+            options = "(SNAPSHOT 'export', FAILOVER)" if self.synchronizes_slots() else 'EXPORT_SNAPSHOT'
+            # it waits for the running transactions, and blocks none
+            command = 'set lock_timeout = 0;\nCREATE_REPLICATION_SLOT %s LOGICAL pgoutput %s;' % (slot, options)
+            session = session.using(replication='database')
+        with session.process(*PSQL) as psql:
+            psql.stdin.write((NEWER_SETTINGS + command + '\n').encode())
+            _, _, name, *_ = psql.stdout.readline().decode().strip().split('|')
+            yield name
+
+    def unpublish(self) -> None:
+        self.session.sql(UNPUBLISH)
+
+    def stop_sessions(self, claim: Claim) -> None:
+        self.session.sql(STOP_SESSIONS, attempt=claim['attempt'])
+
+    def fence(self, claim: Claim) -> None:
+        self.session.sql(FENCE, attempt=claim['attempt'], name=claim['name'])
+
+    def seal(self, claim: Claim) -> None:
+        self.session.sql(SEAL, attempt=claim['attempt'], fence=claim['fence'])
+
+    def resume(self, claim: Claim) -> None:
+        if claim['stopped_seconds'] is not None:
+            self.session.sql(RESUME, attempt=claim['attempt'])
+
+    def release(self, claim: Claim) -> None:
+        self.session.sql(RELEASE, attempt=claim['attempt'])

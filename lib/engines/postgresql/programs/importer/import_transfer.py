@@ -1,0 +1,133 @@
+"""Copies the source into the staging database, and compares both. Rows pass through pipes: only the schema is stored in the pod."""
+import hashlib
+import math
+import os
+import pathlib
+import re
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import import_catalog
+from import_findings import MAX_NAMES
+from import_session import NAME, NETWORK, NEWER_SETTINGS, PSQL, Session, conninfo
+from import_source import Source
+from import_target import Target
+
+DUMP = ('pg_dump', '--encoding=UTF8', '--lock-wait-timeout=10s', '--no-publications', '--no-subscriptions', '--exclude-schema=' + NAME)
+# In the list of pg_restore: the fence, and pg_cron, which can be created only in a database with its final name.
+LEFT_OUT = re.compile(rb'\d+; \d+ \d+ (TRIGGER .* cdk8s_import |(EXTENSION -|COMMENT - EXTENSION) pg_cron )')
+CRON = re.compile(rb'\d+; \d+ \d+ ([A-Z ]+|ACL - SCHEMA) cron ')
+# These lines differ between dumps of the same schema.
+VOLATILE = (b'-- Dumped ', b'\\restrict ', b'\\unrestrict ')
+# With synchronous commits, the source keeps each change until a failover can't lose it. Row-level security can apply to a table's owner.
+SUBSCRIBE = """create subscription cdk8s_import connection :'connection' publication cdk8s_import with (create_slot = false, slot_name = :'slot',
+    copy_data = false, synchronous_commit = on, streaming = on, run_as_owner = true %s)"""
+RECONNECT = r"""
+    select format('alter subscription cdk8s_import connection %L', :'connection') from pg_subscription
+      where subslotname = :'slot' and subconninfo <> :'connection' \gexec
+"""
+# The short timeout of this library's members would disconnect a busy subscriber.
+SENDER_OPTIONS = '-c wal_sender_timeout=60s -c role=none'
+# A sum doesn't depend on the order of the rows, and needs no memory.
+CHECKSUM = "select count(*), sum(('x' || left(md5(convert_to(row(%s)::text, 'UTF8')), 16))::bit(64)::bigint) from only %s %s;\n"
+LARGE_OBJECTS = {'name': 'pg_largeobject_metadata', 'columns': 'oid', 'condition': ''}
+# Before this version, the last digits of a floating-point number were printed differently.
+SHORTEST_FLOATS = 12
+
+
+class Transfer:
+    def __init__(self, source: Source, target: Target, offline: bool, folder: str) -> None:
+        self.source, self.target, self.offline = source, target, offline
+        self.archive, self.list = os.path.join(folder, 'schema'), pathlib.Path(folder, 'list')
+        # of the last dump of the schema
+        self.entries: list[bytes] = []
+        self.has_cron = False
+
+    def staging(self, attempt: str) -> Session:
+        return self.target.session.using(dbname=attempt)
+
+    def copy(self, attempt: str) -> tuple[str, int]:
+        """Returns the digest of the schema, and the seconds that a comparison is expected to take."""
+        source, staging = self.source.session, self.staging(attempt)
+        original = source.json(import_catalog.DATABASE)
+        self.target.prepare(attempt, original)
+        with self.source.snapshot(None if self.offline else attempt) as snapshot:
+            schema = self.dump_schema('--snapshot=' + snapshot)
+            self.restore(staging, self.entries, '--section=pre-data')
+            excluded = ['--exclude-schema=cron'] if self.has_cron else []
+            with staging.process(*PSQL, '--output=' + os.devnull) as psql:
+                source.run(*DUMP, *excluded, '--section=data', '--snapshot=' + snapshot, stdout=psql.stdin)
+        self.restore(staging, self.entries, '--section=post-data')
+        self.target.change_owner(attempt, original['owner'])
+        staging.sql('set lock_timeout = 0; analyze', None)
+        if self.offline:
+            return schema, 0
+        failover = ', failover = true' if self.source.synchronizes_slots() else ''
+        staging.sql(SUBSCRIBE % failover, connection=self.connection(), slot=attempt)
+        began = time.monotonic()
+        self.checksums(staging, staging.json(import_catalog.TABLES))
+        return schema, math.ceil(time.monotonic() - began)
+
+    def dump_schema(self, *options: str) -> str:
+        """Stores the schema of the source, and returns its digest."""
+        session = self.source.session
+        session.run(*DUMP, '--format=custom', '--section=pre-data', '--section=post-data', '--file=' + self.archive, *options)
+        entries = session.run('pg_restore', '--list', self.archive, connects=False).splitlines()
+        self.has_cron = any(b' EXTENSION - pg_cron ' in entry for entry in entries)
+        self.entries = [entry for entry in entries if not LEFT_OUT.match(entry) and not (self.has_cron and CRON.match(entry))]
+        lines = self.restore(session, self.entries, '--file=-', connects=False).splitlines()
+        return hashlib.sha256(b'\n'.join(line for line in lines if not line.startswith(VOLATILE))).hexdigest()[:16]
+
+    def restore(self, session: Session, entries: list[bytes], *options: str, connects: bool = True) -> bytes:
+        self.list.write_bytes(b'\n'.join(entries) + b'\n')
+        return session.run('pg_restore', '--exit-on-error', '--no-tablespaces', '--use-list=%s' % self.list, *options, self.archive,
+                           connects=connects)
+
+    def connection(self) -> str:
+        """Returns the connection string of the subscription. The primary gets the CA as a temporary file, so that no member has to restart."""
+        parameters = {**NETWORK, **self.source.session.parameters(), 'options': SENDER_OPTIONS}
+        if parameters.get('sslrootcert', 'system') != 'system':
+            certificates = re.findall(r'-----BEGIN [A-Z ]+-----[\w\s+/=]+-----END [A-Z ]+-----', pathlib.Path(parameters['sslrootcert']).read_text())
+            parameters['sslrootcert'] = '/tmp/%sca.crt' % self.target.prefix
+            self.target.session.sql("copy (select string_to_table('%s', E'\\n')) to :'file'" % '\n'.join(certificates),
+                                    file=parameters['sslrootcert'])
+        return conninfo(parameters)
+
+    def reconnect(self, attempt: str) -> None:
+        """Passes on a changed password, and gives a new primary the CA."""
+        self.staging(attempt).sql(RECONNECT, connection=self.connection(), slot=attempt)
+
+    def copy_rest(self, attempt: str) -> None:
+        """Copies what logical replication leaves out. It needs the fence, and a current dump of the schema."""
+        source, staging = self.source.session, self.staging(attempt)
+        if not self.offline:
+            self.copy_tables(staging, [table for table in source.json(import_catalog.TABLES) if not table['is_followed']])
+            views = [entry for entry in self.entries if re.match(rb'\d+; \d+ \d+ MATERIALIZED VIEW DATA ', entry)]
+            if views:
+                self.restore(staging, views)
+        staging.sql('begin; %s commit;' % source.sql(import_catalog.SEQUENCES, None), None)
+
+    def copy_tables(self, staging: Session, tables: list[dict]) -> None:
+        """TRUNCATE rejects a table that a foreign key refers to. After a failure of the source, the target gets no COMMIT."""
+        script = NEWER_SETTINGS + "select 'begin;';\n"
+        for table in tables:
+            name, columns, condition = table['name'], table['columns'] or '', table['condition']
+            load = 'lock only %s in exclusive mode; delete from only %s %s; copy %s %s from stdin;' % (
+                name, name, condition, name, columns and '(%s)' % columns)
+            script += "select '%s'; copy (select %s from only %s %s) to stdout; select '\\.';\n" % (load.replace("'", "''"), columns, name, condition)
+        if tables:
+            with staging.process(*PSQL) as psql:
+                psql.stdin.write(NEWER_SETTINGS.encode())
+                with self.source.session.process(*PSQL, stdout=psql.stdin) as reader:
+                    reader.communicate((script + "select 'commit;';").encode())
+
+    def compare(self, attempt: str) -> list[str]:
+        """Returns the first tables whose rows differ."""
+        tables = [*self.source.session.json(import_catalog.TABLES), LARGE_OBJECTS]
+        with ThreadPoolExecutor() as pool:
+            original, copy = pool.map(lambda session: self.checksums(session, tables), (self.source.session, self.staging(attempt)))
+        return [table['name'] for index, table in enumerate(tables) if original[index] != copy[index]][:MAX_NAMES]
+
+    def checksums(self, session: Session, tables: list[dict]) -> list[str]:
+        digits = 'set extra_float_digits = 0;' if self.source.major < SHORTEST_FLOATS else ''
+        return session.sql(digits + ''.join(CHECKSUM % (one['columns'] or '', one['name'], one['condition']) for one in tables), None).splitlines()

@@ -1,0 +1,52 @@
+import { AppSecret, Connection, Peer, ReplicatedDatabase } from '../../../lib';
+import { kubectl, resetNamespaces, waitFor } from '../cluster';
+import { print, scenario } from '../scenario';
+import { SETTLED_SECONDS } from '../time-budgets';
+import { FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, sql, startSource, waitForPhase } from './stock';
+
+/** As for the database of a Helm chart: the library knows only an address, and the Secret of an owner. */
+function foreign(old: ReplicatedDatabase): Connection {
+  old.networkPolicy.allowFrom(Peer.pods({ 'app.kubernetes.io/instance': NEW }), [5432]);
+  const secret = AppSecret.existing(`${OLD}-db-stock`, ['username', 'password']);
+  return Connection.postgresql({ host: `${OLD}-primary`, pods: Peer.pods({ 'app.kubernetes.io/instance': OLD }), secret });
+}
+
+const step: Step = { members: 1, source: foreign };
+
+describe('a foreign source without logical WAL, a superuser, and a primary key in one table', () => {
+  beforeAll(async () => {
+    jest.spyOn(console, 'warn').mockImplementation();
+    await resetNamespaces();
+    await startSource(step);
+  });
+  afterAll(resetNamespaces);
+
+  scenario('gets all reasons why it can\'t be followed, and isn\'t changed', async () => {
+    await applyStep(step);
+    await waitForPhase('blocked');
+
+    expect(await annotation('import-status')).toMatch(/wal_level is replica.*max_slot_wal_keep_size.*REPLICATION.*set offline.*\n.*public.keyless/);
+    expect(await sql(OLD, 'select to_regnamespace(\'cdk8s_import\')')).toBe('');
+    await waitFor('the Event', SETTLED_SECONDS, async () => (await kubectl(['events', '--for', `statefulset/${NEW}`])).includes('ImportBlocked'));
+  });
+
+  scenario('is copied with downtime, and loses no row', async () => {
+    const oldLog = await followWriter();
+    await applyStep({ ...step, offline: true, cutOver: true });
+    await documented('Cut over');
+    const { acknowledged, lost, pause } = await outcome(await oldLog());
+    print(78, `${FIRST_ROWS} rows before; acked ${acknowledged}, lost ${lost}; writes paused for ${pause.toFixed(1)} s`);
+
+    expect(lost).toBe(0);
+    await expect(sql(OLD, 'begin read write; delete from items')).rejects.toThrow('read-only, because it is imported');
+  });
+
+  scenario('accepts the writes of the app again after the documented commands', async () => {
+    const writes = await sql(OLD, 'table keyless');
+    await applyStep({ ...step, source: undefined });
+    await documented('Cancel, or return to the source');
+
+    await waitFor('a write', SETTLED_SECONDS, () => sql(OLD, `select 1 from keyless where writes > ${writes}`));
+    expect(Number(await sql(NEW, 'table keyless'))).toBeGreaterThan(Number(writes));
+  });
+});

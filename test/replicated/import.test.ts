@@ -1,0 +1,112 @@
+import type { Chart } from 'cdk8s';
+import {
+  AppSecret, Connection, DataImport, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ReplicatedDatabaseProps,
+} from '../../lib';
+import { analyzeUpdate } from '../../lib/analysis/updates';
+import { aStore } from '../backup/given';
+import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql } from '../given';
+import { Row, testRejected } from '../wrong-inputs/table';
+import { anOperatorDatabase } from './cloudnative-pg/given';
+
+const LOGICAL = { wal_level: 'logical', max_slot_wal_keep_size: '20GB' };
+const V18 = DatabaseEngine.postgresql({ version: PostgresVersion.V18, parameters: LOGICAL });
+const rds = (database = 'shop') =>
+  Connection.postgresql({ host: '203.0.113.7', database, secret: AppSecret.existing('rds', ['username', 'password']) });
+const anOld = (chart: Chart, engine = postgresql(LOGICAL)) => aDatabase(chart, { engine }, 'old');
+const anImport = (chart: Chart, dataImport: Partial<DataImport> = {}, props: Partial<ReplicatedDatabaseProps> = {}) =>
+  aDatabase(chart, { dataImport: { sources: { orders: rds() }, ...dataImport }, ...props });
+const podOf = (chart: Chart) => objectOf(chart, 'Deployment', 'orders-import').spec.template.spec;
+
+function anUpgrade(options?: Partial<DataImport>, props: Partial<ReplicatedDatabaseProps> = {}): Chart {
+  const chart = aChart();
+  const sources = { orders: anOld(chart) };
+  aDatabase(chart, { engine: V18, dataImport: options && { sources, ...options }, ...props });
+  return chart;
+}
+
+describe('an import', () => {
+  const changed = (before: Chart, after: Chart) =>
+    analyzeUpdate(objectsOf(before), objectsOf(after)).objects.map(({ object: { kind, metadata: { name } } }) => `${kind}/${name}`);
+
+  test('keeps the controller from creating an empty database', () => {
+    expect(JSON.parse(filesOf(anUpgrade({}), 'orders-controller', 'controller')['want.json']).imported).toEqual(['orders']);
+  });
+
+  test('reads a database of the library as its superuser', () => {
+    const { containers: [{ command }], volumes } = podOf(anUpgrade({}));
+
+    expect(JSON.parse(command.at(-1)).databases[0].source.parameters).toEqual({ host: 'old-primary', dbname: 'old', user: 'postgres' });
+    expect(volumes.flatMap(({ secret }: any) => secret?.secretName ?? []).sort()).toEqual(['old-system', 'orders-system']);
+  });
+
+  test.each([['a Connection', () => rds(), 'rds'], ['CloudNativePG', (chart: Chart) => anOperatorDatabase(chart, {}, 'old'), 'old-app']])(
+    'reads %s with its binding', (_, source, secret) => {
+      const chart = aChart();
+      anImport(chart, { sources: { orders: source(chart) }, offline: true });
+
+      expect(podOf(chart).volumes.find(({ name }: any) => name === 'binding-source-0').projected.sources[1].secret.name).toBe(secret);
+    });
+
+  test.each([[false, ['database', 'import']], [true, ['import']]])('with offline %s opens the source to %j', (offline, components) => {
+    const peers = objectOf(anUpgrade({ offline }), 'NetworkPolicy', 'old').spec.ingress.flatMap(({ from }: any) => from)
+      .map(({ podSelector }: any) => podSelector.matchLabels).filter((labels: any) => labels['app.kubernetes.io/instance'] === 'orders');
+
+    expect(peers.map((labels: any) => labels['app.kubernetes.io/component']).sort()).toEqual(components);
+  });
+
+  test('restarts only its own pod for the cut-over, and no member when it is removed', () => {
+    expect(changed(anUpgrade({}), anUpgrade({ cutOver: true }))).toEqual(['Deployment/orders-import']);
+    expect(changed(anUpgrade({}), anUpgrade()).filter((name) => name.startsWith('StatefulSet'))).toEqual([]);
+  });
+
+  test('has an alert, and hibernates with its cluster', () => {
+    const { spec: { groups: [{ rules }] } } = objectOf(anUpgrade({}, { metrics: Metrics.prometheus() }), 'PrometheusRule', 'orders-import');
+
+    expect(rules.map(({ alert }: any) => alert)).toEqual(['PostgresqlImportStalled']);
+    expect(objectOf(anUpgrade({}, { hibernate: true }), 'Deployment', 'orders-import').spec.replicas).toBe(0);
+  });
+});
+
+describe('the advice of diff for another major version', () => {
+  test.each([
+    [postgresql(), V18, 'add the database orders-v18 with the same databases and dataImport'],
+    [V18, postgresql(), 'load a dump'],
+    [DatabaseEngine.mysql({ version: MysqlVersion.V8_4 }), DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }), 'the primary last'],
+  ])('%# names the way that works', (from, to, advice) => {
+    const [before, after] = [from, to].map((engine) => objectsOf(aDatabase(aChart(), { engine })));
+
+    expect(analyzeUpdate(before, after).findings.find(({ rule }) => rule === 'major-version')!.solution).toContain(advice);
+  });
+});
+
+describe('an invalid import', () => {
+  const many = (chart: Chart, names: string[], source: (name: string) => Connection) =>
+    anImport(chart, { sources: Object.fromEntries(names.map((name) => [name, source(name)])) }, { databases: names.map((name) => ({ name })) });
+
+  const rows: Row[] = [
+    ['MySQL', (chart) => anImport(chart, {}, { engine: mysql() }),
+      'dataImport needs DatabaseEngine.postgresql(), got mysql: leave it out, and load a dump (docs/how-to/connect-dump-inspect.md)'],
+    ['CloudNativePG', (chart) => anOperatorDatabase(chart, { dataImport: { sources: { orders: rds() } } }),
+      'CloudNativePG doesn\'t support dataImport, because it imports only at its bootstrap, without a cut-over: use importFrom, or change version for a major upgrade'],
+    ['no source', (chart) => anImport(chart, { sources: {} }), 'dataImport.sources is empty: name a source, or leave dataImport out'],
+    ['an undeclared database', (chart) => anImport(chart, { sources: { shop: rds() } }),
+      'dataImport.sources has \'shop\', which isn\'t a declared database: use one of orders, or add it to databases'],
+    ['another product', (chart) => anImport(chart, { sources: { orders: anOld(chart, mysql()) } }),
+      'dataImport.sources.orders must be PostgreSQL, got \'mysql\': use Connection.postgresql(), or a database of this library'],
+    ['no login', (chart) => anImport(chart, { sources: { orders: Connection.postgresql({ host: '203.0.113.7' }) } }),
+      'dataImport.sources.orders has no username and no password: give the connection a secret with these keys'],
+    ['a newer source', (chart) => anImport(chart, { sources: { orders: anOld(chart, V18) } }),
+      'dataImport: \'old\' runs PostgreSQL 18.7, which pg_dump of 17.12 can\'t read: use the same major version, or a newer one'],
+    ['no logical WAL', (chart) => anImport(chart, { sources: { orders: anOld(chart, postgresql()) } }),
+      'dataImport can\'t follow \'old\': add wal_level: \'logical\' and max_slot_wal_keep_size (less than its free space) to its parameters, '
+      + 'or set offline for a copy with downtime'],
+    ['a standby', (chart) => anImport(chart, {}, { restoreFrom: { store: aStore(), path: 'eu/orders', standby: true } }),
+      'dataImport writes to the cluster, and restoreFrom.standby makes it read-only: leave one of them out'],
+    ['one source twice', (chart) => many(chart, ['a', 'b'], () => rds()),
+      'dataImport.sources has 203.0.113.7:5432/shop twice, and a cut-over moves it to one database: leave one of them out'],
+    ['too few workers', (chart) => many(chart, [...'abcde'], rds),
+      'dataImport follows 5 databases, got max_logical_replication_workers 4 and max_worker_processes 8: set these parameters to at least 5 and 6'],
+  ];
+
+  testRejected('dataImport', rows.map(([what, build, error]) => [what, build, `[shop/orders] ${error}`]));
+});

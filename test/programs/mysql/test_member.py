@@ -88,11 +88,11 @@ class ShutdownStep(unittest.TestCase):
 
 
 class Switchover(unittest.TestCase):
-    def steps(self, leaving, away=False, failures=0, looks=None, mine=LEADER):
+    def steps(self, leaving, away=False, failures=0, looks=None, mine=LEADER, message='a member recovers'):
         """The steps, in order."""
         done, self.slept = [], []
         looks = iter(looks or [FOLLOWER])
-        errors = iter([OSError('a member recovers')] * failures)
+        errors = iter([OSError(message)] * failures)
 
         def lead(uuid):
             done.append('lead ' + uuid)
@@ -124,6 +124,11 @@ class Switchover(unittest.TestCase):
     def test_retries_a_rejected_switchover(self):
         self.assertEqual(['shop-1 primary', 'lead u1', 'shop-1 replica', 'lead u1', 'shop-1 primary', 'shop-0 replica'],
                          self.steps(stopping('shop-0'), failures=1, looks=[LEADER, FOLLOWER]))
+
+    def test_leaves_the_election_to_the_group_in_an_upgrade(self):
+        message = 'The appointed primary member is not the lowest version in the group.'
+        self.assertEqual(['shop-1 primary', 'lead u1', 'shop-1 replica', 'close'],
+                         self.steps(stopping('shop-0'), failures=1, looks=[LEADER], message=message))
 
     def test_gives_up_if_another_member_became_the_primary(self):
         self.assertEqual(['shop-1 primary', 'lead u1', 'shop-1 replica'], self.steps(stopping('shop-0'), failures=1, looks=[FOLLOWER, FOLLOWER]))

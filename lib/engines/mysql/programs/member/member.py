@@ -15,6 +15,8 @@ from member_status import Status
 
 # The group rejects a switchover while a member is recovering.
 TRIES = 20
+# It always rejects a successor with a newer version, as in the last step of an upgrade, and elects one when this member has left.
+NEWER_SUCCESSOR = 'not the lowest version'
 LABEL_SECONDS = 1
 # kube-proxy syncs once a second (role_label.py), and has just synced for the termination of this pod. A switchover shortly before the next sync
 # takes effect soonest, and clients can use this member until then.
@@ -90,10 +92,11 @@ class Member(hooks.Member):
                 return
             except OSError as error:
                 print('the switchover failed: %s' % error, flush=True)
+                is_final = NEWER_SUCCESSOR in str(error)
             if early:
                 label(successor, roles.REPLICA)
             early = False
-            if not group.is_primary(group.query_status()):
+            if is_final or not group.is_primary(group.query_status()):
                 return
             time.sleep(1)
 

@@ -57,8 +57,8 @@ export const waitForMembers = (cluster: string, members: number) =>
 export async function startSource(step: Step): Promise<void> {
   await applyStep({ ...step, source: undefined, withNew: false });
   await waitFor('the source', ROLLED_SECONDS, () => sql(OLD, 'select 1 from pg_default_acl'));
-  await sql(OLD, `set role stock; create table items (id serial primary key, token text); create table keyless as select ${FIRST_ROWS} as writes;
-    insert into items (token) select md5(n::text) from generate_series(1, ${FIRST_ROWS}) n`);
+  await sql(OLD, `set role stock; create table items (id serial primary key, tag text); create table keyless as select ${FIRST_ROWS} as writes;
+    insert into items (tag) select md5(n::text) from generate_series(1, ${FIRST_ROWS}) n`);
 }
 
 /** Follows the log of the writer's current pod. The returned function waits for the end of this pod. */
@@ -74,13 +74,13 @@ export async function outcome(oldLog: string): Promise<{ acknowledged: number; l
   const [pod] = (await list('pods', 'app.kubernetes.io/instance=writer')).filter(({ metadata }) => !metadata.deletionTimestamp);
   const newLog = await kubectl(['logs', pod.metadata.name]);
   const [before, after] = [oldLog, newLog].map((log) => [...log.matchAll(/^ack (\S+) (\d+) (\w{32})$/gm)]);
-  const stored = new Set((await sql(NEW, `select token from items where id > ${FIRST_ROWS}`)).split('\n'));
+  const stored = new Set((await sql(NEW, `select tag from items where id > ${FIRST_ROWS}`)).split('\n'));
   expect([before.at(-1)![2], after[0][2]]).toEqual(['17', '18']);
   expect(newLog).not.toMatch(/duplicate key|relation/);
   expect(await sql(NEW, 'select writes - (select count(*) from items) from keyless')).toBe('0');
   return {
     acknowledged: before.length + after.length,
-    lost: [...before, ...after].filter(([, , , token]) => !stored.has(token)).length,
+    lost: [...before, ...after].filter(([, , , tag]) => !stored.has(tag)).length,
     pause: Number(after[0][1]) - Number(before.at(-1)![1]),
   };
 }

@@ -14,10 +14,10 @@ while True:
         # overrides default_transaction_read_only, as some drivers do
         connection.readonly = False
         while True:
-            token = uuid.uuid4().hex
+            tag = uuid.uuid4().hex
             with connection, connection.cursor() as cursor:
-                cursor.execute('insert into items (token) values (%s); update keyless set writes = writes + 1', [token])
-            print('ack', time.time(), connection.server_version // 10000, token, flush=True)
+                cursor.execute('insert into items (tag) values (%s); update keyless set writes = writes + 1', [tag])
+            print('ack', time.time(), connection.server_version // 10000, tag, flush=True)
             pathlib.Path('/tmp/ready').touch()
             time.sleep(0.01)
     except psycopg2.Error as error:

@@ -26,7 +26,7 @@ class RealImport(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.source = Server(cls.addClassCleanup, SOURCE_PROGRAMS, 'wal_level = logical', "timezone = 'Asia/Tokyo'")
+        cls.source = Server(cls.addClassCleanup, SOURCE_PROGRAMS, 'wal_level = logical', "timezone = 'JST-9'")
         cls.target = Server(cls.addClassCleanup, PROGRAMS, 'max_logical_replication_workers = 7')
         cls.source.sql('postgres', "create role app login; create role reader login; create role admin login replication password :'password';"
                                    'grant app to admin')

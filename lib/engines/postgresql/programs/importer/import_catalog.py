@@ -6,7 +6,8 @@
 # by all columns, and some types have no equality.
 RELATIONS = """
     with relations as (
-      select c.*, format('%I.%I', nspname, relname) as name, e.oid is not null as of_extension,
+      select c.oid, relkind, relowner, relpages, relpersistence, relreplident, relforcerowsecurity,
+          format('%I.%I', nspname, relname) as name, e.oid is not null as of_extension,
           coalesce(extcondition[array_position(extconfig, c.oid)], '') as condition
         from pg_class c join pg_namespace n on n.oid = relnamespace
           left join pg_depend d on (d.classid, d.objid, d.deptype) = ('pg_class'::regclass, c.oid, 'e') left join pg_extension e on e.oid = refobjid

@@ -16,7 +16,7 @@ NETWORK = {'connect_timeout': '5', 'keepalives_idle': '10', 'keepalives_interval
 SETTINGS = {
     'search_path': 'pg_catalog', 'role': 'none', 'default_transaction_read_only': 'off', 'default_transaction_isolation': 'read\\ committed',
     'statement_timeout': '0', 'idle_in_transaction_session_timeout': '0', 'lock_timeout': '5s', 'synchronous_commit': 'on',
-    'client_min_messages': 'error', 'standard_conforming_strings': 'on', 'row_security': 'off', 'timezone': 'UTC', 'datestyle': 'ISO',
+    'client_min_messages': 'error', 'standard_conforming_strings': 'on', 'row_security': 'off', 'timezone': 'GMT', 'datestyle': 'ISO',
     'intervalstyle': 'postgres', 'extra_float_digits': '3', 'bytea_output': 'hex', 'lc_monetary': 'C', 'xmloption': 'content',
 }
 # A server rejects a connection with a setting that it doesn't know.

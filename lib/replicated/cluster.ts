@@ -5,6 +5,7 @@ import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Se
 import type { Connection } from '../pod/network';
 import { Metrics, Permission, Right, ToolsImage, permission } from '../workload';
 import type { Login } from './login';
+import type { ResolvedPooler } from './pooler';
 import type { ClusterSnapshots } from './snapshots';
 
 /** A database or broker: its checked props with all defaults applied, and the spec of its engine. All its objects are created from this record. */
@@ -22,6 +23,7 @@ export interface Cluster extends ClusterSettings {
   readonly metadata: Metadata;
   readonly security: Security;
   readonly metrics?: Metrics;
+  readonly pooler?: ResolvedPooler;
   readonly snapshots: ClusterSnapshots;
   readonly dataImport?: ResolvedImport;
   /** The image of the controller and of the credentials Job. */

@@ -16,6 +16,7 @@ import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';
 import { accountOf, checkCredentials } from './login';
+import { resolvePooler } from './pooler';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
 import { withImport } from './resolve-import';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
@@ -60,14 +61,15 @@ export function resolveCluster(
     ...bound,
   };
   const zones = zonesOf(scope, scheduling.zones);
-  const [complete] = check.all(
+  const [pooler, complete] = check.all(
+    () => props.pooler === undefined ? undefined : resolvePooler(scope, props.pooler, cluster),
     () => withImport(scope, cluster, kind.component === 'database' ? props.dataImport : undefined),
     () => zones && checkQuorumInZones(check, cluster.members, zones),
     () => refuseUnsupported(check, cluster, props),
     () => checkBackupSupport(check, cluster),
   );
   warnAboutSingleMember(check, props);
-  return complete;
+  return { ...complete, pooler };
 }
 
 function toolsOf({ image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory }: ToolsImage) {

@@ -3,6 +3,7 @@ import {
   AppSecret, Connection, DataImport, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ReplicatedDatabaseProps,
 } from '../../lib';
 import { analyzeUpdate } from '../../lib/analysis/updates';
+import { isolatedCopy } from '../../lib/cli/prove/isolated-copy';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql } from '../given';
 import { Row, testRejected } from '../wrong-inputs/table';
@@ -57,6 +58,31 @@ describe('an import', () => {
   test('restarts only its own pod for the cut-over, and no member when it is removed', () => {
     expect(changed(anUpgrade({}), anUpgrade({ cutOver: true }))).toEqual(['Deployment/orders-import']);
     expect(changed(anUpgrade({}), anUpgrade()).filter((name) => name.startsWith('StatefulSet'))).toEqual([]);
+  });
+
+  test('is no data store for diff, which warns only about its removal', () => {
+    const steps = [anUpgrade({}), anUpgrade({ cutOver: true }), anUpgrade()].map(objectsOf);
+    const findings = steps.slice(1).map((after, i) => analyzeUpdate(steps[i], after).findings
+      .filter(({ severity }) => severity !== 'note').map(({ severity, rule }) => `${severity} ${rule}`));
+
+    expect(findings).toEqual([[], ['warning traffic-denied', 'warning pods-stopped']]);
+  });
+
+  test('is no part of the copy that prove tests', () => {
+    const chart = anUpgrade({ cutOver: true });
+    const { objects } = isolatedCopy(objectsOf(chart), objectOf(chart, 'StatefulSet', 'orders'), { namespace: 'test' });
+
+    expect(objects.filter(({ metadata, data }) => metadata.name === 'orders-import' || data?.['want.json']?.includes('imported'))).toEqual([]);
+  });
+
+  test('bypasses the pooler of its source', () => {
+    const [direct, pooled] = (['database', 'pooled'] as const).map((method) => {
+      const chart = aChart();
+      anImport(chart, { sources: { orders: aDatabase(chart, { engine: postgresql(LOGICAL), pooler: {} }, 'old')[method]('old') } });
+      return objectsOf(chart);
+    });
+
+    expect(pooled).toEqual(direct);
   });
 
   test('has an alert, and hibernates with its cluster', () => {

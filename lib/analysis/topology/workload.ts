@@ -41,7 +41,7 @@ export function workloadOf(object: KubeObject, objects: ObjectSet, pods: KubeObj
   // Jobs and controllers use the image of a server for its client programs. Later containers are sidecars, such as a local cache
   const isEngine = isOfMembers(object);
   const image = isEngine ? labels['app.kubernetes.io/name'] : mapsIn(podTemplateOf(object).spec.containers)[0]?.image;
-  const product = isJob || object.kind === 'DaemonSet' || componentOf(object) === 'controller' ? undefined : productOf(image);
+  const product = isJob || object.kind === 'DaemonSet' || ['controller', 'import'].includes(componentOf(object)!) ? undefined : productOf(image);
   const hasData = product !== undefined || volumes.perPod.length > 0;
   return {
     ...scale, ...resourcesOf(object, objects, pods), object, isJob, volumes,

@@ -22,7 +22,7 @@ const BACKUP = {
 /** Other annotations of pods can give a cloud identity, a fixed address, or the name of the original in a service registry. */
 const POD_ANNOTATIONS = /^cdk8s-patterns\/|\b(istio|linkerd)\.io\/|^karpenter\.sh\/|^container\.apparmor\.|^(cluster-autoscaler|kubectl)\.kubernetes\.io\//;
 
-/** Returns a copy of an instance for another namespace: without backups, restores, cloud identities, alerts and external addresses. */
+/** Returns a copy of an instance for another namespace: without backups, restores, imports, cloud identities, alerts and external addresses. */
 export function isolatedCopy(all: KubeObject[], members: KubeObject, options: CopyOptions): Instance {
   const { name, namespace } = members.metadata;
   const product = productOf(members)!;
@@ -39,7 +39,7 @@ export function isolatedCopy(all: KubeObject[], members: KubeObject, options: Co
   const configMaps = neighbours.filter(({ kind, metadata }) => kind === 'ConfigMap' && used.includes(metadata.name))
     .map((object) => moved(object, options.namespace));
   for (const { data = {} } of configMaps) {
-    editFile(data, WANT, (want) => BACKUP.config.forEach((key) => delete want[key]));
+    editFile(data, WANT, (want) => [...BACKUP.config, 'imported'].forEach((key) => delete want[key]));
     product.isolate?.(data);
   }
   return { name, product, objects: [...configMaps, ...objects] };

@@ -35,7 +35,7 @@ describe('a foreign source without logical WAL, a superuser, and a primary key i
     await applyStep({ ...step, offline: true, cutOver: true });
     await documented('Cut over');
     const { acknowledged, lost, pause } = await outcome(await oldLog());
-    print(78, `${FIRST_ROWS} rows before; acked ${acknowledged}, lost ${lost}; writes paused for ${pause.toFixed(1)} s`);
+    print(83, `${FIRST_ROWS} rows before; acked ${acknowledged}, lost ${lost}; writes paused for ${pause.toFixed(1)} s`);
 
     expect(lost).toBe(0);
     await expect(sql(OLD, 'begin read write; delete from items')).rejects.toThrow('read-only, because it is imported');

@@ -32,7 +32,7 @@ describe('an upgrade from PostgreSQL 17 to 18 under load', () => {
     await waitForPhase('copying');
     await kubectl(['delete', 'pods', '--selector=app.kubernetes.io/component=import', '--grace-period=0', '--force']);
     const status = await documented('Copy and follow');
-    print(77, status);
+    print(82, status);
 
     expect(status).toMatch(/the lag is \d+ kB.*\n.*without a usable primary key.*public.keyless/);
     await expect(sql(NEW, 'select')).rejects.toThrow('database "stock" does not exist');
@@ -54,8 +54,8 @@ describe('an upgrade from PostgreSQL 17 to 18 under load', () => {
     await applyStep({ ...step, cutOver: true });
     await documented('Cut over');
     const { acknowledged, lost, pause } = await outcome(await oldLog());
-    print(77, `${FIRST_ROWS} rows before; acked ${acknowledged}, lost ${lost}; writes paused for ${pause.toFixed(1)} s`);
-    print(77, await kubectl(['logs', '--timestamps', `deployment/${NEW}-import`]));
+    print(82, `${FIRST_ROWS} rows before; acked ${acknowledged}, lost ${lost}; writes paused for ${pause.toFixed(1)} s`);
+    print(82, await kubectl(['logs', '--timestamps', `deployment/${NEW}-import`]));
 
     expect(lost).toBe(0);
     expect(pause).toBeGreaterThan(0);

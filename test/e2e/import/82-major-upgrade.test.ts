@@ -29,10 +29,10 @@ describe('an upgrade from PostgreSQL 17 to 18 under load', () => {
   scenario('follows the source although its pod is killed, and has no database for clients', async () => {
     await applyStep(step);
     oldLog = await followWriter();
-    await waitForPhase('copying');
+    const phase = await waitFor('the copy', ROLLED_SECONDS, async () => (await annotation('import'))?.replace('waiting', ''));
     await kubectl(['delete', 'pods', '--selector=app.kubernetes.io/component=import', '--grace-period=0', '--force']);
     const status = await documented('Copy and follow');
-    print(82, status);
+    print(82, `killed in the phase ${phase}; ${status}`);
 
     expect(status).toMatch(/the lag is \d+ kB.*\n.*without a usable primary key.*public.keyless/);
     await expect(sql(NEW, 'select')).rejects.toThrow('database "stock" does not exist');

@@ -1,8 +1,9 @@
 import { exec, get, kubectl, resetNamespaces, waitFor } from '../cluster';
 import { print, scenario } from '../scenario';
-import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
+import { SETTLED_SECONDS } from '../time-budgets';
 import {
-  FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, podsOf, sql, startSource, waitForMembers, waitForPhase,
+  FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, podsOf, sql, startSource,
+  waitForMembers, waitForOutput, waitForPhase,
 } from './stock';
 
 const MAX_PAUSE_SECONDS = 30;
@@ -29,7 +30,7 @@ describe('an upgrade from PostgreSQL 17 to 18 under load', () => {
   scenario('follows the source although its pod is killed, and has no database for clients', async () => {
     await applyStep(step);
     oldLog = await followWriter();
-    const phase = await waitFor('the copy', ROLLED_SECONDS, async () => (await annotation('import'))?.replace('waiting', ''));
+    const phase = await waitForOutput('the copy', async () => (await annotation('import'))?.replace('waiting', ''));
     await kubectl(['delete', 'pods', '--selector=app.kubernetes.io/component=import', '--grace-period=0', '--force']);
     const status = await documented('Copy and follow');
     print(82, `killed in the phase ${phase}; ${status}`);
@@ -41,11 +42,11 @@ describe('an upgrade from PostgreSQL 17 to 18 under load', () => {
   scenario('copies again after a switchover of the source, and continues after a failover of the target', async () => {
     const first = await subscription();
     await replacePrimary(OLD);
-    const second = await waitFor('the next attempt', ROLLED_SECONDS, async () => (await subscription()).replace(first, ''));
+    const second = await waitForOutput('the next attempt', async () => (await subscription()).replace(first, ''));
     await waitForPhase('ready');
     await replacePrimary(NEW, '--grace-period=0', '--force');
     const newest = await sql(OLD, 'select max(id) from items');
-    await waitFor('the newest row', SETTLED_SECONDS, () => sql(NEW, `select 1 from items where id = ${newest}`, second));
+    await waitForOutput('the newest row', () => sql(NEW, `select 1 from items where id = ${newest}`, second));
     await Promise.all([OLD, NEW].map((cluster) => waitForMembers(cluster, step.members)));
     await waitForPhase('ready');
   });

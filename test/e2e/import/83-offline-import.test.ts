@@ -2,7 +2,9 @@ import { AppSecret, Connection, Peer, ReplicatedDatabase } from '../../../lib';
 import { kubectl, resetNamespaces, waitFor } from '../cluster';
 import { print, scenario } from '../scenario';
 import { SETTLED_SECONDS } from '../time-budgets';
-import { FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, sql, startSource, waitForPhase } from './stock';
+import {
+  FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, sql, startSource, waitForOutput, waitForPhase,
+} from './stock';
 
 /** As for the database of a Helm chart: the library knows only an address, and the Secret of an owner. */
 function foreign(old: ReplicatedDatabase): Connection {
@@ -46,7 +48,7 @@ describe('a foreign source without logical WAL, a superuser, and a primary key i
     await applyStep({ ...step, source: undefined });
     await documented('Cancel, or return to the source');
 
-    await waitFor('a write', SETTLED_SECONDS, () => sql(OLD, `select 1 from keyless where writes > ${writes}`));
+    await waitForOutput('a write', () => sql(OLD, `select 1 from keyless where writes > ${writes}`));
     expect(Number(await sql(NEW, 'table keyless'))).toBeGreaterThan(Number(writes));
   });
 });

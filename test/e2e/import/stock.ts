@@ -49,6 +49,9 @@ export const documented = (heading: string) => runDocumented(documentedCommands(
 export const podsOf = (name: string, more = 'app.kubernetes.io/component=database') => list('pods', `app.kubernetes.io/instance=${name},${more}`);
 export const sql = async (cluster: string, text: string, database = 'stock') =>
   (await exec(`service/${cluster}-primary`, ['psql', '-Atq', database, '-c', text])).trim();
+/** Waits for a string that isn't empty. */
+export const waitForOutput = (what: string, output: () => Promise<string | undefined>) =>
+  waitFor(what, ROLLED_SECONDS, async () => await output() || undefined);
 export const annotation = async (key: string) => (await get(`statefulset/${NEW}`)).metadata.annotations?.[`cdk8s-patterns/${key}`];
 export const waitForPhase = (phase: string) => waitFor(`the phase ${phase}`, ROLLED_SECONDS, async () => await annotation('import') === phase);
 export const waitForMembers = (cluster: string, members: number) =>
@@ -56,7 +59,7 @@ export const waitForMembers = (cluster: string, members: number) =>
 
 export async function startSource(step: Step): Promise<void> {
   await applyStep({ ...step, source: undefined, withNew: false });
-  await waitFor('the source', ROLLED_SECONDS, () => sql(OLD, 'select 1 from pg_default_acl'));
+  await waitForOutput('the source', () => sql(OLD, 'select 1 from pg_default_acl'));
   await sql(OLD, `set role stock; create table items (id serial primary key, tag text); create table keyless as select ${FIRST_ROWS} as writes;
     insert into items (tag) select md5(n::text) from generate_series(1, ${FIRST_ROWS}) n`);
 }

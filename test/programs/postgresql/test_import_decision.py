@@ -3,7 +3,7 @@ import types
 import unittest
 from unittest import mock
 
-from postgresql import import_decision, import_findings, importer
+from postgresql import import_decision, import_findings, import_transfer, importer
 
 CLAIM = {'attempt': 'a', 'name': 'shop/new/orders', 'cluster': '1', 'stopped_seconds': None, 'fence': None, 'sealed': False}
 SLOT = {'active': True, 'lost': False, 'confirmed': 100, 'retained': 0}
@@ -124,6 +124,11 @@ class Import(unittest.TestCase):
                     found = [*(('blocks', part in one) for one in import_findings.blockers(*facts, False)),
                              *(('noted', part in one) for one in import_findings.notes(*facts, 'shop', ['shop']))]
                     self.assertEqual([(effect, True)] if effect else [], found)
+
+    def test_the_column_versions_of_a_newer_minor_release_are_left_out(self):
+        line = 'ALTER TABLE ONLY public.t ALTER COLUMN id SET (%s);\n'
+        script = ''.join(line % options for options in ('pg_attver=8', 'pg_attver=8, n_distinct=-1', 'n_distinct=-1'))
+        self.assertEqual('\n' + line % 'n_distinct=-1' * 2, import_transfer.without_column_versions(script))
 
     def test_the_report_has_the_phase_of_the_slowest_database(self):
         def one(phase, source):

@@ -19,6 +19,7 @@ LEFT_OUT = re.compile(rb'\d+; \d+ \d+ (TRIGGER .* cdk8s_import |(EXTENSION -|COM
 CRON = re.compile(rb'\d+; \d+ \d+ ([A-Z ]+|ACL - SCHEMA) cron ')
 # These lines differ between dumps of the same schema.
 VOLATILE = (b'-- Dumped ', b'\\restrict ', b'\\unrestrict ')
+COLUMN_OPTIONS = re.compile(r'^(ALTER .* ALTER COLUMN .* SET )\((.*)\);$', re.MULTILINE)
 # With synchronous commits, the source keeps each change until a failover can't lose it. Row-level security can apply to a table's owner.
 SUBSCRIBE = """create subscription cdk8s_import connection :'connection' publication cdk8s_import with (create_slot = false, slot_name = :'slot',
     copy_data = false, synchronous_commit = on, streaming = on, run_as_owner = true %s)"""
@@ -53,7 +54,8 @@ class Transfer:
         self.target.prepare(attempt, original)
         with self.source.snapshot(None if self.offline else attempt) as snapshot:
             schema = self.dump_schema('--snapshot=' + snapshot)
-            self.restore(staging, self.entries, '--section=pre-data')
+            script = self.restore(staging, self.entries, '--section=pre-data', '--file=-', connects=False)
+            staging.sql(without_column_versions(script.decode()), None)
             excluded = ['--exclude-schema=cron'] if self.has_cron else []
             with staging.process(*PSQL, '--output=' + os.devnull) as psql:
                 source.run(*DUMP, *excluded, '--section=data', '--snapshot=' + snapshot, stdout=psql.stdin)
@@ -131,3 +133,12 @@ class Transfer:
     def checksums(self, session: Session, tables: list[dict]) -> list[str]:
         digits = 'set extra_float_digits = 0;' if self.source.major < SHORTEST_FLOATS else ''
         return session.sql(digits + ''.join(CHECKSUM % (one['columns'] or '', one['name'], one['condition']) for one in tables), None).splitlines()
+
+
+def without_column_versions(script: str) -> str:
+    """PostgreSQL 17.12 gives each column the internal option `pg_attver`. pg_dump of an earlier release, such as 18.6, prints it, and its server
+    rejects it."""
+    def statement(match: re.Match) -> str:
+        options = [option for option in match[2].split(', ') if not option.startswith('pg_attver=')]
+        return '%s(%s);' % (match[1], ', '.join(options)) if options else ''
+    return COLUMN_OPTIONS.sub(statement, script)

@@ -2,10 +2,12 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../core';
 import type { Connection, NetworkPolicy } from '../pod/network';
+import type { DataImport } from './data-import';
 import type { Database } from './database';
 import { DatabaseConnections, throughPooler, warnAboutDefaultDatabase } from './database-connections';
 import type { IDatabase } from './database-interface';
 import { clientConnection } from './endpoint';
+import { Importer } from './importer';
 import { PooledEndpoint, emitPooledEndpoint } from './pooled-endpoint';
 import type { CloudNativePgPooler } from './pooler';
 import { ReplicatedWorkload } from './replicated-workload';
@@ -26,6 +28,14 @@ export interface ReplicatedDatabaseProps extends ReplicatedWorkloadProps {
    * @default - no pooler
    */
   readonly pooler?: CloudNativePgPooler;
+
+  /**
+   * Fills new databases from other PostgreSQL servers: a major upgrade, or a migration from RDS, a Helm chart or an operator. Clients can't connect
+   * to them before the cut-over. An existing database is never overwritten.
+   *
+   * @default - nothing is imported
+   */
+  readonly dataImport?: DataImport;
 }
 
 /**
@@ -54,6 +64,7 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
     this.poolerDeployment = pooler?.workload.deployment;
     this.poolerService = pooler?.service;
     this.poolerNetworkPolicy = pooler?.workload.networkPolicy;
+    emitImport(this);
   }
 
   /** The Service `<name>-primary`, for writes. It follows the primary after a failover. Throws if the engine has no single primary. */
@@ -106,6 +117,15 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
    */
   public pooledUser(name: string): Connection {
     return throughPooler(this, this.pooledEndpoint?.connections).user(name);
+  }
+}
+
+function emitImport(database: ReplicatedDatabase): void {
+  const { _cluster: cluster, _cluster: { dataImport } } = database;
+  if (dataImport !== undefined) {
+    new Importer(database, 'Import', cluster, database.networkPolicy);
+    // the primary runs the subscriptions
+    (dataImport.offline ? [] : dataImport.sources).forEach(({ connection }) => database.connectTo(connection, { networkOnly: true }));
   }
 }
 

@@ -12,16 +12,18 @@ import {
 import { checkBackupSupport } from './backup-check';
 import type { Cluster } from './cluster';
 import type { ClusterKind, LoginProps } from './cluster-kind';
+import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';
 import { accountOf, checkCredentials } from './login';
 import { resolvePooler } from './pooler';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
+import { withImport } from './resolve-import';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
 import { checkSpec } from './spec-check';
 
 export type SettingsWithLogins = ClusterSettings & Pick<Cluster, 'logins' | 'isHibernated'>;
-type Props = ReplicatedWorkloadProps & LoginProps;
+type Props = ReplicatedWorkloadProps & LoginProps & { readonly dataImport?: DataImport };
 
 const MEMBERS = 3;
 const ACCEPTED_MEMBERS = [1, 3, 5, MOST_MEMBERS];
@@ -59,14 +61,15 @@ export function resolveCluster(
     ...bound,
   };
   const zones = zonesOf(scope, scheduling.zones);
-  const [pooler] = check.all(
+  const [pooler, complete] = check.all(
     () => props.pooler === undefined ? undefined : resolvePooler(scope, props.pooler, cluster),
+    () => withImport(scope, cluster, kind.component === 'database' ? props.dataImport : undefined),
     () => zones && checkQuorumInZones(check, cluster.members, zones),
     () => refuseUnsupported(check, cluster, props),
     () => checkBackupSupport(check, cluster),
   );
   warnAboutSingleMember(check, props);
-  return { ...cluster, pooler };
+  return { ...complete, pooler };
 }
 
 function toolsOf({ image, user, interpreter = PYTHON.interpreter, memory = PYTHON.memory }: ToolsImage) {

@@ -216,8 +216,17 @@ class Broker:
             entry = queue.group.replicate()
             if entry is not None:
                 queue.emit_statistics(entry)
+                if queue.kind == QUORUM and queue.emitted_at == self.world.now:
+                    self.repair_record(queue, entry)
                 if queue.kind == QUORUM and self.world.now >= queue.reconcile_at:
                     self.reconcile_membership(queue, entry)
+
+    def repair_record(self, queue: Queue, entry: Entry) -> None:
+        """`repair_amqqueue_nodes`, which the leader calls with each emission of its statistics."""
+        via = self.servers[queue.group.leader or '']
+        record = via.metadata.state.get(('queues', queue.name))
+        if record and record.queue is queue and record.nodes != entry.members:
+            self.store(via, ('queues', queue.name), Record(queue, entry.members))
 
     def reconcile_membership(self, queue: Queue, entry: Entry) -> None:
         """The leader removes nodes that aren't members of the cluster, or adds one if that can lead to an odd number.

@@ -111,11 +111,11 @@ class ManagementApi:
         record = server.metadata.state.get(('queues', name))
         if record is None:
             raise status(404, 'Not Found')
-        queue = record.queue
+        queue, stored = record.queue, self.world.ledger.stored()
         if not self.broker.delete(server, queue):
             return False
         self.world.count('model deleted queue')
-        if queue.published & ~queue.consumed & ~queue.just_published():
+        if queue.published & stored & ~queue.consumed & ~queue.just_published():
             self.world.violate('last copy', 'the queue %s was deleted with messages' % name)
         self.world.ledger.forgive(queue.published)
         return True

@@ -81,7 +81,7 @@ class Group:
                 continue
             if not replica.entry.number and replica.copied_at is None:
                 replica.copied_at = self.nodes.world.now + self.nodes.random.choice(self.copy_seconds)
-            if replica.entry.number or (replica.copied_at or 0) <= self.nodes.world.now:
+            if name == self.leader or replica.entry.number or (replica.copied_at or 0) <= self.nodes.world.now:
                 found.append(name)
         return found
 

@@ -91,7 +91,10 @@ class Model(model.Model):
         data = pod.volume.data
         if data and pod.node in self.world.cluster.down and not data.is_incomplete:
             # the relay log isn't synced
+            ledger, received = self.world.ledger, data.writes
             data.replace(data.log[:data.applied])
+            # The fault itself destroys the last copy if the primary's volume was lost before. The write stays `promised`.
+            ledger.forgive(received & ledger.endangered & ~ledger.stored())
 
     def ready(self, pod: Pod) -> bool:
         return pod.server.is_ready()

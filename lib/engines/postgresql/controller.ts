@@ -38,8 +38,8 @@ export function controllerSpec(patroni: PatroniConfigOptions, { extensions, slot
     env: systemUsers(['RESTAPI']),
     passwords: passwordKeys(['SUPERUSER', 'RESTAPI']),
     rights: [
-      // Patroni's dynamic configuration and sync state
-      { resource: 'configmaps', verbs: ['get'], names: [`${name}-config`, `${name}-sync`] },
+      // Patroni's dynamic configuration, sync state and last known members
+      { resource: 'configmaps', verbs: ['get'], names: [`${name}-config`, `${name}-sync`, `${name}-leader`] },
       // the bootstrap marker of a cluster that has lost all data
       { resource: 'configmaps', verbs: ['delete'], names: patroniConfigMaps(name) },
     ],

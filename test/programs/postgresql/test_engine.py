@@ -255,6 +255,14 @@ class Engine(unittest.TestCase):
         with self.assertRaises(OSError):
             self.engine.act('bootstrap', '17')
 
+    def test_counts_the_members_in_the_leader_lock_as_receivers_if_no_standby_is_named_after_an_outage(self):
+        self.engine.want = {**self.DECLARED, 'name': 'a-b'}
+        lock = {'failsafe': '{"a-b-3":"http://10.0.0.3:8008/patroni"}', 'retain_slots': '["a_b_4","other"]'}
+        for leader, standbys, annotations, added in (
+                (None, [], lock, ['a-b-3', 'a-b-4']), (None, [], None, []), (None, ['a-b-1'], lock, []), ('a-b-0', [], lock, [])):
+            self.engine.leader, self.kube.return_value = leader, {'metadata': {'annotations': annotations}}
+            self.assertEqual(['a-b-0', *added], self.engine.receivers({'cdk8s_patterns': {'receivers': ['a-b-0']}}, {'standbys': standbys}))
+
     def test_observes_everything_that_the_decision_needs(self):
         self.answers(**{'host-0': {'role': 'primary', 'state': 'running'}, 'host-1': {'role': 'replica', 'state': 'running'}})
         self.kube.return_value = {'metadata': {'annotations': {

@@ -24,7 +24,8 @@ WRITES_PER_TICK = 0.7
 
 
 class Model(model.Model):
-    FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3}
+    FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3,
+              'unobserved_members': 0}
     PATIENCE_SECONDS = 30
 
     def __init__(self, world: World) -> None:
@@ -186,6 +187,21 @@ class Model(model.Model):
             seconds += random.choice((0, 3, 6))
         faults.after(seconds + 3, lambda: faults.switch_off(primary.pod))
         return 'the standbys of %s crash one by one, and then its node' % primary.name
+
+    def fault_unobserved_members(self) -> str | None:
+        """Only with `--faults`. While the controller is down, members are added, confirm writes alone, and are removed."""
+        primary, faults, cluster = self.patroni(self.primary()), self.world.faults, self.world.cluster
+        if primary is None or self.trouble() or self.world.props['members'] != 3 or faults.controller_down:
+            return None
+
+        def replace_standbys(members: int, back_off: float) -> str:
+            for pod in [pod for pod in cluster.running.values() if pod is not primary.pod]:
+                cluster.stop(pod, back_off=back_off)
+            faults.apply({**self.world.props, 'members': members})
+            return 'the standbys crash, and members becomes %d' % members
+        faults.after(21, lambda: replace_standbys(3, 0))
+        faults.after(27, lambda: faults.switch_off(primary.pod))
+        return '%s; %s' % (faults.fault_controller_down(), replace_standbys(5, 30))
 
     def crash(self, pod: Pod) -> str:
         self.world.cluster.stop(pod, back_off=self.world.random.choice((12, 18, 60)))

@@ -26,7 +26,7 @@ def should_lead(me: Patroni) -> bool:
         if leader == me.name:
             return not can_fail_over(me)
         return is_most_advanced(me, [name for name in members if name != leader], sync)
-    failsafe = store.read('leader').get('failsafe')
+    failsafe = store.listed('failsafe')
     if (failsafe and me.name not in failsafe) or is_lagging(me, me):
         return False
     return is_most_advanced(me, members, sync)

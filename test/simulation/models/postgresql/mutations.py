@@ -13,6 +13,8 @@ MUTATIONS = [
              seed=61, invariant='promotion', faults=OUTAGE, props={**THREE, 'durability': 'available'}),
     Mutation('a failover ignores the position', 'failover.py', "'failover', most_up_to_date(", "'failover', min(",
              invariant='promotion', faults=('standbys_then_primary',), props=THREE),
+    Mutation('a failover ignores members that the controller has not seen', 'engine.py', ', *self.store().known_members()', '',
+             seed=7, invariant='promotion', faults=('unobserved_members',), props=THREE),
     Mutation('a bootstrap ignores the claims of removed members', 'bootstrap.py', 'if others:', 'if False:',
              invariant='bootstrap', faults=('changed_props', 'changed_props', 'all_claims_lost'), props={**THREE, 'members': 5}),
     Mutation('a deleted sync state is not restored', 'state_restore.py', "again['sync'] = {'leader': UNKNOWN_PRIMARY, 'quorum': '0'}", 'pass',

@@ -81,7 +81,7 @@ class Patroni:
         """A primary continues only while all members confirm that it is the only one."""
         if not self.server.is_primary or self.world.now < self.store_seen + self.config['retry_timeout']:
             return
-        others = [name for name in self.store.read('leader').get('failsafe', ()) if name != self.name]
+        others = [name for name in self.store.listed('failsafe') if name != self.name]
         responding = [other for other in election.responding(self, others) if not other.server.is_primary]
         for other in responding:
             other.failsafe = (self.name, self.world.now + self.config['ttl'])
@@ -185,8 +185,15 @@ class Patroni:
         quorum.maintain(self)
 
     def renew(self) -> None:
-        progress = {'optime': self.position(), 'failsafe': self.model.members()} if self.server.is_primary else {}
+        progress = self.progress() if self.server.is_primary else {}
         self.store.write('leader', leader=self.name, renewTime=self.world.now, ttl=self.config['ttl'], **progress)
+
+    def progress(self) -> dict:
+        """After `_build_retain_slots`. No history lasts as long as the declared `member_slots_ttl`."""
+        members = self.model.members()
+        slots = {*self.store.listed('retain_slots'), *(name.replace('-', '_') for name in members)}
+        return {'optime': self.position(), 'failsafe': json.dumps(members),
+                'retain_slots': json.dumps(sorted(slots)) if self.config['member_slots_ttl'] else None}
 
     def release(self) -> None:
         self.world.note('%s releases the lock' % self.name)

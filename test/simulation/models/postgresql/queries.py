@@ -70,7 +70,8 @@ def execute(server: Server, text: str, variables: dict[str, str]) -> str:
 def query(server: Server, text: str) -> Any:
     head = server.data.head
     if text == primary_state.PRIMARY_STATE:
-        return {'slots': [], 'streaming': [standby.name for standby in server.receivers()], 'databases': head.databases,
+        return {'slots': server.model.store.listed('retain_slots'),
+                'streaming': [standby.name for standby in server.receivers()], 'databases': head.databases,
                 'verifiers': head.verifiers, 'replay_age': 0, 'archive': None, 'wal_level': 'replica', 'initdb': {}, 'overridden': []}
     if text == wal.PRIMARY:
         if not server.is_primary:

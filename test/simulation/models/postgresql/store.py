@@ -43,6 +43,10 @@ class Store:
         """Stands for Patroni's `history`."""
         return self.read('config').get('timeline', 0)
 
+    def listed(self, key: str) -> list[str]:
+        """The members in `failsafe`, or the slots in `retain_slots`."""
+        return list(parsed(self.read('leader').get(key, '[]')))
+
     def sync(self) -> Sync:
         found = self.read('sync')
         return Sync(found.get('leader'), tuple(filter(None, found.get('sync_standby', '').split(','))), int(found.get('quorum', 0)))

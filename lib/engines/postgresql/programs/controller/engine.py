@@ -88,7 +88,7 @@ class Engine(Decisions):
         mark, (forked, uncompared) = self.blocking_marker(), self.forked()
         return {
             'members': self.members, 'leader': self.leader, 'config': config, 'paused': bool(config.get('pause')),
-            'sync': sync, 'receivers': config.get(CONTROLLER_KEY, {}).get('receivers') or [],
+            'sync': sync, 'receivers': self.receivers(config, sync),
             'sql_error': primary.get('sql_error'), 'damaged': self.lost_files(primary.get('sql_error') is not None),
             'slots': primary['slots'], 'streaming': primary['streaming'], 'databases': primary.get('databases', []),
             'unrecoverable': self.unrecoverable(), 'failing': self.failing(), 'forked': forked, 'uncompared': uncompared,
@@ -101,6 +101,11 @@ class Engine(Decisions):
             'copied': self.copied if time.monotonic() < self.copy_until else None,
             'slot_errors': {name: error for name, (error, until) in self.slot_errors.items() if time.monotonic() < until},
         }
+
+    def receivers(self, config: dict, sync: patroni_state.Sync) -> list[str]:
+        """Returns the recorded WAL receivers. A failover also needs the members that were added after the last record."""
+        recorded = config.get(CONTROLLER_KEY, {}).get('receivers') or []
+        return recorded if self.leader or sync['standbys'] else sorted({*recorded, *self.store().known_members()})
 
     def logical(self) -> dict[str, dict]:
         """Returns the logical slots of each healthy member that can be queried."""

@@ -71,6 +71,15 @@ class Store:
     def sync(self) -> Sync:
         return parse_sync(self.annotations('sync'))
 
+    def known_members(self) -> set[str]:
+        """Returns the members that the last primary has recorded with its lock.
+
+        A member is in `failsafe` before it gets its replication slot, and stays in `retain_slots` after its pod is gone.
+        """
+        found, prefix = self.annotations('leader'), self.cluster.replace('-', '_') + '_'
+        slots = [slot for slot in json.loads(found.get('retain_slots') or '[]') if slot.startswith(prefix)]
+        return {*json.loads(found.get('failsafe') or '{}'), *('%s-%s' % (self.cluster, slot[len(prefix):]) for slot in slots)}
+
     def bootstrap_marker(self) -> Optional[dict]:
         """Returns the bootstrap marker, whose annotation is empty while the bootstrap runs."""
         metadata = self.metadata('config')

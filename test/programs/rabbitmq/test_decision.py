@@ -15,7 +15,7 @@ def seen(declared, pods, queues=None, **nodes):
     states.update({'events-' + number[1:]: how for number, how in nodes.items()})
     return {
         'statefulset': {'name': 'events', 'namespace': 'shop'}, 'declared': declared, 'queues': queues, 'removals': [],
-        'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [],
+        'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [], 'lagging': {},
         'pods': {name: {'uid': 'u' + name[-1], 'leaving': how == 'stops'} for name, how in names.items() if how != 'away'},
         'nodes': {name: {'node': 'rabbit@' + name, 'running': how != 'gone', 'drained': how == 'drained'}
                   for name, how in states.items() if how != 'none'},
@@ -153,6 +153,10 @@ class NewMembers(unittest.TestCase):
         self.assertEqual(('grow', 'events-1'), finish({**updated(), 'queues': [queue('0')]}))
         self.assertEqual(('wait', 'events-2 has no replica of each stream yet'), finish({**updated(), 'queues': [queue('01', 'stream')]}))
         self.assertIsNone(finish({**updated(), 'queues': [STAYING, queue('0', 'classic')]}))
+
+    def test_are_reported_until_they_have_copied_their_queues(self):
+        self.assertEqual(('wait', 'events-1 is still copying work in /: replace no other volume until it has finished'),
+                         finish({**updated(), 'lagging': {'events-1': 'work in /'}}))
 
     def test_wait_for_their_replicas_while_a_queue_has_no_leader(self):
         lacking = {'queues': [queue('0')], 'lacks_leader': True}

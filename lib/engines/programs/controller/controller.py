@@ -21,7 +21,7 @@ import image_check
 import kube_api
 from declaration import declared, is_valid_password
 from log_once import LogOnce
-from order import DELETES, decide
+from order import DELETES, decide, explain_failure
 from pods import Pods
 from secret_store import SecretStore
 from secret_uris import SecretUris
@@ -118,7 +118,9 @@ class Controller:
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return
-        step, argument = self.run(want, step, argument)
+        decided, (step, argument) = step, self.run(want, step, argument)
+        if step != decided:
+            argument = explain_failure(self.engine, want, seen, argument)
         self.status.observe(seen, bool(problems or self.failed_step))
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)

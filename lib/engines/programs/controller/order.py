@@ -37,6 +37,12 @@ def decide(engine: Engine, want: Want, seen: Seen, problems: Sequence[Problem] =
     return wait('; '.join(filter(None, messages))) or ('done', None)
 
 
+def explain_failure(engine: Engine, want: Want, seen: Seen, message: str) -> str:
+    """Adds the members that can't be scheduled. A step can fail for lack of them, and no later step reports them then."""
+    pending = ['%s %s' % (name, pod_problem(name, seen)) for name, pod in sorted(seen['pods'].items()) if pod['pending']]
+    return '; '.join(filter(None, [message, *pending, advice(want, seen, engine.healthy)]))
+
+
 def confirmation(engine: Engine, seen: Seen, step: str, argument: Any) -> Optional[str]:
     """Returns the message that requests the confirmation of a step, or None."""
     loss = {**DELETES, **engine.DELETES}.get(step)

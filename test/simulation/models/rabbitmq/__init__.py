@@ -23,6 +23,7 @@ from simulation.world import World, current
 
 # The kubelet updates a mounted ConfigMap within about a minute.
 MOUNT_SECONDS = 60
+LONG_COPY_SECONDS = 150
 FORGET = re.compile(r'exec -n \S+ (\S+) -- rabbitmqctl forget_cluster_node rabbit@([\w-]+)')
 REPLACE = re.compile(r'delete pvc/data-(\S+) pod/')
 
@@ -41,7 +42,7 @@ def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
 
 
 class Model(model.Model):
-    FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2}
+    FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0}
     WEIGHTS = {'system_password': 0}
     # a removed member is held for seven minutes
     CONVERGENCE_SECONDS = 1200
@@ -125,6 +126,9 @@ class Model(model.Model):
                 return 'the queue %s is on %s' % (queue.name, ', '.join(sorted(nodes)))
             if queue.kind != CLASSIC and queue.group.leader is None:
                 return 'the queue %s has no leader' % queue.name
+            empty = [name for name, replica in queue.group.replicas.items() if name in nodes and not replica.entry.number]
+            if queue.kind == QUORUM and 0 < len(empty) < len(nodes):
+                return 'the replica of %s on %s is empty' % (queue.name, empty[0])
         return None
 
     def fault_slow_member(self) -> str | None:
@@ -133,6 +137,14 @@ class Model(model.Model):
             return None
         self.broker.slow_until[pod.name] = self.world.now + self.world.random.choice((6, 15, 40))
         return '%s replicates nothing until %d' % (pod.name, self.broker.slow_until[pod.name])
+
+    def fault_long_copy(self) -> str | None:
+        """Only with `--faults`. A volume of a healthy cluster with long queues is replaced."""
+        if self.trouble():
+            return None
+        for queue, _ in self.broker.records(next(iter(self.broker.running.servers.values())), QUORUM):
+            queue.group.copy_seconds = (LONG_COPY_SECONDS,)
+        return self.world.faults.fault_lost_claim()
 
     def fault_classic_queue(self) -> str | None:
         return self.clients.declare_classic_queue()
@@ -150,22 +162,20 @@ class Model(model.Model):
         return '%s from %s to %s' % (prop, before, value)
 
     def resolve(self, why: str) -> bool:
-        if self.has_lost_majority(lambda name: name):
+        if self.has_lost_majority():
             self.world.end('the volumes of a majority are lost')
-        if self.has_lost_majority(lambda name: self.world.cluster.volumes[name].node):
-            self.world.end('the majority needs two volumes that are on one node')
         if self.has_lost_seed():
             self.world.end('all volumes with data are lost while a member joins')
-        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace, self.free_node
+        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace
         return any(remedy(why) for remedy in remedies)
 
-    def has_lost_majority(self, place: Callable[[str], Any]) -> bool:
-        """docs/how-to/troubleshooting.md: the library doesn't force a majority. One member can run in each place."""
+    def has_lost_majority(self) -> bool:
+        """docs/how-to/troubleshooting.md: the library doesn't force a majority."""
         volumes = {name: volume.data for name, volume in self.world.cluster.volumes.items() if volume.data}
         for khepri in self.broker.khepris:
             entries = {name: data.replicas[khepri].entry for name, data in volumes.items() if data.khepri is khepri}
             members = max(entries.values(), key=lambda entry: entry[:2]).members if entries else None
-            if members and 2 * len(set(map(place, members.intersection(entries)))) <= len(members):
+            if members and 2 * len(members.intersection(entries)) <= len(members):
                 return True
         return False
 
@@ -217,17 +227,6 @@ class Model(model.Model):
     def replace(self, why: str) -> bool:
         command = REPLACE.search(why)
         return command is not None and command[1] in self.world.cluster.pods and self.delete_claim(command[1])
-
-    def free_node(self, why: str) -> bool:
-        """docs/how-to/troubleshooting.md: the new volume of a member is on the node that another member needs."""
-        pods = self.world.cluster.pods.values()
-        needed = {pod.volume.node: pod.volume.created for pod in pods if pod.unschedulable}
-        newer = next((pod for pod in pods
-                      if pod.server and pod.node in needed and pod.volume.created >= needed[pod.node]), None)
-        if 'can\'t be scheduled' not in why or newer is None:
-            return False
-        self.world.faults.empty(newer)
-        return self.delete_claim(newer.name)
 
     def delete_claim(self, name: str) -> bool:
         cluster = self.world.cluster

@@ -64,6 +64,8 @@ class ManagementApi:
         if kind == 'queues':
             if len(path) == 1:
                 return [self.describe(server, record) for record in self.broker.records(server)]
+            if path[-1] == 'status':
+                return self.replicas(server, state['queues', path[3]]) if ('queues', path[3]) in state else None
             return ('queues', path[2]) in state and self.describe(server, state['queues', path[2]]) or None
         if kind in ('feature-flags', 'deprecated-features'):
             return []
@@ -75,6 +77,14 @@ class ManagementApi:
         if len(path) == 1:
             return [{**found, 'name': key[1]} for key, found in state.items() if key[0] == kind]
         return state.get(path)
+
+    def replicas(self, server: Server, record: Record) -> list[dict]:
+        """`rabbit_quorum_queue:status`."""
+        found = {name: self.broker.servers[name].data.replicas.get(record.queue.group)
+                 for name in self.broker.running.peers[server.name]}
+        numbers = {name: replica.entry.number for name, replica in found.items() if replica}
+        return [{'Node Name': node(name), 'Last Written': numbers.get(name, ''), 'Commit Index': numbers.get(name, '')}
+                for name in sorted(record.nodes)]
 
     def knows_leader(self, server: Server, record: Record) -> bool:
         """`leader_health_check` pings the leader that the node's own replica has seen."""

@@ -19,4 +19,6 @@ MUTATIONS = [
              seed=83, invariant='vote', faults=('scaling', 'crash', 'force_delete', 'slow_member'), props={'members': 5}),
     Mutation('a removed queue is deleted with messages', 'removal.py', "statistics['messages'] > 0", 'False',
              seed=35, invariant='last copy', faults=('removal',), props={'members': 1, 'old': 'declared'}),
+    Mutation('an empty replica is not reported', 'decision.py', ' or lagging(seen)', '',
+             invariant='why', faults=('long_copy',), props={'members': 3}),
 ]

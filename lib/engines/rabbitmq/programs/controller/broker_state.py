@@ -129,3 +129,5 @@ class Seen(state.Observed, Cluster, Settings):
     removed_claims: List[str]
     # the members that can't be scheduled, and whose data the running members have too (placement.py)
     replicated_elsewhere: List[str]
+    # the members with a replica that hasn't caught up, each with one such queue
+    lagging: Dict[str, str]

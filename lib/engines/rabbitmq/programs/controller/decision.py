@@ -31,8 +31,7 @@ class Decisions(hooks.Engine[Want, Seen]):
     def heal(self, want: Want, seen: Seen) -> Step:
         silent = [name for name in want['members'] if seen['members'].get(name) is None]
         reason = ': ' + unreachable(silent, seen) + membership.boot_advice(seen) if silent else ''
-        reasons = ['the management API is unavailable' + reason, *membership.occupied_nodes(seen['pods'])]
-        return 'wait', '; '.join(reasons)
+        return 'wait', 'the management API is unavailable' + reason
 
     def healthy(self, member: Optional[Member]) -> bool:
         return member is not None and member['serves']
@@ -77,7 +76,7 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
-        return enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen)
+        return enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
 
 
 def definitions_blocker(seen: Cluster, members: List[str]) -> Optional[str]:
@@ -238,6 +237,11 @@ def disconnected(seen: Seen) -> Optional[Step]:
     names = [name for name in declared(seen) if name in seen['nodes'] and not running(name, seen)]
     message = '%s responds, but isn\'t connected to the other members: check the network between them'
     return ('wait', message % names[0]) if names else None
+
+
+def lagging(seen: Seen) -> Optional[Step]:
+    message = '%s is still copying %s: replace no other volume until it has finished'
+    return ('wait', message % min(seen['lagging'].items())) if seen['lagging'] else None
 
 
 def grow(name: str, seen: Seen) -> Step:

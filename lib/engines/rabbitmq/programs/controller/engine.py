@@ -19,6 +19,7 @@ from observation import poll
 from password_hash import matches
 from pods import claimed
 from removal import Removals
+from replica_lag import ReplicaLag
 from state import Pod
 
 ORDERS = 'orders'
@@ -56,7 +57,7 @@ class Engine(decision.Decisions):
         super().__init__(namespace)
         self.hosts: Dict[str, str] = {}
         self.removals = Removals()
-        self.leaders = Leaders()
+        self.leaders, self.lag = Leaders(), ReplicaLag()
         self.plugins_enabled = False
         self.blocker: Optional[str] = None
         self.ready_since: Dict[str, float] = {}
@@ -65,8 +66,6 @@ class Engine(decision.Decisions):
         self.listed_nodes: Dict[str, Node] = {}
         self.outside_since: Dict[str, float] = {}
         self.shrunk_at: Dict[str, float] = {}
-        # why a write may lack its majority
-        self.obstacles: List[str] = []
 
     def observe(self, want: Want, pods: Dict[str, Pod]) -> dict:
         self.want, self.hosts = want, hosts(want, pods)
@@ -80,9 +79,8 @@ class Engine(decision.Decisions):
             except FAILURES:
                 cluster, found = UNKNOWN  # retried in the next reconcile loop
         self.blocker = decision.definitions_blocker(cluster, want['members'])
-        self.obstacles = membership.unscheduled(pods) + membership.occupied_nodes(pods)
         return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
-                'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster),
+                'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster), 'lagging': self.lagging(cluster),
                 'shrunk': [name for name, at in self.shrunk_at.items() if time.monotonic() - at < SHRINK_SECONDS],
                 'outsiders': self.outsiders(pods, responding, cluster), 'removed_claims': [] if responding else self.removed_claims()}
 
@@ -94,6 +92,12 @@ class Engine(decision.Decisions):
             if membership.has_majority(cluster['nodes'], cluster):
                 break
         return cluster
+
+    def lagging(self, cluster: Cluster) -> Dict[str, str]:
+        if cluster['queues'] is None:
+            self.lag = ReplicaLag()
+            return {}
+        return {member(node): queue for node, queue in self.lag.check(self.management, cluster).items()}
 
     def outsiders(self, pods: Dict[str, Pod], responding: List[str], cluster: Cluster) -> List[str]:
         names = [name for name, pod in pods.items() if membership.has_majority(cluster['nodes'], cluster)
@@ -203,7 +207,7 @@ class Engine(decision.Decisions):
 
     def act(self, step: str, argument: Any) -> None:
         if step == 'order':
-            self.send_commands(argument)
+            self.management.put(('global-parameters', ORDERS), {'name': ORDERS, 'value': argument})
         elif step == 'enable':
             for feature in argument:
                 self.management.put(('feature-flags', feature, 'enable'), {}, LONG_SECONDS)
@@ -218,13 +222,6 @@ class Engine(decision.Decisions):
         elif step == 'shrink':
             self.shrunk_at[argument] = time.monotonic()
             self.management.delete('queues', 'quorum', 'replicas', 'on', self.node(argument), 'shrink')
-
-    def send_commands(self, commands: Dict[str, str]) -> None:
-        """This step precedes all others, so while it fails, nothing else reports the members that are missing."""
-        try:
-            self.management.put(('global-parameters', ORDERS), {'name': ORDERS, 'value': commands})
-        except OSError as error:
-            raise OSError('; '.join([str(error) or repr(error), *self.obstacles])) from error
 
     def node(self, name: str) -> str:
         return 'rabbit@' + hosts(self.want, [name])[name]

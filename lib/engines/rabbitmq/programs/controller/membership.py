@@ -56,25 +56,6 @@ def replicated_elsewhere(pods: Dict[str, Pod], seen: Cluster) -> List[str]:
                     for queue in queues if name in queue['members'])]
 
 
-def unscheduled(pods: Dict[str, Pod]) -> List[str]:
-    return ['%s can\'t be scheduled (%s)' % (name, pod['unschedulable'])
-            for name, pod in sorted(pods.items()) if pod['pending']]
-
-
-def occupied_nodes(pods: Dict[str, Pod]) -> List[str]:
-    """A member without data has no management API, so it looks like one that waits for a majority."""
-    return ['%s runs on the node that has the volume of %s: if it has never joined the cluster, delete its claim and '
-            'its pod' % (other, name)
-            for name, pod in sorted(pods.items()) if pod['pending'] and pod['own_node']
-            for other, occupant in sorted(pods.items()) if is_newer_on_same_node(occupant, pod)]
-
-
-def is_newer_on_same_node(occupant: Pod, pod: Pod) -> bool:
-    claim, newer = pod['claim'], occupant['claim']
-    return bool(claim and newer and claim['bound'] and claim['node'] and occupant['node'] == claim['node']
-                and not occupant['ready'] and not occupant['leaving'] and newer['created'] > claim['created'])
-
-
 def boot_advice(seen: Seen) -> str:
     """A member boots only with a majority, and until then it doesn't report which members it waits for."""
     if not seen['removed_claims']:

@@ -37,6 +37,7 @@ class Model(postgresql.Model):
         self.disks: dict[Volume, Disk] = {}
         # the bytes that each member needs, and the largest size that the user has declared or requested so far
         self.data, self.chosen, self.allowed = FIRST_DATA, 0, 0
+        self.record_props()
         self.forbidden = self.stalled = 0
         # the claims that a user expands just after the controller has read them
         self.raced: set[str] = set()

@@ -4,6 +4,7 @@ from simulation.loader import Mutation
 AUTOMATIC = {'members': 3, 'size': 10, 'maxSize': 60}
 
 SEEDS = 60
+REGRESSIONS = (1996,)
 MUTATIONS = [
     Mutation('a request has no precondition', 'volume_expansion.py', "{'resourceVersion': claim.version}", '{}',
              invariant='shrink', faults=('data_growth', 'manual_expansion'), props=AUTOMATIC),

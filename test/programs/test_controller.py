@@ -51,6 +51,13 @@ class ReconcileLoop(unittest.TestCase):
     def test_the_controller_reports_what_it_waits_for_and_that_it_no_longer_waits(self):
         self.assertEqual((['a', 'a', None], ['wait "a"', 'done']), self.loops(('wait', 'a'), ('wait', 'a'), ('done', None)))
 
+    def test_a_failed_step_hides_no_other_reason(self):
+        runs, problems = controller.Controller('want.json', 'ns', hooks.Engine('ns')), [hooks.Problem('Reason', 'a problem')]
+        for step, following, why in (('evict', None, 'no; a problem'), ('provision', ('evict', 'orders-0'), 'no; a problem'),
+                                     ('provision', ('wait', 'a wait; no; a problem'), 'a wait; no; a problem')):
+            with mock.patch.object(controller, 'decide', return_value=following):
+                self.assertEqual(why, runs.explain(self.WANT, {'pods': {}}, problems, step, 'no'))
+
     def test_the_controller_reports_a_step_that_succeeds_repeatedly_without_effect(self):
         steps = [('evict', 'orders-1'), ('evict', 'orders-2')] * (controller.MAX_REPEATS - 1)
         self.assertEqual(['a'], self.loops(*steps, ('wait', 'a'), *steps)[0])

@@ -109,6 +109,9 @@ COMMON = {
     'a pod is terminating': (lambda of: stop(of.seen(outdated=[0, 1, 2]), 2), ('wait', 'orders-2 is terminating')),
     'a finalizer keeps a terminating pod': (
         lambda of: stop(of.seen(), 2, finalizers=['a', 'b']), ('wait', 'orders-2 is terminating and blocked by the finalizer a and b')),
+    'a scale-down reports the pods of the remaining members': (
+        lambda of: stop(of.seen(members=5), 2),
+        ('wait', 'scaling down, these members stop when they are no longer needed: orders-3, orders-4; orders-2 is terminating')),
     'removed pods are still terminating': (
         lambda of: of.seen(members=5, outdated=[4]),
         ('wait', 'scaling down, these members stop when they are no longer needed: orders-3, orders-4')),
@@ -146,6 +149,10 @@ WITH_LEADER = {
     'a removed leader is waited for': (
         lambda of: of.seen(leader=3, members=5),
         ('wait', 'orders-3 is the primary and is being removed: it switches over as soon as orders-0 or orders-1 or orders-2 follows it')),
+    'a removed leader has no successor that can start': (
+        lambda of: stop(stop(stop(of.seen(leader=3, members=5), 0), 1), 2),
+        ('wait', 'orders-3 is the primary and is being removed: it switches over as soon as orders-0 or orders-1 or orders-2 follows it; '
+                 'orders-0 is terminating; orders-1 is terminating; orders-2 is terminating: if that lasts, scale up again')),
     'without a leader, an outdated unready pod is evicted': (
         lambda of: of.seen(leader=None, outdated=[1], ill=[1]), ('evict', 'orders-1')),
     'without a leader, no pod is evicted while another is terminating': (lambda of: stop(of.seen(leader=None, outdated=[1], ill=[1]), 2), WAIT),

@@ -231,6 +231,10 @@ STEPS = {
         cluster(leader=2, broken=[0], unrecoverable={'orders-0': 'forked'}), want(1),
         ('wait', "orders-2 is the primary and is being removed: it switches over as soon as orders-0 follows it; "
                  "orders-0 can't replicate: forked; scale up again, so that it is reinitialised")),
+    'a removed primary rejects the connection of its successor': (
+        cluster(leader=2, broken=[0], sql_error='no file'), want(1),
+        ('wait', "orders-2 is the primary and is being removed: it switches over as soon as orders-0 follows it; "
+                 "no remaining member follows orders-2, which the controller can't query (no file): if that lasts, scale up again")),
     'a rollout may be the cause of a failing member': (cluster(outdated=[0], broken=[2], failing={'orders-2': 'damaged'}), want(), BLOCKS_2),
 
     'a primary that rejects connections because of missing files switches over': (

@@ -22,6 +22,13 @@ def queue(ordinals, messages=1):
     return {'members': ['events-' + ordinal for ordinal in ordinals], 'messages': messages}
 
 
+class InterruptedScaleDown(unittest.TestCase):
+    def test_is_reported_if_the_running_members_are_no_majority_without_the_removed_ones(self):
+        for nodes, running, declared, problems in (('01234', '01', 3, 1), ('01234', '012', 3, 0), ('012', '0', 3, 0), ('012', '0', 1, 0)):
+            seen = {'nodes': {'events-' + one: {'running': one in running} for one in nodes}, 'declared': declared, 'pods': {}}
+            self.assertEqual(problems, len(membership.majority_problems(seen)), (nodes, running, declared))
+
+
 class UnscheduledMembers(unittest.TestCase):
     def advice(self, queues, running='01'):
         cluster = {'nodes': {name: {'running': name[-1] in running} for name in NAMES}, 'queues': queues}

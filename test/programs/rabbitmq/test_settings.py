@@ -13,7 +13,7 @@ def problems(used=(), outdated=False, ready=True, seconds=30, **node):
     hooks.want, hooks.management = {'plugins': ['acme'], 'deniedFeatures': ['global_qos']}, mock.Mock(get=lambda *path: responses[path[0]])
     with mock.patch.object(engine.time, 'monotonic', side_effect=[0, seconds]):
         hooks.observe_settings(pods)
-        found = hooks.problems(hooks.want, {'pods': pods, 'outsiders': [], 'lacks_leader': False,
+        found = hooks.problems(hooks.want, {'pods': pods, 'outsiders': [], 'nodes': {}, 'lacks_leader': False,
                                             **hooks.observe_settings(pods)})
     return [(problem.message.partition(' is ')[0], problem.holds_rollout) for problem in found]
 
@@ -40,5 +40,5 @@ class RejectedSettings(unittest.TestCase):
             with mock.patch.object(engine.Management, 'get', return_value={'node_tags': tags}):
                 rejected = hooks.rejected_settings(pods, {'events-0': {'serves': True}})
             found = hooks.problems({}, {'pods': pods, 'rejected': rejected, 'denied_in_use': [], 'missing_plugins': {},
-                                        'lacks_leader': False, 'outsiders': [], 'changed_source': None})
+                                        'lacks_leader': False, 'outsiders': [], 'nodes': {}, 'changed_source': None})
             self.assertEqual(expected, [one.holds_rollout and 'change of a, b (BOOT FAILED)' in one.message for one in found])

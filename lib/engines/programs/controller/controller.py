@@ -118,14 +118,23 @@ class Controller:
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return
-        decided, (step, argument) = step, self.run(want, step, argument)
+        decided = step
+        step, argument = self.run(want, step, argument)
         if step != decided:
-            argument = explain_failure(self.engine, want, seen, argument)
+            argument = self.explain(want, seen, problems, decided, argument)
         self.status.observe(seen, bool(problems or self.failed_step))
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)
         if self.short_pauses < MAX_SHORT_PAUSES and self.engine.is_starting(seen):
             self.pause, self.short_pauses = SHORT_PAUSE_SECONDS, self.short_pauses + 1
+
+    def explain(self, want: Want, seen: Seen, problems: List[hooks.Problem], step: str, error: str) -> str:
+        """Returns the reason to wait after a failed step. After provisioning, it is that of the loops until the next attempt."""
+        if step == 'provision':
+            following, reason = decide(self.engine, want, seen, problems, error)
+            if following == 'wait':
+                return reason
+        return explain_failure(self.engine, want, seen, error, problems)
 
     def report(self, step: str, argument: Any) -> None:
         if step in ('wait', 'done'):

@@ -37,10 +37,10 @@ def decide(engine: Engine, want: Want, seen: Seen, problems: Sequence[Problem] =
     return wait('; '.join(filter(None, messages))) or ('done', None)
 
 
-def explain_failure(engine: Engine, want: Want, seen: Seen, message: str) -> str:
-    """Adds the members that can't be scheduled. A step can fail for lack of them, and no later step reports them then."""
+def explain_failure(engine: Engine, want: Want, seen: Seen, message: str, problems: Sequence[Problem] = ()) -> str:
+    """Adds what may be the cause of a failed step. No later step reports it while this one is repeated."""
     pending = ['%s %s' % (name, pod_problem(name, seen)) for name, pod in sorted(seen['pods'].items()) if pod['pending']]
-    return '; '.join(filter(None, [message, *pending, advice(want, seen, engine.healthy)]))
+    return '; '.join(filter(None, [message, *pending, advice(want, seen, engine.healthy), *(problem.message for problem in problems)]))
 
 
 def confirmation(engine: Engine, seen: Seen, step: str, argument: Any) -> Optional[str]:
@@ -134,9 +134,13 @@ def unsettled(want: Want, seen: Seen) -> Optional[str]:
 
 def scale_down_status(want: Want, seen: Seen, removed: List[str]) -> str:
     """Describes what the preStop hooks of removed members wait for (scale_down.py)."""
-    if seen['leader'] in removed:
-        return '%s is the primary and is being removed: it switches over as soon as %s follows it' % (seen['leader'], ' or '.join(want['members']))
-    return 'scaling down, these members stop when they are no longer needed: ' + ', '.join(removed)
+    problems = [pod_problem(name, seen) for name in want['members']]
+    causes = ''.join('; %s %s' % (name, problem) for name, problem in zip(want['members'], problems) if problem)
+    if seen['leader'] not in removed:
+        return 'scaling down, these members stop when they are no longer needed: ' + ', '.join(removed) + causes
+    # without a successor, the primary is killed at the end of its grace period
+    return '%s is the primary and is being removed: it switches over as soon as %s follows it%s%s' % (
+        seen['leader'], ' or '.join(want['members']), causes, ': if that lasts, scale up again' if all(problems) else '')
 
 
 def unhealthy(engine: Engine, seen: Seen) -> str:

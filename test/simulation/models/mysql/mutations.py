@@ -3,7 +3,7 @@ from simulation.loader import Mutation
 
 # The members' programs make a history slower than those of other engines.
 SEEDS = 100
-REGRESSIONS = (887, 1301, 1930)
+REGRESSIONS = (887, 1301, 1930, 2405)
 MUTATIONS = [
     Mutation('the member with all transactions restarts the group', 'healing.py',
              'candidates = [name for name in up_to_date if', 'candidates = [name for name in with_data if',

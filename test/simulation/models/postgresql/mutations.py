@@ -5,20 +5,20 @@ OUTAGE = ('standbys_then_primary', 'standbys_then_primary', 'partition', 'node_d
 THREE = {'members': 3, 'durability': 'zero-loss', 'confirmDataDeletion': False}
 
 SEEDS = 300
-REGRESSIONS = (584, 2798, 10748)
+REGRESSIONS = (584, 2798, 10748, 17537, 66585)
 MUTATIONS = [
     Mutation('a failover ignores members that do not respond', 'failover.py', "    if not absent:\n", "    if answers(want, seen):\n",
-             invariant='promotion', faults=OUTAGE, props=THREE),
+             seed=21, invariant='promotion', faults=OUTAGE, props=THREE),
     Mutation('a failover ignores the durability', 'failover.py', 'not_paused, synchronous, ', 'not_paused, ',
-             seed=61, invariant='promotion', faults=OUTAGE, props={**THREE, 'durability': 'available'}),
+             seed=73, invariant='promotion', faults=OUTAGE, props={**THREE, 'durability': 'available'}),
     Mutation('a failover ignores the position', 'failover.py', "'failover', most_up_to_date(", "'failover', min(",
-             invariant='promotion', faults=('standbys_then_primary',), props=THREE),
+             seed=44, invariant='promotion', faults=('standbys_then_primary',), props=THREE),
     Mutation('a failover ignores members that the controller has not seen', 'engine.py', ', *self.store().known_members()', '',
              seed=7, invariant='promotion', faults=('unobserved_members',), props=THREE),
     Mutation('a bootstrap ignores the claims of removed members', 'bootstrap.py', 'if others:', 'if False:',
-             invariant='bootstrap', faults=('changed_props', 'changed_props', 'all_claims_lost'), props={**THREE, 'members': 5}),
+             seed=10, invariant='bootstrap', faults=('changed_props', 'changed_props', 'all_claims_lost'), props={**THREE, 'members': 5}),
     Mutation('a deleted sync state is not restored', 'state_restore.py', "again['sync'] = {'leader': UNKNOWN_PRIMARY, 'quorum': '0'}", 'pass',
-             invariant='promotion', faults=('deleted_state', 'node_down', 'partition'), props=THREE),
+             seed=17, invariant='promotion', faults=('deleted_state', 'node_down', 'partition'), props=THREE),
     Mutation('an empty member ignores the other claims', 'other_volumes.py', 'if not unknown:', 'if True:',
              invariant='bootstrap', faults=('deleted_state', 'lost_claim'), props=THREE),
     Mutation('the member with data is moved instead of the empty one', 'placement.py',

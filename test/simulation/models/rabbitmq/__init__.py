@@ -184,7 +184,8 @@ class Model(model.Model):
         deleted too.
         """
         servers = self.broker.servers.values()
-        return any(server.phase == JOINING for server in servers) and not any(one.data.khepri for one in servers)
+        has_data = any(server.data.khepri and server.metadata.number for server in servers)
+        return any(server.phase == JOINING for server in servers) and not has_data
 
     def manually(self, command: str) -> bool:
         self.world.note('MANUAL ' + command)

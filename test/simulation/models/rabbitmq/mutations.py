@@ -2,8 +2,10 @@
 from simulation.loader import Mutation
 
 SEEDS = 200
-# They have failed: an outdated number of members, a queue without a leader (3), and an occupied node (3).
-REGRESSIONS = (1321, 893, 951, 1197, 653, 1247, 1355, 1620)
+# They have failed: an outdated number of members, a queue without a leader (3), and an occupied node (4).
+REGRESSIONS = (1321, 893, 951, 1197, 653, 1247, 1355, 1620,
+               # empty replicas elect a leader (5), and a volume is lost in an interrupted scale-down (2)
+               5746, 7673, 9665, 16226, 17257, 1698, 4365)
 
 MUTATIONS = [
     Mutation('a member leaves with the only replica of a queue', 'decision.py',
@@ -14,7 +16,7 @@ MUTATIONS = [
              faults=('scaling', *['client_password'] * 5), props={'members': 3, 'stream': True}),
     Mutation('a node is forgotten with the only replica of a queue', 'decision.py',
              'lost and not forget_blocker(seen)', 'lost',
-             seed=144, invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5}),
+             seed=194, invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5}),
     Mutation('a node is forgotten while a queue has its replica', 'decision.py', ' or needed_vote(name, seen))', ')',
              seed=83, invariant='vote', faults=('scaling', 'crash', 'force_delete', 'slow_member'), props={'members': 5}),
     Mutation('a removed queue is deleted with messages', 'removal.py', "statistics['messages'] > 0", 'False',

@@ -91,6 +91,9 @@ def blocked_scale_down(want: Want, seen: Seen) -> list[hooks.Problem]:
     """A removed primary waits for a follower until its grace period ends, and no member is reinitialised during a scale-down."""
     if seen['leader'] in (None, *want['members']):
         return []
+    if seen['sql_error'] and not any(is_healthy(seen['members'].get(name)) for name in want['members']):
+        return [hooks.Problem('ScaleDownBlocked', 'no remaining member follows %s, which the controller can\'t query (%s): '
+                              'if that lasts, scale up again' % (seen['leader'], seen['sql_error']))]
     reasons = {**seen['failing'], **seen['unrecoverable']}
     return [hooks.Problem('ScaleDownBlocked', '%s can\'t replicate: %s; scale up again, so that it is reinitialised' % (name, reasons[name]))
             for name in want['members'] if name in reasons]

@@ -45,7 +45,7 @@ class Decisions(hooks.Engine[Want, Seen]):
     def problems(self, want: Want, seen: Seen) -> List[Problem]:
         source = [Problem('RestoreSourceChanged', seen['changed_source'])] if seen['changed_source'] else []
         return [*settings.fallback_problems(seen), *settings.feature_problems(seen), *settings.plugin_problems(seen),
-                *membership.join_problems(seen), *leader_problems(seen), *source]
+                *membership.join_problems(seen), *membership.majority_problems(seen), *leader_problems(seen), *source]
 
     def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the controller's next step of a scale-down, or None."""

@@ -34,6 +34,15 @@ def lost_majority(seen: Seen) -> Optional[str]:
             'members are ready' % listed(lost))
 
 
+def majority_problems(seen: Seen) -> List[Problem]:
+    """The declared members could be a majority, so the other steps continue. But one with a new volume joins only with a majority."""
+    lost = lost_nodes(seen)
+    if not lost or has_majority(seen['nodes'], seen) or lost_majority(seen):
+        return []
+    return [Problem('ScaleDownBlocked', '%s stopped before leaving the cluster, which has no majority now: start the other members, '
+                    'or, if a volume was lost, scale up again' % listed(lost))]
+
+
 def queue_without_majority(name: str, seen: Seen) -> Optional[str]:
     """Only its leader can remove a replica from a queue."""
     for queue in seen['queues'] or []:

@@ -189,8 +189,8 @@ class Patroni:
         self.store.write('leader', leader=self.name, renewTime=self.world.now, ttl=self.config['ttl'], **progress)
 
     def progress(self) -> dict:
-        """After `_build_retain_slots`. No history lasts as long as the declared `member_slots_ttl`."""
-        members = self.model.members()
+        """After `_failsafe_config` and `_build_retain_slots`. No history lasts as long as the declared `member_slots_ttl`."""
+        members = sorted({self.name, *self.model.members()})
         slots = {*self.store.listed('retain_slots'), *(name.replace('-', '_') for name in members)}
         return {'optime': self.position(), 'failsafe': json.dumps(members),
                 'retain_slots': json.dumps(sorted(slots)) if self.config['member_slots_ttl'] else None}

@@ -34,6 +34,15 @@ def lost_majority(seen: Seen) -> Optional[str]:
             'members are ready' % listed(lost))
 
 
+def majority_problems(seen: Seen) -> List[Problem]:
+    """The declared members could be a majority, so the other steps continue. But one with a new volume joins only with a majority."""
+    lost = lost_nodes(seen)
+    if not lost or has_majority(seen['nodes'], seen) or lost_majority(seen):
+        return []
+    return [Problem('ScaleDownBlocked', '%s stopped before leaving the cluster, which has no majority now: start the other members, '
+                    'or, if a volume was lost, scale up again' % listed(lost))]
+
+
 def queue_without_majority(name: str, seen: Seen) -> Optional[str]:
     """Only its leader can remove a replica from a queue."""
     for queue in seen['queues'] or []:
@@ -54,25 +63,6 @@ def replicated_elsewhere(pods: Dict[str, Pod], seen: Cluster) -> List[str]:
     return [name for name, pod in pods.items() if pod['pending'] and not running(name, seen)
             and all(has_majority(queue['members'], seen) and queue['messages'] is not None
                     for queue in queues if name in queue['members'])]
-
-
-def unscheduled(pods: Dict[str, Pod]) -> List[str]:
-    return ['%s can\'t be scheduled (%s)' % (name, pod['unschedulable'])
-            for name, pod in sorted(pods.items()) if pod['pending']]
-
-
-def occupied_nodes(pods: Dict[str, Pod]) -> List[str]:
-    """A member without data has no management API, so it looks like one that waits for a majority."""
-    return ['%s runs on the node that has the volume of %s: if it has never joined the cluster, delete its claim and '
-            'its pod' % (other, name)
-            for name, pod in sorted(pods.items()) if pod['pending'] and pod['own_node']
-            for other, occupant in sorted(pods.items()) if is_newer_on_same_node(occupant, pod)]
-
-
-def is_newer_on_same_node(occupant: Pod, pod: Pod) -> bool:
-    claim, newer = pod['claim'], occupant['claim']
-    return bool(claim and newer and claim['bound'] and claim['node'] and occupant['node'] == claim['node']
-                and not occupant['ready'] and not occupant['leaving'] and newer['created'] > claim['created'])
 
 
 def boot_advice(seen: Seen) -> str:

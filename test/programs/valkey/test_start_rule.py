@@ -50,6 +50,20 @@ class Start(unittest.TestCase):
             ('two of five', (KEPT, COLD, None, None, None), 999, 'wait', 'touch /run/valkey/force-primary'),
         ])
 
+    def test_compares_offsets_if_a_replica_could_not_copy_the_beat(self):
+        def replica(**fields):
+            return member('replica', position={**position(offset=1001), **fields})
+
+        self.check([
+            ('it could', (KEPT, replica(), COLD), 0, 'resume', ''),
+            ('it is ahead', (KEPT, replica(detached=True), COLD), 0, 'wait', 'older data than kv-1'),
+            ('it is not', (KEPT, replica(detached=True, offset=1000), COLD), 0, 'resume', ''),
+            ('in another history', (KEPT, replica(detached=True, history='b'), COLD), 0, 'resume', ''),
+        ])
+
+    def test_waits_for_a_silent_member_that_has_reported_newer_data(self):
+        self.assertIn('waits for kv-2', start_rule.decide_start(group(0, STALE, STALE, None), 999, ['kv-2'])[1])
+
     def test_bootstraps_only_if_all_members_are_empty(self):
         unknown = member(epoch=0, position=position(0, 0), members=0)
         self.check([
@@ -71,7 +85,9 @@ class Start(unittest.TestCase):
         self.check([
             ('a replica has it', (NEW, {**PROMOTABLE, 'position': None}, None), 0, 'wait', 'promoted kv-1'),
             ('the failover takes too long', (NEW, {**PROMOTABLE, 'position': None}, None), 60, 'bootstrap', ''),
-            ('a majority is empty', (NEW, NEW, None), 0, 'bootstrap', ''),
+            ('a majority is empty', (NEW, NEW, None), 10, 'bootstrap', ''),
+            ('a member may respond in a moment', (NEW, NEW, None), 9, 'wait', 'for kv-2'),
+            ('so may its server', (NEW, {**NEW, 'state': 'down'}, NEW), 9, 'wait', 'for kv-1'),
             ('it is alone', (NEW, None, None), 999, 'wait', 'for a quorum'),
         ], persistent=False)
 
@@ -99,6 +115,7 @@ class Promotion(unittest.TestCase):
             ('the primary may still return', (None, COLD, COLD), 59, []),
             ('the primary stays away', (None, COLD, COLD), 60, [1]),
             ('and the other replica is empty', (None, COLD, EMPTY_REPLICA), 999, []),
+            ('and they have returned from a scale-down', (None, *[{**COLD, 'counted': False}] * 2), 999, []),
             ('and two of five are silent', (None, COLD, COLD, COLD, None), 999, []),
         ]:
             with self.subTest(case):

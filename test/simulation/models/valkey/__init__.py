@@ -12,6 +12,7 @@ from typing import Iterator
 from simulation import model
 from simulation.models.valkey import surroundings
 from simulation.models.valkey.daemon import digest
+from simulation.models.valkey.failover import TILT_SECONDS
 from simulation.models.valkey.member_pod import MemberPod
 from simulation.models.valkey.promises import Promises
 from simulation.models.valkey.server import Server
@@ -259,7 +260,7 @@ class Model(model.Model):
         owner = self.victim()
         if owner is None or 'sentinel' not in owner.daemons:
             return None
-        owner.daemons['sentinel'].tilts_until = self.world.now + 30
+        owner.daemons['sentinel'].tilts_until = self.world.now + TILT_SECONDS
         return '%s is in TILT mode' % owner.name
 
     def fault_old_snapshot(self) -> str | None:

@@ -8,6 +8,7 @@ if TYPE_CHECKING:
 
 # The age up to which the last INFO of a replica counts, with and without a primary.
 INFO_SECONDS, URGENT_INFO_SECONDS = 30, 5
+TILT_SECONDS = 30
 
 
 def candidates(me: Sentinel) -> list[Instance]:
@@ -43,6 +44,8 @@ class Failover:
     def stand(self) -> None:
         if self.me.is_enough(sum(map(self.gets_vote, [self.me, *self.me.linked_peers()]))):
             self.proceed(self.choose)
+            if self.manual:
+                self.choose()  # before an agent has noticed the election
 
     def gets_vote(self, voter: Sentinel) -> bool:
         if voter.primary.address != self.me.primary.address:
@@ -72,6 +75,19 @@ class Failover:
             replica.receive(primary)
             primary.follow(self.chosen.address)
             replica.follow(None)
+            self.interrupt()
+
+    def interrupt(self) -> None:
+        """In two of six switchovers, Sentinel stalls or crashes before it sees the new roles."""
+        me, case = self.me, int(self.world.now) % 6
+        if case > 1:
+            return
+        self.world.note('the Sentinel of %s %s' % (me.name, 'crashes' if case else 'stalls'))
+        self.world.count('model interrupted switchover')
+        if case:
+            me.owner.end('sentinel', back_off=TILT_SECONDS)
+        else:
+            me.tilts_until = self.world.now + TILT_SECONDS
 
     def await_promotion(self) -> None:
         me = self.me

@@ -34,6 +34,7 @@ class MemberPod:
         self.hook: Process | None = None
         self.hook_until: float | None = None
         self.ready_at = float('-inf')
+        self.waits_since = self.world.now
 
     @property
     def server(self) -> Server | None:
@@ -61,6 +62,7 @@ class MemberPod:
         else:
             self.files.pop(files.RUN + container + '.next', None)
             self.files[files.RUN + container + '.waiting'] = ''
+            self.waits_since = self.world.now if container == 'server' else self.waits_since
 
     def run_containers(self) -> None:
         now = self.world.now

@@ -2,18 +2,20 @@
 from simulation.loader import Mutation
 
 THREE = {'members': 3, 'purpose': 'data'}
+CACHE = {**THREE, 'purpose': 'cache'}
+RESIZED = ('changed_props', 'partition')
 SWITCHOVER = '''local.server.call('CONFIG', 'SET', 'bind', '127.0.0.1')
             local.server.disconnect(local.desired.config['accounts'])
             self.sentinel.call('SENTINEL', 'FAILOVER', self.sentinel.group, 'COORDINATED')'''
 
 SEEDS = 60
-REGRESSIONS = (436,)
+REGRESSIONS = (436, 1258, 1816, 1866, 2058, 3000, 3421)
 MUTATIONS = [
     Mutation('a primary starts at once, also if it is empty', 'start_rule.py',
              "    if primary != me['name']:\n        return FOLLOW, primary\n",
              "    if primary != me['name']:\n        return FOLLOW, primary\n    return RESUME, primary\n",
              invariant='bootstrap', faults=('emptied_volume',), props=THREE),
-    Mutation('a primary starts with older data than a replica', 'start_rule.py', '    if newer:\n', '    if False:\n',
+    Mutation('a primary starts with older data than a replica', 'start_rule.py', 'if is_newer(one[\'position\'], self.me[\'position\'])]', 'if False]',
              seed=30, faults=('old_snapshot', 'old_snapshot', 'power_failure'), props=THREE),
     Mutation('a primary starts although members do not respond', 'start_rule.py', 'if not has_quorum(group):', 'if False:',
              faults=('emptied_volume', 'power_failure', 'partition'), props=THREE),
@@ -29,4 +31,27 @@ MUTATIONS = [
              invariant='switchover', faults=('drain', 'new_revision'), props=THREE),
     Mutation('Sentinel remembers removed members', 'sentinel.py', 'if removed and not', 'if False and not',
              faults=('changed_props',), props={**THREE, 'members': 5}),
+    Mutation('an epoch that Sentinel saves late counts as a failover', 'upkeep.py',
+             "if primary and primary['view']['primary'] ==", "if False and primary['view']['primary'] ==",
+             seed=0, invariant='switchover', faults=('drain',), props=CACHE),
+    Mutation('an interrupted switchover is not announced', 'member.py', 'self.announce(epoch)', 'pass',
+             seed=0, faults=('drain',), props=CACHE),
+    Mutation('a cache starts empty without waiting for silent members', 'start_rule.py', 'and unknown and', 'and False and',
+             seed=0, invariant='bootstrap', faults=('crash', 'killed_agent', 'frozen_server'), props=CACHE),
+    Mutation('a scale-down needs no majority of the old members', 'membership.py', 'return not group.persistent or', 'return True or',
+             seed=0, faults=RESIZED, props=THREE),
+    Mutation('a scale-down lowers the quorum at once', 'sentinel.py', "desired.config['name'], voters", "desired.config['name'], desired.names",
+             seed=0, faults=RESIZED, props=THREE),
+    Mutation('a scale-down outranks the elections of the remaining members', 'upkeep.py',
+             'self.record.update(members=declared)', 'self.begin_epoch(members=declared)',
+             seed=0, faults=RESIZED, props={**THREE, 'members': 5}),
+    Mutation('a replica can be promoted before the primary counts it', 'membership.py', "return primary['members'] > 1 and", 'return True or',
+             seed=0, faults=RESIZED, props={**THREE, 'members': 1}),
+    Mutation('a replica records no position without the agent of the primary', 'upkeep.py', 'away >= DETACHED_SECONDS', 'False',
+             seed=0, faults=('killed_agent', 'old_snapshot'), props=THREE),
+    Mutation('a primary forgets that a silent member has newer data', 'start_rule.py', 'if were_newer:', 'if False:',
+             seed=0, faults=('old_snapshot', 'node_down'), props=THREE),
+    Mutation('an empty member starts before it has looked for claims', 'upkeep.py',
+             'if needs_claims or self.desired.missing == UNREAD:', 'if False:',
+             seed=0, invariant='bootstrap', faults=('changed_props', 'emptied_volume'), props=THREE),
 ]

@@ -13,6 +13,8 @@ if TYPE_CHECKING:
 # A write for each second: those before the fence closes, and those after it opens again, if a partition ends during
 # the failover.
 WINDOW = 6
+# A member of a cache that is unreachable for less than this keeps its keys.
+BRIEF_SECONDS = 10
 
 
 class Promises:
@@ -22,6 +24,7 @@ class Promises:
         self.replicated = 0
         # for each planned stop of the primary of a healthy cluster, the number of faults before it
         self.planned: dict[MemberPod, tuple[int, Server]] = {}
+        self.last_planned: int | None = None
 
     def write(self, server: Server) -> None:
         """A write is promised when its primary has accepted a whole window of later ones."""
@@ -43,12 +46,22 @@ class Promises:
 
     def before_full_sync(self, replica: Server, source: Server) -> None:
         self.world.note('%s copies %s' % (replica.name, source.name))
-        lost = self.ledger.acknowledged & replica.writes & ~source.writes
+        # after an undisturbed switchover every write counts, also in a cache
+        promised = self.ledger.acknowledged | (replica.last_write if self.last_planned == self.world.faults.changes else 0)
+        lost = promised & replica.writes & ~source.writes
         if lost:
             self.world.violate('wipe', '%s replaces the data of %s, with the %s' % (source.name, replica.name, listed(lost)))
 
     def bootstrapped(self, server: Server) -> None:
         self.ledger.bootstrapped(server.name)
+
+    def started_empty(self, cache: Server) -> None:
+        agent = cache.owner.agent
+        if agent is None or self.world.now - cache.owner.waits_since >= BRIEF_SECONDS:
+            return
+        for other in self.model.servers():
+            if other.name in agent.local.voters() and other.writes and other.config['replica-priority'] != '0':
+                self.world.violate('bootstrap', '%s starts empty, although %s has the keys' % (cache.name, other.name))
 
     def before_stop(self, owner: MemberPod) -> None:
         pods, server = self.world.cluster.pods.values(), owner.server
@@ -56,6 +69,7 @@ class Promises:
             return
         if all(pod.server and not pod.server.start_at and pod.leaving == (pod is owner.pod) for pod in pods):
             self.planned[owner] = self.world.faults.changes, server
+            self.last_planned = self.world.faults.changes
 
     def after_stop(self, owner: MemberPod) -> None:
         """Without another fault, a switchover leaves a primary that has every write."""

@@ -125,6 +125,7 @@ class Sentinel(Daemon):
             self.switch(other.epoch, other.primary.address)
 
     def switch(self, epoch: int, address: str) -> None:
+        """A new epoch alone isn't saved."""
         self.epoch = epoch
         if address != self.primary.address:
             self.world.note('the Sentinel of %s names %s' % (self.name, self.model.owners[address]))
@@ -132,7 +133,7 @@ class Sentinel(Daemon):
             self.primary = Instance(address, now, is_primary=True)
             self.replicas = {one: Instance(one, now) for one in addresses if one != address}
             self.failover, self.attempted_at = None, float('-inf')
-        self.save()
+            self.save()
 
     def act(self) -> None:
         if self.tilts:
@@ -167,6 +168,8 @@ class Sentinel(Daemon):
             self.config[words[2]] = words[3]
             for one in {'auth-pass': [self.primary, *self.replicas.values()], 'sentinel-pass': [*self.peers.values()]}.get(words[2], []):
                 one.link = None
+        elif words[0] == 'FLUSHCONFIG':
+            self.save()
         elif words[0] == 'FAILOVER':
             if self.failover or not candidates(self):
                 raise resp.Error('INPROG Failover already in progress' if self.failover else 'NOGOODSLAVE No suitable replica')

@@ -56,6 +56,8 @@ class Server(Daemon):
             if self.upstream is None and files.MANIFEST not in self.data.files:
                 self.model.promises.bootstrapped(self)
             self.data.files[files.MANIFEST] = ''
+        elif self.upstream is None:
+            self.model.promises.started_empty(self)
 
     @property
     def is_loading(self) -> bool:
@@ -179,7 +181,7 @@ class Server(Daemon):
             self.config[words[1]] = words[2]
             self.listens = self.config.get('bind') != '127.0.0.1'
         elif command == 'REPLICAOF':
-            self.follow(words[0])
+            self.follow(None if words == ('NO', 'ONE') else words[0])
         elif command == 'CLIENT':
             self.has_clients = self.has_clients and words[2] == 'default'
         else:

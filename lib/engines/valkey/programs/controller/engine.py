@@ -42,7 +42,7 @@ class Engine(hooks.Engine[Want, state.Seen]):
         if member is None or not member['sentinel']:
             return False
         is_in_sync = member['linked'] and member['promotable'] and member['upstream'] == member['primary']
-        return member['name'] == member['primary'] or is_in_sync
+        return not member['why'] if member['name'] == member['primary'] else is_in_sync
 
     def diagnose(self, name: str, seen: state.Seen) -> str:
         member, primary = seen['members'][name], seen['members'].get(seen['leader'] or '')
@@ -79,6 +79,10 @@ class Engine(hooks.Engine[Want, state.Seen]):
         behind = [name for name in want['members'] if members[name]['revision'] != want['revision']]
         if behind:
             return 'wait', 'the kubelet hasn\'t updated the configuration of %s yet' % diagnosis.listed(behind)
+        unaware = [name for name in want['members'] if members[name].get('declared') not in (None, len(want['members']))]
+        if unaware:
+            return 'wait', 'the number of members hasn\'t reached %s yet: if that lasts, check the access to the API server' % (
+                diagnosis.listed(unaware))
         restarts = [name for name in reversed(want['members']) if members[name]['needs_restart']]
         return ('evict', min(restarts, key=lambda name: name == seen['leader'])) if restarts else None
 

@@ -22,6 +22,7 @@ PERIOD_SECONDS, RETRY_SECONDS = 5, 1
 ADDRESS_SECONDS = 60
 # With more accounts, each period reads only some of their Secrets.
 ACCOUNTS_PER_PERIOD = 10
+UNREAD = 'hasn\'t read the API server yet'
 
 
 class Desired:
@@ -35,8 +36,8 @@ class Desired:
         self.system: Optional[tuple[str, dict[str, str]]] = self.copy[2]
         self.passwords: dict[str, str] = self.copy[3]
         # the number of members by the ordinals of their claims, while this member has no record of it
-        self.existing = 0
-        self.missing: Optional[str] = 'hasn\'t read the API server yet'
+        self.existing: Optional[int] = None
+        self.missing: Optional[str] = UNREAD
         self.read_at: dict[str, float] = {}
         self.addresses_at = self.started = time.monotonic()
 
@@ -53,7 +54,7 @@ class Desired:
             # with zero replicas, all members stop together
             declared = peers.declared_members(self.name) or self.declared
             self.existing, self.declared = 0 if members else self.count_claims(declared), declared
-            names = self.names(members or self.existing)
+            names = self.names(members or self.existing or 0)
             missing = [*self.read_addresses({*names, self.name, primary}), *self.read_system()]
             is_complete = self.read_accounts() and not missing
             self.missing = '; '.join(missing) or None

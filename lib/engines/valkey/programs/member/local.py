@@ -28,7 +28,10 @@ class Local:
         self.password = files.read(PASSWORD) or secrets.token_hex(32)
         files.write(PASSWORD, self.password)
         self.record = Record(name, self.desired.config['name'], self.persistent)
-        self.server, self.sentinel = server.Server(self.desired, self.password), Sentinel(self.desired, self.password)
+        self.server = server.Server(self.desired, self.password)
+        self.sentinel = Sentinel(self.desired, self.password, self.voters)
+        # the result of a switchover that Sentinel has failed to record
+        self.switched: Optional[View] = None
         # the state of the server, the fields of INFO, and the view of Sentinel, which is read last
         self.seen: tuple[str, dict[str, str], View] = DOWN, {}, self.record.content['view']
         self.watched_at = time.monotonic()
@@ -45,6 +48,8 @@ class Local:
 
     def view(self) -> View:
         state, recorded = self.sentinel.state(), self.record.content['view']
+        if self.switched and self.switched['epoch'] > recorded['epoch']:
+            recorded = self.switched
         primary = state and self.desired.name_of(state.primary)
         if state and primary and state.epoch >= recorded['epoch']:
             return View(epoch=state.epoch, primary=primary)
@@ -65,14 +70,19 @@ class Local:
             position=record['position'], members=record['members'], origin=record['origin'], source=record['source'],
             write_fails=self.record.write_fails or info.get('aof_last_write_status') == 'err',
             sentinel=report['sentinel'], accepts=report['accepts'], uses=report['uses'], revision=report['revision'],
-            rejected=record['rejected'], needs_restart=report['needs_restart'], why=report['why']), info
+            counted=record['counted'], rejected=record['rejected'], needs_restart=report['needs_restart'],
+            declared=self.desired.declared, why=report['why']), info
 
     def fetch(self, name: str) -> Optional[Status]:
         status = member_status.fetch(self.desired.addresses.get(name))
         return status if status and status['name'] == name else None
 
+    def voters(self) -> list[str]:
+        """Returns the declared members, and removed members until a primary has recorded their removal."""
+        return self.desired.names(self.record.content['members'] if self.persistent else 0)
+
     def group(self) -> Group:
-        """Polls the declared members, and those that were removed before a primary has recorded their removal."""
-        names = self.desired.names((self.record.content['members'] or self.desired.existing) if self.persistent else 0)
+        """Polls the voters. Without a record of them, each member with a claim may be one."""
+        names = self.voters() if self.record.content['members'] else self.desired.names(self.desired.existing or 0)
         peers = observation.poll(lambda name, _: self.fetch(name), {name: name for name in names if name != self.name})
         return Group(self.status(), peers, self.persistent, self.desired.namespace)

@@ -7,15 +7,15 @@ import peers
 import scale_down
 import server
 from local import Local
-from member_status import PRIMARY, REPLICA, Status, primary_of
+from member_status import PRIMARY, REPLICA, Status, View, primary_of
 from process import ALL_ADDRESSES
 
 # For a Sentinel that can switch over. The primary serves meanwhile, and a stalled Sentinel needs 30 s (TILT).
 PREPARE_SECONDS = 35
 # For the change of roles, while writes pause, and then for the other members to follow.
 DEMOTION_SECONDS, AGREEMENT_SECONDS = 6, 15
-# Replicas acknowledge once a second. A switchover to a frozen replica would pause writes until its timeout.
-MAX_LAG_SECONDS = 1
+# Sentinel checks once a second whether the roles have changed.
+NOTICE_SECONDS = 1.5
 
 
 class Observation(NamedTuple):
@@ -53,6 +53,7 @@ class Member(hooks.Member):
         # the other replicas, as far as the new primary needs them
         me = local.status()
         needed = min(len(me['replicas']) - 1, me['members'] // 2)
+        epoch = self.last_election() + 1
         print('switching over', flush=True)
         try:
             # the connections of the replicas and the Sentinels remain
@@ -61,11 +62,29 @@ class Member(hooks.Member):
             self.sentinel.call('SENTINEL', 'FAILOVER', self.sentinel.group, 'COORDINATED')
             wait(lambda: local.status()['state'] == REPLICA, DEMOTION_SECONDS, 0.05)
             if local.status()['state'] == REPLICA:
+                self.announce(epoch)
                 wait(lambda: self.is_replaced(needed), AGREEMENT_SECONDS, 0.2)
         finally:
             if self.is_primary():
                 print('the switchover has failed', flush=True)
                 local.server.call('CONFIG', 'SET', 'bind', ALL_ADDRESSES)
+
+    def last_election(self) -> int:
+        state = self.sentinel.state()
+        return state.voted if state else 0
+
+    def announce(self, epoch: int) -> None:
+        """Reports the result of this election if Sentinel has crashed or stalled while the servers changed roles.
+
+        The other Sentinels would promote another replica, which lacks the writes that the successor already accepts.
+        """
+        local = self.local
+        if wait(lambda: local.status()['view']['epoch'] >= epoch, NOTICE_SECONDS, 0.05):
+            return
+        is_linked, successor = wait(lambda: local.status()['linked'], DEMOTION_SECONDS, 0.05), local.status()['upstream']
+        if is_linked and successor and self.last_election() == epoch:
+            print('Sentinel hasn\'t recorded its switchover to %s' % successor, flush=True)
+            local.switched = View(epoch=epoch, primary=successor)
 
     def is_primary(self) -> bool:
         me = self.local.status()
@@ -74,8 +93,8 @@ class Member(hooks.Member):
     def can_switch_over(self) -> bool:
         """Sentinel chooses the successor, so all its candidates must be in sync and remain."""
         leaving, (_, info) = peers.see(self.name).leaving, self.local.observe()
-        current = {self.local.desired.name_of(one['ip']) for one in server.replicas(info)
-                   if int(one['lag']) <= MAX_LAG_SECONDS}
+        # a switchover to a frozen replica would pause writes until its timeout
+        current = set(map(self.local.desired.name_of, server.current_replicas(info)))
         if self.sentinel.info('sentinel').get('sentinel_tilt') != '0' or self.sentinel.is_failing_over():
             return False
         candidates = self.sentinel.candidates()

@@ -8,7 +8,7 @@ from member_status import Position, View
 
 PATH = files.VOLUME + 'member.json'
 # Data without a record of this member, as from the snapshot of another cluster. Any recorded data is newer.
-UNKNOWN = Position(epoch=0, beat=0, history='', offset=0)
+UNKNOWN = Position(epoch=0, beat=0, history='', offset=0, detached=False)
 
 
 class Content(TypedDict):
@@ -22,6 +22,7 @@ class Content(TypedDict):
     # when its data was last known to be current, in seconds since the epoch: for the comparison with backups
     current_at: int
     members: int
+    counted: bool
     rejected: dict[str, list[str]]
 
 
@@ -29,7 +30,7 @@ class Record:
     def __init__(self, name: str, cluster: str, persistent: bool) -> None:
         self.stored = files.read_json(PATH)
         self.content = Content(name=name, view=View(epoch=0, primary=cluster + '-0'), voted=0, members=0, rejected={},
-                               origin=None, source=None, current_at=0,
+                               origin=None, source=None, current_at=0, counted=False,
                                position=UNKNOWN if persistent and files.exists(files.MANIFEST) else None)
         if isinstance(self.stored, dict) and self.stored.get('name') == name:
             self.content = cast(Content, {**self.content, **self.stored})

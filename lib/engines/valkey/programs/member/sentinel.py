@@ -1,6 +1,7 @@
 """The Sentinel of a member: its configuration file, and what it knows of the other members."""
+import contextlib
 import hashlib
-from typing import NamedTuple, Optional
+from typing import Callable, NamedTuple, Optional
 
 import files
 import resp
@@ -24,9 +25,9 @@ class State(NamedTuple):
 
 
 class Sentinel(Process):
-    def __init__(self, desired: Desired, password: str) -> None:
+    def __init__(self, desired: Desired, password: str, voters: Callable[[], list[str]]) -> None:
         super().__init__('sentinel', SENTINEL_PORT, password)
-        self.desired, self.group = desired, desired.config['name']
+        self.desired, self.group, self.voters = desired, desired.config['name'], voters
 
     def state(self) -> Optional[State]:
         text = files.read(self.path + '.conf') or ''
@@ -41,7 +42,7 @@ class Sentinel(Process):
     def lines(self, view: View, voted: int, password: str) -> list[Line]:
         """Lists all members, so that a failover is possible although the primary has been down since the start."""
         me, addresses, group = self.desired.name, self.desired.addresses, self.group
-        names = [name for name in self.desired.names() if name in addresses]
+        names = [name for name in self.voters() if name in addresses]
         settings = self.settings(password)
         lines: list[Line] = [
             ('monitor', group, addresses[view['primary']], SERVER_PORT, settings.pop('quorum')),
@@ -57,13 +58,17 @@ class Sentinel(Process):
     def settings(self, password: str) -> dict[str, resp.Word]:
         after = self.desired.config['failoverAfterMs']
         # a failed election is repeated after twice the failover timeout
-        return {'quorum': self.desired.declared // 2 + 1, 'down-after-milliseconds': after, 'auth-pass': password,
+        return {'quorum': len(self.voters()) // 2 + 1, 'down-after-milliseconds': after, 'auth-pass': password,
                 'failover-timeout': max(after, MIN_FAILOVER_TIMEOUT_MS), 'parallel-syncs': self.desired.declared}
 
     def configure(self, password: str) -> None:
         for name, value in self.settings(password).items():
             self.set(name, value, ('SENTINEL', 'SET', self.group))
         self.set('sentinel-pass', password, ('SENTINEL', 'CONFIG', 'SET'))
+
+    def save(self) -> None:
+        with contextlib.suppress(OSError):  # it gets a new file when it starts
+            self.call('SENTINEL', 'FLUSHCONFIG')
 
     def id_of(self, name: str) -> str:
         """A member that returns with another ID would count twice."""
@@ -79,7 +84,7 @@ class Sentinel(Process):
         has_moved = state.epoch == view['epoch'] and self.desired.name_of(state.primary) is None
         if has_moved or state.announced != addresses[self.desired.name]:
             return 'a Service has a new address'
-        removed = state.known - {addresses.get(name, '') for name in [*self.desired.names(), self.desired.name]}
+        removed = state.known - {addresses.get(name, '') for name in [*self.voters(), self.desired.name]}
         # it would discover a member again that still runs
         if removed and not self.is_failing_over():
             others = self.instances('REPLICAS') + self.instances('SENTINELS')

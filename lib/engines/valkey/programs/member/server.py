@@ -17,6 +17,8 @@ DEFAULTS = {'repl-diskless-sync-delay': '0'}
 PERSISTENT: list[Line] = [('appendonly', 'yes'), ('aof-load-truncated', 'yes')]
 # a cache writes no file, so that it never starts with old entries
 VOLATILE: list[Line] = [('appendonly', 'no'), ('repl-diskless-load', 'flush-before-load')]
+# Replicas acknowledge once a second.
+MAX_LAG_SECONDS = 1
 
 
 class Server(Process):
@@ -86,3 +88,8 @@ def replicas(info: dict[str, str]) -> list[dict[str, str]]:
     """Returns the replicas of a primary that have finished their full sync. A backup has no port."""
     found = [resp.attributes(value) for name, value in info.items() if re.fullmatch(r'slave\d+', name)]
     return [one for one in found if one.get('state') == 'online' and one.get('port') == str(SERVER_PORT)]
+
+
+def current_replicas(info: dict[str, str]) -> list[str]:
+    """Returns the addresses of the replicas that are neither frozen nor partitioned."""
+    return [one['ip'] for one in replicas(info) if int(one['lag']) <= MAX_LAG_SECONDS]

@@ -4,10 +4,10 @@ Sentinel elects, but doesn't know what the members have on their volumes. A prim
 failover would wipe its replicas, and after a full stop all replicas look alike. So the primary keeps its port closed
 unless its data is the newest, and a replica has the priority 0 unless it has been in sync, or has the newest data.
 """
-from typing import NamedTuple, Optional
+from typing import NamedTuple, Optional, Sequence
 
 import files
-from member_status import PRIMARY, REPLICA, WAITING, Position, Status, newest_view
+from member_status import DOWN, PRIMARY, REPLICA, WAITING, Position, Status, newest_view
 
 FOLLOW, RESUME, BOOTSTRAP, VOLUNTEER, WAIT = 'follow', 'resume', 'bootstrap', 'volunteer', 'wait'
 # For a failover, which a stalled Sentinel delays by 30 s (TILT).
@@ -40,24 +40,33 @@ class Group(NamedTuple):
         """The other members that Sentinel can promote, or has just promoted."""
         return [one['name'] for one in self.responding[1:] if one['promotable'] or one['state'] == PRIMARY]
 
+    @property
+    def newer(self) -> list[str]:
+        return [one['name'] for one in self.responding if is_newer(one['position'], self.me['position'])]
+
     def is_majority(self, count: int) -> bool:
         return count > (len(self.peers) + 1) // 2
 
 
-def decide_start(group: Group, waited: float) -> Verdict:
+def decide_start(group: Group, waited: float, were_newer: Sequence[str] = ()) -> Verdict:
     """Returns the step for a server that has waited for these seconds, with the primary or the reason to wait."""
     me, primary = group.me, newest_view(group.responding)['primary']
     if primary != me['name']:
         return FOLLOW, primary
-    newer = [one['name'] for one in group.responding if is_newer(one['position'], me['position'])]
+    newer = group.newer
     is_lost = group.persistent and (bool(newer) or me['position'] is None)
     if group.candidates and (is_lost or waited < FAILOVER_SECONDS):
         return WAIT, 'was the primary, and waits until Sentinel has promoted %s' % ' or '.join(group.candidates)
     if newer:
         return WAIT, 'was the primary, but has %s: it waits until Sentinel has promoted the most up-to-date member' % (
             'no data' if me['position'] is None else 'older data than ' + newer[0])
+    if were_newer:
+        return WAIT, needs(group, list(were_newer))
     if not has_quorum(group):
         return WAIT, needs(group, group.silent)
+    unknown = group.silent + [one['name'] for one in group.responding if one['state'] == DOWN]
+    if not group.persistent and unknown and waited < CACHE_RETURN_SECONDS:
+        return WAIT, 'waits up to %d s for %s, which may have the keys' % (CACHE_RETURN_SECONDS, ' and '.join(unknown))
     return RESUME if me['position'] else BOOTSTRAP, primary
 
 
@@ -89,7 +98,7 @@ def decide_promotion(group: Group, away: float) -> Verdict:
         return WAIT, '' if newest or primary else needs(group, [name])
     # replication is asynchronous, so each replica may be the only one that has a write
     silent = [one for one in group.silent if one != name]
-    if silent or (primary is None and any(one['position'] is None for one in others)):
+    if silent or (primary is None and not all(one['position'] and one['counted'] for one in others)):
         return WAIT, needs(group, sorted({*silent, *([] if primary else [name])}))
     if primary is None and away < RETURN_SECONDS:
         return WAIT, 'waits up to %d s for the last primary, %s, before it can be promoted' % (RETURN_SECONDS, name)
@@ -109,7 +118,10 @@ def has_lost_data(primary: Status, group: Group) -> bool:
 
 
 def is_newer(one: Optional[Position], other: Optional[Position]) -> bool:
-    return one is not None and (other is None or (one['epoch'], one['beat']) > (other['epoch'], other['beat']))
+    if one is None or other is None:
+        return one is not None
+    is_ahead = one.get('detached') and one['history'] == other['history'] and one['offset'] > other['offset']
+    return is_ahead or (one['epoch'], one['beat']) > (other['epoch'], other['beat'])
 
 
 def most_recent(statuses: list[Status]) -> Optional[str]:

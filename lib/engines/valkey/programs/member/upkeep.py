@@ -4,7 +4,10 @@ import time
 from typing import Callable, Optional
 
 import files
+import membership
+import server
 import start_rule
+from desired import UNREAD
 from local import Local
 from log_once import LogOnce
 from member_status import PRIMARY, REPLICA, Position, Status, View, newest_view
@@ -22,6 +25,8 @@ MAX_DOWN_FACTOR = 10
 SILENT_SECONDS = 6
 # During a switchover, Sentinel names the old primary for a moment after it has become a replica.
 SWITCHOVER_SECONDS = 15
+# Writes that arrive this long after the primary's agent has fallen silent aren't the last ones before a crash.
+DETACHED_SECONDS = 3
 
 
 class Upkeep:
@@ -30,8 +35,10 @@ class Upkeep:
         self.settings = Settings(local)
         status = local.status()
         # the last epoch that the server's role agrees with, and whether it has been in sync in this epoch
-        self.epoch, self.was_in_sync = (status['position'] or UNKNOWN)['epoch'], status['promotable']
+        self.epoch, self.was_in_sync = (status['position'] or status['view'])['epoch'], status['promotable']
         self.offset: Optional[str] = None
+        # the members that have reported newer data while the server waits
+        self.newer: list[str] = []
         self.since: dict[str, float] = {}
         self.restore_at, self.restore_error, self.checked_until = 0.0, '', 0.0
         self.log = LogOnce()
@@ -63,6 +70,8 @@ class Upkeep:
         state, view = local.sentinel.state(), local.status()['view']
         voted = max(self.record.content['voted'], view['epoch'], state.voted if state else 0)
         self.record.update(view=view, voted=voted)
+        if local.name not in desired.names():
+            self.record.update(counted=False)
         if files.exists(files.FORCE):
             self.force()
         self.keep_sentinel()
@@ -106,9 +115,13 @@ class Upkeep:
         local = self.local
         if not files.exists(files.MANIFEST):
             self.record.update(position=None)
+        needs_claims = local.persistent and not self.record.content['members'] and self.desired.existing is None
+        if needs_claims or self.desired.missing == UNREAD:
+            return 'can\'t start: %s' % self.desired.missing
         group = local.group()
         view = self.adopt(group)
-        step, argument = start_rule.decide_start(group, waited)
+        self.newer = [name for name in group.silent if name in self.newer] + group.newer
+        step, argument = start_rule.decide_start(group, waited, self.newer)
         if step == start_rule.WAIT:
             return argument
         if argument not in self.desired.addresses:
@@ -125,7 +138,7 @@ class Upkeep:
 
     def launch(self, group: start_rule.Group, primary: Optional[str]) -> None:
         print('starting as %s' % ('a replica of ' + primary if primary else 'the primary'), flush=True)
-        self.epoch, self.was_in_sync = self.record.content['view']['epoch'], False
+        self.epoch, self.was_in_sync, self.newer = self.record.content['view']['epoch'], False, []
         self.since.pop('starting', None)
         lines = self.server.lines(primary, self.settings.of_server(), [one['rejected'] for one in group.responding])
         self.server.start(lines, self.settings.server_users(), self.local.tls)
@@ -171,7 +184,10 @@ class Upkeep:
         """Follows the user's decision to continue without the missing members, unless a primary has appeared."""
         group = self.local.group()
         self.adopt(group)
-        if any(one['state'] == PRIMARY for one in group.responding):
+        primaries = [one['name'] for one in group.responding if one['state'] == PRIMARY]
+        if primaries == [self.local.name] and self.desired.declared < group.me['members']:
+            self.begin_epoch(members=self.desired.declared)
+        elif primaries:
             print('%s is ignored, because there is a primary' % files.FORCE, flush=True)
         elif not self.server.is_waiting():
             return self.server.restart('it is forced to be the primary')
@@ -188,16 +204,19 @@ class Upkeep:
         if is_named and me['state'] == PRIMARY:
             self.epoch, self.was_in_sync = view['epoch'], False
             self.lead(me, info)
+            why = self.resize(me, info)
         elif follows and me['linked']:
-            self.epoch, self.was_in_sync = view['epoch'], True
-            self.copy_position(me, info)
+            self.follow(me, info)
         elif view['epoch'] > self.epoch and not is_named and view['primary'] in self.desired.addresses:
             # Sentinel would demote an old primary only after 10 s, and might promote it meanwhile
             self.server.set('replica-priority', 0)
             self.server.call('REPLICAOF', self.desired.addresses[view['primary']], SERVER_PORT)
             self.epoch, self.was_in_sync = view['epoch'], False
+        if (self.lasts('promoted', not is_named and me['state'] == PRIMARY) or 0) >= PERIOD_SECONDS:
+            # the Sentinel that has promoted it may have failed before it told the others (member.py)
+            self.adopt(self.local.group())
         if (self.lasts('demoted', is_named and me['state'] == REPLICA) or 0) > SWITCHOVER_SECONDS:
-            self.server.restart('it is a replica, but Sentinel takes it for the primary')
+            self.resolve_demotion()
         down_ms = int(info.get('master_link_down_since_seconds', 0)) * 1000
         is_expired = down_ms >= (MAX_DOWN_FACTOR - 1) * self.desired.config['failoverAfterMs']
         previous, self.offset = self.offset, info.get('slave_repl_offset')
@@ -219,31 +238,61 @@ class Upkeep:
         self.server.set('replica-priority', PROMOTABLE if promotable and not files.exists(files.STOPPING) else 0)
         return why or None
 
+    def resolve_demotion(self) -> None:
+        """The start rule decides, but a cache that would start empty keeps its keys."""
+        step, _ = start_rule.decide_start(self.local.group(), SWITCHOVER_SECONDS)
+        if step == start_rule.BOOTSTRAP and not self.local.persistent:
+            self.server.call('REPLICAOF', 'NO', 'ONE')
+        else:
+            self.server.restart('it is a replica, but Sentinel takes it for the primary')
+
     def lead(self, me: Status, info: dict[str, str]) -> None:
-        declared = self.desired.declared
         if self.local.persistent:
             position = Position(epoch=me['view']['epoch'], beat=(me['position'] or UNKNOWN)['beat'] + 1,
-                                history=info['master_replid'], offset=int(info['master_repl_offset']))
+                                history=info['master_replid'], offset=int(info['master_repl_offset']), detached=False)
             self.record.update(position=position, origin=self.origin(), current_at=int(time.time()))
-        # during a scale-up, the fence counts only the members that have joined, because others may be Pending
-        reached = min(declared, len(me['replicas']) + 1)
-        if me['replicas'] and reached > me['members']:
-            self.record.update(members=reached)
-        elif declared < me['members'] and me['name'] in self.desired.names():
-            group = self.local.group()
-            remaining = [one for one in group.responding if one['name'] in self.desired.names()]
-            if newest_view(group.responding) == me['view'] and len(remaining) > declared // 2:
-                self.begin_epoch(members=declared)
 
-    def copy_position(self, me: Status, info: dict[str, str]) -> None:
+    def resize(self, me: Status, info: dict[str, str]) -> Optional[str]:
+        """Records a new number of members on the primary, or returns what that waits for."""
+        declared, names = self.desired.declared, self.desired.names()
+        reached = membership.reached(me, declared) if me['replicas'] else 0
+        self.record.update(members=max(me['members'], reached), counted=me['name'] in names)
+        if declared >= me['members'] or me['name'] not in names:
+            return None
+        group, current = self.local.group(), server.current_replicas(info)
+        if not membership.has_old_majority(group, len(current)):
+            return start_rule.needs(group, sorted(group.peers.keys() - set(map(self.desired.name_of, current))))
+        if not membership.has_new_majority(group, names):
+            return None
+        # with other members left, a new epoch could outrank an election that they hold before they learn of it
+        return self.begin_epoch(members=1) if declared == 1 else self.record.update(members=declared)
+
+    def follow(self, me: Status, info: dict[str, str]) -> None:
         primary = self.local.fetch(me['view']['primary'])
-        if primary is None or primary['state'] != PRIMARY:
-            return
-        theirs, position, current_at = primary['position'], me['position'], self.record.content['current_at']
+        self.copy_position(me, info, primary)
+        self.epoch = max(self.epoch, me['view']['epoch'])
+        self.was_in_sync = self.record.content['counted'] or not self.local.persistent
+        # Sentinel saves a new epoch of the same primary only with its next vote, when it would look like a failover
+        if primary and primary['view']['primary'] == primary['name'] and primary['view']['epoch'] > me['view']['epoch']:
+            self.epoch = primary['view']['epoch']
+            self.local.sentinel.save()
+
+    def copy_position(self, me: Status, info: dict[str, str], primary: Optional[Status]) -> None:
+        declared = self.desired.declared
         # after a full sync, the volume has the previous data until the append-only file is rewritten
         is_stored = (info.get('aof_rewrite_in_progress'), info.get('aof_rewrite_scheduled'),
                      info.get('aof_last_bgrewrite_status'), info.get('aof_last_write_status')) == ('0', '0', 'ok', 'ok')
-        if theirs and theirs['history'] == info['master_replid'] and is_stored:
-            position, current_at = {**theirs, 'offset': int(info['slave_repl_offset'])}, int(time.time())
-        self.record.update(position=position, current_at=current_at, origin=primary['origin'], source=primary['source'],
-                           members=max(primary['members'], min(self.desired.declared, 2)))
+        away = self.lasts('detached', primary is None) or 0
+        is_detached = away >= DETACHED_SECONDS and self.offset != info['slave_repl_offset']
+        if not is_detached and (primary is None or primary['state'] != PRIMARY):
+            return
+        position = (primary or me)['position']
+        if position and position['history'] == info['master_replid'] and is_stored:
+            self.record.update(position={**position, 'offset': int(info['slave_repl_offset']), 'detached': is_detached},
+                               current_at=int(time.time()))
+        if primary:
+            self.record.update(origin=primary['origin'], source=primary['source'])
+        # a removed member keeps the old quorum
+        if primary and me['name'] in self.desired.names():
+            self.record.update(members=max(primary['members'], min(declared, 2)),
+                               counted=membership.is_counted(me, primary, declared))

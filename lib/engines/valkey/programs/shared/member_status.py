@@ -27,6 +27,8 @@ class Position(TypedDict):
     # the replication ID, and the offset in it
     history: str
     offset: int
+    # whether a replica has received writes while it couldn't copy the beat
+    detached: bool
 
 
 class Status(TypedDict):
@@ -49,6 +51,10 @@ class Status(TypedDict):
     source: Optional[str]
     # the number of members that have joined, or 0 if it isn't known
     members: int
+    # the number of members that it has last read from the API server
+    declared: int
+    # whether a primary has counted it since it was last added
+    counted: bool
     # whether its Sentinel responds
     sentinel: bool
     tls: bool

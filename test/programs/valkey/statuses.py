@@ -12,7 +12,8 @@ def member(state='waiting', names=0, epoch=5, **fields):
         'state': state, 'view': {'epoch': epoch, 'primary': 'kv-%d' % names}, 'position': position(), 'members': 3,
         'upstream': 'kv-%d' % names if state == 'replica' else None, 'linked': False, 'promotable': False,
         'replicas': [], 'origin': 'o', 'sentinel': True, 'tls': False, 'accepts': '1', 'uses': '1', 'revision': 'r',
-        'rejected': {}, 'needs_restart': False, 'why': None, 'write_fails': False, 'counted': True, **fields}
+        'rejected': {}, 'needs_restart': False, 'why': None, 'write_fails': False, 'counted': True,
+        'declared': 3, **fields}
 
 
 def named(*members):

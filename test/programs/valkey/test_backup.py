@@ -193,9 +193,9 @@ class OldVolumes(HistoryTest):
     def test_neither_start_as_the_primary_nor_become_promotable_before_the_check(self):
         view = {'epoch': 1, 'primary': 'a'}
         me = {**a_status('b', linked=False), 'position': None, 'promotable': False, 'upstream': 'a'}
-        local = mock.MagicMock(status=lambda: me, group=lambda: mock.Mock(responding=[me]), report={})
+        local = mock.MagicMock(status=lambda: me, group=lambda: mock.Mock(responding=[me], silent=[], newer=[]), report={})
         local.desired.configure_mock(addresses={'a': ''}, config={'failoverAfterMs': 4000})
-        local.record.content = {'view': view, 'voted': 1, 'current_at': 0}
+        local.record.content = {'view': view, 'voted': 1, 'current_at': 0, 'members': 3}
         self.enter(mock.patch.object(upkeep.files, 'exists', lambda path: path != upkeep.files.STOPPING))
         self.enter(mock.patch.multiple(upkeep, Settings=mock.Mock(), RESTORE_RETRY_SECONDS=0))
         self.enter(mock.patch.dict('sys.modules', restore=restore))

@@ -50,6 +50,8 @@ class Controller(unittest.TestCase):
         for members, pod, reason in [
             ((SYNCING, SYNCING, member(names=2, why='waits for x')), {}, '^there is no primary: kv-2 waits for x$'),
             ((REPLICA, REPLICA, {**PRIMARY, 'revision': 'q'}), {}, 'configuration of kv-2'),
+            ((REPLICA, {**REPLICA, 'declared': 5}, PRIMARY), {}, 'number of members hasn.t reached kv-1'),
+            ((REPLICA, REPLICA, {**PRIMARY, 'why': 'waits for kv-3'}), {}, '^kv-2 waits for kv-3$'),
             ((REPLICA, REPLICA, {**PRIMARY, 'rejected': {'hz': ['x', 'ERR']}}), {}, 'rejects the parameter hz'),
             ((REPLICA, REPLICA, {**PRIMARY, 'write_fails': True}), {}, '^kv-2 .* set storage.expansion$'),
             ((None, None, member('down', names=2)),

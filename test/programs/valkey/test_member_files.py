@@ -45,7 +45,7 @@ class Configuration(WithFiles):
 
 class SentinelsFile(WithFiles):
     def started(self, down=()):
-        one = sentinel.Sentinel(self.desired, '')
+        one = sentinel.Sentinel(self.desired, '', lambda: self.desired.names())
         one.start(one.lines(VIEW, 9, 'secret'), '', tls=False)
         self.files[one.path + '.conf'] = self.files[one.path + '.next']
         others = [['ip', address, 'flags', 's_down' if name in down else ''] for name, address in ADDRESSES.items()]

@@ -28,6 +28,11 @@ class Start(unittest.TestCase):
             ('a replica that is alone', (SECOND, None, None), 0, 'follow', 'kv-1'),
         ])
 
+    def test_joins_only_a_primary_that_knows_of_it(self):
+        for declared, members, step in [(1, 1, 'wait'), (3, 1, 'follow'), (1, 3, 'follow')]:
+            primary = member('primary', declared=declared, members=members)
+            self.assertEqual(step, start_rule.decide_start(group(1, primary, NEW, NEW), 999)[0])
+
     def test_keeps_the_port_closed_for_a_failover(self):
         self.check([
             ('with its data', (KEPT, PROMOTABLE, COLD), 59, 'wait', 'promoted kv-1'),

@@ -79,7 +79,7 @@ class Engine(hooks.Engine[Want, state.Seen]):
         behind = [name for name in want['members'] if members[name]['revision'] != want['revision']]
         if behind:
             return 'wait', 'the kubelet hasn\'t updated the configuration of %s yet' % diagnosis.listed(behind)
-        unaware = [name for name in want['members'] if members[name].get('declared') not in (None, len(want['members']))]
+        unaware = [name for name in want['members'] if members[name]['declared'] != len(want['members'])]
         if unaware:
             return 'wait', 'the number of members hasn\'t reached %s yet: if that lasts, check the access to the API server' % (
                 diagnosis.listed(unaware))

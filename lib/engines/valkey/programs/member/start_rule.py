@@ -8,6 +8,7 @@ from typing import NamedTuple, Optional, Sequence
 
 import files
 from member_status import DOWN, PRIMARY, REPLICA, WAITING, Position, Status, newest_view
+from scale_down import ordinal
 
 FOLLOW, RESUME, BOOTSTRAP, VOLUNTEER, WAIT = 'follow', 'resume', 'bootstrap', 'volunteer', 'wait'
 # For a failover, which a stalled Sentinel delays by 30 s (TILT).
@@ -51,6 +52,8 @@ class Group(NamedTuple):
 def decide_start(group: Group, waited: float, were_newer: Sequence[str] = ()) -> Verdict:
     """Returns the step for a server that has waited for these seconds, with the primary or the reason to wait."""
     me, primary = group.me, newest_view(group.responding)['primary']
+    if group.persistent and is_unknown_to(group.peers.get(primary), me):
+        return WAIT, 'waits until %s has read the new number of members from the API server' % primary
     if primary != me['name']:
         return FOLLOW, primary
     newer = group.newer
@@ -68,6 +71,13 @@ def decide_start(group: Group, waited: float, were_newer: Sequence[str] = ()) ->
     if not group.persistent and unknown and waited < CACHE_RETURN_SECONDS:
         return WAIT, 'waits up to %d s for %s, which may have the keys' % (CACHE_RETURN_SECONDS, ' and '.join(unknown))
     return RESUME if me['position'] else BOOTSTRAP, primary
+
+
+def is_unknown_to(primary: Optional[Status], me: Status) -> bool:
+    """An added replica would open the fence of a partitioned primary, which the old members are replacing."""
+    if primary is None or primary['state'] != PRIMARY:
+        return False
+    return ordinal(me['name']) >= max(primary['declared'], primary['members'])
 
 
 def has_quorum(group: Group) -> bool:

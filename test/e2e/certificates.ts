@@ -3,9 +3,10 @@ import { NAMESPACE, apply, kubectl, tryKubectl } from './cluster';
 import { CLIENT } from './load';
 
 /** Creates a Secret like cert-manager's with a self-signed certificate for these hosts; returns the certificate of the CA. */
-export async function putCertificate(secret: string, hosts: string[]): Promise<string> {
+export async function putCertificate(secret: string, hosts: string[], notAfterDate?: Date): Promise<string> {
   const { cert, private: key } = await generate([{ name: 'commonName', value: hosts[0] }], {
     keySize: 2048,
+    notAfterDate,
     algorithm: 'sha256',
     extensions: [
       { name: 'basicConstraints', cA: true },

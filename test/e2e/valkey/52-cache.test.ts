@@ -1,16 +1,24 @@
 import { ValkeyPurpose } from '../../../lib';
 import { exec, list, resetNamespaces } from '../cluster';
-import { memberPods, replaced, settled } from '../engine';
+import { engine, memberPods, replaced, settled } from '../engine';
 import { deleteByForce } from '../faults';
+import { Gap, Ledger, rowSummary } from '../ledger';
 import { CLIENT } from '../load';
-import { print, scenario } from '../scenario';
+import { expectShortPause, losePrimary } from '../lost-primary';
+import { gaps, print, repeats, scenario } from '../scenario';
 import { withOwnApp } from '../shared-app';
 import { startManifests } from '../start-app';
-import { switchOverAndFailOver } from './failovers';
+import { deletion, switchOverAndFailOver } from './failovers';
 import { synthStore } from './jobs-under-test';
 import { command, setting } from './members';
 
 const VALUE_BYTES = 100_000;
+
+async function loseAllPods(): Promise<void> {
+  const pods = await memberPods();
+  await deleteByForce(...pods.map(({ metadata }) => metadata.name));
+  await Promise.all(pods.map((pod) => replaced(pod)));
+}
 
 withOwnApp();
 
@@ -48,12 +56,29 @@ describe('a cache without volumes', () => {
   });
 
   scenario('starts empty when all pods are lost', async () => {
-    const pods = await memberPods();
-    await deleteByForce(...pods.map(({ metadata }) => metadata.name));
     const began = Date.now();
-    await Promise.all(pods.map((pod) => replaced(pod)));
+    await loseAllPods();
     const { primary } = await settled();
     print(52, `all pods force-deleted: healthy after ${((Date.now() - began) / 1000).toFixed(0)} s`);
     expect(await command(primary.metadata.name, 'DBSIZE')).toBe('0');
+  });
+
+  // the first election is the first time that the Sentinels of the replicas save the epoch of the bootstrap themselves
+  scenario('keeps its keys in the first two switchovers after each start', async () => {
+    const { graceful } = engine.pauses;
+    for (let start = 0; start < repeats(5); start++) {
+      if (start > 0) await loseAllPods();
+      await settled();
+      const ledger = await Ledger.open();
+      try {
+        const found: Gap[] = [];
+        for (const name of ['first', 'second']) found.push(await losePrimary(ledger, `${name} graceful deletion`, deletion));
+        const rows = await ledger.verify();
+        print(52, `switchovers after a start: ${gaps(found.map(({ service }) => service), graceful)}, ${rowSummary(rows)}`);
+        expectShortPause(rows, found, graceful);
+      } finally {
+        await ledger.close();
+      }
+    }
   });
 });

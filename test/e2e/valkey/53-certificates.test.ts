@@ -66,7 +66,7 @@ describe('a store with TLS', () => {
       const addresses = pods.flatMap(({ status }) =>
         [PORT, SENTINEL_PORT].map((port) => ({ host: status.podIP, port })));
       const connect = `${JSON.stringify(addresses)}.forEach((address) =>
-        tls.connect({ ...address, ca: process.env.AUTHORITY, servername: '${HOST}' }).end())`;
+        tls.connect({ ...address, ca: process.env.AUTHORITY, servername: '${HOST}' }, function () { this.end(); }).resume())`;
       await exec(CLIENT, ['env', `AUTHORITY=${authority}`, 'node', '-e', connect]);
       return true;
     });

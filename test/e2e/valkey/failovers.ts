@@ -6,7 +6,7 @@ import { expectShortPause, losePrimary } from '../lost-primary';
 import { resetBackOff } from '../restart-back-off';
 import { gaps, print } from '../scenario';
 
-const deletion = (pod: KubeObject) => deleteGracefully(pod.metadata.name).then(() => replaced(pod));
+export const deletion = (pod: KubeObject) => deleteGracefully(pod.metadata.name).then(() => replaced(pod));
 
 /** Deletes the primary and kills it under load, each this many times, and prints the pauses of writes. */
 export async function switchOverAndFailOver(point: number, times = 1, options: LedgerOptions = {}): Promise<void> {

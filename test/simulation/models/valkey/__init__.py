@@ -6,16 +6,17 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import functools
 import re
 from typing import Iterator
 
 from simulation import model
-from simulation.models.valkey import surroundings
+from simulation.models.valkey import sequences, surroundings
 from simulation.models.valkey.daemon import digest
 from simulation.models.valkey.failover import TILT_SECONDS
 from simulation.models.valkey.member_pod import MemberPod
 from simulation.models.valkey.promises import Promises
-from simulation.models.valkey.server import Server
+from simulation.models.valkey.server import Data, Server
 from simulation.statefulset import Pod, Volume
 from simulation.world import World
 
@@ -27,7 +28,7 @@ FORCE = re.compile(r'exec (\S+) -c agent -- touch (\S+?);?(?: |$)')
 class Model(model.Model):
     TICK_SECONDS = 1
     FAULTS = {'killed_server': 4, 'killed_sentinel': 1, 'killed_agent': 1.5, 'frozen_server': 1.5, 'stalled_sentinel': 1,
-              'old_snapshot': 1.5}
+              'old_snapshot': 1.5, **dict.fromkeys(sequences.NAMES, 0)}
     FIXED = ('purpose',)
     CONVERGENCE_SECONDS = 900
 
@@ -46,6 +47,8 @@ class Model(model.Model):
         self.ids = self.changes = 0
         self.version: object = None
         self.changed_at = self.active_at = 0.0
+        for name in sequences.NAMES:
+            setattr(self, 'fault_' + name, functools.partial(sequences.begin, self, name))
 
     @classmethod
     def install(cls) -> None:
@@ -263,6 +266,10 @@ class Model(model.Model):
         owner.daemons['sentinel'].tilts_until = self.world.now + TILT_SECONDS
         return '%s is in TILT mode' % owner.name
 
+    def roll_back(self, pod: Pod, snapshot: Data) -> None:
+        self.world.faults.empty(pod)
+        pod.volume.data, self.run_folders[pod.uid] = snapshot, {}
+
     def fault_old_snapshot(self) -> str | None:
         """A member returns with its volume as it was a while ago."""
         owner, faults = self.victim(), self.world.faults
@@ -273,8 +280,7 @@ class Model(model.Model):
         def restore() -> str | None:
             if self.world.cluster.running.get(pod.name) is not pod:
                 return None
-            faults.empty(pod)
-            pod.volume.data, self.run_folders[pod.uid] = snapshot, {}
+            self.roll_back(pod, snapshot)
             return pod.name + ' has the data of the snapshot'
         faults.after(self.world.random.choice((8, 15, 30)), restore)
         return 'a snapshot of ' + pod.name

@@ -3,7 +3,6 @@ from simulation.loader import Mutation
 
 THREE = {'members': 3, 'purpose': 'data'}
 CACHE = {**THREE, 'purpose': 'cache'}
-RESIZED = ('changed_props', 'partition')
 SWITCHOVER = '''local.server.call('CONFIG', 'SET', 'bind', '127.0.0.1')
             local.server.disconnect(local.desired.config['accounts'])
             self.sentinel.call('SENTINEL', 'FAILOVER', self.sentinel.group, 'COORDINATED')'''
@@ -33,27 +32,29 @@ MUTATIONS = [
              faults=('changed_props',), props={**THREE, 'members': 5}),
     Mutation('an epoch that Sentinel saves late counts as a failover', 'upkeep.py',
              "if primary and primary['view']['primary'] ==", "if False and primary['view']['primary'] ==",
-             seed=0, invariant='switchover', faults=('drain',), props=CACHE),
+             seed=1, invariant='switchover', faults=('drain',), props=CACHE),
     Mutation('an interrupted switchover is not announced', 'member.py', 'self.announce(epoch)', 'pass',
-             seed=0, faults=('drain',), props=CACHE),
+             seed=1, faults=('drain',), props=CACHE),
     Mutation('a cache starts empty without waiting for silent members', 'start_rule.py', 'and unknown and', 'and False and',
-             seed=0, invariant='bootstrap', faults=('crash', 'killed_agent', 'frozen_server'), props=CACHE),
+             seed=11, invariant='bootstrap', faults=('crash', 'killed_agent', 'frozen_server'), props=CACHE),
     Mutation('a scale-down needs no majority of the old members', 'membership.py', 'return not group.persistent or', 'return True or',
-             seed=0, faults=RESIZED, props=THREE),
+             faults=('shrink_to_old_primary',), props=THREE),
     Mutation('a scale-down lowers the quorum at once', 'sentinel.py', "desired.config['name'], voters", "desired.config['name'], desired.names",
-             seed=17, faults=RESIZED, props=THREE),
+             faults=('shrink_to_cut_replica',), props=THREE),
     Mutation('a scale-down outranks the elections of the remaining members', 'upkeep.py',
              'self.record.update(members=declared)', 'self.begin_epoch(members=declared)',
-             seed=1866),
-    Mutation('a replica can be promoted before the primary counts it', 'membership.py', "return primary['members'] > 1 and", 'return True or',
-             seed=0, faults=RESIZED, props={**THREE, 'members': 1}),
+             faults=('cut_after_shrink',), props={**THREE, 'members': 5}),
+    Mutation('a replica can be promoted before the primary counts it', 'upkeep.py', "self.record.content['counted'] or", 'True or',
+             faults=('grow_without_agent',), props={**THREE, 'members': 1}),
     Mutation('an added member follows a primary that does not know of it', 'start_rule.py', 'if group.persistent and is_unknown_to',
-             'if False and is_unknown_to', seed=136, faults=RESIZED, props=THREE),
+             'if False and is_unknown_to', faults=('grow_around_cut_primary',), props=THREE),
+    Mutation('an old primary ignores a successor whose address it does not know', 'upkeep.py', 'if state and state.epoch >',
+             'if False and state.epoch >', faults=('return_with_new_addresses',), props=THREE),
     Mutation('a replica records no position without the agent of the primary', 'upkeep.py', 'away >= DETACHED_SECONDS', 'False',
-             seed=2058),
+             faults=('rollback_without_agent',), props=THREE),
     Mutation('a primary forgets that a silent member has newer data', 'start_rule.py', 'if were_newer:', 'if False:',
-             seed=2058),
+             faults=('rollback_with_stale_replica',), props=THREE),
     Mutation('an empty member starts before it has looked for claims', 'upkeep.py',
              'if needs_claims or self.desired.missing == UNREAD:', 'if False:',
-             seed=0, invariant='bootstrap', faults=('changed_props', 'emptied_volume'), props=THREE),
+             seed=13, invariant='bootstrap', faults=('changed_props', 'emptied_volume'), props=THREE),
 ]

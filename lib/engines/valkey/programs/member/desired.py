@@ -53,6 +53,8 @@ class Desired:
         try:
             # with zero replicas, all members stop together
             declared = peers.declared_members(self.name) or self.declared
+            if declared > self.declared:
+                self.addresses_at = float('-inf')  # the Services of returning members may have been pruned
             self.existing, self.declared = 0 if members else self.count_claims(declared), declared
             names = self.names(members or self.existing or 0)
             missing = [*self.read_addresses({*names, self.name, primary}), *self.read_system()]

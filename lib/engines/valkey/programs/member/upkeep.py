@@ -79,6 +79,9 @@ class Upkeep:
         waited = self.lasts('waiting', self.server.is_waiting())
         if waited is not None:
             return self.start(waited)
+        if state and state.epoch > view['epoch'] and not desired.name_of(state.primary) and status['state'] == PRIMARY:
+            # the Service of its successor is new to this member, and Sentinel ignores the priority of a primary
+            self.server.call('REPLICAOF', state.primary, SERVER_PORT)
         is_serving = status['state'] in (PRIMARY, REPLICA)
         why = self.keep_role(status, info) if is_serving else None
         self.settings.apply(is_serving)

@@ -36,13 +36,14 @@ class Label:
         self.log = LogOnce()
 
     def step(self) -> float:
+        why = None
         try:
             self.reconcile()
-            self.log(None)
-            return WATCH_SECONDS
         except OSError as error:
-            self.log('can\'t update the role label: %s' % error)
-            return RETRY_SECONDS
+            why = 'can\'t update the role label: %s' % error
+        self.log(why)
+        self.local.report['label'] = why if self.state == PRIMARY else None
+        return RETRY_SECONDS if why else WATCH_SECONDS
 
     def reconcile(self) -> None:
         (me, info), now = self.local.observe(), time.monotonic()

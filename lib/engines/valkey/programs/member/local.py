@@ -35,9 +35,9 @@ class Local:
         # the state of the server, the fields of INFO, and the view of Sentinel, which is read last
         self.seen: tuple[str, dict[str, str], View] = DOWN, {}, self.record.content['view']
         self.watched_at = time.monotonic()
-        # the part of the status that the upkeep reports
+        # the part of the status that the loops report
         self.report: dict = {'sentinel': False, 'accepts': None, 'uses': None, 'revision': None, 'needs_restart': False,
-                             'why': None}
+                             'why': None, 'label': None}
         self.watch()
 
     def watch(self) -> float:
@@ -71,7 +71,7 @@ class Local:
             write_fails=self.record.write_fails or info.get('aof_last_write_status') == 'err',
             sentinel=report['sentinel'], accepts=report['accepts'], uses=report['uses'], revision=report['revision'],
             counted=record['counted'], rejected=record['rejected'], needs_restart=report['needs_restart'],
-            declared=self.desired.declared, why=report['why']), info
+            declared=self.desired.declared, why=report['why'] or report['label']), info
 
     def fetch(self, name: str) -> Optional[Status]:
         status = member_status.fetch(self.desired.addresses.get(name))

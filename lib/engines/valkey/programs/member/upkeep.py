@@ -216,7 +216,7 @@ class Upkeep:
             self.server.call('REPLICAOF', self.desired.addresses[view['primary']], SERVER_PORT)
             self.epoch, self.was_in_sync = view['epoch'], False
         if (self.lasts('promoted', not is_named and me['state'] == PRIMARY) or 0) >= PERIOD_SECONDS:
-            # the Sentinel that has promoted it may have failed before it told the others (member.py)
+            # the Sentinel that has promoted it may have failed before its announcement (member.py)
             self.adopt(self.local.group())
         if (self.lasts('demoted', is_named and me['state'] == REPLICA) or 0) > SWITCHOVER_SECONDS:
             self.resolve_demotion()
@@ -267,8 +267,11 @@ class Upkeep:
             return start_rule.needs(group, sorted(group.peers.keys() - set(map(self.desired.name_of, current))))
         if not membership.has_new_majority(group, names):
             return None
-        # with other members left, a new epoch could outrank an election that they hold before they learn of it
-        return self.begin_epoch(members=1) if declared == 1 else self.record.update(members=declared)
+        if declared == 1:
+            self.begin_epoch(members=1)
+        else:  # a new epoch could outrank an election that the other members hold before they learn of it
+            self.record.update(members=declared)
+        return None
 
     def follow(self, me: Status, info: dict[str, str]) -> None:
         primary = self.local.fetch(me['view']['primary'])

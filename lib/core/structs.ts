@@ -141,14 +141,14 @@ export const STRUCTS = {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'imageName', 'operatorPods',
-      'importFrom',
+      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'dataImport', 'imageName',
+      'operatorPods', 'importFrom',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
-      storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler',
+      storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler', dataImport: 'DataImport',
     },
     moved: {
       hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',
@@ -199,6 +199,10 @@ export const STRUCTS = {
   },
   CsiVolumeOptions: {
     props: ['volumeAttributes', 'nodePublishSecret', 'readOnly'],
+  },
+  DataImport: {
+    props: ['sources', 'cutOver', 'offline'],
+    required: ['sources'],
   },
   Database: {
     props: ['name', 'owner', 'credentials', 'connectionLimit', 'searchPath', 'users'],
@@ -403,7 +407,7 @@ export const STRUCTS = {
     moved: { readAnew: 'reloadable' },
   },
   MemberMetrics: {
-    props: ['port', 'path', 'alerts', 'panels'],
+    props: ['port', 'path', 'alerts', 'panels', 'exporter'],
     required: ['port'],
     struct: { alerts: 'Alert', panels: 'Panel' },
   },
@@ -680,13 +684,13 @@ export const STRUCTS = {
     props: [
       'engine', 'name', 'members', 'durability', 'backup', 'restoreFrom', 'confirmDataDeletion', 'hibernate', 'systemCredentials',
       'metrics', 'resources', 'controllerResources', 'credentialsResources', 'scheduling', 'imagePull', 'metadata', 'security',
-      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler',
+      'hostSpread', 'zones', 'architecture', 'imagePullPolicy', 'partOf', 'storage', 'databases', 'pooler', 'dataImport',
     ],
     required: ['engine', 'storage'],
     struct: {
       backup: 'ClusterBackup', restoreFrom: 'RestoreSource', resources: 'Resources', controllerResources: 'Resources',
       credentialsResources: 'Resources', scheduling: 'Scheduling', imagePull: 'ImagePull', metadata: 'Metadata', security: 'Security',
-      storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler',
+      storage: 'MemberStorage', databases: 'Database', pooler: 'CloudNativePgPooler', dataImport: 'DataImport',
     },
     moved: {
       hostSpread: 'scheduling.hostSpread', zones: 'scheduling.zones', architecture: 'scheduling.architecture',

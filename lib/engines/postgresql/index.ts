@@ -2,6 +2,7 @@ export * from './clients';
 export * from './engine';
 export * from './extensions';
 export * from './image';
+export * from './import-spec';
 export * from './initdb';
 export * from './logical-slots';
 export * from './parameter-check';

@@ -63,6 +63,14 @@ class Engine(unittest.TestCase):
                 self.assertEqual(answer, self.engine.primary_state())
             self.assertEqual(provisioned, self.engine.provisioned)
 
+    def test_provisions_an_imported_database_once_when_it_appears(self):
+        self.engine.want = {**self.engine.want, 'imported': ['shop']}
+        for databases, provisioned in (([], 'abc'), (['shop'], None), (['shop'], 'abc')):
+            self.engine.provisioned = 'abc'
+            with mock.patch.object(self.engine, 'sql', return_value=json.dumps({'databases': databases})):
+                self.engine.primary_state()
+            self.assertEqual(provisioned, self.engine.provisioned)
+
     def test_provisions_again_if_the_server_has_another_password(self):
         self.engine.want = {**self.DECLARED, 'digest': 'abc', 'databases': [{'name': 'shop', 'owner': 'app', 'password': 'new', 'waits': False}]}
         # a changed Secret that isn't applied yet is reported as postponed

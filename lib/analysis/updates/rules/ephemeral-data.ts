@@ -27,7 +27,8 @@ export function* ephemeralData(findings: Finding[], update: Update): Iterable<Fi
   for (const workload of update.before.workloads.filter((one) => stopped.has(idOf(one)) && !/Job|DaemonSet/.test(one.kind))) {
     // a new member of this library copies the data from the others
     const isReplicated = isOfMembers(workload) && workload.spec.replicas > 1;
-    for (const container of componentOf(workload) === 'controller' || isReplicated ? [] : mapsIn(podTemplateOf(workload).spec.containers)) {
+    const isTool = ['controller', 'import'].includes(componentOf(workload)!);
+    for (const container of isTool || isReplicated ? [] : mapsIn(podTemplateOf(workload).spec.containers)) {
       const [product, commandLine] = [storeNameOf(container.image), [container.command, container.args].flat().join(' ')];
       const isServer = product && (SERVER_COMMAND.test(commandLine) || !CLIENT_COMMAND.test(commandLine)) && !/--sentinel/.test(commandLine);
       const lack = isServer && missingVolume(workload, container, commandLine);

@@ -69,7 +69,7 @@ function* downtime({ type, before, after }: Change): Iterable<Finding> {
   const unavailable = updateStrategy?.rollingUpdate?.maxUnavailable;
   // a database serves its clients without its controller
   if ((updateStrategy?.type === 'Recreate' || unavailable === '100%' || (type === 'Deployment' && unavailable >= replicas))
-    && componentOf(after) !== 'controller') {
+    && !['controller', 'import'].includes(componentOf(after)!)) {
     yield finding('pods-stopped', after, 'its strategy stops all pods before new pods are ready', { solution: 'apply in a maintenance window, or replace fewer pods at a time' });
   } else if (type === 'StatefulSet' && replicas === 1) {
     yield finding('pods-stopped', after, 'its only pod stops before the new pod starts', { solution: 'apply in a maintenance window' });

@@ -74,6 +74,7 @@ class Engine(Decisions):
         self.copy_until = 0.0
         self.archivers = Archivers(self.json)
         self.recent = RecentAnswer()
+        self.imported: set[str] = set()
         self.log = LogOnce()
 
     def lacking_in_image(self, want: Want) -> list[str]:
@@ -158,7 +159,8 @@ class Engine(Decisions):
         except OSError as error:
             # exhausted connections or a manually changed password must not block the other steps
             return dict(unknown, sql_error=str(error))
-        if declaration.lacks_database(self.want, answer['databases']):
+        imported, self.imported = self.imported, set(self.want.get('imported', [])).intersection(answer['databases'])
+        if declaration.lacks_database(self.want, answer['databases']) or imported != self.imported:
             self.provisioned = None
         verifiers = answer.pop('verifiers', None)
         if verifiers and self.provisioned == self.want['digest'] and declaration.lacks_password(self.want, verifiers, password_hash.matches):

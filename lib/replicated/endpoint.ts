@@ -103,6 +103,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
     networkPolicy,
     facts: {
       legacyFolder,
+      keyPrefixes: login?.keyPrefixes,
       entries: {
         ...serviceEntries(product, host, port),
         ...(database === undefined ? {} : { database }),

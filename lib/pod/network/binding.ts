@@ -13,6 +13,8 @@ export interface BindingContent {
   readonly entries: { [key: string]: string };
   /** The entries in Secrets of the client's namespace. */
   readonly secrets: SecretEntries[];
+  /** The prefixes of the keys that the login can access, if it is restricted. Not an entry. */
+  readonly keyPrefixes?: string[];
   /** The directory of this binding in the first release. It is mounted there too. */
   readonly legacyFolder?: string;
   /** The Secret with the `ca.crt` that verifies the server. Not an entry. */

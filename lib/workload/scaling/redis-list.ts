@@ -21,7 +21,7 @@ export interface RedisAccess {
 }
 
 /** @see https://keda.sh/docs/latest/scalers/redis-lists/ */
-export function redisAccess(scope: Construct, prop: string, store: IConnectable): RedisAccess {
+export function redisAccess(scope: Construct, prop: string, store: IConnectable, listName: unknown): RedisAccess {
   const check = new Check(scope);
   const connection = Connection._of(check, prop, store);
   const target = connection._resolve(check, scope);
@@ -31,6 +31,9 @@ export function redisAccess(scope: Construct, prop: string, store: IConnectable)
   check.that(type === 'redis' && host !== undefined, `${named}, which isn't for Redis: use a KeyValueStore or Connection.redis()`);
   check.that(group === undefined, `${named}, which leads to Sentinels: use the store itself, or one of its accounts`);
   check.that(caText === undefined, `${named}, whose ca KEDA can read only from a Secret: use FileSource.secret()`);
+  const { keyPrefixes = [''] } = facts;
+  check.that(typeof listName !== 'string' || keyPrefixes.some((prefix) => listName.startsWith(prefix)), () =>
+    `${named}, whose keyPrefixes don't cover the list ${quote(listName)}: add its prefix, or use another account`);
   const credentials = { username: secretEntry(facts, 'username'), password: secretEntry(facts, 'password'), ca: caOf(facts) };
   const unused = facts.secrets.find(({ name }) => !Object.values(credentials).some((key) => key?.name === name));
   check.that(unused === undefined, () => `${named}, whose Secret ${quote(unused!.name)} has no key password, from `

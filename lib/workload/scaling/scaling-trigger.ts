@@ -166,7 +166,7 @@ export class ScalingTrigger {
     check.dnsLabel(`${prop}: the scaler`, this.scaler);
     const options: TriggerOptions = check.props(prop, this.props, this.struct);
     if (this.source !== undefined) {
-      const { address, metadata, ...access } = redisAccess(scope, prop, this.source.store);
+      const { address, metadata, ...access } = redisAccess(scope, prop, this.source.store, (options as RedisListProps).listName);
       return { type: this.scaler, metadata: { ...this.settings(check, prop, { ...options, address }), ...metadata }, ...access };
     }
     const { metadata: more = {}, authentication, target } = options;

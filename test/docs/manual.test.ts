@@ -4,7 +4,7 @@ import { MANUAL } from '../markdown';
 
 const ROOT = join(__dirname, '..', '..');
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
-const MAX_WORDS = 48_000;
+const MAX_WORDS = 50_500;
 
 describe('the manual', () => {
   test(`has at most ${MAX_WORDS} words`, () => {

@@ -2,7 +2,7 @@ import { Chart, Duration, Size } from 'cdk8s';
 import {
   Account, AppConfig, AppProtocol, AppSecret, Capability, Connection, EnvFrom, Expose, FileSource, Health, HostSpread, ImagePullPolicy,
   IngressController, Metrics, OneOffJob, Peer, PersistentFolder, PodField, Port, Probe, ProgramProps, Rollout, ScheduledJob, StatefulApp,
-  StatelessWebApp, Tls, Toleration, Variable, Volume, Worker, ZoneSpread,
+  StatelessWebApp, Tls, Toleration, Variable, Volume, Worker, ZoneSpread, DatabaseEngine, PostgresVersion, ServerTls,
 } from '../../lib';
 import { PASSPHRASE, aStore } from '../backup/given';
 import { aBroker, aDatabase, aKeyValueStore, mysql, rabbitmq } from '../given';
@@ -149,11 +149,12 @@ const KINDS: { [kind: string]: { readonly factors: Factors<Level>; readonly make
     }),
   },
   postgresql: { factors: BACKUP, make: (chart, props) => aDatabase(chart, { databases: [{ name: 'orders' }], ...ofCluster(props) }) },
-  import: {
+  additions: {
     factors: BACKUP,
     make: (chart, props) => {
       const orders = Connection.postgresql({ host: '203.0.113.7', secret: AppSecret.existing('old', ['username', 'password']) });
-      return aDatabase(chart, { databases: [{ name: 'orders' }], dataImport: { sources: { orders } }, ...ofCluster(props) });
+      const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: ServerTls.certManager('internal') });
+      return aDatabase(chart, { engine, pooler: {}, databases: [{ name: 'orders' }], dataImport: { sources: { orders } }, ...ofCluster(props) });
     },
   },
   mysql: { factors: BACKUP, make: (chart, props) => aDatabase(chart, { engine: mysql(), databases: [{ name: 'orders' }], ...ofCluster(props) }) },

@@ -16,7 +16,7 @@ MUTATIONS = [
              faults=('scaling', *['client_password'] * 5), props={'members': 3, 'stream': True}),
     Mutation('a node is forgotten with the only replica of a queue', 'decision.py',
              'lost and not forget_blocker(seen)', 'lost',
-             seed=194, invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5}),
+             seed=211, invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5}),
     Mutation('a node is forgotten while a queue has its replica', 'decision.py', ' or needed_vote(name, seen))', ')',
              seed=83, invariant='vote', faults=('scaling', 'crash', 'force_delete', 'slow_member'), props={'members': 5}),
     Mutation('a removed queue is deleted with messages', 'removal.py', "statistics['messages'] > 0", 'False',

@@ -9,14 +9,16 @@ FOLLOW = pathlib.Path(__file__).parents[2] / 'lib/replicated/pooler/programs/fol
 PSQL = r"""#!/bin/bash
 case $* in
   *'show clients'*) printf 'link|0x1\napplication_name|id|1\nid|7\n\nlink|\nid|8\n' ;;
+  *'select 1'*) echo 1 ;;
   *--host=/tmp*) cat >> record ;;
   *) next=$(ls sessions | head -n 1); text=$(< "sessions/$next"); rm "sessions/$next"; echo "$text" ;;
 esac
 """
 # Each attempt takes 20 seconds, and the script ends after the last session.
 SHELL = """
-kill() { case $1 in -USR1) echo pause ;; -USR2) echo resume ;; esac >> record; }
-sleep() { SECONDS=$((SECONDS + 20)); [ -n "$(ls sessions)" ] || exit 0; }
+later() { SECONDS=$((SECONDS + 20)); [ -n "$(ls sessions)" ] || exit 0; }
+kill() { case $1 in -USR1) echo pause ;; -USR2) echo resume ;; [0-9]*) builtin kill "$1"; later ;; esac >> record; }
+sleep() { if [ "$1" = 1 ]; then later; else command sleep "$1"; fi; }
 . "$0"
 """
 FIRST, SECOND = 'primary|first\nalive\n\nalive\nFATAL: terminating connection', 'primary|second\nalive'

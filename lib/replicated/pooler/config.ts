@@ -10,6 +10,8 @@ export interface PooledServer {
 
 const DEFAULTS: Parameters = {
   ...RECONNECT,
+  // until its next attempt, a pool whose first login has failed disconnects clients
+  server_login_retry: '0.05',
   // with TLS, these clients fit into the default memory
   max_client_conn: '2500',
   // all clients of another pod may connect at once

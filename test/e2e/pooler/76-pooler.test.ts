@@ -59,7 +59,7 @@ describe('a pooler that is added to a running database', () => {
     const servers = Number(await inClient('psql "$DIRECT" -Atc "select count(*) from pg_stat_activity where usename in (user, \'_pooler\')"'));
     const rate = async (uri: string): Promise<number> => Number(/tps = (\S+)/.exec(await inClient(`pgbench -M prepared -c 16 -j 16 -T 8 "$${uri}"`))![1]);
     const ratios: number[] = [];
-    for (let i = 0; i < repeats(5); i++) ratios.push(await rate('POOLED') / await rate('DIRECT'));
+    for (let i = 0; i < 3; i++) ratios.push(await rate('POOLED') / await rate('DIRECT'));
     print(76, `2,000 clients on ${servers} server connections; pgbench has ${median(ratios).toFixed(2)} of its direct rate (${ratios.map((one) => one.toFixed(2))})`);
     expect(servers).toBeLessThan(100);
   });

@@ -8,13 +8,23 @@ pgbouncer=$1 password=$2 console=${0%/*}/console.sh
 LONGEST_PAUSE_SECONDS=45
 # Without a heartbeat for this long, the primary may be frozen. A false alarm only renews the server connections.
 SILENCE_SECONDS=5
-LOGIN_SECONDS=10
+LOGIN_SECONDS=3
 # tcp_user_timeout also ends a connection to a deleted pod, which NetworkPolicies have cut off
 CONNECTION='user=_pooler dbname=postgres application_name=pooler target_session_attrs=primary tcp_user_timeout=1000'
 # A running query ends at once with the server.
 QUERIES="select 'primary', inet_server_addr(), pg_postmaster_start_time();
 select 'alive' from pg_sleep(0.5) \\watch 0.001"
 primary='' paused_at='' reported=''
+
+query() {
+  PGPASSWORD=$(< "$password") PGCONNECT_TIMEOUT=$LOGIN_SECONDS exec psql --no-psqlrc --no-password --no-align --tuples-only "$@" "$CONNECTION"
+}
+
+# SECONDS: the attempts overlap, because those that reach the old primary can hang.
+wait_for_primary() {
+  read -r -t "$1" _ < <(while true; do query --command='select 1' 2> /dev/null & sleep 0.2; done)
+  kill $!
+}
 
 pause() {
   kill -USR1 "$pgbouncer"
@@ -38,7 +48,7 @@ disconnect_clients_of_old_primary() {
 }
 
 while true; do
-  exec 3< <(PGPASSWORD=$(< "$password") exec psql --no-psqlrc --no-password --no-align --tuples-only "$CONNECTION" <<< "$QUERIES" 2>&1)
+  exec 3< <(query <<< "$QUERIES" 2>&1)
   session=$!
   if read -r -t $LOGIN_SECONDS -u 3 line && [[ $line == 'primary|'* ]]; then
     [ -z "$primary" ] || [ "$line" = "$primary" ] || disconnect_clients_of_old_primary
@@ -51,8 +61,9 @@ while true; do
   line=${line:-no response}
   [ "$line" = "$reported" ] || echo "no primary: $line"
   reported=$line
-  if [ -n "$paused_at" ] && ((SECONDS - paused_at < LONGEST_PAUSE_SECONDS)); then
-    sleep 0.1
+  left=$((paused_at + LONGEST_PAUSE_SECONDS - SECONDS))
+  if [ -n "$paused_at" ] && ((left > 0)); then
+    wait_for_primary $left
   else
     resume
     sleep 1

@@ -7,7 +7,7 @@ import type { Database } from './database';
 import { DatabaseConnections, throughPooler, warnAboutDefaultDatabase } from './database-connections';
 import type { IDatabase } from './database-interface';
 import { clientConnection } from './endpoint';
-import { Importer } from './importer';
+import { Importer } from './import/importer';
 import { PooledEndpoint, emitPooledEndpoint } from './pooled-endpoint';
 import type { CloudNativePgPooler } from './pooler';
 import { ReplicatedWorkload } from './replicated-workload';

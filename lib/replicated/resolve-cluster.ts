@@ -18,7 +18,7 @@ import { withEphemeralStorage } from './ephemeral-storage';
 import { accountOf, checkCredentials } from './login';
 import { resolvePooler } from './pooler';
 import type { ReplicatedWorkloadProps } from './replicated-workload-props';
-import { withImport } from './resolve-import';
+import { withImport } from './import/resolve-import';
 import { resolveSnapshots, usesSnapshots } from './snapshots';
 import { checkSpec } from './spec-check';
 

@@ -1,13 +1,13 @@
 import { Duration, Size } from 'cdk8s';
 import { Construct } from 'constructs';
-import { BACKUP_METRICS, backupPrograms } from '../backup';
-import { Labels } from '../core';
-import { ImportSpec, PostgresqlEngine, importSpec } from '../engines/postgresql';
-import { ContainerKind, resolveResources, resolveSecurity } from '../pod';
-import { NetworkPolicy, SERVICE_BINDING_ROOT } from '../pod/network';
-import { Alert, HEARTBEAT_PROBES, HEARTBEAT_STARTUP, StatelessWorkload, commonPrograms, controllerPrograms } from '../workload';
-import { Cluster, toolPodOptions } from './cluster';
-import { addressOf, clientConnection } from './endpoint';
+import { BACKUP_METRICS, backupPrograms } from '../../backup';
+import { Labels } from '../../core';
+import { ImportSpec, PostgresqlEngine, importSpec } from '../../engines/postgresql';
+import { ContainerKind, resolveResources, resolveSecurity } from '../../pod';
+import { NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
+import { Alert, HEARTBEAT_PROBES, HEARTBEAT_STARTUP, StatelessWorkload, commonPrograms, controllerPrograms } from '../../workload';
+import { Cluster, toolPodOptions } from '../cluster';
+import { addressOf, clientConnection } from '../endpoint';
 
 const PATH = '/etc/import';
 const TARGET = 'target';

@@ -1,10 +1,10 @@
 import type { Construct } from 'constructs';
-import { Check, checkUnique, quote } from '../core';
-import { PostgresqlEngine, isOn } from '../engines/postgresql';
-import { Connection, IConnectable } from '../pod/network';
-import type { Cluster, ImportSource, ResolvedImport } from './cluster';
-import type { DataImport } from './data-import';
-import { isAdditionalUser } from './login';
+import { Check, checkUnique, quote } from '../../core';
+import { PostgresqlEngine, isOn } from '../../engines/postgresql';
+import { Connection, IConnectable } from '../../pod/network';
+import type { Cluster, ImportSource, ResolvedImport } from '../cluster';
+import type { DataImport } from '../data-import';
+import { isAdditionalUser } from '../login';
 
 interface OwnDatabase {
   readonly _cluster: Cluster;

@@ -57,7 +57,7 @@ describe('a certificate of cert-manager', () => {
     }
 
     const [before, began] = [await containers(), Date.now()];
-    await kubectl(['patch', 'certificate', SECRET, '--type=merge', '-p', '{"spec":{"duration":"1000h"}}']);
+    await kubectl(['patch', 'certificate', SECRET, '--type=json', '-p', '[{"op":"add","path":"/spec/dnsNames/-","value":"renewed"}]']);
     await waitFor('a new certificate', 60, async () => await issued() !== first);
     await waitForCertificate(await issued());
     print(77, `the renewed certificate is presented after ${((Date.now() - began) / 1000).toFixed(0)} s`);

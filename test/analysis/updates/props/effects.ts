@@ -98,8 +98,10 @@ function describeUpdates(states: KubeObject[][]): string {
   const objects = new ObjectSet(states.flat());
   const findings = states.flatMap((state, i) => analyzeUpdate(state, states[(i + 1) % states.length]).findings)
     .filter(({ severity, effect, message }) => (severity === 'error' || effect !== 'disconnect') && !message.startsWith('the rollout resumes'));
-  const phraseOf = (phrase: string, { object }: Finding) =>
-    phrase.replace('KIND', object.kind).replace('PODS', componentOf(objects.get(idOf(object)) ?? object) === 'controller' ? 'the controller' : 'the pods');
+  const phraseOf = (phrase: string, { object }: Finding) => {
+    const tool = ['controller', 'import', 'pooler'].find((component) => component === componentOf(objects.get(idOf(object)) ?? object));
+    return phrase.replace('KIND', object.kind).replace('PODS', `the ${tool ?? 'pods'}`);
+  };
   const mayRestart = findings.some(({ rule, message }) => rule === 'config-reloaded' && message.includes('restart'));
   const phrases = Object.entries(PHRASES).flatMap(([key, phrase]) =>
     findings.filter(({ rule, effect }) => key === rule || key === effect).map((found) => phraseOf(phrase, found)));

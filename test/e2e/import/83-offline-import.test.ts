@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { AppSecret, Connection, Peer, ReplicatedDatabase } from '../../../lib';
 import { kubectl, resetNamespaces, waitFor } from '../cluster';
 import { print, scenario } from '../scenario';
@@ -6,10 +7,10 @@ import {
   FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, sql, startSource, waitForOutput, waitForPhase,
 } from './stock';
 
-/** As for the database of a Helm chart: the library knows only an address, and the Secret of an owner. */
+/** As for the database of a Helm chart: the library knows only an address, and the Secret of a member of the owner. */
 function foreign(old: ReplicatedDatabase): Connection {
   old.networkPolicy.allowFrom(Peer.pods({ 'app.kubernetes.io/instance': NEW }), [5432]);
-  const secret = AppSecret.existing(`${OLD}-db-stock`, ['username', 'password']);
+  const secret = AppSecret.existing('admin', ['username', 'password']);
   return Connection.postgresql({ host: `${OLD}-primary`, pods: Peer.pods({ 'app.kubernetes.io/instance': OLD }), secret });
 }
 
@@ -20,6 +21,9 @@ describe('a foreign source without logical WAL, a superuser, and a primary key i
     jest.spyOn(console, 'warn').mockImplementation();
     await resetNamespaces();
     await startSource(step);
+    const password = randomUUID();
+    await sql(OLD, `create role admin login password '${password}' in role stock`);
+    await kubectl(['create', 'secret', 'generic', 'admin', '--from-literal=username=admin', `--from-literal=password=${password}`]);
   });
   afterAll(resetNamespaces);
 

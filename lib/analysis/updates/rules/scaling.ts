@@ -46,7 +46,7 @@ function isHibernated({ metadata, spec }: KubeObject): boolean {
 
 /** Whether it is the controller of a StatefulSet that hibernates or wakes, whose finding covers both. */
 function hibernatesWithMembers(object: KubeObject, { before, after }: Update): boolean {
-  return ['controller', 'expansion'].includes(componentOf(object)!) && [before, after].some((objects) => {
+  return ['controller', 'expansion', 'import', 'pooler'].includes(componentOf(object)!) && [before, after].some((objects) => {
     const members = objects.get(idFor('StatefulSet', namespaceOf(object), object.metadata.labels['app.kubernetes.io/instance']));
     return members !== undefined && isHibernated(members);
   });

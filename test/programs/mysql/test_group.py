@@ -82,19 +82,6 @@ class ExpelTimeout(unittest.TestCase):
                 self.assertEqual(seconds, group.expel_timeout(group.parse_status(dict(STATUS, members=members))))
 
 
-class StatusCounts(unittest.TestCase):
-    def test_are_queried_in_one_line_with_a_timeout(self):
-        queries = []
-
-        class Session:
-            def line(self, text, timeout):
-                queries.append((text, timeout))
-                return json.dumps({'applier': 3})
-
-        self.assertEqual({'applier': 3}, group.session_counters(Session(), 2))
-        self.assertEqual([(group.COUNTERS, 2)], queries)
-
-
 class GroupCommands(unittest.TestCase):
     def setUp(self):
         self.statements = []

@@ -37,7 +37,7 @@ export abstract class BuiltInEngine<Props extends { readonly version: Release; r
 
   public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const given = this.props?.tls;
-    const tls = given instanceof ServerTls ? cluster.resolveTls(given) : given;
+    const tls = given instanceof ServerTls ? given._forCluster(scope, cluster.name) : given;
     // clusters can share an engine, and each has its own certificate
     const engine = tls === given ? this : new (this.constructor as new (props: Props) => this)({ ...this.props, tls });
     return engine.specFor(scope, cluster);

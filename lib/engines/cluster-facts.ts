@@ -151,10 +151,13 @@ export class ClusterFacts {
     return AppSecret._generatedBy(this.scope, this.settings.systemSecret, this._passwords);
   }
 
-  /** Returns `tls` with its Secret. For `ServerTls.certManager()`, the cluster gets a Certificate, and clients get its CA. */
+  /** Checks `tls`, and returns it with its Secret. For `ServerTls.certManager()`, the cluster gets a Certificate, and clients get its CA. */
   public resolveTls(tls: ServerTls): ServerTls {
     this.check.instance('resolveTls: tls', tls, ServerTls, 'ServerTls.certManager()');
-    return tls._forCluster(this.scope, this.name);
+    const resolved = tls._forCluster(this.scope, this.name);
+    resolved._check(this.check, 'tls');
+    resolved.secret?._emit(this.scope, 'tls');
+    return resolved;
   }
 
   /** Rejects invalid props: throws an error that begins with the path of the cluster. */

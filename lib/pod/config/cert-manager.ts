@@ -32,7 +32,7 @@ export function issuerRefOf(check: Check, prefix: string, name: string, options:
     () => group === GROUP
       ? check.oneOf(`${prefix}issuerKind`, kind, ['ClusterIssuer', 'Issuer'])
       : check.that(typeof kind === 'string' && /^[A-Z][A-Za-z0-9]*$/.test(kind),
-        `${prefix}issuerKind must be a kind such as 'AWSPCAIssuer', got ${quote(kind)}`),
+          `${prefix}issuerKind must be a kind such as 'AWSPCAIssuer', got ${quote(kind)}`),
   );
   return { name, kind, group };
 }

@@ -56,6 +56,7 @@ class References {
     const generated = this.ofKind('ConfigMap').flatMap(({ data }) => JSON.parse(data?.['secrets.json'] ?? '[]'));
     this.secrets = new Map([
       ...(given.secrets ?? []).map((name): [string, undefined] => [name, undefined]),
+      ...this.ofKind('Certificate').map(({ spec }): [string, undefined] => [spec.secretName, undefined]),
       ...generated.map(({ name, passwords, strings }): [string, string[]] => [name, [...passwords, ...Object.keys(strings)]]),
     ]);
   }

@@ -152,7 +152,7 @@ const KINDS: { [kind: string]: { readonly factors: Factors<Level>; readonly make
   additions: {
     factors: BACKUP,
     make: (chart, props) => {
-      const orders = Connection.postgresql({ host: '203.0.113.7', secret: AppSecret.existing('old', ['username', 'password']) });
+      const orders = Connection.postgresql({ host: 'db.example.com', cidrs: ['10.2.0.0/16'], secret: AppSecret.existing(SECRET.name, ['username', 'password']) });
       const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: ServerTls.certManager('internal') });
       return aDatabase(chart, { engine, pooler: {}, databases: [{ name: 'orders' }], dataImport: { sources: { orders } }, ...ofCluster(props) });
     },

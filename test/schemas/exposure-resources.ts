@@ -58,7 +58,12 @@ export const EXPOSURE_RESOURCES: { [kind: string]: any } = {
     forwardingTimeouts: strict({ responseHeaderTimeout: DURATION }),
   })),
   // https://cert-manager.io/docs/reference/api-docs/
-  'cert-manager.io/v1/Certificate': custom(strict({ secretName: DNS_NAME, dnsNames: list(TEXT), issuerRef: TARGET }, ['secretName', 'issuerRef'])),
+  'cert-manager.io/v1/Certificate': custom(strict({
+    secretName: DNS_NAME, dnsNames: list(TEXT), issuerRef: TARGET, commonName: { type: 'string', maxLength: 64 },
+    usages: list({ enum: ['digital signature', 'key encipherment', 'server auth', 'client auth'] }),
+    privateKey: strict({ rotationPolicy: { enum: ['Always', 'Never'] } }),
+    secretTemplate: strict({ labels: { type: 'object', additionalProperties: TEXT } }),
+  }, ['secretName', 'issuerRef'])),
   // https://cloud.google.com/kubernetes-engine/docs/how-to/ingress-configuration
   'cloud.google.com/v1/BackendConfig': custom(strict({
     timeoutSec: INTEGER,

@@ -1,6 +1,7 @@
 import { isReady } from '../../lib/cli/prove/members';
 import { CommandResult, RunOptions, run } from '../../lib/cli/prove/process';
 import { Condition, Waiting } from '../../lib/cli/prove/waiting';
+import { listDirectly } from './api-reader';
 import { IMAGES, POSTGRES_VERSION } from './engines/images';
 
 export { isReady, run };
@@ -64,17 +65,29 @@ export const exec = (pod: string, command: string[], options: RunOptions & { con
     ...(options.container ? ['-c', options.container] : []), '--', ...command], options);
 
 /** One object: `get('statefulset/orders')`. */
-export const get = async (name: string, ...args: string[]): Promise<KubeObject> => JSON.parse(await kubectl(['get', name, '-o', 'json', ...args]));
+export async function get(name: string, ...args: string[]): Promise<KubeObject> {
+  const found = await find(name, ...args);
+  if (!found) throw new Error(`${name} not found`);
+  return found;
+}
 
 /** One object; undefined if it doesn't exist. */
 export async function find(name: string, ...args: string[]): Promise<KubeObject | undefined> {
+  const [resource, own] = name.split('/');
+  const items = own && await withoutKubectl(resource, args, { fieldSelector: `metadata.name=${own}` });
+  if (items) return items[0];
   const text = await kubectl(['get', name, '-o', 'json', '--ignore-not-found', ...args]);
   return text ? JSON.parse(text) : undefined;
 }
 
 /** All objects of a kind: `list('pods', 'app=x')`. */
 export const list = async (kind: string, selector = '', ...args: string[]): Promise<KubeObject[]> =>
-  JSON.parse(await kubectl(['get', kind, '-l', selector, '-o', 'json', ...args])).items;
+  await withoutKubectl(kind, args, { labelSelector: selector }) ?? JSON.parse(await kubectl(['get', kind, '-l', selector, '-o', 'json', ...args])).items;
+
+async function withoutKubectl(resource: string, args: string[], query: Record<string, string>): Promise<KubeObject[] | undefined> {
+  const [flag = '-n', namespace = NAMESPACE, ...others] = args;
+  return flag === '-n' && others.length === 0 ? listDirectly(resource, namespace, query) : undefined;
+}
 
 /** Polls until the condition returns a value, and returns it. An error counts as "not yet"; the timeout reports the last one. */
 export const waitFor = <T>(what: string, seconds: number, condition: Condition<T>): Promise<T> => waiting.until(what, seconds, condition);

@@ -1,10 +1,10 @@
 import { join } from 'path';
-import { Duration, Size } from 'cdk8s';
+import { Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { SharedPrograms, script } from '../pod/config';
 import { Labels } from '../core';
-import { ContainerKind, resolveResources, resolveSecurity } from '../pod';
-import { HEARTBEAT_PROBES, PYTHON, StatelessWorkload, commonPrograms, memberNames } from '../workload';
+import { ContainerKind, resolveResources } from '../pod';
+import { PYTHON, commonPrograms, controllerWorkload, memberNames } from '../workload';
 import type { StatefulAppProps } from './stateful-app-props';
 
 const MOUNT_PATH = '/etc/rollback';
@@ -15,25 +15,20 @@ const CONTAINER: ContainerKind = { kind: 'tools', cpu: '10m', cpuLimit: '500m', 
 export class RollbackController extends Construct {
   public constructor(scope: Construct, id: string, name: string, { members, metadata, imagePull: pull, scheduling }: StatefulAppProps) {
     super(scope, id);
-    const { user, ...groups } = resolveSecurity(this, 'security', undefined, PYTHON.user);
     const permissions = [
       { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
       { apiGroup: '', resource: 'pods', verbs: ['get', 'delete'], names: memberNames(name, members) },
     ];
-    const { pod } = new StatelessWorkload(this, 'Workload', {
+    const { pod } = controllerWorkload(this, {
       name: `${name}-rollback`,
       labels: new Labels(this, { instance: name, component: 'controller', partOf: metadata?.partOf, extra: metadata?.labels }),
-      user,
-      replicas: 1,
-      singleton: true,
-      pod: { pull, scheduling, ...groups },
-      terminationGrace: Duration.seconds(5),
-      account: { permissions, annotations: {}, callsApiServer: true },
+      user: PYTHON.user,
+      pod: { pull, scheduling },
+      permissions,
       container: {
         name: 'rollback',
         image: PYTHON.image,
         command: [...PYTHON.interpreter, `${MOUNT_PATH}/${PROGRAM}`, name],
-        ...HEARTBEAT_PROBES,
         resources: resolveResources(this, undefined, CONTAINER),
       },
     });

@@ -1,13 +1,12 @@
-import { Duration } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
 import { Check, Labels } from '../core';
 import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_MODULES, deprecatedPrograms, resolveModuleConflicts } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
-import { DATA, resolveSecurity, volumeName } from '../pod';
+import { DATA, volumeName } from '../pod';
 import {
-  ClaimExpansion, HEARTBEAT_PROBES, HEARTBEAT_STARTUP, Permission, ProtectedSecret, StatelessWorkload, expansionPrograms,
+  ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, annotatesStatefulSet, controllerWorkload, expansionPrograms,
   memberHosts, memberNames,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
@@ -67,17 +66,12 @@ export class Controller extends Construct {
   private createWorkload(): StatelessWorkload {
     const { name, labels, spec, cluster, cluster: { tools } } = this;
     cluster.plain.variables('engine.controller.env', spec.env ?? {});
-    const { user, ...groups } = resolveSecurity(this, 'security', undefined, tools.user);
-    return new StatelessWorkload(this, 'Workload', {
+    return controllerWorkload(this, {
       name,
       labels,
-      user,
-      replicas: cluster.isHibernated ? 0 : 1,
-      singleton: true,
-      pod: { ...toolPodOptions(cluster), ...groups, userName: cluster.spec.userName },
-      terminationGrace: Duration.seconds(5),
-      // recovery may depend on it, and a second controller would repeat its steps
-      lostNodeTimeout: Duration.seconds(30),
+      user: tools.user,
+      isStopped: cluster.isHibernated,
+      pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName },
       account: accountWith(cluster, this.permissions, storesOf(cluster, 'controllerUsesStore')),
       container: {
         name: 'controller',
@@ -85,8 +79,6 @@ export class Controller extends Construct {
         command: [...tools.interpreter, `${PATH}/controller.py`, `${PATH}/${CONFIG_FILE}`],
         env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
         ports: this.backups?.ports,
-        startup: HEARTBEAT_STARTUP,
-        ...HEARTBEAT_PROBES,
         resources: cluster.controllerResources,
       },
     });
@@ -176,9 +168,7 @@ export class Controller extends Construct {
     const existing = logins.filter((login) => !login.generated).map(({ secretName }) => secretName);
     const pods = memberNames(cluster.name, cluster.members);
     return [
-      { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [cluster.name] },
-      // the annotation that reports what the cluster is waiting for. The subresource can't change the pod template
-      { apiGroup: 'apps', resource: 'statefulsets/status', verbs: ['patch'], names: [cluster.name] },
+      ...annotatesStatefulSet(cluster.name),
       // creates the same report as an Event, and reads why the StatefulSet can't create pods
       { apiGroup: '', resource: 'events', verbs: ['create', 'list'] },
       ...(secrets.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['get'], names: secrets }] : []),

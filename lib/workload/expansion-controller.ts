@@ -1,12 +1,11 @@
-import { Duration, Size } from 'cdk8s';
+import { Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Labels } from '../core';
-import { ContainerKind, Metadata, PodOptions, resolveResources, resolveSecurity } from '../pod';
+import { ContainerKind, Metadata, PodOptions, resolveResources } from '../pod';
 import { SharedPrograms } from '../pod/config';
 import { ClaimExpansion, expansionPrograms } from './claim-expansion';
+import { annotatesStatefulSet, controllerWorkload } from './controller-workload';
 import { PYTHON, commonPrograms, controllerPrograms } from './generated-secrets';
-import { HEARTBEAT_PROBES } from './heartbeat';
-import { StatelessWorkload } from './stateless-workload';
 
 export interface ExpansionControllerProps {
   readonly expansion: ClaimExpansion;
@@ -25,32 +24,24 @@ export class ExpansionController extends Construct {
   public constructor(scope: Construct, id: string, props: ExpansionControllerProps) {
     super(scope, id);
     const { expansion, expansion: { target: { name } }, metadata: { partOf, labels: extra } = {} } = props;
-    const { user, ...groups } = resolveSecurity(this, 'security', undefined, PYTHON.user);
     const labels = new Labels(this, { instance: name, component: 'expansion', partOf, extra });
     const permissions = [
-      { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
-      // the annotation with the reason to wait. The subresource can't change the pod template
-      { apiGroup: 'apps', resource: 'statefulsets/status', verbs: ['patch'], names: [name] },
+      ...annotatesStatefulSet(name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
       ...expansion.permissions,
     ];
     const config = JSON.stringify(expansion.config(this, props.replicas));
-    const { pod, networkPolicy } = new StatelessWorkload(this, 'Workload', {
+    const { pod, networkPolicy } = controllerWorkload(this, {
       name: `${name}-expansion`,
       labels,
-      user,
-      replicas: props.isStopped ? 0 : 1,
-      singleton: true,
-      pod: { ...props.pod, ...groups },
-      terminationGrace: Duration.seconds(5),
-      // a volume may fill up meanwhile, and a second pod would request the same sizes
-      lostNodeTimeout: Duration.seconds(30),
-      account: { permissions, annotations: {}, callsApiServer: true },
+      user: PYTHON.user,
+      isStopped: props.isStopped,
+      pod: props.pod,
+      permissions,
       container: {
         name: 'expansion',
         image: PYTHON.image,
         command: [...PYTHON.interpreter, `${MOUNT_PATH}/expansion_controller.py`, name, config],
-        ...HEARTBEAT_PROBES,
         resources: resolveResources(this, undefined, CONTAINER),
       },
     });

@@ -15,7 +15,7 @@ export * from './expansion-controller';
 export * from './foreign-pod';
 export * from './foreign-workload';
 export * from './generated-secrets';
-export * from './heartbeat';
+export * from './controller-workload';
 export * from './job-workload';
 export * from './scaling/keda';
 export * from './scaling/measured-containers';

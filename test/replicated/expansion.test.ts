@@ -43,6 +43,13 @@ describe.each(WORKLOADS)('the volume expansion of %s', (_, render) => {
     expect([plain, larger].map(patchable)).toEqual([[], ['data-orders-0', 'data-orders-1', 'data-orders-2']]);
   });
 
+  test('has a controller that reaches the API server', () => {
+    const { labels } = larger.find(({ kind }) => kind === 'Deployment').spec.template.metadata;
+    const selects = ({ podSelector }: any) => Object.entries(podSelector.matchLabels).every(([key, value]) => labels[key] === value);
+    const egress = larger.filter(({ kind, spec }) => kind === 'NetworkPolicy' && selects(spec)).flatMap(({ spec }) => spec.egress ?? []);
+    expect(egress.flatMap(({ ports }) => ports).map(({ port }) => port)).toContain(6443);
+  });
+
   test('with a maximum adds a sidecar that only reads, and whose port only one controller reaches', () => {
     const { initContainers } = statefulSetOf(automatic).spec.template.spec;
     const sidecar = initContainers.find(({ name }: any) => name === 'volume-usage');

@@ -1,5 +1,5 @@
 import { KubeObject, displayName, podTemplateOf } from '../objects';
-import { ObjectSet, componentOf, idOf, isOfMembers, mapsIn, namespaceOf, productOf, settingsOf } from '../updates';
+import { ObjectSet, idOf, isController, isOfMembers, mapsIn, namespaceOf, productOf, settingsOf } from '../updates';
 import { PodResources, podResources } from './pod-resources';
 import { Replication, replicationOf } from './replication';
 import { Domain, Spread, spreadOf } from './spread';
@@ -41,7 +41,7 @@ export function workloadOf(object: KubeObject, objects: ObjectSet, pods: KubeObj
   // Jobs and controllers use the image of a server for its client programs. Later containers are sidecars, such as a local cache
   const isEngine = isOfMembers(object);
   const image = isEngine ? labels['app.kubernetes.io/name'] : mapsIn(podTemplateOf(object).spec.containers)[0]?.image;
-  const product = isJob || object.kind === 'DaemonSet' || ['controller', 'import'].includes(componentOf(object)!) ? undefined : productOf(image);
+  const product = isJob || object.kind === 'DaemonSet' || isController(object) ? undefined : productOf(image);
   const hasData = product !== undefined || volumes.perPod.length > 0;
   return {
     ...scale, ...resourcesOf(object, objects, pods), object, isJob, volumes,

@@ -23,6 +23,11 @@ export function componentOf({ metadata: { labels } }: KubeObject): string | unde
   return labels?.['app.kubernetes.io/managed-by'] === 'cdk8s' ? labels['app.kubernetes.io/component'] : undefined;
 }
 
+/** Whether a workload is one of this library's reconcile loops, which have no data and serve no client. */
+export function isController(object: KubeObject): boolean {
+  return ['controller', 'expansion', 'import'].includes(componentOf(object)!);
+}
+
 /** Whether this library has rendered an object for the members of a database, a broker or a key-value store. */
 export function isOfMembers(object: KubeObject): boolean {
   return ['database', 'broker', 'key-value-store'].includes(componentOf(object)!);

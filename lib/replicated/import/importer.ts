@@ -3,9 +3,9 @@ import { Construct } from 'constructs';
 import { BACKUP_METRICS, backupPrograms } from '../../backup';
 import { Labels } from '../../core';
 import { ImportSpec, PostgresqlEngine, importSpec } from '../../engines/postgresql';
-import { ContainerKind, resolveResources, resolveSecurity } from '../../pod';
+import { ContainerKind, resolveResources } from '../../pod';
 import { NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
-import { Alert, HEARTBEAT_PROBES, HEARTBEAT_STARTUP, StatelessWorkload, commonPrograms, controllerPrograms } from '../../workload';
+import { Alert, StatelessWorkload, annotatesStatefulSet, controllerWorkload, commonPrograms, controllerPrograms } from '../../workload';
 import { Cluster, toolPodOptions } from '../cluster';
 import { addressOf, clientConnection } from '../endpoint';
 
@@ -40,31 +40,22 @@ export class Importer extends Construct {
 
   private createWorkload(name: string, labels: Labels): StatelessWorkload {
     const { cluster, cluster: { tools } } = this;
-    const { user, ...groups } = resolveSecurity(this, 'security', undefined, tools.user);
     const permissions = [
-      { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [cluster.name] },
-      // the annotations with its state. The subresource can't change the pod template
-      { apiGroup: 'apps', resource: 'statefulsets/status', verbs: ['patch'], names: [cluster.name] },
+      ...annotatesStatefulSet(cluster.name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
     ];
-    return new StatelessWorkload(this, 'Workload', {
+    return controllerWorkload(this, {
       name,
       labels,
-      user,
-      replicas: cluster.isHibernated ? 0 : 1,
-      singleton: true,
-      pod: { ...toolPodOptions(cluster), ...groups, userName: cluster.spec.userName },
-      terminationGrace: Duration.seconds(5),
-      // the source may be read-only meanwhile
-      lostNodeTimeout: Duration.seconds(30),
-      account: { permissions, annotations: {}, callsApiServer: true },
+      user: tools.user,
+      isStopped: cluster.isHibernated,
+      pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName },
+      permissions,
       container: {
         name: 'import',
         image: tools.image,
         command: [...tools.interpreter, `${PATH}/importer.py`, JSON.stringify(this.config())],
         ports: cluster.metrics && [BACKUP_METRICS],
-        startup: HEARTBEAT_STARTUP,
-        ...HEARTBEAT_PROBES,
         resources: resolveResources(this, undefined, CONTAINER, { neededMemory: CONTAINER.memory }),
       },
     });

@@ -1,5 +1,5 @@
 import { App, Chart, Size } from 'cdk8s';
-import { Connection, DatabaseEngine, FileSource, PostgresVersion, RecoveryTarget, RestoreSource } from '../../../lib';
+import { Connection, DatabaseEngine, FileSource, PostgresVersion, RecoveryTarget, RestoreSource, Volume } from '../../../lib';
 import { matchers } from '../../../lib/cli/jest';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { PASSPHRASE, aStore } from '../../backup/given';
@@ -15,6 +15,12 @@ function shop({ database = {}, app = {}, queue = {}, connected = true } = {}): C
   if (connected) api.connectTo(orders);
   return chart;
 }
+
+test('a larger expansion.size of an app stops no pod that serves clients', () => {
+  const withSize = (size: number) =>
+    shop({ queue: { volumes: { '/data': Volume.perPod(Size.gibibytes(1), { expansion: { size: Size.gibibytes(size) } }) } } });
+  expect(withSize(3)).toBeSafeUpdateOf(withSize(2), { failOn: 'warning' });
+});
 
 describe('the errors and warnings for changed props', () => {
   const before = shop().toJson();

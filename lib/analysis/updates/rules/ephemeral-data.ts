@@ -1,7 +1,7 @@
 import { KubeObject, podTemplateOf } from '../../objects';
 import { claimTemplatesOf, folderOf } from '../claims';
 import { Finding, finding } from '../finding';
-import { componentOf, isOfMembers } from '../library-objects';
+import { isController, isOfMembers } from '../library-objects';
 import { idOf } from '../object-set';
 import { storeNameOf, versionOf } from '../products';
 import { mapsIn } from '../references';
@@ -27,8 +27,7 @@ export function* ephemeralData(findings: Finding[], update: Update): Iterable<Fi
   for (const workload of update.before.workloads.filter((one) => stopped.has(idOf(one)) && !/Job|DaemonSet/.test(one.kind))) {
     // a new member of this library copies the data from the others
     const isReplicated = isOfMembers(workload) && workload.spec.replicas > 1;
-    const isTool = ['controller', 'import'].includes(componentOf(workload)!);
-    for (const container of isTool || isReplicated ? [] : mapsIn(podTemplateOf(workload).spec.containers)) {
+    for (const container of isController(workload) || isReplicated ? [] : mapsIn(podTemplateOf(workload).spec.containers)) {
       const [product, commandLine] = [storeNameOf(container.image), [container.command, container.args].flat().join(' ')];
       const isServer = product && (SERVER_COMMAND.test(commandLine) || !CLIENT_COMMAND.test(commandLine)) && !/--sentinel/.test(commandLine);
       const lack = isServer && missingVolume(workload, container, commandLine);

@@ -2,7 +2,7 @@ import { containersOf, podTemplateOf } from '../../objects';
 import { growth, membersOf } from '../claims';
 import { differences } from '../differences';
 import { Finding, finding, kubectl, kubectlIn, listed } from '../finding';
-import { componentOf, hasController, withoutHookPrograms } from '../library-objects';
+import { hasController, isController, withoutHookPrograms } from '../library-objects';
 import { idFor, namespaceOf } from '../object-set';
 import { mapsIn } from '../references';
 import { Change, Update, templateChanges } from '../update';
@@ -69,7 +69,7 @@ function* downtime({ type, before, after }: Change): Iterable<Finding> {
   const unavailable = updateStrategy?.rollingUpdate?.maxUnavailable;
   // a database serves its clients without its controller
   if ((updateStrategy?.type === 'Recreate' || unavailable === '100%' || (type === 'Deployment' && unavailable >= replicas))
-    && !['controller', 'import'].includes(componentOf(after)!)) {
+    && !isController(after)) {
     yield finding('pods-stopped', after, 'its strategy stops all pods before new pods are ready', { solution: 'apply in a maintenance window, or replace fewer pods at a time' });
   } else if (type === 'StatefulSet' && replicas === 1) {
     yield finding('pods-stopped', after, 'its only pod stops before the new pod starts', { solution: 'apply in a maintenance window' });

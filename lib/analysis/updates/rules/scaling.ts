@@ -1,7 +1,7 @@
 import { KubeObject, containersOf, selects } from '../../objects';
 import { claimNames, membersOf } from '../claims';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { HIBERNATED, componentOf, hasController } from '../library-objects';
+import { HIBERNATED, componentOf, hasController, isController } from '../library-objects';
 import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
@@ -46,7 +46,7 @@ function isHibernated({ metadata, spec }: KubeObject): boolean {
 
 /** Whether it is the controller of a StatefulSet that hibernates or wakes, whose finding covers both. */
 function hibernatesWithMembers(object: KubeObject, { before, after }: Update): boolean {
-  return ['controller', 'expansion', 'import', 'pooler'].includes(componentOf(object)!) && [before, after].some((objects) => {
+  return (isController(object) || componentOf(object) === 'pooler') && [before, after].some((objects) => {
     const members = objects.get(idFor('StatefulSet', namespaceOf(object), object.metadata.labels['app.kubernetes.io/instance']));
     return members !== undefined && isHibernated(members);
   });

@@ -1,0 +1,49 @@
+import { Duration } from 'cdk8s';
+import type { Construct } from 'constructs';
+import { Probe, resolveSecurity } from '../pod';
+import type { ProgramPodProps } from './program-pod';
+import type { Permission } from './service-account';
+import { StatelessWorkload } from './stateless-workload';
+
+export interface ControllerWorkloadProps extends Pick<ProgramPodProps, 'name' | 'labels' | 'container' | 'user' | 'pod' | 'permissions' | 'account'> {
+  /** Whether it has no pod, as during hibernation. */
+  readonly isStopped?: boolean;
+}
+
+/** A busy node takes seconds to start an exec probe. */
+const timeout = Duration.seconds(10);
+/** Rare, because an exec probe costs as much CPU time as three loops. */
+const period = Duration.seconds(60);
+const HAS_LOOPED = ['test', '-e', '/tmp/beat'];
+
+const PROBES = {
+  // allows the first loop as long as the liveness probe allows any. The kubelet runs the readiness probe at once after it
+  startup: Probe.exec(HAS_LOOPED, { period: Duration.seconds(5), failureThreshold: 36, timeout }),
+  liveness: Probe.exec(['sh', '-c', 'find /tmp/beat -mmin -3 | grep -q .'], { period, timeout, failureThreshold: 2 }),
+  readiness: Probe.exec(HAS_LOOPED, { period, timeout }),
+};
+
+/** Creates the Deployment of a reconcile loop, which touches /tmp/beat after each run. `user` is that of the image. */
+export function controllerWorkload(scope: Construct, { isStopped, permissions = [], ...props }: ControllerWorkloadProps): StatelessWorkload {
+  const { user, ...groups } = resolveSecurity(scope, 'security', undefined, props.user);
+  return new StatelessWorkload(scope, 'Workload', {
+    account: { permissions, annotations: {}, callsApiServer: true },
+    ...props,
+    user,
+    replicas: isStopped ? 0 : 1,
+    singleton: true,
+    pod: { ...props.pod, ...groups },
+    terminationGrace: Duration.seconds(5),
+    // recovery may depend on it, and a second pod would only repeat its steps
+    lostNodeTimeout: Duration.seconds(30),
+    container: { ...props.container, ...PROBES },
+  });
+}
+
+/** Returns the rules for reports in the annotations of a StatefulSet. The subresource can't change its pod template. */
+export function annotatesStatefulSet(name: string): Permission[] {
+  return [
+    { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
+    { apiGroup: 'apps', resource: 'statefulsets/status', verbs: ['patch'], names: [name] },
+  ];
+}

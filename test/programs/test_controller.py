@@ -36,8 +36,10 @@ class ReconcileLoop(unittest.TestCase):
             runs.name, runs.pods.statefulset = 'orders', {'metadata': {}, 'status': {}}
             runs.observe = lambda want: {'pods': {}}
             runs.act = lambda want, step, argument: self.reject(step, rejected)
+            self.pauses = []
             for _ in steps:
-                runs.reconcile()
+                runs.loop()
+                self.pauses.append(runs.pause)
             return [call[0][1] for call in report.return_value.waiting.call_args_list], printed.getvalue().splitlines()
 
     def reject(self, step, rejected):
@@ -50,6 +52,13 @@ class ReconcileLoop(unittest.TestCase):
 
     def test_the_controller_reports_what_it_waits_for_and_that_it_no_longer_waits(self):
         self.assertEqual((['a', 'a', None], ['wait "a"', 'done']), self.loops(('wait', 'a'), ('wait', 'a'), ('done', None)))
+
+    def test_the_pause_is_longer_only_while_there_is_nothing_to_do(self):
+        steps = [('done', None)] * 5 + [('wait', 'a'), ('done', None)]
+        for idle, expected in ((None, [3] * 7), (6, [3, 3, 3, 6, 6, 3, 3])):
+            with mock.patch.object(hooks.Engine, 'IDLE_PAUSE_SECONDS', idle):
+                self.loops(*steps)
+            self.assertEqual(expected, self.pauses)
 
     def test_a_failed_step_hides_no_other_reason(self):
         runs, problems = controller.Controller('want.json', 'ns', hooks.Engine('ns')), [hooks.Problem('Reason', 'a problem')]

@@ -33,6 +33,8 @@ from volumes import Volumes
 PAUSE_SECONDS = 3
 # While clients wait for the first provisioning, and how often one process pauses so briefly.
 SHORT_PAUSE_SECONDS, MAX_SHORT_PAUSES = 0.4, 25
+# After so many loops without anything to do, the engine's IDLE_PAUSE_SECONDS applies.
+IDLE_LOOPS = 3
 # After provisioning has failed. Other steps run in the meantime, and may remove the cause.
 PROVISION_RETRY_SECONDS = 15
 # An apply changes the StatefulSet before it replaces the controller, and only the new controller can check the new settings.
@@ -72,7 +74,7 @@ class Controller:
         self.evict_after = 0.0
         # the time until the next loop
         self.pause: float = PAUSE_SECONDS
-        self.short_pauses = 0
+        self.short_pauses = self.idle_loops = 0
         self.backups: Any = None
         self.expansion: Any = None
         self.lacking_in_image: Optional[List[str]] = None
@@ -125,6 +127,9 @@ class Controller:
         self.status.observe(seen, bool(problems or self.failed_step))
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)
+        self.idle_loops = self.idle_loops + 1 if step == 'done' else 0
+        if self.idle_loops > IDLE_LOOPS:
+            self.pause = self.engine.IDLE_PAUSE_SECONDS or PAUSE_SECONDS
         if self.short_pauses < MAX_SHORT_PAUSES and self.engine.is_starting(seen):
             self.pause, self.short_pauses = SHORT_PAUSE_SECONDS, self.short_pauses + 1
 

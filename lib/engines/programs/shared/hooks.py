@@ -41,6 +41,8 @@ class Engine(Generic[Want, Seen]):
     DELETES: Dict[str, str] = {}
     # Limits of the server for system passwords, by key of the Secret.
     MAX_PASSWORD_BYTES: Dict[str, int] = {}
+    # A longer pause between the loops while there is nothing to do.
+    IDLE_PAUSE_SECONDS: Optional[float] = None
     # The digest of the declaration that was provisioned. Set it to None to provision again.
     provisioned: Optional[str] = None
 

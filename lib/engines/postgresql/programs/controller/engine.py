@@ -56,6 +56,8 @@ class Engine(Decisions):
     }
     DELETES = {'reinitialize': 'the data of %s, which is copied from the primary again,',
                'bootstrap': 'the bootstrap marker of a database of which no member has data'}
+    # Patroni fails over without the controller
+    IDLE_PAUSE_SECONDS = 6
     # that of the current loop
     want: Want
 

@@ -43,7 +43,7 @@ class Follow(unittest.TestCase):
             ('it never logs in', [REFUSED, REFUSED], []),
             ('the primary is lost', [REFUSED, FIRST, REFUSED, REFUSED], ['pause']),
             ('a false alarm disconnects no client', [FIRST, FIRST], ['pause', 'resume', 'pause']),
-            ('a failover disconnects the clients of the old primary', [FIRST, REFUSED, SECOND], ['pause', 'kill_client 7;', 'resume', 'pause']),
+            ('a failover disconnects the clients of the old primary', [FIRST, REFUSED, SECOND], ['pause', 'resume', 'kill_client 7;', 'pause']),
             ('a pause ends without a primary too', [FIRST] + [REFUSED] * 5, ['pause', 'resume']),
         ):
             with self.subTest(name):

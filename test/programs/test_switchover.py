@@ -12,11 +12,12 @@ from postgresql.stops import ALONE, LEADER, ME, NO_OTHER_PRIMARY, NO_PRIMARY, RE
 from programs import hooks, peers, scale_down, switchover
 
 WAKE = ('PATCH', '/config', {'hand_over': None})
+FORCE_DELETED = (LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY)
 
 
 @mock.patch.dict(sys.modules, member=member)
 class SwitchoverProgram(unittest.TestCase):
-    def run_with(self, *looks, own=(REPLICA,), failure=None, heir='orders-1', answering=(('orders-1', REPLICA),)):
+    def run_with(self, *looks, own=(REPLICA,), failure=None, heir='orders-1', answering=(('orders-1', REPLICA),), away=False):
         """The steps, in order, for these observations and these responses of its own Patroni after the stop; and the output."""
         done = []
         own = list(own)
@@ -35,33 +36,37 @@ class SwitchoverProgram(unittest.TestCase):
                 mock.patch.object(leader_lock.patroni_api, 'call', side_effect=call), \
                 mock.patch.object(leader_lock, 'checkpoint', side_effect=failure or (lambda *_: done.append('checkpoint'))), \
                 mock.patch.object(leader_lock, 'stop', side_effect=lambda *_: done.append('stop')), \
-                mock.patch.object(leader_lock, 'record_switchover', side_effect=lambda *_: done.append('record')), \
+                mock.patch.multiple(leader_lock, withdraw_status=lambda *_: done.append('withdraw'), release=lambda *_: done.append('release')), \
+                mock.patch.object(leader_lock.pooler_drain, 'drain', side_effect=lambda *_: done.append('drain')), \
                 mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
                 mock.patch.object(leader_lock.role_label, 'release', side_effect=lambda *_: done.append('unlabel')), \
                 mock.patch.object(leader_lock, 'end_of_wal', return_value=200), \
                 mock.patch.object(switchover.time, 'sleep'), contextlib.redirect_stdout(io.StringIO()) as printed:
-            switchover.main()
+            if away:
+                removed = member.Member(ME, 'bin', 'data', 'socket')
+                removed.switchover(removed.observe(None, False), away=True)
+            else:
+                switchover.main()
         self.assertEqual(len(looks), see.call_count)
         return done, printed.getvalue()
 
     def test_the_hook_stops_the_server_and_starts_an_election(self):
         done, _ = self.run_with(LEADER, LEADER, own=(LEADER, NO_PRIMARY, REPLICA))
-        self.assertEqual(['checkpoint', WAKE, 'unlabel', 'stop', WAKE], done)
+        self.assertEqual(['checkpoint', WAKE, 'drain', 'unlabel', 'stop', WAKE], done)
 
-    def test_the_hook_names_the_most_up_to_date_member_if_its_pod_was_force_deleted(self):
+    def test_the_hook_of_a_force_deleted_pod_releases_the_lock_after_the_stop(self):
         for pods in ({**leaving(), ME: False}, {name: gone for name, gone in leaving().items() if name != ME}):
             with self.subTest(pods):
-                seen = (LEADER, pods, NO_OTHER_PRIMARY)
-                done, _ = self.run_with(seen)
-                self.assertEqual(['stop', ('POST', '/failover', {'candidate': 'orders-1'})], done)
+                self.assertEqual(['stop', 'withdraw', 'release'], self.run_with((LEADER, pods, NO_OTHER_PRIMARY))[0])
 
-    def test_the_hook_of_a_force_deleted_pod_requests_nothing_from_patroni_if_no_member_responds(self):
-        self.assertEqual(['stop', 'record'], self.run_with((LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY), answering=())[0])
+    def test_the_hook_of_a_removed_member_names_the_most_up_to_date_member(self):
+        self.assertEqual(['stop', ('POST', '/failover', {'candidate': 'orders-1'})], self.run_with(FORCE_DELETED, away=True)[0])
 
-    def test_the_hook_starts_an_election_if_no_member_has_all_wal(self):
-        seen = (LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY)
-        done, _ = self.run_with(seen, heir=None)
-        self.assertEqual(['stop', WAKE], done)
+    def test_the_hook_of_a_removed_member_does_nothing_if_no_member_responds(self):
+        self.assertEqual([], self.run_with(FORCE_DELETED, answering=(), away=True)[0])
+
+    def test_the_hook_of_a_removed_member_starts_an_election_if_no_member_has_all_wal(self):
+        self.assertEqual(['stop', WAKE], self.run_with(FORCE_DELETED, heir=None, away=True)[0])
 
     def test_the_hook_does_nothing_without_a_replica(self):
         self.assertEqual([], self.run_with(ALONE)[0])
@@ -72,7 +77,7 @@ class SwitchoverProgram(unittest.TestCase):
 
     def test_the_hook_stops_waiting_if_all_other_pods_are_deleted_during_the_stop(self):
         done, _ = self.run_with(LEADER, LEADER, (LEADER, leaving(1, 2), NO_OTHER_PRIMARY), own=leader_lock.CHECKS_PER_SECOND * [NO_PRIMARY])
-        self.assertEqual(['checkpoint', WAKE, 'unlabel', 'stop', WAKE], done)
+        self.assertEqual(['checkpoint', WAKE, 'drain', 'unlabel', 'stop', WAKE], done)
 
     def test_replica_waits_while_a_terminating_primary_is_still_running(self):
         working, stopping = ((REPLICA, leaving(1, 2), primary(status)) for status in (LEADER, STOPPING))

@@ -12,6 +12,8 @@ const DEFAULTS: Parameters = {
   ...RECONNECT,
   // until its next attempt, a pool whose first login has failed disconnects clients
   server_login_retry: '0.05',
+  // idle connections are tested before their use: then a client waits for a new primary, instead of querying a lost one
+  server_check_delay: '0.1',
   // with TLS, these clients fit into the default memory
   max_client_conn: '2500',
   // all clients of another pod may connect at once

@@ -58,8 +58,14 @@ export class Pooler extends Construct {
   }
 
   private container(): ContainerOptions {
-    const { pooler: { image, resources, tls }, database: { host, port } } = this;
-    const env = { PGHOST: host, PGPORT: String(port), ...tls && { PGSSLMODE: 'verify-full', PGSSLROOTCERT: ServerTls.AUTHORITY } };
+    const { pooler: { image, resources, tls, poolMode }, database: { host, port } } = this;
+    const env = {
+      PGHOST: host,
+      PGPORT: String(port),
+      // pooler_drain.py finds the heartbeat by it
+      PGAPPNAME: `${poolMode} pooler`,
+      ...tls && { PGSSLMODE: 'verify-full', PGSSLROOTCERT: ServerTls.AUTHORITY },
+    };
     return {
       name: PRODUCT, image, resources,
       command: ['bash', `${PATH}/start.sh`],

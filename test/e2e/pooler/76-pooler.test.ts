@@ -5,6 +5,7 @@ import { OURS } from '../comparison/contenders';
 import { FAULTS } from '../comparison/measurements';
 import { documentedCommands, runDocumented } from '../documented-commands';
 import { memberPods, rollout } from '../engine';
+import { deleteGracefully } from '../faults';
 import { Ledger, expectNoLoss, rowSummary } from '../ledger';
 import { Load } from '../load';
 import { PodSignaller } from '../pod-signaller';
@@ -13,6 +14,9 @@ import { startManifests } from '../start-app';
 import { inClient, synthPooled } from './pooled-database';
 
 const SESSIONS = 200;
+const [SWITCHOVER] = Object.keys(FAULTS);
+/** The statements that can be on their way to a primary when it is lost. Their outcome is unknown, so they have to fail. */
+const IN_FLIGHT = 5;
 const PROJECTED_SECONDS = 150;
 const uids = async (): Promise<string[]> => (await memberPods()).map(({ metadata }) => metadata.uid);
 const passwordOf = async (secret: string, key: string): Promise<string> => atob((await get(`secret/${secret}`)).data![key]);
@@ -59,9 +63,21 @@ describe('a pooler that is added to a running database', () => {
     const servers = Number(await inClient('psql "$DIRECT" -Atc "select count(*) from pg_stat_activity where usename in (user, \'_pooler\')"'));
     const rate = async (uri: string): Promise<number> => Number(/tps = (\S+)/.exec(await inClient(`pgbench -M prepared -c 16 -j 16 -T 8 "$${uri}"`))![1]);
     const ratios: number[] = [];
-    for (let i = 0; i < 3; i++) ratios.push(await rate('POOLED') / await rate('DIRECT'));
+    for (let i = 0; i < 5; i++) ratios.push(await rate('POOLED') / await rate('DIRECT'));
     print(76, `2,000 clients on ${servers} server connections; pgbench has ${median(ratios).toFixed(2)} of its direct rate (${ratios.map((one) => one.toFixed(2))})`);
     expect(servers).toBeLessThan(100);
+  });
+
+  scenario('fails no transaction of pgbench in a switchover', async () => {
+    const primary = await OURS.healthyPrimary();
+    const [output] = await Promise.all([
+      inClient('pgbench -M prepared -c 16 -j 16 -R 200 -T 20 "$POOLED" 2>&1'),
+      sleep(3).then(() => deleteGracefully(primary.metadata.name)),
+    ]);
+    expect(output).toContain('number of failed transactions: 0 ');
+    expect(output).not.toContain('aborted');
+    expect((await OURS.healthyPrimary()).metadata.name).not.toBe(primary.metadata.name);
+    print(76, `a switchover under pgbench: ${/processed: (\d+)/.exec(output)![1]} transactions, none failed`);
   });
 
   scenario('keeps its clients connected during failovers', async () => {
@@ -85,14 +101,13 @@ describe('a pooler that is added to a running database', () => {
         const [{ service }, { longestGapMs, errors }] = [await ledger.gap(), await working()];
         print(76, `${name}: direct ${service.toFixed(1)} s, pooled ${(longestGapMs / 1000).toFixed(1)} s, `
           + `${errors.length} errors in ${SESSIONS} sessions ${JSON.stringify([...new Set(errors)])}`);
-        results.push({ longer: longestGapMs / 1000 - service, errors: errors.length });
+        results.push({ name, longer: longestGapMs / 1000 - service, errors: errors.length });
       }
       const rows = await ledger.verify();
       print(76, rowSummary(rows));
       expectNoLoss(rows);
       expect(median(results.map(({ longer }) => longer))).toBeLessThan(1);
-      // at most the sessions that had one of the pool's server connections, and those of an instant
-      expect(Math.max(...results.map(({ errors }) => errors))).toBeLessThan(SESSIONS / 8);
+      expect(results.filter(({ name, errors }) => errors > (name === SWITCHOVER ? 0 : IN_FLIGHT))).toEqual([]);
     } finally {
       await Promise.all([ledger.close(), sessions.stop()]);
     }

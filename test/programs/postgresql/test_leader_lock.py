@@ -1,5 +1,6 @@
 import contextlib
 import io
+import itertools
 import socket
 import unittest
 import urllib.error
@@ -17,7 +18,8 @@ class SwitchoverToRemainingMember(unittest.TestCase):
         with mock.patch.object(member.Member, 'observe', return_value=seen), mock.patch.object(leader_lock.peers, 'declared_members'), \
                 mock.patch.object(leader_lock, 'request_failover') as request_failover, \
                 mock.patch.object(leader_lock.neighbours, 'status', return_value={'xlog': {'replayed_location': 200}}), \
-                mock.patch.object(leader_lock, 'checkpoint'), mock.patch.object(leader_lock.kube_api, 'read'), \
+                mock.patch.object(leader_lock, 'checkpoint'), mock.patch.object(leader_lock, 'pooler_drain'), \
+                mock.patch.object(leader_lock.kube_api, 'read'), \
                 mock.patch.object(leader_lock.role_label, 'release'), mock.patch.object(leader_lock, 'stop'), \
                 mock.patch.object(leader_lock, 'end_of_wal', return_value=200), \
                 mock.patch.object(leader_lock.patroni_api, 'call', return_value=REPLICA), mock.patch.object(leader_lock.time, 'sleep'):
@@ -26,26 +28,36 @@ class SwitchoverToRemainingMember(unittest.TestCase):
 
 
 class ForceDeletedPrimary(unittest.TestCase):
-    def test_stops_its_server_and_leaves_the_lock_to_patroni_if_no_standby_responds(self):
+    def test_stops_its_server_and_then_releases_the_lock_without_a_request_to_a_member(self):
         seen = member.Observation('hand over', 3, LEADER, {**leaving(), ME: False}, ['orders-1'], dict.fromkeys(leaving(), 'address'))
         with mock.patch.object(leader_lock.neighbours, 'status', return_value=None) as status, mock.patch.object(leader_lock, 'stop') as stop, \
-                mock.patch.object(leader_lock.patroni_api, 'call') as call, mock.patch.object(leader_lock, 'record_switchover') as record:
-            record.side_effect = lambda _: stop.assert_called()
+                mock.patch.object(leader_lock.patroni_api, 'call') as call, mock.patch.object(leader_lock, 'withdraw_status') as withdraw, \
+                mock.patch.object(leader_lock, 'release') as release:
+            release.side_effect = lambda *_: withdraw.assert_called()
+            withdraw.side_effect = lambda _: stop.assert_called()
             leader_lock.switchover(member.Member(ME, 'bin', 'data', 'socket'), seen, away=False)
         stop.assert_called_once_with('bin', 'data')
-        record.assert_called_once_with(ME)
+        withdraw.assert_called_once_with(ME)
+        release.assert_called_once_with(ME, 'data')
         call.assert_not_called()
-        self.assertLess(sum(one[0][1] for one in status.call_args_list), 0.5)
+        status.assert_not_called()
 
-    def test_records_a_switchover_without_a_candidate_also_if_there_was_none_before(self):
-        answers = [urllib.error.HTTPError('', 404, '', {}, None), {}]
+    def test_releases_only_its_own_unchanged_lock_and_only_while_its_server_is_stopped(self):
+        for holder, pid in itertools.product((ME, 'orders-9', None), (None, 37)):
+            lock = {'metadata': {'resourceVersion': '7', 'annotations': {'leader': holder}}}
+            with self.subTest(holder=holder, pid=pid), mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
+                    mock.patch.object(leader_lock.kube_api, 'call', return_value=lock) as call, \
+                    mock.patch.object(leader_lock, 'postmaster', return_value=pid):
+                leader_lock.release(ME, 'data')
+                expected = [{'metadata': {'annotations': {'leader': None}, 'resourceVersion': '7'}}] if (holder, pid) == (ME, None) else []
+                self.assertEqual(expected, [one[0][2] for one in call.call_args_list if one[0][0] == 'PATCH'])
+
+    def test_removes_its_status_and_role_from_its_replacement_which_may_not_exist(self):
         with mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
-                mock.patch.object(leader_lock.kube_api, 'call', side_effect=answers) as call:
-            leader_lock.record_switchover(ME)
-        patch, create = (one[0] for one in call.call_args_list)
-        self.assertEqual({'leader': ME, 'member': None, 'scheduled_at': None}, patch[2]['metadata']['annotations'])
-        labels = {'app.kubernetes.io/instance': 'orders', 'app.kubernetes.io/component': 'database'}
-        self.assertEqual({'name': 'orders-failover', 'labels': labels, 'annotations': {'leader': ME}}, create[2]['metadata'])
+                mock.patch.object(leader_lock.kube_api, 'call', side_effect=urllib.error.HTTPError('', 404, '', {}, None)) as call:
+            leader_lock.withdraw_status(ME)
+        patch = {'metadata': {'labels': {'role': None}, 'annotations': {'status': None}}}
+        self.assertEqual(('PATCH', '/api/v1/namespaces/ns/pods/' + ME, patch), call.call_args[0][:3])
 
 
 class RequestSwitchover(unittest.TestCase):

@@ -9,11 +9,14 @@ LONGEST_PAUSE_SECONDS=45
 # Without a heartbeat for this long, the primary may be frozen. A false alarm only renews the server connections.
 SILENCE_SECONDS=5
 LOGIN_SECONDS=3
+# From the cancellation of the heartbeat, which announces a switchover (pooler_drain.py), until the server has stopped.
+SWITCHOVER_SECONDS=3
 # tcp_user_timeout also ends a connection to a deleted pod, which NetworkPolicies have cut off
-CONNECTION='user=_pooler dbname=postgres application_name=pooler target_session_attrs=primary tcp_user_timeout=1000'
+CONNECTION='user=_pooler dbname=postgres target_session_attrs=primary tcp_user_timeout=1000'
 # A running query ends at once with the server.
 QUERIES="select 'primary', inet_server_addr(), pg_postmaster_start_time();
-select 'alive' from pg_sleep(0.5) \\watch 0.001"
+select 'alive' from pg_sleep(0.5) \\watch 0.001
+select from pg_sleep($SWITCHOVER_SECONDS);"
 primary='' paused_at='' reported=''
 
 query() {
@@ -22,7 +25,7 @@ query() {
 
 # SECONDS: the attempts overlap, because those that reach the old primary can hang.
 wait_for_primary() {
-  read -r -t "$1" _ < <(while true; do query --command='select 1' 2> /dev/null & sleep 0.2; done)
+  read -r -t "$1" _ < <(while true; do query --command='select 1' 2> /dev/null & sleep 0.1; done)
   kill $!
 }
 
@@ -36,26 +39,31 @@ resume() {
   paused_at=''
 }
 
-# Their connections to a lost or frozen primary would occupy the pools until TCP gives up.
-disconnect_clients_of_old_primary() {
-  local column value link=''
-  bash "$console" --no-align --expanded --command='show clients' | while IFS='|' read -r column value; do
+# Connections to a lost or frozen primary would occupy the pools until TCP gives up.
+resume_with_new_primary() {
+  local column value link='' commands=''
+  while IFS='|' read -r column value; do
     case $column in
       link) link=$value ;;
-      id) [ -z "$link" ] || echo "kill_client $value;" ;;
+      id) [ -z "$link" ] || commands+="kill_client $value;" ;;
     esac
-  done | bash "$console" --quiet
+  done < <(bash "$console" --no-align --expanded --command='show clients')
+  resume
+  # after the first new login: PgBouncer forgives a failed one while its pool has any connection
+  [ -z "$commands" ] || { sleep 0.2; bash "$console" --quiet <<< "$commands"; }
 }
 
 while true; do
   exec 3< <(query <<< "$QUERIES" 2>&1)
   session=$!
   if read -r -t $LOGIN_SECONDS -u 3 line && [[ $line == 'primary|'* ]]; then
-    [ -z "$primary" ] || [ "$line" = "$primary" ] || disconnect_clients_of_old_primary
+    [ -z "$primary" ] || [ "$line" = "$primary" ] || resume_with_new_primary
     resume
     primary=$line reported=''
     while read -r -t $SILENCE_SECONDS -u 3 line && [[ $line == alive || -z $line ]]; do :; done
     pause
+    # until the session ends
+    read -r -t $SWITCHOVER_SECONDS -u 3 -d '' _
   fi
   kill -KILL $session 2> /dev/null
   line=${line:-no response}

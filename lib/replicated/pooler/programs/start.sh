@@ -6,7 +6,7 @@ password=/etc/pooler-credentials/password
 # Debian's /usr/bin/psql is a wrapper that starts slowly
 for folder in /usr/sbin /usr/lib/postgresql/*/bin; do PATH=$folder:$PATH; done
 for program in pgbouncer psql; do
-  command -v $program > /dev/null || { echo "the image has no $program: set pooler.image to one that has it" | tee /dev/termination-log; exit 1; }
+  $program --version > /dev/null || { echo "the image has no working $program: set pooler.image to one that has it" | tee /dev/termination-log; exit 1; }
 done
 
 write_users() {

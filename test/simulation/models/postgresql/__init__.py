@@ -25,7 +25,7 @@ WRITES_PER_TICK = 0.7
 
 class Model(model.Model):
     FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3,
-              'unobserved_members': 0}
+              'unobserved_members': 0, 'forced_scale_down': 0}
     PATIENCE_SECONDS = 30
 
     def __init__(self, world: World) -> None:
@@ -202,6 +202,15 @@ class Model(model.Model):
         faults.after(21, lambda: replace_standbys(3, 0))
         faults.after(27, lambda: faults.switch_off(primary.pod))
         return '%s; %s' % (faults.fault_controller_down(), replace_standbys(5, 30))
+
+    def fault_forced_scale_down(self) -> str | None:
+        """Only with `--faults`. A scale-down removes the primary, whose pod is force-deleted."""
+        primary = self.patroni(self.primary())
+        if primary is None or self.world.props['members'] != 5 or primary.pod.name[-1] not in '34':
+            return None
+        self.world.faults.apply({**self.world.props, 'members': 3})
+        self.world.cluster.terminate(primary.pod, force=True)
+        return 'members becomes 3, and %s is force-deleted' % primary.pod.name
 
     def crash(self, pod: Pod) -> str:
         self.world.cluster.stop(pod, back_off=self.world.random.choice((12, 18, 60)))

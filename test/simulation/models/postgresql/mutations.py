@@ -25,7 +25,7 @@ MUTATIONS = [
              "return 'free_node', empty[-1]", "return 'free_node', name",
              seed=32, invariant='last copy', faults=('lost_claim', 'lost_claim', 'delete_all_pods'), props=THREE),
     Mutation('the preStop hook switches over to any standby', 'shutdown.py', ' if positions(answers[name])[1] >= end]', ']',
-             seed=196, invariant='promotion', faults=('force_delete', 'server_crash'), props=THREE),
+             seed=192, invariant='promotion', faults=('forced_scale_down', 'server_crash'), props={**THREE, 'members': 5}),
     Mutation('a loop that fails reports nothing', 'controller.py', 'self.status.waiting(self.pods.statefulset_for_report(self.name), message)',
              'pass', invariant='why', faults=('refused_calls', 'node_down'), props=THREE),
 ]

@@ -19,6 +19,8 @@ SWITCHOVER_SECONDS = 20
 def install() -> None:
     """The hook's wait for the new primary is in `PreStop`."""
     seams.replace(leader_lock, TIMEOUT_SECONDS=0, checkpoint=lambda *_: None, stop=stop, end_of_wal=lambda *_: server().data.head.position)
+    seams.replace(leader_lock, postmaster=lambda _: 1 if server().runs else None)
+    seams.replace(leader_lock.pooler_drain, drain=lambda _: None)
     seams.replace(member.password_rotation, load=lambda *_: None)
 
 

@@ -4,12 +4,10 @@ If no member remains that could be promoted, Patroni itself stops the server and
 promoted meanwhile, to a timeline that the other members don't know.
 
 A clean shutdown sends all remaining WAL to the standbys. Patroni then finds its server stopped, and the best standby is promoted at once. Patroni's
-own switchover does the same, but waits a full second. After a force deletion, NetworkPolicies block the pod's address, and the other members would
-wait two seconds for its response before an election. So the hook then requests a failover to a member with every acknowledged write, which acquires
-the lock without querying other members.
+own switchover does the same, but waits a full second. In a scale-down, the hook names a remaining member that has every acknowledged write.
 
-If the hook can't reach any member, it stops the server, records a switchover and exits. On SIGTERM, Patroni then releases the lock at once. Had
-Patroni stopped the server, it would first wait for the other members, and the API server may reject its token by then.
+After a force deletion, the hook releases the lock itself. Patroni would first query the other members, which NetworkPolicies no longer allow, and
+the API server soon rejects the pod's token.
 """
 import contextlib
 import os
@@ -17,14 +15,15 @@ import re
 import socket
 import subprocess
 import time
-import urllib.error
 
 import kube_api
 import neighbours
 import patroni_api
 import peers
+import pooler_drain
 import role_label
 import system_passwords
+from pid_file import postmaster
 from scale_down import followers, is_force_deleted, is_scaled_down
 from shutdown import streaming, switchover_candidate, switchover_complete
 
@@ -38,7 +37,7 @@ RECHECK_SECONDS = 1.5
 LOOP_SECONDS = 0.4
 # Patroni responds only after the promotion, and keeps the request if the client doesn't wait.
 REQUEST_SECONDS = 0.5
-# For each standby, after a force deletion: the kubelet ends the hook after a second or two.
+# For each standby, after a force deletion in a scale-down: the kubelet ends the hook after a second or two.
 REACH_SECONDS = 0.1
 
 
@@ -47,25 +46,29 @@ def switchover(member, seen, away):
     me, programs, data = member.name, member.programs, member.data
     forced = is_force_deleted(me, seen.leaving)
     # after a force deletion no client reaches this member, so every check prolongs the outage
+    if forced and not away:
+        disconnect_consumers(member, seen.status)
+        stop(programs, data)
+        withdraw_status(me)
+        release(me, data)
+        return
     if forced:
         if not any(responding(me, seen, REACH_SECONDS)):
-            # NetworkPolicies block this pod already, or the other members were force-deleted too
-            if not away:
-                disconnect_consumers(member, seen.status)
-                stop(programs, data)
-                record_switchover(me)
-            return
+            return  # NetworkPolicies block this pod already, or the other members were force-deleted too
     else:
         checkpoint(programs, member.folder)
         await_pause_of_patroni()
         seen = member.observe(peers.declared_members(me), away)
         if seen.step != 'hand over':
             return  # the other members are terminating now, or no longer stream
+        pooler_drain.drain(system_passwords.local_sql(programs + '/psql', member.folder))
         role_label.release(kube_api.read('namespace'), me)
     disconnect_consumers(member, seen.status)
     stop(programs, data)
-    end = end_of_wal(programs, data)
-    request_failover(switchover_candidate(end, seen.status.get('timeline'), dict(responding(me, seen)), seen.confirming) if forced or away else None)
+    candidate = None
+    if away:
+        candidate = switchover_candidate(end_of_wal(programs, data), seen.status.get('timeline'), dict(responding(me, seen)), seen.confirming)
+    request_failover(candidate)
     for turn in range(TIMEOUT_SECONDS * CHECKS_PER_SECOND):
         if switchover_complete(patroni_api.call('localhost', 'GET', '/patroni')):
             return
@@ -124,18 +127,24 @@ def responding(me, seen, timeout=1):
             yield name, answer
 
 
-def record_switchover(me: str) -> None:
-    """Stores what `POST /switchover` without a candidate stores, which Patroni rejects while it reaches no member.
+def withdraw_status(me: str) -> None:
+    """Removes what this Patroni has written to the pod that replaces its own. The standbys would wait two seconds for a response from there.
 
-    The standbys then elect by their quorum as always, but don't wait two seconds for a response from this member.
+    A requested switchover spares that wait too, but then the standby that loses the election sleeps as long, and confirms no write.
+    """
+    with contextlib.suppress(OSError):
+        role_label.put(kube_api.read('namespace'), me, None, role_label.RELEASE_TIMEOUT_SECONDS, annotations={'status': None})
+
+
+def release(me: str, data: str) -> None:
+    """Releases the lock of a stopped primary as Patroni does, which has the same effect as its expiry.
+
+    The request fails if the lock has changed. Patroni renews it before it promotes a server that it has started again.
     """
     store = neighbours.store(me)
-    try:
-        store.patch_config_map('failover', {'leader': me, 'member': None, 'scheduled_at': None})
-    except urllib.error.HTTPError as error:
-        if error.code != 404:
-            raise
-        store.create_config_map('failover', {'leader': me})
+    lock = store.metadata('leader')
+    if lock.get('annotations', {}).get('leader') == me and postmaster(data) is None:
+        store.patch_config_map('leader', {'leader': None}, resourceVersion=lock['resourceVersion'])
 
 
 def request_failover(name):

@@ -1,10 +1,12 @@
 import { Metrics } from '../../lib';
-import { NAMESPACE, waitFor } from './cluster';
+import { NAMESPACE, get, waitFor } from './cluster';
 
 /** The URL of a Prometheus in the namespace `monitoring` that selects all PodMonitors and PrometheusRules. */
 const PROMETHEUS = process.env.E2E_PROMETHEUS;
 /** More than the default pending period. */
 const ALERT_SECONDS = 420;
+/** Until Prometheus has reloaded its configuration, and has enough samples for a rate. */
+const SCRAPED_SECONDS = 180;
 
 export const HAS_PROMETHEUS = PROMETHEUS !== undefined;
 /** The prop `metrics`, which needs the definitions of the Prometheus Operator. */
@@ -38,6 +40,17 @@ export async function values(query: string): Promise<number[]> {
   const { result } = await request<{ result: { value: [number, string] }[] }>(`query?query=${encodeURIComponent(query)}`);
   return result.map(({ value }) => Number(value[1]));
 }
+
+/** Returns the queries of all panels of a cluster's dashboard. */
+export async function dashboardQueries(cluster: string): Promise<string[]> {
+  const { data } = await get(`configmap/${cluster}-dashboard`);
+  const panels: { targets: { expr: string }[] }[] = JSON.parse(data![`${cluster}.json`]).panels;
+  return panels.flatMap(({ targets }) => targets).map(({ expr }) => expr);
+}
+
+/** Waits until each query has a number. */
+export const waitForData = (queries: string[]): Promise<unknown> => Promise.all(
+  queries.map((query) => waitFor(`data for ${query}`, SCRAPED_SECONDS, async () => (await values(query)).some(Number.isFinite))));
 
 /** Returns the value of a metric of the library in the app's namespace, or NaN. */
 export async function metric(name: string): Promise<number> {

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Chart } from 'cdk8s';
-import { ReplicatedDatabase, ServerTls, Worker } from '../../../lib';
+import { ReplicatedDatabase, Worker } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, list, resetNamespaces, waitFor } from '../cluster';
 import { synthCluster } from '../cluster-under-test';
 import { documentedCommands, runDocumented } from '../documented-commands';
@@ -9,6 +9,7 @@ import { engine } from '../engine';
 import { IDLE, LOAD_IMAGE } from '../load';
 import { print, scenario } from '../scenario';
 import { SETTLED_SECONDS } from '../time-budgets';
+import { ISSUED, installIssuer } from './issuer';
 
 const { driver, service, image = LOAD_IMAGE } = engine.clients;
 const SECRET = `${engine.cluster}-server-tls`;
@@ -17,15 +18,7 @@ const CLIENTS = hasPooler ? ['direct', 'pooled'] : ['direct'];
 /** The kubelet's sync period, and the engine's own checks. */
 const RENEWED_SECONDS = 300;
 
-const ofCertManager = (kind: string, name: string, spec: object) => ({ apiVersion: 'cert-manager.io/v1', kind, metadata: { name }, spec });
-const PREREQUISITES = [
-  ofCertManager('Issuer', 'self-signed', { selfSigned: {} }),
-  ofCertManager('Certificate', 'ca', { isCA: true, commonName: 'ca', secretName: 'ca', issuerRef: { name: 'self-signed' } }),
-  ofCertManager('Issuer', 'internal', { ca: { secretName: 'ca' } }),
-  { apiVersion: 'v1', kind: 'Service', metadata: { name: 'alias' }, spec: { type: 'ExternalName', externalName: `${service}.${NAMESPACE}.svc.cluster.local` } },
-];
-
-const synth = (): string => synthCluster({ tls: ServerTls.certManager('internal', { issuerKind: 'Issuer' }), ...hasPooler && { pooler: {} } },
+const synth = (): string => synthCluster({ tls: ISSUED, ...hasPooler && { pooler: {} } },
   (cluster) => CLIENTS.forEach((name) => new Worker(Chart.of(cluster), name, { image, command: IDLE, replicas: 1, env: { NODE_PATH: '/app/node_modules' } })
     .connectTo(name === 'pooled' ? (cluster as ReplicatedDatabase).pooled('orders') : cluster, { env: { URI: 'uri', CA_FILE: 'ca-file' } })));
 
@@ -43,7 +36,8 @@ describe('a certificate of cert-manager', () => {
   afterAll(resetNamespaces);
 
   scenario('is verified by clients, and renewed without a restart', async () => {
-    await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: PREREQUISITES }));
+    await installIssuer();
+    await kubectl(['create', 'service', 'externalname', 'alias', `--external-name=${service}.${NAMESPACE}.svc.cluster.local`]);
     await apply(synth());
     await runDocumented(documentedCommands('how-to/tls.md', 'Certificates from cert-manager').map((block) => block.replace('ledger', engine.cluster)));
     await waitFor('all members', SETTLED_SECONDS, async () => (await get(`statefulset/${engine.cluster}`)).status.readyReplicas === 3);

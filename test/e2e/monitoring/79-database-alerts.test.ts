@@ -1,9 +1,9 @@
 import { App, Chart, Duration } from 'cdk8s';
 import { HostSpread, Metrics, Peer, ReplicatedDatabase } from '../../../lib';
-import { NAMESPACE, apply, get, isReady, resetNamespaces, waitFor } from '../cluster';
+import { NAMESPACE, apply, isReady, resetNamespaces, waitFor } from '../cluster';
 import { engine, memberPods, settled } from '../engine';
 import { LOAD_LABELS } from '../load';
-import { HAS_PROMETHEUS, loadedRules, values } from '../prometheus';
+import { HAS_PROMETHEUS, dashboardQueries, loadedRules, values, waitForData } from '../prometheus';
 import { print, scenarioIf } from '../scenario';
 import { startManifests } from '../start-app';
 import { HISTORY, MYSQL } from './mysql-incidents';
@@ -59,12 +59,8 @@ describe('a database with metrics', () => {
   afterAll(resetNamespaces);
 
   scenario('has data for every query of its dashboard, and no alert while it is healthy', async () => {
-    const { data } = await get(`configmap/${engine.cluster}-dashboard`);
-    const panels: { targets: { expr: string }[] }[] = JSON.parse(data![`${engine.cluster}.json`]).panels;
-    const queries = panels.flatMap(({ targets }) => targets);
-    for (const { expr } of queries) {
-      await waitFor(`data for ${expr}`, PATIENCE_SECONDS, async () => (await values(expr)).some(Number.isFinite));
-    }
+    const queries = await dashboardQueries(engine.cluster);
+    await waitForData(queries);
     print(79, `${queries.length} queries have data, and ${(await onlyFiring([])).length} rules are quiet`);
   });
 

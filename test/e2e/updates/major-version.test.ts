@@ -81,7 +81,9 @@ describe('the commands that diff prints for a database', () => {
 
   scenario('recreate its StatefulSet, and a claim that wasn\'t expanded is reported', async () => {
     const [before, larger] = [objectsOf('orders-v18', V18), objectsOf('orders-v18', V18, 2)];
-    const [, orphan] = commandsOf('immutable-field', before, larger);
+    // for the library's own objects, diff advises `expansion` instead
+    const foreign = (objects: any[]) => objects.map((one) => ({ ...one, metadata: { ...one.metadata, labels: {} } }));
+    const [, orphan] = commandsOf('immutable-field', foreign(before), foreign(larger));
     await runDocumented([orphan]);
     await applyAll(larger);
 

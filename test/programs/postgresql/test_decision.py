@@ -245,6 +245,14 @@ STEPS = {
         cluster(sql_error=SHUT, damaged=LOST, broken=[2]), want(),
         ('wait', "orders-2 doesn't stream from the primary, and the controller can't query orders-0 (%s): if its files are damaged, "
                  'delete its pod' % SHUT)),
+    'members without data do not count for that majority': (
+        seen({i: pod() for i in range(5)}, dict(enumerate([LEADER, REPLICA, REPLICA, EMPTY, EMPTY])), sql_error=SHUT, damaged=LOST), want(5),
+        ('switchover', mock.ANY)),
+    'a member that cannot copy a damaged primary is reported': (
+        with_member(2, EMPTY, sql_error=SHUT, damaged=LOST), want(),
+        ('wait', "orders-2 has no data, and can't copy orders-0 (%s): if its files are damaged, delete its pod" % LOST)),
+    'a replica that streams through another one is reported': (
+        cluster(streaming=['orders-1']), want(), ('wait', 'orders-2 streams, but not from orders-0: check that it reaches the API server')),
     'no switchover without a replica': (cluster(members=1, sql_error=SHUT, damaged=LOST), want(1), BLIND),
     'no switchover while Patroni is paused': (cluster(sql_error=SHUT, damaged=LOST, paused=True), want(), PAUSED),
     'no switchover without missing files': (cluster(sql_error=SHUT), want(), BLIND),

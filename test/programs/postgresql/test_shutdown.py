@@ -125,6 +125,7 @@ class DecideScaleDown(unittest.TestCase):
         'no pod has the primary label': (REPLICA, NO_OTHER_PRIMARY, 'hold'),
         'the labelled member does not respond': (REPLICA, primary(None, 'orders-0'), 'hold'),
         'the labelled member is no longer the primary': (REPLICA, primary(NO_PRIMARY, 'orders-0'), 'hold'),
+        'it has no data': ({'role': 'uninitialized', 'state': 'stopped'}, NO_OTHER_PRIMARY, None),
         'another removed member is the primary': (REPLICA, primary(LEADER, 'orders-3'), 'hold'),
         'a remaining member is the primary, no other remaining member is streaming': (REPLICA, primary(LEADER, 'orders-0'), 'hold'),
         'a remaining member is the primary, another streams': (REPLICA, primary({**LEADER, 'replication': [STREAMING]}, 'orders-0'), None, {}),

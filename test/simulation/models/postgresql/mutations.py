@@ -5,7 +5,7 @@ OUTAGE = ('standbys_then_primary', 'standbys_then_primary', 'partition', 'node_d
 THREE = {'members': 3, 'durability': 'zero-loss', 'confirmDataDeletion': False}
 
 SEEDS = 300
-REGRESSIONS = (584, 1143, 2798, 10748, 17537, 66585)
+REGRESSIONS = (584, 1143, 2798, 10748, 17537, 66585, 201952, 203253, 207483)
 MUTATIONS = [
     Mutation('a failover ignores members that do not respond', 'failover.py', "    if not absent:\n", "    if answers(want, seen):\n",
              seed=21, invariant='promotion', faults=OUTAGE, props=THREE),

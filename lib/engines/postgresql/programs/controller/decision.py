@@ -6,7 +6,7 @@ import hooks
 import logical_slots
 import settings
 from bootstrap import rebootstrap
-from cluster_state import Member, Members, Seen, Want, are_all_synchronous
+from cluster_state import Member, Members, Seen, Want, are_all_synchronous, responding
 from dynamic_config import CONTROLLER_KEY, difference, shared_config
 from hooks import Step
 from member_problem import describe
@@ -41,7 +41,9 @@ class Decisions(hooks.Engine[Want, Seen]):
     def switchover(self, want: Want, seen: Seen) -> Optional[Step]:
         """Switches over from a primary that has lost files and rejects connections, if a majority streams and so has all its writes."""
         following = [name for name in want['members'] if name != seen['leader'] and is_healthy(seen['members'].get(name))]
-        if seen['damaged'] and not seen['paused'] and len(following) > len(want['members']) // 2:
+        # they can't copy this primary
+        empty = {name for name, member in responding(seen['members']).items() if member['empty']}
+        if seen['damaged'] and not seen['paused'] and len(following) > len(set(want['members']) - empty) // 2:
             return 'switchover', {'member': seen['leader'], 'because': 'it rejects connections: ' + seen['damaged']}
         return None
 
@@ -78,7 +80,7 @@ class Decisions(hooks.Engine[Want, Seen]):
                         'patronictl reinit' % (name, unrecoverable[name]))
 
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
-        return restart(seen['leader'], seen['members']) or sql_error(seen) or durability_pending(want, seen)
+        return restart(seen['leader'], seen['members']) or sql_error(seen) or cascading(want, seen) or durability_pending(want, seen)
 
 
 def failing(seen: Seen) -> dict[str, str]:
@@ -117,6 +119,12 @@ def restart(leader: Optional[str], members: Members) -> Optional[Step]:
 def sql_error(seen: Seen) -> Optional[Step]:
     """Reports a primary that rejects the controller's connection."""
     return ('wait', '%s is running, but the controller can\'t query it: %s' % (seen['leader'], seen['sql_error'])) if seen['sql_error'] else None
+
+
+def cascading(want: Want, seen: Seen) -> Optional[Step]:
+    """Reports a replica that has missed a failover. It streams through the former primary, so it is healthy, but confirms no write."""
+    name = min(set(want['members']) - {seen['leader'], *seen['streaming']}, default=None)
+    return ('wait', '%s streams, but not from %s: check that it reaches the API server' % (name, seen['leader'])) if name else None
 
 
 def receivers(want: Want, seen: Seen) -> list[str]:

@@ -4,6 +4,8 @@ from cluster_state import Seen, responding
 
 def describe(name: str, seen: Seen) -> str:
     member = responding(seen['members'])[name]
+    if member['empty'] and seen['damaged']:
+        return '%s has no data, and can\'t copy %s (%s): if its files are damaged, delete its pod' % (name, seen['leader'], seen['damaged'])
     if member['empty']:
         return name + ' has no data yet: see its log for the progress'
     if member['role'] == 'replica' and member['state'] != 'streaming':

@@ -1,7 +1,7 @@
 """Decides what a member does before it stops: pure functions of the observed state (neighbours.py)."""
 from typing import Collection, Optional
 
-from patroni_state import is_primary, positions, streaming
+from patroni_state import is_empty, is_primary, positions, streaming
 from scale_down import Primary, before_removal, before_stopping, followers, is_force_deleted, primary_and_followers
 
 # Tolerance for an incomplete record, and for WAL that is replayed in a moment.
@@ -21,6 +21,8 @@ def decide_leaving(me: str, declared: Optional[int], confirmations: int, status:
     if is_force_deleted(me, leaving) and not leads(status):
         # NetworkPolicies no longer match its pod: it can't reach the primary or be promoted, and it blocks the volume for its successor
         return None
+    if is_empty(status):
+        return None  # nothing depends on it, and a member with data may wait for its node
     name, answer = primary
     leader, following = primary_and_followers(me, summary(status), (name, answer and summary(answer)))
     if leader == me:

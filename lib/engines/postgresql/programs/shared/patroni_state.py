@@ -108,7 +108,7 @@ def parse_member(status: dict) -> Status:
         'state': status['state'] if leader else status.get('replication_state', status['state']),
         'pending_restart': bool(status.get('pending_restart')),
         'unlocked': bool(status.get('cluster_unlocked')) and not status.get('failsafe_mode_is_active'),
-        'empty': status['role'] == 'uninitialized' or status['state'] in COPYING,
+        'empty': is_empty(status),
         'rejected': status.get('tags', {}).get('rejected_parameters', {}),
         'system': status.get('database_system_identifier'),
         'timeline': status.get('timeline'), 'replayed': wal(status).get('replayed_location'),
@@ -137,6 +137,10 @@ def is_primary(role: str) -> bool:
 def is_strict(config: dict) -> bool:
     """Whether commits wait while no standby can confirm them."""
     return config.get('synchronous_mode', 'off') != 'off' and bool(config.get('synchronous_mode_strict'))
+
+
+def is_empty(status: dict) -> bool:
+    return status['role'] == 'uninitialized' or status['state'] in COPYING
 
 
 def is_healthy(member: Optional[Status]) -> bool:

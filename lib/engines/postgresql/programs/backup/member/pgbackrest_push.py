@@ -4,15 +4,18 @@ Every member archives (`archive_mode: always`), and pgBackRest skips a file that
 archived yet, and a failover while the store is down leaves no gap.
 """
 import os
+import re
 import signal
 import sys
 import time
 from pathlib import Path
+from typing import Optional
 
 import store_errors
 from control_file import system_identifier
 from recovery import server_status
 from repository import DATA, Repository, config, stanza_of
+from wal_archive import name_of, number_of, parse_history
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')
@@ -39,7 +42,29 @@ def push(path: str) -> None:
     repository = Repository('backup', stanza_of(DATA, system_identifier(DATA)))
     if not is_replica:
         upload_history(repository, path)
+    previous = unarchived_predecessor(Path(path))
+    if previous:
+        upload(repository, str(previous), is_replica)
     upload(repository, path, is_replica)
+
+
+def unarchived_predecessor(segment: Path) -> Optional[Path]:
+    """Returns the last segment of an earlier timeline that ends where `segment` begins, unless it is archived.
+
+    A standby archives a segment when it has received its last byte. If the primary fails while it sends the padding after a WAL switch, the
+    standby has all records, and is promoted in the next segment. PostgreSQL archives the previous one only when it is due for removal.
+    """
+    history = segment.with_name(segment.name[:8] + '.history')
+    if not re.fullmatch('[0-9A-F]{24}', segment.name) or not history.exists():
+        return None
+    size = segment.stat().st_size
+    number = number_of(segment.name, size)
+    for timeline, end in parse_history(history.read_text(errors='replace')).items():
+        if end == number * size:
+            previous = segment.with_name(name_of(timeline, number - 1, size))
+            is_archived = (segment.parent / 'archive_status' / (previous.name + '.done')).exists()
+            return previous if previous.exists() and not is_archived else None
+    return None
 
 
 def upload_history(repository: Repository, path: str) -> None:

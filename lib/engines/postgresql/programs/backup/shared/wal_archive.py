@@ -30,6 +30,10 @@ def number_of(segment: str, size: int) -> int:
     return int(segment[8:16], 16) * (LOG_SIZE // size) + int(segment[16:24], 16)
 
 
+def name_of(timeline: int, number: int, size: int) -> str:
+    return '%08X%08X%08X' % (timeline, *divmod(number, LOG_SIZE // size))
+
+
 def parse_history(text: str) -> History:
     return {int(timeline): position(lsn) for timeline, lsn in re.findall(r'(?m)^\s*(\d+)\s+(\w+/\w+)', text)}
 
@@ -69,7 +73,7 @@ class Archive:
         """Returns the segment that a recovery reads. The one with a promotion is read from the new timeline."""
         timeline = timeline or min((earlier for earlier, end in self.history.items() if number < end // self.size),
                                    default=self.timeline)
-        return '%08X%08X%08X' % (timeline, *divmod(number, LOG_SIZE // self.size))
+        return name_of(timeline, number, self.size)
 
     def descends_from(self, backup: dict) -> bool:
         """False for a backup of a primary that had been replaced, and if the history of the timeline is missing."""

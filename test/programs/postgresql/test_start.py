@@ -3,8 +3,10 @@ import io
 import os
 import sys
 import tempfile
+import time
 import unittest
 import urllib.error
+from pathlib import Path
 from unittest import mock
 
 from postgresql import start, state_restore
@@ -55,6 +57,37 @@ class PrepareDataDirectory(unittest.TestCase):
         with mock.patch.object(start.os, 'chmod', side_effect=PermissionError('not the owner')), contextlib.redirect_stdout(io.StringIO()) as printed:
             start.restrict_permissions('pgdata')
         self.assertIn('failed to change the permissions', printed.getvalue())
+
+
+class LastStepOfBootstrap(unittest.TestCase):
+    def is_kept(self, marker, age=0, meanwhile=lambda folder, system: None):
+        """Starts on an empty volume, which gets a directory with Patroni's file, and starts again."""
+        with tempfile.TemporaryDirectory() as volume, contextlib.redirect_stdout(io.StringIO()):
+            folder = volume + '/pgdata'
+            start.prepare(folder)
+            system = int(time.time() - age) << 32
+            os.makedirs(folder + '/global')
+            for name in ('PG_VERSION', start.DYNAMIC_CONFIG, 'global/pg_control'):
+                Path(folder, name).write_bytes(system.to_bytes(8, sys.byteorder))
+            meanwhile(folder, str(system))
+            with mock.patch.object(start, 'bootstrap_marker', return_value=str(system) if marker == THIS_CLUSTER else marker):
+                start.prepare(folder)
+            return os.path.isdir(folder)
+
+    def test_is_repeated_only_if_the_marker_is_incomplete(self):
+        self.assertEqual([False, True, True, True], [self.is_kept(marker) for marker in ('', None, THIS_CLUSTER, OTHER_CLUSTER)])
+
+    def test_keeps_data_that_a_marker_has_named(self):
+        self.assertTrue(self.is_kept('', meanwhile=lambda folder, system: start.PendingBootstrap(folder, lambda: system).poll()))
+        for read in (lambda: '', mock.Mock(side_effect=OSError)):
+            self.assertFalse(self.is_kept('', meanwhile=lambda folder, _, read=read: start.PendingBootstrap(folder, read).poll()))
+
+    def test_keeps_data_that_was_copied_to_the_volume(self):
+        self.assertTrue(self.is_kept('', age=60))
+
+    def test_keeps_data_without_a_valid_record(self):
+        self.assertTrue(self.is_kept('', meanwhile=lambda folder, _: os.unlink(folder + '.pending')))
+        self.assertTrue(self.is_kept('', meanwhile=lambda folder, _: Path(folder + '.pending').write_bytes(b'\0\0')))
 
 
 class SystemIdentifier(unittest.TestCase):

@@ -3,6 +3,7 @@
 A killed initdb leaves a directory that PostgreSQL starts, but that lacks the database `postgres` or the replication user. Patroni would keep it as
 the primary forever. Patroni saves the dynamic configuration in the data directory as soon as there is one. So a directory that was initialised on
 this volume and lacks that file never belonged to a member, unless the bootstrap marker names it: then the bootstrap has just finished.
+pending_bootstrap.py covers the moment between that file and the marker.
 
 If this member has data and Patroni's ConfigMaps are missing, they are restored (state_restore.py). Only a new pod checks that: a container restart
 should be fast, and leaves little time for a deletion. A member without data waits for that (other_volumes.py).
@@ -17,6 +18,7 @@ import os
 import shutil
 import sys
 from pathlib import Path
+from typing import Optional
 
 import image_check
 import memory_limit
@@ -34,7 +36,8 @@ import volume_lock
 import watchdog
 from control_file import system_identifier
 from patroni_state import Store
-from pruning import Protection
+from pending_bootstrap import PendingBootstrap
+from pruning import Protection, annotations_at
 from renewal import Renewal
 from retries import retry
 from server_exit import ServerExit
@@ -55,9 +58,13 @@ def unfinished(folder):
     return os.path.exists(folder + BEGUN) and os.path.isdir(folder) and not os.path.exists(os.path.join(folder, DYNAMIC_CONFIG))
 
 
+def bootstrap_marker() -> Optional[str]:
+    return Store(*cluster()).annotations('config').get('initialize')
+
+
 def bootstrapped_system():
     """Returns the system identifier in Patroni's bootstrap marker, or None."""
-    return Store(*cluster()).annotations('config').get('initialize') or None
+    return bootstrap_marker() or None
 
 
 def cluster():
@@ -86,7 +93,8 @@ def await_other_volumes(folder: str) -> None:
 
 def prepare(folder):
     shutil.rmtree(folder + '.restore', ignore_errors=True)  # of an interrupted restore (restore.py)
-    if unfinished(folder):
+    pending = PendingBootstrap(folder, lambda: until_success(bootstrap_marker))
+    if unfinished(folder) or pending.was_interrupted():
         system = system_identifier(folder)
         if system is None or system != until_success(bootstrapped_system):
             print('removing %s, which an interrupted bootstrap or base backup left' % folder, flush=True)
@@ -97,6 +105,7 @@ def prepare(folder):
     else:
         with open(folder + BEGUN, 'w'):
             pass
+        pending.begin()
     if os.path.isdir(folder):
         restrict_permissions(folder)
 
@@ -140,7 +149,9 @@ def run_patroni(programs: str, folder: str) -> int:
         repair=system_passwords.Repair(sql))
     limit = int(os.environ['PROCESS_MEMORY_KIB']) * 1024
     tasks = [ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
-    tasks.append(Protection(Store(*cluster()), os.environ['PATRONI_NAME']).poll)
+    store = Store(*cluster())
+    tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)
+    tasks.append(PendingBootstrap(folder, lambda: annotations_at(store.path('config')).get('initialize')).poll)
     if os.environ.get('BACKUP_AGENT'):
         from backup_agent import BackupAgent  # only shipped with `backup`
         tasks.append(BackupAgent(sql).poll)

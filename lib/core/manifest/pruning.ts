@@ -3,6 +3,7 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { isInTree } from './emit-shared';
 import { annotateLate } from './late-annotations';
+import { isClusterWide } from './manifest-check';
 
 const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 
@@ -17,11 +18,12 @@ export const NOT_PRUNED = {
 /** Like `NOT_PRUNED`, for data: the object also outlives its Application in Argo CD. */
 export const NOT_DELETED = { ...NOT_PRUNED, [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
 
-/** Adds `NOT_DELETED` to the objects in the namespace of a construct that it needs, whichever construct creates them. */
+/** Adds `NOT_DELETED` to the objects that a construct needs, in its namespace or cluster-wide, whichever construct creates them. */
 export function keepWith(scope: Construct, isNeeded: (object: ApiObject) => boolean): void {
   const { namespace } = Chart.of(scope);
   annotateLate(scope, (object, { metadata }) => {
-    if (object.chart.namespace !== namespace || !isNeeded(object) || !isInTree(scope)) {
+    const isVisible = object.chart.namespace === namespace || isClusterWide(object);
+    if (!isVisible || !isNeeded(object) || !isInTree(scope)) {
       return undefined;
     }
     const given: { [key: string]: string } = metadata?.annotations ?? {};

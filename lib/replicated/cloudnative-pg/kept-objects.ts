@@ -13,8 +13,9 @@ export function isKept({ storage }: Settings): boolean {
 }
 
 /**
- * Keeps all that a kept `Cluster` needs: the operator doesn't fail over without an `ObjectStore`, and WAL fills the
- * volumes without the keys of the store. `parts`: the objects of its backups, and the scopes of its policies.
+ * Keeps all that a kept `Cluster` needs: the operator doesn't fail over without an `ObjectStore`, WAL fills the volumes
+ * without the keys of the store, and no volume is created or expanded without its class.
+ * `parts`: the objects of its backups, and the scopes of its policies.
  */
 export function keepDependencies(scope: Construct, settings: Settings, parts: (Construct | undefined)[]): void {
   if (!isKept(settings)) {
@@ -22,6 +23,7 @@ export function keepDependencies(scope: Construct, settings: Settings, parts: (C
   }
   const ofStores = storesOf(settings).flatMap(({ sources }) => sources).map(({ secret }) => secret?.name);
   const secrets = [...ofStores, ...regionSecretNames(settings), settings.server.tls?.secret?.name];
+  keepWith(scope, ({ kind, name }) => kind === 'StorageClass' && name === settings.storage.claim.storageClassName);
   keepWith(scope, ({ kind, name, node }) =>
     SECRET_SOURCES.includes(kind) ? secrets.includes(name) : node.scopes.some((one) => parts.includes(one)));
 }

@@ -1,7 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import {
   Account, AppSecret, BackupStore, ClaimRetention, CloudNativePgDatabaseProps, EgressByName, EnvFrom, S3StoreProps, ServerTls,
-  TlsCertificate,
+  StorageClass, TlsCertificate,
 } from '../../../lib';
 import { networkOf, reaches } from '../../../lib/analysis/reachability';
 import { CIDRS, aStore } from '../../backup/given';
@@ -107,6 +107,18 @@ describe('pruning', () => {
     anOperatorDatabase(chart, { engine: postgresqlWith({ tls: ServerTls.fromSecret(secretWithCa) }) });
 
     expect(objectOf(chart, 'Certificate', 'tls').metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' });
+  });
+
+  test.each([
+    ['its own', StorageClass.awsEbs({ name: 'fast' }), 'Prune=false,Delete=false,Force=true,Replace=true'],
+    ['no other', StorageClass.awsEbs({ name: 'slow' }), 'Force=true,Replace=true'],
+  ])('leaves %s StorageClass, also in the chart of another namespace', (_, storageClass, options) => {
+    const [chart, size] = [aChart(), Size.gibibytes(1)];
+    const other = new Chart(chart.node.root, 'other', { namespace: 'other' });
+    anOperatorDatabase(other, { storage: { size, storageClass: StorageClass.awsEbs({ name: 'fast' }), whenDeleted: ClaimRetention.DELETE } });
+    anOperatorDatabase(chart, { storage: { size, storageClass } });
+
+    expect(objectOf(other, 'StorageClass', 'fast').metadata.annotations['argocd.argoproj.io/sync-options']).toBe(options);
   });
 
   test('leaves nothing with whenDeleted DELETE', () => {

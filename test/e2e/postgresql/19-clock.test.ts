@@ -1,19 +1,19 @@
 import { FORCE_DELETED_GAP } from '../time-budgets';
 import { KubeObject } from '../cluster';
-import { memberName, replaced, restore, rolled, settled, switchOver } from '../engine';
+import { memberName, replaced, restore, settled, switchOver } from '../engine';
 import { deleteByForce } from '../faults';
 import { Gap, expectNoLoss, rowSummary } from '../ledger';
 import { gaps, print, scenarioIf } from '../scenario';
 import { underLoad } from '../under-load';
-import { NO_CLOCK, ahead, applyWithClock, canSetClock } from './clock';
+import { NO_CLOCK, ageOfCluster, ahead, applyWithClock, canSetClock } from './clock';
 
 const WRONG = memberName(0);
 const RIGHT = memberName(1);
 const HOUR = 3600;
 /** The time between the queries on two servers. */
-const TOLERANCE_SECONDS = 60;
+const TOLERANCE_SECONDS = 15;
 
-describe('failover while the clock of one member is wrong by an hour', () => {
+describe('failover while the clock of one member is wrong by up to an hour', () => {
   const ledger = underLoad({ after: async () => canSetClock && restore() });
 
   async function lose(name: string, { metadata }: KubeObject): Promise<Gap> {
@@ -26,12 +26,12 @@ describe('failover while the clock of one member is wrong by an hour', () => {
     return ledger().gap();
   }
 
-  for (const [offset, hours] of [['+1h', 1], ['-1h', -1]] as const) {
+  for (const offset of ['ahead', 'behind']) {
     scenarioIf(canSetClock, NO_CLOCK, `works to and from this member, without losing a row: ${offset}`, async () => {
-      await applyWithClock(0, offset);
-      await rolled();
+      const seconds = offset === 'ahead' ? HOUR : -Math.min(HOUR, await ageOfCluster());
+      await applyWithClock(0, seconds);
       const off = await ahead(WRONG, RIGHT);
-      expect(Math.abs(off - hours * HOUR)).toBeLessThan(TOLERANCE_SECONDS);
+      expect(Math.abs(off - seconds)).toBeLessThan(TOLERANCE_SECONDS);
 
       const other = await lose(`${offset}: another primary lost`, (await switchOver(RIGHT)).primary);
       const self = await lose(`${offset}: the primary with the wrong clock lost`, (await switchOver(WRONG)).primary);

@@ -7,7 +7,7 @@ import { gaps, print, scenario } from '../scenario';
 import { readyEndpoints, whileSampling } from '../endpoints';
 import { databasePods } from '../shop';
 import { underLoad } from '../under-load';
-import { asSuperuser, valueOf, writeWal } from './superuser';
+import { signalReplay, valueOf, writeWal } from './superuser';
 
 /** 1.5 times the allowed lag: `maximumReplicaLag` has the default of 64 MiB. */
 const BEHIND_MEBIBYTES = 96;
@@ -22,12 +22,6 @@ const identityOf = ({ metadata, status }: KubeObject): string =>
 
 /** Whether a member is in the Service for reads. */
 const reads = async (member: string): Promise<boolean> => (await readyEndpoints('orders-replicas')).includes(member);
-
-/** Delays the replay of WAL. A pause wouldn't last, because Patroni resumes it in its next loop. */
-async function delayReplay(member: string, setting: string): Promise<void> {
-  await asSuperuser(member, `alter system ${setting}`);
-  await asSuperuser(member, 'select pg_reload_conf()');
-}
 
 async function seconds(body: () => Promise<unknown>): Promise<number> {
   const began = Date.now();
@@ -47,7 +41,7 @@ describe('a replica that falls behind with the replay of WAL', () => {
     await ledger().mark('a replica with delayed replay');
     let [out, back] = [Infinity, Infinity];
     const samples = await whileSampling('orders-primary', async () => {
-      await delayReplay(late, 'set recovery_min_apply_delay = 3600000');
+      await signalReplay(late, 'STOP');
       try {
         await writeWal(primary, BEHIND_MEBIBYTES);
         out = await seconds(() => waitFor(`${late} to leave the Service`, UNREADY.budget, async () => !await reads(late)));
@@ -58,7 +52,7 @@ describe('a replica that falls behind with the replay of WAL', () => {
         // it still receives and confirms WAL, and only lags with the replay
         expect(await valueOf(primary, `select count(*) from pg_stat_replication where application_name = '${late}' and state = 'streaming'`)).toBe(1);
       } finally {
-        await delayReplay(late, 'reset recovery_min_apply_delay');
+        await signalReplay(late, 'CONT');
       }
       back = await seconds(() => waitFor(`${late} in the Service again`, UNREADY.budget, () => reads(late)));
       await settled(MEMBERS);

@@ -1,4 +1,4 @@
-import { REINITIALISED, FORCE_DELETED_GAP } from '../time-budgets';
+import { REINITIALISED, FORCE_DELETED_GAP, LOCK_EXPIRY_GAP, TimeBudget } from '../time-budgets';
 import { exec } from '../cluster';
 import { MEMBERS, replaced, settled } from '../engine';
 import { Settled } from '../engine-under-test';
@@ -23,7 +23,7 @@ async function wipe(member: string): Promise<void> {
 describe('loss of a running member\'s data directory', () => {
   const ledger = underLoad();
 
-  async function heals(name: string, choose: (before: Settled) => string): Promise<void> {
+  async function heals(name: string, pause: TimeBudget, choose: (before: Settled) => string): Promise<void> {
     const before = await settled();
     const victim = choose(before);
     await ledger().steady();
@@ -35,15 +35,16 @@ describe('loss of a running member\'s data directory', () => {
     await ledger().waitForWrites();
     const gap = await ledger().gap();
     const rows = await ledger().verify();
-    print(25, `${name}: writes through the Service ${gaps([gap.service], FORCE_DELETED_GAP)}, by member names ${gaps([gap.members], FORCE_DELETED_GAP)}, `
+    print(25, `${name}: writes through the Service ${gaps([gap.service], pause)}, by member names ${gaps([gap.members], pause)}, `
       + `all members stream after ${copied.toFixed(0)} s (expected ${REINITIALISED.expected} s), timelines ${before.timeline} and ${after.timeline}, ${rowSummary(rows)}`);
     expectNoLoss(rows);
-    expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(FORCE_DELETED_GAP.budget);
+    expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(pause.budget);
   }
 
   scenario('a replica is reinitialised, and writes continue', () =>
-    heals("a replica's files deleted", ({ members, primary }) => members.find((member) => member !== primary.metadata.name)!));
+    heals("a replica's files deleted", FORCE_DELETED_GAP, ({ members, primary }) => members.find((member) => member !== primary.metadata.name)!));
 
+  // without postmaster.pid the preStop hook can't stop the server, so it doesn't release the leader lock
   scenario('a replica is promoted, and the old primary is reinitialised', () =>
-    heals("the primary's files deleted", ({ primary }) => primary.metadata.name));
+    heals("the primary's files deleted", LOCK_EXPIRY_GAP, ({ primary }) => primary.metadata.name));
 });

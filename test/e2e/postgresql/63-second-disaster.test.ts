@@ -109,16 +109,17 @@ describe('a cluster whose backup path has a history', () => {
   });
 
   scenarioWithStore('archives nothing with another passphrase, and reports that', async () => {
+    // otherwise the backup after the recovery would fail, and be reported first
+    await firstBackup('copy');
     await setPassphrase('another passphrase');
     await kubectl(['annotate', 'pod/copy-0', 'e2e/remount=1']);
     const why = await waitFor('the report', SECONDS, async () => {
       await asSuperuser('select txid_current(), pg_switch_wal()');
       const text = (await find('statefulset/copy'))?.metadata.annotations?.['cdk8s-patterns/why'];
       return text?.includes('passphrase') && text;
-    });
+    }).finally(() => setPassphrase(PASSPHRASE));
     print(63, String(why));
     expect(why).toMatch(/^[ -~]*archiving failed: [ -~]*is encrypted with another passphrase[ -~]*$/);
-    await setPassphrase(PASSPHRASE);
     await kubectl(['annotate', 'pod/copy-0', 'e2e/remount-']);
     await archiveStep(5);
   });

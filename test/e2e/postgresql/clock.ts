@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { NAMESPACE, apply } from '../cluster';
-import { memberName } from '../engine';
+import { NAMESPACE, apply, get } from '../cluster';
+import { memberName, replaced, rolled } from '../engine';
+import { deleteGracefully } from '../faults';
 import { applyShop } from '../shop';
 import { valueOf } from './superuser';
 
@@ -15,16 +16,18 @@ const FILE = 'libfaketime.so';
 /** Replaces `time.sleep`, because libfaketime applies the offset to Python's sleep until a time of the monotonic clock. */
 const SLEEP = 'import select, time\ntime.sleep = lambda seconds: select.select([], [], [], seconds)\n';
 
-/** Applies the shop with an offset of one member's clock, such as "+1h". The monotonic clock is unchanged. */
-export async function applyWithClock(ordinal: number, offset: string): Promise<void> {
+/** Applies the shop with an offset of one member's clock, in seconds, and waits until it has it. The monotonic clock is unchanged. */
+export async function applyWithClock(ordinal: number, seconds: number): Promise<void> {
   await apply(JSON.stringify({
     apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: NAME, namespace: NAMESPACE },
-    binaryData: { [FILE]: readFileSync(LIBRARY!).toString('base64') }, data: { 'sitecustomize.py': SLEEP },
+    binaryData: { [FILE]: readFileSync(LIBRARY!).toString('base64') },
+    data: { 'sitecustomize.py': SLEEP, 'offset': `${seconds < 0 ? '' : '+'}${seconds}` },
   }));
   const script = `if [ "$HOSTNAME" = ${memberName(ordinal)} ]; then
-    export PYTHONPATH=${FOLDER} LD_PRELOAD=${FOLDER}/${FILE} FAKETIME=${offset} FAKETIME_DONT_FAKE_MONOTONIC=1 DONT_FAKE_MONOTONIC=1
+    export PYTHONPATH=${FOLDER} LD_PRELOAD=${FOLDER}/${FILE} FAKETIME=$(cat ${FOLDER}/offset) FAKETIME_DONT_FAKE_MONOTONIC=1 DONT_FAKE_MONOTONIC=1
   fi
   exec "$@"`;
+  const before = await get(`pod/${memberName(ordinal)}`);
   await applyShop({
     change: (object) => {
       if (object.kind !== 'StatefulSet' || object.metadata.name !== 'orders') return;
@@ -35,7 +38,17 @@ export async function applyWithClock(ordinal: number, offset: string): Promise<v
       spec.volumes.push({ name: 'e2e-clock', configMap: { name: NAME } });
     },
   });
+  await rolled();
+  // another offset doesn't change the pod template
+  if ((await get(`pod/${before.metadata.name}`)).metadata.uid !== before.metadata.uid) return;
+  await deleteGracefully(before.metadata.name);
+  await replaced(before);
+  await rolled();
 }
+
+/** In seconds. For a clock that is further behind, the certificate of the API server may not be valid yet. */
+export const ageOfCluster = async (): Promise<number> =>
+  Math.floor((Date.now() - Date.parse((await get('namespace/kube-system')).metadata.creationTimestamp!)) / 1000);
 
 const clockOf = async (pod: string): Promise<number> => Number(await valueOf(pod, 'select extract(epoch from clock_timestamp())'));
 

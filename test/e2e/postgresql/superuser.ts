@@ -23,3 +23,9 @@ export const valueOf = async (pod: string, sql: string): Promise<string> => (awa
 export async function writeWal(primary: string, mebibytes: number): Promise<void> {
   await asSuperuser(primary, `select count(pg_logical_emit_message(false, 'e2e', repeat('x', 1048576))) from generate_series(1, ${mebibytes})`);
 }
+
+/** Stops or continues the process that replays WAL. Patroni would undo `pg_wal_replay_pause()` and `recovery_min_apply_delay`. */
+export async function signalReplay(replica: string, signal: 'STOP' | 'CONT'): Promise<void> {
+  const pid = await valueOf(replica, "select pid from pg_stat_activity where backend_type = 'startup'");
+  await exec(replica, ['sh', '-c', `kill -${signal} ${pid}`], { container: 'postgresql' });
+}

@@ -5,7 +5,7 @@ import { restore, rolled, settled } from '../../engine';
 import { scenario } from '../../scenario';
 import { readyEndpoints } from '../../endpoints';
 import { applyShop } from '../../shop';
-import { asSuperuser, writeWal } from '../superuser';
+import { signalReplay, writeWal } from '../superuser';
 
 /** 1.5 times the allowed lag of a replica. */
 const BEHIND_MEBIBYTES = 96;
@@ -19,13 +19,13 @@ const withoutReadiness = (object: any): void => {
 async function lateReplica(): Promise<() => void> {
   const { primary: { metadata: { name: primary } }, members } = await settled();
   const late = members.find((member) => member !== primary)!;
-  await asSuperuser(late, 'select pg_wal_replay_pause()');
+  await signalReplay(late, 'STOP');
   try {
     await writeWal(primary, BEHIND_MEBIBYTES);
     const left = await waitFor(`${late} to leave the Service`, UNREADY.budget, async () => !(await readyEndpoints('orders-replicas')).includes(late)).catch(() => false);
     return () => expect({ [`${late} left the Service`]: left }).toEqual({ [`${late} left the Service`]: true });
   } finally {
-    await asSuperuser(late, 'select pg_wal_replay_resume()');
+    await signalReplay(late, 'CONT');
   }
 }
 

@@ -38,8 +38,8 @@ describe('failover when the primary fails under constant writes', () => {
   async function survive(name: string, pause: TimeBudget, fault: (primary: KubeObject) => Promise<void>): Promise<void> {
     const found: Gap[] = [];
     for (let i = 0; i < REPEATS; i++) {
-      found.push(await losePrimary(ledger(), `${name} ${i}`, fault));
       if (!engine.restartsServer) await resetBackOff();
+      found.push(await losePrimary(ledger(), `${name} ${i}`, fault));
     }
     const rows = await ledger().verify();
     print(4, `${name} of the primary: ${gaps(found.map((gap) => gap.service), pause)}, ${rowSummary(rows)}; `

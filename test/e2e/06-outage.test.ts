@@ -49,6 +49,8 @@ describe('recovery from the loss of several pods, claims or the StatefulSet', ()
 
   /** Kills all processes at once. After a force deletion, the primary would still release the leader lock. */
   async function majorityKilled(name: string, withPrimary: boolean): Promise<void> {
+    // nothing to do in the order of this file: each kill follows a fault that has replaced all pods
+    await resetBackOff();
     await recover(name, async ({ primary }, healing) => {
       const others = (await memberPods()).filter((pod) => pod.metadata.name !== primary.metadata.name);
       const signalled = [...(withPrimary ? [primary] : []), ...others].slice(0, MAJORITY);
@@ -57,14 +59,10 @@ describe('recovery from the loss of several pods, claims or the StatefulSet', ()
       await signaller.send(signalled);
       await signaller.remove();
     });
-    await resetBackOff();
   }
 
   scenario('recovers when a majority including the primary is killed at the same time', () =>
     majorityKilled('a majority killed, with the primary', true));
-
-  scenario('recovers when a majority without the primary is killed at the same time', () =>
-    majorityKilled('a majority killed, without the primary', false));
 
   scenario('recovers when it is scaled to zero and back', () => recover('scaled to 0 and back', async (_before, healing) => {
     await scale(0);
@@ -72,6 +70,9 @@ describe('recovery from the loss of several pods, claims or the StatefulSet', ()
     await healing();
     await scale(MEMBERS);
   }));
+
+  scenario('recovers when a majority without the primary is killed at the same time', () =>
+    majorityKilled('a majority killed, without the primary', false));
 
   scenario('keeps running without its StatefulSet, which adopts the pods when it is applied again', () =>
     recover('StatefulSet deleted with --cascade=orphan', async (before, healing) => {

@@ -90,8 +90,10 @@ describe('steps of a failover, after a kill and after a deletion of the primary'
 
   scenario('no acknowledged row is lost when all processes of the pod are killed at once', () => lose('kill of all processes', killed, killAllProcesses));
 
-  scenario('no acknowledged row is lost when the kubelet delays the restart, and the leader lock has to expire', () =>
-    lose('kill of all processes, restart delayed', lockExpiry, killAllProcesses, { times: WORN_TIMES, before: primaryInBackOff }));
+  const dependsOnRestart = lockExpiry !== killed;
+  scenarioIf(!ONCE || dependsOnRestart, 'the failover doesn\'t wait for a restart',
+    'no acknowledged row is lost when the kubelet delays the restart, and the leader lock has to expire', () =>
+      lose('kill of all processes, restart delayed', lockExpiry, killAllProcesses, { times: WORN_TIMES, before: primaryInBackOff }));
 
   const forComparison = (name: string, body: () => Promise<void>): void => scenarioIf(!ONCE, '04 has this fault', name, body);
 

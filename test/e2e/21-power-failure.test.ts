@@ -41,8 +41,8 @@ describe('power failure of nodes, with the loss of all unsynced writes', () => {
   async function survive(name: string, choice: Choice): Promise<void> {
     const failures: PowerFailure[] = [];
     for (let i = 0; i < TIMES; i++) {
-      failures.push(await failPowerUnderLoad(ledger, `${name} ${i}`, await choice(await settled()), MEMBERS));
       await resetBackOff();
+      failures.push(await failPowerUnderLoad(ledger, `${name} ${i}`, await choice(await settled()), MEMBERS));
     }
     const rows = await ledger.verify();
     print(21, `power failure of ${name}: writable ${withinBudget(failures.map((c) => c.writable), POWER_FAILURE)}; all members streamed after another `

@@ -1,6 +1,7 @@
 import { get, kubectl, tryKubectl } from './cluster';
 import { engine } from './engine';
 import { CLIENT } from './load';
+import { ONCE } from './scenario';
 
 /** The Secrets with the account of the load, and with the engine's system users. */
 export const OWNER_SECRET = `secret/${engine.clients.account}`;
@@ -11,7 +12,15 @@ export const decoded = (text: string): string => Buffer.from(text, 'base64').toS
 
 /** The data of a Secret, in base64. */
 export const entries = async (name: string): Promise<Record<string, string>> => (await get(name)).data!;
-export const patch = (name: string, data: object): Promise<string> => kubectl(['patch', name, '--type=merge', '-p', JSON.stringify({ data })]);
+
+/** Makes the kubelets update mounted Secrets now, and not within a minute and a half. */
+export const remountSecrets = (): Promise<unknown> => tryKubectl(['annotate', 'pods', '--all', '--overwrite', `e2e/remounted=${Date.now()}`]);
+
+/** Changes the data of a Secret. Only a run with repetitions waits for the kubelets' own schedule. */
+export async function patch(name: string, data: object): Promise<void> {
+  await kubectl(['patch', name, '--type=merge', '-p', JSON.stringify({ data })]);
+  if (ONCE) await remountSecrets();
+}
 
 /** A login to a database. */
 export interface Account {

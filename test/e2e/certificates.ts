@@ -1,6 +1,8 @@
 import { generate } from 'selfsigned';
+import { remountSecrets } from './accounts';
 import { NAMESPACE, apply, kubectl, tryKubectl } from './cluster';
 import { CLIENT } from './load';
+import { ONCE } from './scenario';
 
 /** Creates a Secret like cert-manager's with a self-signed certificate for these hosts; returns the certificate of the CA. */
 export async function putCertificate(secret: string, hosts: string[], notAfterDate?: Date): Promise<string> {
@@ -22,6 +24,7 @@ export async function putCertificate(secret: string, hosts: string[], notAfterDa
     metadata: { name: secret, namespace: NAMESPACE },
     stringData: { 'tls.crt': cert, 'tls.key': key, 'ca.crt': cert },
   }));
+  if (ONCE) await remountSecrets();
   return cert;
 }
 

@@ -171,8 +171,8 @@ export interface EngineUnderTest {
   readonly wasWithoutStandby?: () => Promise<boolean>;
   /** The manual recovery of the documentation when there is no primary. */
   readonly recoverManually?: () => Promise<unknown>;
-  /** Whether recovery requires manual confirmation after the death of all members and the loss of a volume. */
-  readonly needsConfirmation?: true;
+  /** If recovery requires a confirmation after the death of all members and the loss of a volume: returns the pending request. */
+  readonly needsConfirmation?: () => Promise<string | undefined>;
   readonly recorder?: () => Promise<FailoverRecorder>;
   readonly lifecycle?: Lifetime;
   readonly smallDisk?: SmallDisk;

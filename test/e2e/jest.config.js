@@ -3,12 +3,10 @@ const { passedFiles } = require('./suite-report');
 const { compilerOptions } = require('../../tsconfig.json');
 
 const ENGINE = process.env.E2E_ENGINE ?? 'postgresql';
-// all files of the engine, as .ci/suite runs them
+// all scenarios and operations of the engine, as .ci/suite runs them
 const SUITE = process.env.E2E === 'suite';
 const SMOKE = ['01', '02', '04', '09', '10', '11'];
 
-// the scenarios for every engine, those of the engine, and those of apps, which use the shop with PostgreSQL
-const FOLDERS = ['.', ENGINE, ...(ENGINE === 'postgresql' ? ['app'] : [])];
 // the scenarios in these folders deploy their own apps
 const OWN_APPS = [
   'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
@@ -17,9 +15,12 @@ const OWN_APPS = [
 // they, `mutation`, `operations` and `measurements` run only when they are named on the command line
 const ARGUMENTS = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
 const isNamed = (folder) => ARGUMENTS.some((argument) => argument.includes(folder));
-const APART = SUITE ? undefined : ['mutation', 'operations', 'measurements', ...OWN_APPS].find(isNamed);
+const APART = (SUITE ? ['mutation'] : ['mutation', 'operations', 'measurements', ...OWN_APPS]).find(isNamed);
+// the scenarios of apps use the shop with PostgreSQL, but don't test the engine
+const HAS_APPS = ENGINE === 'postgresql' && (!SUITE || isNamed('app/'));
+const FOLDERS = ['.', ENGINE, ...(HAS_APPS ? ['app'] : [])];
 const SCENARIOS = process.env.E2E === 'smoke' ? SMOKE.map((n) => `${n}-*`) : ['*'];
-const FILES = SUITE ? ['*', 'operations/*', 'mutation/*'] : APART ? [`${APART}/*`] : SCENARIOS;
+const FILES = APART ? [`${APART}/*`] : SUITE ? ['*', 'operations/*'] : SCENARIOS;
 
 // over websockets, kubectl may discard the first output of a command ("Unknown stream id 1, discarding message")
 process.env.KUBECTL_REMOTE_COMMAND_WEBSOCKETS ??= 'false';

@@ -1,5 +1,5 @@
 import { EXTRA_SECONDS, LOST_VOLUME } from './time-budgets';
-import { KubeObject } from './cluster';
+import { KubeObject, waitFor } from './cluster';
 import { engine, memberPods } from './engine';
 import { Settled } from './engine-under-test';
 import { deleteByForce } from './faults';
@@ -9,6 +9,9 @@ import { deleteClaim } from './volumes';
 
 /** How long the primary outlives the standbys: one more loop of Patroni, before the standbys are back. */
 const ALONE_SECONDS = 3;
+
+/** How long writes must stay rejected after the request for a confirmation: several loops of the members and the controller. */
+const UNCONFIRMED_SECONDS = 15;
 
 /** Kills all members. */
 export type Kill = (signaller: PodSignaller, pods: KubeObject[], primary: string) => Promise<unknown>;
@@ -46,7 +49,9 @@ export async function killAll(ledger: Ledger, label: string, kill: Kill, victim:
   await deleteByForce(...pods.map((pod) => pod.metadata.name));
   const withoutStandby = await engine.wasWithoutStandby?.() ?? false;
   await signaller.remove();
-  const gap = await ledger.waitForWrites(LOST_VOLUME.budget + EXTRA_SECONDS)
+  const patience = LOST_VOLUME.budget + EXTRA_SECONDS;
+  if (engine.needsConfirmation) await waitFor('the request for confirmation', patience, engine.needsConfirmation);
+  const gap = await ledger.waitForWrites(engine.needsConfirmation ? UNCONFIRMED_SECONDS : patience)
     .then(() => ledger.gap(), () => ({ service: Infinity, members: Infinity }));
   return { writable: Math.max(gap.service, gap.members), withoutStandby, victimWasPrimary: victim === primary.metadata.name, anotherVolume };
 }

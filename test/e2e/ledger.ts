@@ -6,7 +6,7 @@ import { allowFromOutside, asClient } from './clients';
 import { NAMESPACE, OUTSIDE, sleep, waitFor } from './cluster';
 import { engine, memberHosts } from './engine';
 import { Load, PodOptions } from './load';
-import { scenarioNumber } from './scenario';
+import { ONCE, scenarioNumber } from './scenario';
 
 /** The longest time without an acknowledged row, in seconds, for clients that connect through the Service and by the names of the members. */
 export interface Gap {
@@ -22,8 +22,9 @@ export type Rows = Pick<HistoryReport, 'acked' | 'lost' | 'unknown' | 'unknownPr
 
 /** The longest time between two acknowledged rows while the load is undisturbed. */
 const UNDISTURBED_MS = 500;
-/** Undisturbed load before each fault, which determines the rate of the run. */
+/** Undisturbed load at the start and between faults, which determines the rate of the run. With each fault once, they share the first period. */
 const STEADY_SECONDS = 4;
+const BETWEEN_FAULTS_SECONDS = ONCE ? 1 : STEADY_SECONDS;
 /** Default rate of each of the two loads, in rows per second. */
 const PER_SECOND = 300;
 /** Where histories are written. */
@@ -97,7 +98,7 @@ export class Ledger {
   /** Ends the window of a fault, and lets the load run undisturbed for a while. */
   async steady(): Promise<void> {
     await this.both((load) => load.call('mark', 'label=steady', 'steady=true'));
-    await sleep(STEADY_SECONDS);
+    await sleep(BETWEEN_FAULTS_SECONDS);
   }
 
   private async lastFault(): Promise<WriteWindow[]> {

@@ -84,12 +84,14 @@ async function registeredMembers(): Promise<string[]> {
 const follows = async (member: string): Promise<boolean> =>
   (await group(member)).some(([name, state, , , behind]) => name === member && state === 'ONLINE' && Number(behind) <= BEHIND);
 
+async function lossToConfirm(): Promise<string | undefined> {
+  const why = (await get('statefulset/posts')).metadata.annotations?.['cdk8s-patterns/why'] ?? '';
+  return /accept-loss-of: "([^"]+)"/.exec(why)?.[1];
+}
+
 /** Confirms the possible loss of data with the value that the controller reports. */
 async function recoverManually(): Promise<void> {
-  const lost = await waitFor('the request for confirmation', 120, async () => {
-    const why = (await get('statefulset/posts')).metadata.annotations?.['cdk8s-patterns/why'] ?? '';
-    return /accept-loss-of: "([^"]+)"/.exec(why)?.[1];
-  });
+  const lost = await waitFor('the request for confirmation', 120, lossToConfirm);
   await kubectl(['patch', 'configmap/posts-founded', '--type=merge', '-p', JSON.stringify({ data: { 'accept-loss-of': lost } })]);
 }
 
@@ -127,7 +129,7 @@ export const mysql: EngineUnderTest = {
     { container: 'mysql' }),
   primaryLabel: 'role=primary',
   recoverManually,
-  needsConfirmation: true,
+  needsConfirmation: lossToConfirm,
   lifecycle: {
     asSuperuser,
     bootstrapMarkers: ['configmap/posts-founded'],

@@ -1,12 +1,12 @@
 import { RecoveryTarget } from '../../../lib';
-import { apply, createNamespaces, kubectl } from '../cluster';
+import { apply, kubectl, resetNamespaces } from '../cluster';
 import { settled } from '../engine';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, putObject,
   scenarioWithStore,
 } from '../object-store';
 import { print } from '../scenario';
-import { restartApp } from '../start-app';
+import { withOwnApp } from '../shared-app';
 import { JOB_SECONDS, archived, now, result, runJob, since, withoutStoreAccess } from './backups';
 import { BlogOptions, synth } from './blog-under-test';
 import { asOwner, killServer } from './members';
@@ -38,17 +38,15 @@ async function replace(options: BlogOptions): Promise<string> {
   return since(began);
 }
 
+withOwnApp();
+
 describe('backups of MySQL', () => {
   let time: string;
 
-  afterAll(async () => {
-    if (!HAS_STORE) return;
-    await restartApp();
-    await deleteObjects(PREFIX);
-  });
+  afterAll(async () => HAS_STORE && deleteObjects(PREFIX));
 
   scenarioWithStore('begin after the bootstrap', async () => {
-    await createNamespaces();
+    await resetNamespaces();
     await installStoreSecret();
     await deploy({ backup: SOURCE });
     const first = await result(0, 'backup.success', 'backup.failure');

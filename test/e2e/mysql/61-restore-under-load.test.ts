@@ -1,11 +1,12 @@
 import { RecoveryTarget } from '../../../lib';
-import { apply, createNamespaces, sleep, waitFor } from '../cluster';
+import { apply, resetNamespaces, sleep, waitFor } from '../cluster';
 import { documentedCommands, runDocumented } from '../documented-commands';
 import { engine, rolled, settled } from '../engine';
 import { Ledger, expectNoLoss, rowSummary } from '../ledger';
 import { HAS_STORE, STORE_SECRET, backupStore, deleteObjects, installStoreSecret, listObjects, newPrefix, scenarioWithStore } from '../object-store';
 import { print } from '../scenario';
-import { restartApp, start } from '../start-app';
+import { withOwnApp } from '../shared-app';
+import { start } from '../start-app';
 import { waitForReason } from '../wait-reason';
 import { JOB_SECONDS, archived, now, result, runJob, since, withoutStoreAccess } from './backups';
 import { BlogOptions, synth } from './blog-under-test';
@@ -32,20 +33,18 @@ async function writesDuring(work: Promise<unknown>): Promise<string> {
 }
 
 async function emptyNamespace(): Promise<void> {
-  await createNamespaces();
+  await resetNamespaces();
   await installStoreSecret();
 }
+
+withOwnApp();
 
 describe('backups of three members under load', () => {
   let ledger: Ledger;
   let time: string;
   let gtid: string;
 
-  afterAll(async () => {
-    if (!HAS_STORE) return;
-    await restartApp();
-    await deleteObjects(PREFIX);
-  });
+  afterAll(async () => HAS_STORE && deleteObjects(PREFIX));
 
   scenarioWithStore('begin after the bootstrap', async () => {
     await emptyNamespace();

@@ -24,9 +24,8 @@ interface Change {
 }
 
 const everyPrimary = (from: number, to: number): Change[] => [...Array(from).keys()].map((primary) => ({ from, to, primary }));
-const SHORT: Change[] = [
-  { from: 3, to: 1, primary: 2 }, { from: 1, to: 3, primary: 0 }, { from: 3, to: 5, primary: 1 }, { from: 5, to: 3, primary: 4 },
-];
+/** Scenario 8 has the changes between 3 and 5. */
+const SHORT: Change[] = [{ from: 3, to: 1, primary: 2 }, { from: 1, to: 3, primary: 0 }];
 const CHANGES = ALL_COMBINATIONS ? [[3, 1], [1, 3], [3, 5], [5, 3], [1, 5], [5, 1]].flatMap(([from, to]) => everyPrimary(from, to)) : SHORT;
 
 const declare = (members: number): Promise<string> => apply(engine.synth({ members }));

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Credentials, DatabasePrivileges } from '../../../lib';
-import { OWNER_SECRET, SYSTEM_SECRET, decoded, encoded, entries, patch } from '../accounts';
+import { OWNER_SECRET, SYSTEM_SECRET, decoded, encoded, entries, patch, remountSecrets } from '../accounts';
 import { apply, exec, find, kubectl, tryKubectl, waitFor } from '../cluster';
 import { engine, memberPods, replaced, restore, rollout, settled } from '../engine';
 import { deleteGracefully } from '../faults';
@@ -40,8 +40,7 @@ async function rotateClient(secret: string, password = newPassword()): Promise<s
   await patch(secret, { password: encoded(password) });
   await waitFor('the password in the uri', APPLIED_SECONDS, async () => decodeURIComponent(new URL(await uriOf(secret)).password) === password);
   const rewritten = secondsSince(start);
-  // makes the kubelets update the mounted Secret now
-  await tryKubectl(['annotate', 'pods', '--all', '--overwrite', `e2e/rotated=${start}`]);
+  await remountSecrets();
   await waitFor('a login by the new uri', APPLIED_SECONDS, async () => canLogIn(await uriOf(secret)));
   expect(await canLogIn(previous)).toBe(false);
   return `uri rewritten after ${rewritten}, accepted after ${secondsSince(start)}`;

@@ -94,20 +94,16 @@ describe('reported reasons why a cluster waits', () => {
       removePolicy));
   });
 
-  scenario('a second PodDisruptionBudget during a rollout', () => waits('a second budget', engine.pauses.update,
+  scenario('an admission policy, and then a second PodDisruptionBudget, during a rollout', () => waits('rejected evictions', engine.pauses.update,
     async () => {
       await kubectl(['create', 'poddisruptionbudget', 'e2e-platform', `--selector=app.kubernetes.io/instance=${engine.cluster}`, '--max-unavailable=1']);
-      await restart();
-    },
-    () => waitForReason('can\'t evict', 'more than one PodDisruptionBudget'),
-    () => remove('poddisruptionbudget/e2e-platform')));
-
-  scenario('an admission policy that rejects evictions during a rollout', () => waits('a policy for evictions', engine.pauses.update,
-    async () => {
       await reject('pods/eviction', 'true');
       await sleep(ENFORCED_SECONDS);
       await restart();
     },
-    () => waitForReason('can\'t evict', REJECTION),
-    removePolicy));
+    async () => {
+      const ofPolicy = await waitForReason('can\'t evict', REJECTION).finally(removePolicy);
+      return `${ofPolicy}", then "${await waitForReason('can\'t evict', 'more than one PodDisruptionBudget')}`;
+    },
+    () => remove('poddisruptionbudget/e2e-platform')));
 });

@@ -42,16 +42,14 @@ describe('a member that can\'t be scheduled, because another one with a new volu
 
 describe('change to a required pod anti-affinity with two volumes on one node', () => {
   const [first, second, elsewhere] = [0, 1, 2].map(memberName);
-  const ledger = underLoad({
-    before: async () => {
-      await switchOver(elsewhere);
-      await moveToNodeOf(second, first);
-    },
-    after: restore,
-  });
+  const ledger = underLoad();
+
+  afterEach(restore);
 
   for (const primary of [first, elsewhere]) {
     scenario(`one of the two members moves by the named command when ${primary} is the primary`, async () => {
+      await switchOver(elsewhere);
+      await moveToNodeOf(second, first);
       await switchOver(primary);
       await runOperation(ledger(), `required anti-affinity, primary ${primary}`, UPDATE_GAP, async () => {
         await applyShop({ hostSpread: HostSpread.REQUIRED });
@@ -61,10 +59,6 @@ describe('change to a required pod anti-affinity with two volumes on one node', 
         expect(new Set(nodes).size).toBe(nodes.length);
         return `on ${nodes.join(', ')}`;
       });
-      // for the next scenario
-      await restore();
-      await switchOver(elsewhere);
-      await moveToNodeOf(second, first);
     });
   }
 });

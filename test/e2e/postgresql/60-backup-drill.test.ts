@@ -1,7 +1,7 @@
-import { encoded, patch } from '../accounts';
+import { encoded, patch, remountSecrets } from '../accounts';
 import { apply, exec, kubectl, sleep, waitFor } from '../cluster';
 import { documentedCommands, runDocumented } from '../documented-commands';
-import { SELECTOR, engine, memberPods, replaced, settled } from '../engine';
+import { engine, memberPods, replaced, settled } from '../engine';
 import { deleteByForce, deleteGracefully } from '../faults';
 import { HAS_STORE, deleteObject, installStoreSecret, listObjects, scenarioWithStore } from '../object-store';
 import { runOperation } from '../operation';
@@ -9,7 +9,7 @@ import { HAS_PROMETHEUS, alertState, metric, unhealthyRules } from '../prometheu
 import { print, scenarioIf } from '../scenario';
 import { underLoad } from '../under-load';
 import { waitForNoReason } from '../wait-reason';
-import { Location, archiveNow, backupStatus, blockedStore, enableBackups, firstBackup, reportOf, runJob, withBackup } from './backups';
+import { Location, archiveNow, backupStatus, blockedStore, enableBackups, firstBackup, reportOf, runJob, switchWal, withBackup } from './backups';
 import { TOOLS, primaryOf, psql, uriOf } from './database-under-test';
 import { asSuperuser, valueOf } from './superuser';
 
@@ -44,13 +44,12 @@ describe('backups under constant writes', () => {
 
   scenarioWithStore('changed keys are used without a restart', async () => {
     const uids = async (): Promise<string[]> => (await memberPods()).map(({ metadata }) => metadata.uid);
-    // makes the kubelets update the mounted Secret now
-    const remount = (): Promise<string> => kubectl(['annotate', 'pods', '-l', SELECTOR, '--overwrite', `e2e/rotated=${Date.now()}`]);
     const before = await uids();
     await patch('secret/object-store', { 'secret-access-key': encoded('revoked') });
-    await remount();
+    await remountSecrets();
+    await switchWal(await primaryOf());
     print(60, await reportOf('orders', '403').finally(installStoreSecret));
-    await remount();
+    await remountSecrets();
     await archiveNow();
     await waitForNoReason();
     expect(await uids()).toEqual(before);
@@ -59,6 +58,7 @@ describe('backups under constant writes', () => {
   scenarioWithStore('an outage of the store blocks nothing, and leaves no gap', async () => {
     const began = Date.now();
     await apply(withBackup({ ...location, store: blockedStore() }));
+    await switchWal(await primaryOf());
     print(60, `"${await reportOf('orders', 'log archiving failed')}" after ${((Date.now() - began) / 1000).toFixed(0)} s`);
     for (const [name, fault] of [['switchover', deleteGracefully], ['forced failover', deleteByForce]] as const) {
       await runOperation(ledger(), `${name} without the store`, engine.pauses.lockExpiry, async () => {

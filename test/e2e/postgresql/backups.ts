@@ -61,11 +61,16 @@ export async function runJob(cronJob: string, outcome: 'succeeded' | 'failed' = 
   return log.trim().split('\n').pop()!;
 }
 
+/** Completes the current WAL segment, and returns its name. */
+export async function switchWal(primary: string): Promise<string> {
+  await valueOf(primary, 'select txid_current()');
+  return valueOf(primary, 'select pg_walfile_name(pg_switch_wal() - 1)');
+}
+
 /** Completes the current WAL segment, waits until it is archived, and returns its name. */
 export async function archiveNow(): Promise<string> {
   const primary = await primaryOf();
-  await valueOf(primary, 'select txid_current()');
-  const segment = await valueOf(primary, 'select pg_walfile_name(pg_switch_wal() - 1)');
+  const segment = await switchWal(primary);
   await waitFor(`${segment} in the archive`, SECONDS, async () => await valueOf(primary, 'select last_archived_wal from pg_stat_archiver') >= segment);
   return segment;
 }

@@ -1,13 +1,14 @@
 import { Duration } from 'cdk8s';
 import { RabbitmqEngineProps, RabbitmqExchangeType, RabbitmqProtocol, RabbitmqQueueType } from '../../../lib';
 import { asClient } from '../clients';
-import { apply, exec, get, kubectl, sleep, waitFor } from '../cluster';
-import { memberName, replaced, restore, rolled, settled } from '../engine';
+import { apply, exec, get, sleep, waitFor } from '../cluster';
+import { memberName, replaced, rolled, settled } from '../engine';
 import { deleteByForce, deleteGracefully } from '../faults';
-import { startPod, stopPod } from '../load';
+import { startPod } from '../load';
 import { print, scenario } from '../scenario';
+import { discardApp } from '../shared-app';
 import { waitForReason } from '../wait-reason';
-import { callApi, getApi, memberPods, withChannel } from './members';
+import { getApi, memberPods, withChannel } from './members';
 import { synthBroker } from './pipeline-under-test';
 
 const POD = memberName(0);
@@ -66,16 +67,7 @@ describe('a running broker that gets plugins and deprecated features', () => {
     await waitFor('the shovel', 120, () => getApi(POD, 'parameters/shovel/%2F/due'));
     await startPod(WORKER, ['node', '/load/rabbitmq-tasks.js'], asClient());
   });
-  afterAll(async () => {
-    await stopPod(WORKER);
-    const paths = ['parameters/shovel/%2F/due', ...TYPES.map((type) => `exchanges/%2F/${type}`), ...QUEUES.map(({ name }) => `queues/%2F/${name}`)];
-    await kubectl(['delete', 'deployment/events-controller', '--cascade=foreground']);
-    try {
-      for (const path of paths) await callApi(POD, 'DELETE', path);
-    } finally {
-      await restore();
-    }
-  });
+  afterAll(discardApp);
 
   scenario('routes by the exchange types of plugins, and delivers by priority', async () => {
     const exchanges = await getApi(POD, 'exchanges/%2F?columns=name');

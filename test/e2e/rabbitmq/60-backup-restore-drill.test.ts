@@ -1,12 +1,13 @@
 import { MessageBrokerProps, RecoveryTarget } from '../../../lib';
-import { apply, createNamespaces, waitFor } from '../cluster';
+import { apply, resetNamespaces, waitFor } from '../cluster';
 import { memberName } from '../engine';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, putObject,
   runBackupJob, scenarioWithStore,
 } from '../object-store';
 import { print } from '../scenario';
-import { restartApp, startManifests } from '../start-app';
+import { withOwnApp } from '../shared-app';
+import { startManifests } from '../start-app';
 import { waitForReason } from '../wait-reason';
 import { callApi, getApi, withChannel } from './members';
 import { synthBroker } from './pipeline-under-test';
@@ -37,19 +38,17 @@ async function definitions(): Promise<string[]> {
   return [person, vhosts, permissions, parameters, policies, queues, exchanges, bindings].flat().map((item) => JSON.stringify(item)).sort();
 }
 
+withOwnApp();
+
 describe('backups of definitions', () => {
   let backedUp: string[];
   let time: string;
   let intact: Buffer;
 
-  afterAll(async () => {
-    if (!HAS_STORE) return;
-    await deleteObjects(PREFIX);
-    await restartApp();
-  });
+  afterAll(async () => HAS_STORE && deleteObjects(PREFIX));
 
   scenarioWithStore('start right after the bootstrap, and pass the drill', async () => {
-    await createNamespaces();
+    await resetNamespaces();
     await installStoreSecret();
     await apply(synthBroker({}, BACKUP));
     await waitFor('the first backup', 300, async () => (await backups()).length > 0);
@@ -72,7 +71,7 @@ describe('backups of definitions', () => {
   });
 
   scenarioWithStore('are restored to a time after the loss of the namespace, and clients work', async () => {
-    await createNamespaces();
+    await resetNamespaces();
     await installStoreSecret();
     const started = Date.now();
     const manifests = synthBroker({}, { members: 1, restoreFrom: { ...SOURCE, target: RecoveryTarget.time(time) } });
@@ -94,7 +93,7 @@ describe('backups of definitions', () => {
   });
 
   scenarioWithStore('make a new broker on their path wait, until it may recover from them and continue the path', async () => {
-    await createNamespaces();
+    await resetNamespaces();
     await installStoreSecret();
     await apply(synthBroker({}, BACKUP));
     print(60, await waitFor('the reason', 400, () => waitForReason('backup.autoRecover: true')));

@@ -1,5 +1,5 @@
 import { Credentials, Database } from '../../../lib';
-import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch } from '../accounts';
+import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch, remountSecrets } from '../accounts';
 import { NO_PAUSE } from '../time-budgets';
 import { apply, exec, find, get, kubectl, list, tryKubectl, waitFor } from '../cluster';
 import { engine, memberName, restore, rolled, rollout, settled } from '../engine';
@@ -42,6 +42,8 @@ describe('deletion and changes of a database\'s Secrets under constant writes', 
   /** Changes Secrets, and waits until the controller has no reason to wait. Writes must not pause. */
   const withoutPause = (name: string, body: () => Promise<string>): Promise<void> => runOperation(ledger!(), name, NO_PAUSE, async () => {
     const found = await body();
+    // the load needs the current password to read its rows back
+    await remountSecrets();
     await waitForNoReason();
     return found;
   });

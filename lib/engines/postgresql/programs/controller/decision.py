@@ -122,7 +122,7 @@ def sql_error(seen: Seen) -> Optional[Step]:
 
 
 def cascading(want: Want, seen: Seen) -> Optional[Step]:
-    """Reports a replica that has missed a failover. It streams through the former primary, so it is healthy, but confirms no write."""
+    """Reports a replica that has missed a failover. It streams through the previous primary, so it is healthy, but confirms no write."""
     name = min(set(want['members']) - {seen['leader'], *seen['streaming']}, default=None)
     return ('wait', '%s streams, but not from %s: check that it reaches the API server' % (name, seen['leader'])) if name else None
 

@@ -79,16 +79,26 @@ export function sharedConfig(options: PatroniConfigOptions): { [key: string]: an
     postgresql: {
       use_pg_rewind: !options.confirmDataDeletion,
       use_slots: true,
-      parameters: { wal_level: 'replica', wal_log_hints: 'on', ...sharedParameters(options) },
+      parameters: {
+        wal_level: 'replica',
+        wal_log_hints: 'on',
+        // a server that recovers by itself keeps the lock, also on a full disk. Without synchronous replicas, a failover would lose writes
+        restart_after_crash: isSynchronous(options) ? 'off' : 'on',
+        ...sharedParameters(options),
+      },
     },
   };
 }
 
+function isSynchronous({ durability, members }: PatroniConfigOptions): boolean {
+  return members > 1 && durability !== Durability.BEST_EFFORT;
+}
+
 /** @see https://patroni.readthedocs.io/en/latest/replication_modes.html#quorum-commit-mode */
-function synchronous({ durability, members }: PatroniConfigOptions): { [key: string]: any } {
-  const replicated = members > 1 && durability !== Durability.BEST_EFFORT;
+function synchronous(options: PatroniConfigOptions): { [key: string]: any } {
+  const { durability, members } = options;
   return {
-    synchronous_mode: replicated ? 'quorum' : 'off',
+    synchronous_mode: isSynchronous(options) ? 'quorum' : 'off',
     synchronous_mode_strict: durability === Durability.ZERO_LOSS,
     // with the primary, a majority has every acknowledged write
     synchronous_node_count: Math.max(1, Math.floor(members / 2)),

@@ -30,6 +30,12 @@ describe('durability', () => {
     expect(patroniOf({ members, durability }).bootstrap.dcs).toMatchObject(settings);
     expect(controllerSettings({ members, durability }).config).toMatchObject(settings);
   });
+
+  test.each([
+    [3, Durability.ZERO_LOSS, 'off'], [3, Durability.AVAILABLE, 'off'], [3, Durability.BEST_EFFORT, 'on'], [1, undefined, 'on'],
+  ])('%d members with %s have restart_after_crash %s', (members, durability, value) => {
+    expect(controllerSettings({ members, durability }).config.postgresql.parameters.restart_after_crash).toBe(value);
+  });
 });
 
 describe('the Patroni configuration', () => {
@@ -164,7 +170,7 @@ describe('the settings of the controller', () => {
 
   test('contain the parameters that must be the same on all members', () => {
     expect(controllerSettings({ engine: postgresql({ max_connections: '200', work_mem: '8MB' }), resources: { memory: Size.gibibytes(4) } }).config.postgresql.parameters)
-      .toEqual({ wal_level: 'replica', wal_log_hints: 'on', max_connections: '200' });
+      .toEqual({ wal_level: 'replica', wal_log_hints: 'on', restart_after_crash: 'off', max_connections: '200' });
   });
 });
 

@@ -72,6 +72,7 @@ class LastStepOfBootstrap(unittest.TestCase):
             meanwhile(folder, str(system))
             with mock.patch.object(start, 'bootstrap_marker', return_value=str(system) if marker == THIS_CLUSTER else marker):
                 start.prepare(folder)
+            self.assertEqual(1, len(list(Path(volume).glob('*/global/pg_control'))), 'the data is never deleted')
             return os.path.isdir(folder)
 
     def test_is_repeated_only_if_the_marker_is_incomplete(self):

@@ -33,7 +33,7 @@ describe('a bootstrap that is interrupted before Patroni has created its users',
     const { members } = await settled(MEMBERS, 2 * UP.budget);
 
     print('operations', `${first} force-deleted in the last step of the bootstrap: healthy after ${((Date.now() - began) / 1000).toFixed(0)} s`);
-    expect(await kubectl(['logs', first])).toContain(`removing ${DATA}`);
+    expect(await kubectl(['logs', first])).toContain(`to ${DATA}.interrupted-`);
     for (const member of members) await waitForFile(member, '!', '-e', `${DATA}.pending`);
   });
 });

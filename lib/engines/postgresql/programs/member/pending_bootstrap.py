@@ -6,6 +6,7 @@ like that of a member, but has never served, and is never promoted.
 So a file beside the data directory has the time when the volume was empty, until the marker names the data.
 """
 import contextlib
+import os
 import time
 from pathlib import Path
 from typing import Callable, Optional
@@ -28,7 +29,13 @@ class PendingBootstrap:
                 self.file.unlink()
 
     def was_interrupted(self) -> bool:
-        """Never true for data from elsewhere: the upper half of a system identifier is the time of its initdb."""
+        """The upper half of a system identifier is the time of its initdb."""
         began = self.file.read_text(errors='replace') if self.file.exists() else ''
         system = began.isdigit() and system_identifier(self.folder)
         return bool(system and int(system) >> 32 >= int(began) and self.read_marker() == '')
+
+    def set_aside(self) -> None:
+        """Doesn't delete the directory: a new database that someone has copied to the volume looks the same."""
+        target = '%s.interrupted-%d' % (self.folder, time.time())
+        print('moving %s, which an interrupted bootstrap left, to %s' % (self.folder, target), flush=True)
+        os.rename(self.folder, target)

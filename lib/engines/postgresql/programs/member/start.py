@@ -94,11 +94,13 @@ def await_other_volumes(folder: str) -> None:
 def prepare(folder):
     shutil.rmtree(folder + '.restore', ignore_errors=True)  # of an interrupted restore (restore.py)
     pending = PendingBootstrap(folder, lambda: until_success(bootstrap_marker))
-    if unfinished(folder) or pending.was_interrupted():
+    if unfinished(folder):
         system = system_identifier(folder)
         if system is None or system != until_success(bootstrapped_system):
             print('removing %s, which an interrupted bootstrap or base backup left' % folder, flush=True)
             shutil.rmtree(folder)
+    elif pending.was_interrupted():
+        pending.set_aside()
     if os.path.exists(os.path.join(folder, 'PG_VERSION')):
         if os.path.exists(os.path.join(folder, DYNAMIC_CONFIG)) and os.path.exists(folder + BEGUN):
             os.unlink(folder + BEGUN)

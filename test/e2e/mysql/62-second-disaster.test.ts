@@ -1,4 +1,5 @@
 import { RecoveryTarget } from '../../../lib';
+import { remountSecrets } from '../accounts';
 import { apply, createNamespaces, get, kubectl, waitFor } from '../cluster';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix,
@@ -27,8 +28,6 @@ const deploy = ({ change, ...options }: BlogOptions): Promise<string> => apply(s
   },
 }));
 
-/** Otherwise the kubelet takes up to a minute to update the member's files. */
-const refreshFiles = (): Promise<string> => kubectl(['annotate', 'pod/posts-0', '--overwrite', `refreshed=${now()}`]);
 const readyMembers = async (): Promise<number> => (await get('statefulset/posts')).status.readyReplicas ?? 0;
 const keysOf = async (folder: string, suffix: string): Promise<string[]> =>
   (await listObjects(`${PREFIX}/own/${folder}/`)).map(({ key }) => key).filter((key) => key.endsWith(suffix));
@@ -42,7 +41,7 @@ async function usePassphrase(passphrase?: string): Promise<void> {
   await (passphrase === undefined
     ? installStoreSecret()
     : kubectl(['patch', 'secret/object-store', '-p', JSON.stringify({ stringData: { passphrase } })]));
-  await refreshFiles();
+  await remountSecrets();
 }
 
 /** Returns the rows as soon as the member is ready. Only the connection is retried, for the Service to catch up. */
@@ -95,7 +94,7 @@ describe('a MySQL cluster whose backup path holds a history', () => {
 
   scenarioWithStore('recovers with autoRecover instead of restoreFrom, and continues the path', async () => {
     await deploy(RECOVERING);
-    await refreshFiles();
+    await remountSecrets();
     expect(await rowsWhenReady()).toBe('1');
     expect(await event('RestoreSucceeded')).toContain('restoreFrom wasn\'t used');
     await writeAndArchive('insert into steps values (2)');

@@ -1,5 +1,5 @@
 import { AppSecret, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
-import { decoded, entries } from '../accounts';
+import { decoded, entries, remountSecrets } from '../accounts';
 import { apply, exec, find, get, isReady, kubectl, list, waitFor } from '../cluster';
 import {
   HAS_STORE, backupStore, deleteObject, deleteObjects, installStoreSecret, listObjects, newPrefix, scenarioWithStore,
@@ -112,7 +112,7 @@ describe('a cluster whose backup path has a history', () => {
     // otherwise the backup after the recovery would fail, and be reported first
     await firstBackup('copy');
     await setPassphrase('another passphrase');
-    await kubectl(['annotate', 'pod/copy-0', 'e2e/remount=1']);
+    await remountSecrets();
     const why = await waitFor('the report', SECONDS, async () => {
       await asSuperuser('select txid_current(), pg_switch_wal()');
       const text = (await find('statefulset/copy'))?.metadata.annotations?.['cdk8s-patterns/why'];
@@ -120,7 +120,7 @@ describe('a cluster whose backup path has a history', () => {
     }).finally(() => setPassphrase(PASSPHRASE));
     print(63, String(why));
     expect(why).toMatch(/^[ -~]*archiving failed: [ -~]*is encrypted with another passphrase[ -~]*$/);
-    await kubectl(['annotate', 'pod/copy-0', 'e2e/remount-']);
+    await remountSecrets();
     await archiveStep(5);
   });
 

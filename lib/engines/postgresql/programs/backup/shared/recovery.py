@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Callable, Iterator, Optional
 
 import psql
+import wal_archive
 from repository import Repository, accepting
 
 SOCKET = '/tmp'
@@ -88,8 +89,7 @@ def last_history(folder: str) -> Path:
 def check_complete(last_archived: str, history: str, segment_size: int) -> None:
     """PostgreSQL ends a recovery at a missing segment without an error. The history of the new timeline has the position where it ended."""
     timeline, position = history.strip().splitlines()[-1].split()[:2]
-    high, low = (int(part, 16) for part in position.split('/'))
-    ended = '%08X%08X%08X' % (int(timeline), high, low // segment_size)
+    ended = wal_archive.name_of(int(timeline), wal_archive.position(position) // segment_size, segment_size)
     if ended < last_archived:
         raise EndsEarly('the WAL archive has a gap: the recovery ended at %s, and the archive continues to %s: '
                         'take a new backup, or restore to a time before the gap' % (ended, last_archived))

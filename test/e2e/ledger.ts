@@ -80,11 +80,13 @@ export class Ledger {
     return answers.map((answer) => (answer as PromiseFulfilledResult<T>).value) as [T, T];
   }
 
-  /** Waits until rows of both loads are acknowledged. */
+  /** Waits until rows of both loads are acknowledged. Rows from before the call don't count: they may precede a fault. */
   async waitForWrites(seconds = 120): Promise<void> {
+    const called = Date.now();
     await waitFor('acknowledged rows', seconds, async () => {
+      const recentMs = Math.min(UNDISTURBED_MS, Date.now() - called);
       const reports = await this.both((load) => load.report());
-      if (reports.some((r) => r.silentMs > UNDISTURBED_MS || r.acked === 0)) throw new Error(JSON.stringify(reports.map((r) => r.messages)));
+      if (reports.some((r) => r.silentMs > recentMs || r.acked === 0)) throw new Error(JSON.stringify(reports.map((r) => r.messages)));
       return true;
     });
   }

@@ -1,5 +1,5 @@
 import { EXTRA_SECONDS, POWER_FAILURE } from './time-budgets';
-import { NAMESPACE, run, sleep } from './cluster';
+import { NAMESPACE, run } from './cluster';
 import { MEMBERS, settled } from './engine';
 import { CLUSTER_TOOL } from './faults';
 import { Ledger, Rows, expectNoLoss } from './ledger';
@@ -38,8 +38,6 @@ export async function failPowerUnderLoad(ledger: Ledger, label: string, nodes: s
   await ledger.steady();
   await ledger.mark(label);
   const unsynced = await failPower(nodes);
-  // otherwise the last rows before the failure could count as the recovery
-  await sleep(1);
   const gap = await ledger.waitForWrites(POWER_FAILURE.budget + EXTRA_SECONDS)
     .then(() => ledger.gap(), () => ({ service: Infinity, members: Infinity }));
   const began = Date.now();

@@ -15,7 +15,7 @@ def seen(declared, pods, queues=None, **nodes):
     states.update({'events-' + number[1:]: how for number, how in nodes.items()})
     return {
         'statefulset': {'name': 'events', 'namespace': 'shop'}, 'declared': declared, 'queues': queues, 'removals': [],
-        'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [], 'lagging': {},
+        'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [], 'lagging': {}, 'orders': {},
         'pods': {name: {'uid': 'u' + name[-1], 'leaving': how == 'stops'} for name, how in names.items() if how != 'away'},
         'nodes': {name: {'node': 'rabbit@' + name, 'running': how != 'gone', 'drained': how == 'drained'}
                   for name, how in states.items() if how != 'none'},
@@ -86,6 +86,19 @@ class PodOrders(unittest.TestCase):
     def test_hold_the_other_removed_members_until_a_stopped_node_has_left_the_cluster(self):
         self.assertEqual({'u1': 'hold', 'u2': 'hold'}, decision.orders(seen(1, 'stays stops stops', [queue('01')], _2='gone')))
         self.assertEqual({'u1': 'hold', 'events-0': 'forget events-2'}, decision.orders(seen(1, 'stays stops away', [queue('01')], _2='gone')))
+
+    def test_count_on_no_node_that_runs_without_a_pod(self):
+        for pods, held, orphan in (('stays stops away', 'u1', 'events-2'), ('stays away stops', 'u2', 'events-1')):
+            for members in ('0', '01', '02', '012'):
+                found = seen(1, pods, [queue(members)], _1='drained', _2='drained')
+                self.assertEqual({held: 'hold'}, decision.orders(found))
+                self.assertEqual(('wait', orphan + ' still runs'), (reconcile(found)[0], reconcile(found)[1].partition(',')[0]))
+
+    def test_end_the_hook_of_a_force_deleted_pod(self):
+        for command in ('hold', 'drain', 'shed', 'return'):
+            orders = {'u1': 'hold', 'u2': command, 'events-0': 'copy streams to events-1'}
+            self.assertEqual({'u1': 'hold', 'u2': 'return'}, decision.orders({**seen(1, 'stays stops away', [queue('012')]), 'orders': orders}))
+            self.assertEqual({'u1': 'hold'}, decision.orders({**seen(1, 'stays stops away', [queue('012')], _2='gone'), 'orders': orders}))
 
     def test_hold_a_member_that_has_the_only_replica_of_a_queue(self):
         alone = queue('4', 'classic')

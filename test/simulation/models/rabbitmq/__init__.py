@@ -42,7 +42,7 @@ def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
 
 
 class Model(model.Model):
-    FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0}
+    FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0, 'forced_scale_down': 0}
     WEIGHTS = {'system_password': 0}
     # a removed member is held for seven minutes
     CONVERGENCE_SECONDS = 1200
@@ -53,6 +53,7 @@ class Model(model.Model):
         self.api, self.scripts, self.clients = ManagementApi(self.broker), Scripts(self.broker), Clients(self.broker)
         self.cuts: list[tuple[str, str]] = []
         self.has_classic_queue = world.chance(0.25)
+        self.must_keep_majority = False
 
     @classmethod
     def install(cls) -> None:
@@ -146,6 +147,19 @@ class Model(model.Model):
             queue.group.copy_seconds = (LONG_COPY_SECONDS,)
         return self.world.faults.fault_lost_claim()
 
+    def fault_forced_scale_down(self) -> str | None:
+        """Only as the sole fault. A terminating member is force-deleted, and the kubelet lets its hook finish."""
+        if self.trouble() or self.world.props['members'] != 3:
+            return None
+        name, self.must_keep_majority = self.world.want['members'][-1], True
+        self.world.faults.apply({**self.world.props, 'members': 1})
+
+        def force_delete() -> str | None:
+            pods = self.world.cluster.pods
+            return pods.pop(name).name + ' is force-deleted' if name in pods and pods[name].leaving else None
+        self.world.faults.after(self.world.random.choice((3, 6, 9, 15)), force_delete)
+        return 'members becomes 1'
+
     def fault_classic_queue(self) -> str | None:
         return self.clients.declare_classic_queue()
 
@@ -162,6 +176,8 @@ class Model(model.Model):
         return '%s from %s to %s' % (prop, before, value)
 
     def resolve(self, why: str) -> bool:
+        if self.must_keep_majority and 'which has no majority now' in why:
+            self.world.violate('vote', why)
         if self.has_lost_majority():
             self.world.end('the volumes of a majority are lost')
         if self.has_lost_seed():

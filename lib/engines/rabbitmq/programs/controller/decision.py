@@ -90,7 +90,7 @@ def definitions_blocker(seen: Cluster, members: List[str]) -> Optional[str]:
 
 def orders(seen: Seen) -> Dict[str, str]:
     """Returns commands by the UID of each terminating pod, and by the name of the member that has to forget a node or add stream replicas."""
-    commands = {seen['pods'][name]['uid']: command_for(name, seen) for name in terminating(seen)}
+    commands = {**release_orphans(seen), **{seen['pods'][name]['uid']: command_for(name, seen) for name in terminating(seen)}}
     available = [name for name in sorted(remaining(seen), key=ordinal) if running(name, seen)]
     lost, incomplete = node_to_forget(seen), [name for name in available if name in lacking_stream_replica(seen)]
     if available and lost and not forget_blocker(seen):
@@ -98,6 +98,12 @@ def orders(seen: Seen) -> Dict[str, str]:
     elif incomplete:
         commands[available[0]] = 'copy streams to ' + incomplete[0]
     return commands
+
+
+def release_orphans(seen: Seen) -> Dict[str, str]:
+    """The hook of a force-deleted pod would wait as long as those that are held for it. Only its last command still has its UID."""
+    previous = (seen['orders'] or {}) if membership.orphans(seen) else {}
+    return {uid: RETURN for uid, command in previous.items() if command in (HOLD, DRAIN, SHED, RETURN)}
 
 
 def command_for(name: str, seen: Seen) -> str:
@@ -135,8 +141,8 @@ def leaving_nodes(seen: Seen) -> List[str]:
 
 
 def next_to_leave(seen: Seen) -> Optional[str]:
-    """Returns the terminating, scaled-down cluster member with the highest ordinal, or None while a lost node has to be forgotten first."""
-    return None if node_to_forget(seen) else max(leaving_nodes(seen), key=ordinal, default=None)
+    """Returns the terminating, scaled-down cluster member with the highest ordinal, or None until each node without a pod is forgotten."""
+    return None if membership.nodes_without_pod(seen) else max(leaving_nodes(seen), key=ordinal, default=None)
 
 
 def node_to_forget(seen: Seen) -> Optional[str]:
@@ -146,7 +152,9 @@ def node_to_forget(seen: Seen) -> Optional[str]:
 
 def forget_blocker(seen: Seen) -> Optional[str]:
     """Returns why a lost member isn't forgotten, or None. Forgetting a node deletes its queues and replicas."""
-    name = node_to_forget(seen)
+    name, orphans = node_to_forget(seen), membership.orphans(seen)
+    if orphans and not name:
+        return '%s still runs, although its pod was force-deleted: the scale-down continues when it has stopped' % orphans[0]
     return name and (shrink_blocker(name, seen) or needed_vote(name, seen))
 
 

@@ -19,10 +19,18 @@ def has_majority(names: Collection[str], seen: Cluster) -> bool:
     return 2 * sum(running(name, seen) for name in names) > len(names)
 
 
+def nodes_without_pod(seen: Seen) -> List[str]:
+    """Returns the scaled-down members of the cluster whose pods are gone. After a force deletion, a server may still run."""
+    return [name for name in sorted(seen['nodes']) if is_scaled_down(name, seen['declared']) and name not in seen['pods']]
+
+
+def orphans(seen: Seen) -> List[str]:
+    return [name for name in nodes_without_pod(seen) if running(name, seen)]
+
+
 def lost_nodes(seen: Seen) -> List[str]:
     """Returns the scaled-down members whose pods have ended before they could leave the cluster."""
-    return [name for name in sorted(seen['nodes'])
-            if is_scaled_down(name, seen['declared']) and not running(name, seen) and name not in seen['pods']]
+    return [name for name in nodes_without_pod(seen) if not running(name, seen)]
 
 
 def lost_majority(seen: Seen) -> Optional[str]:

@@ -40,7 +40,8 @@ describe('loss of the first member\'s volume while another member is down', () =
     print(42, `an empty first member and one of two others: ${ready ? 'ready' : 'not ready'} for ${OBSERVED_SECONDS} s, `
       + `members of the cluster meanwhile: ${known.join(', ')}; recovered ${healed.toFixed(0)} s after the other member could be scheduled; ${rowSummary(rows)}`);
     expectNoLoss(rows);
-    expect(known).toEqual([first, second, third]);
+    // the first member may be missing: to join, it has its previous membership removed
+    expect(known).toEqual(expect.arrayContaining([second, third]));
     expect(ready).toBe(false);
   });
 });

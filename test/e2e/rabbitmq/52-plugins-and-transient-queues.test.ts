@@ -1,8 +1,9 @@
 import { Duration } from 'cdk8s';
-import { RabbitmqEngineProps, RabbitmqExchangeType, RabbitmqProtocol, RabbitmqQueueType } from '../../../lib';
+import { RabbitmqEngineProps, RabbitmqExchangeType, RabbitmqImage, RabbitmqProtocol, RabbitmqQueueType } from '../../../lib';
 import { asClient } from '../clients';
 import { apply, exec, get, sleep, waitFor } from '../cluster';
 import { memberName, replaced, rolled, settled } from '../engine';
+import { RABBITMQ_IMAGE } from '../engines/images';
 import { deleteByForce, deleteGracefully } from '../faults';
 import { startPod } from '../load';
 import { print, scenario } from '../scenario';
@@ -22,6 +23,8 @@ const QUEUES = [
   { name: 'classic', maxPriority: 9, queueType: RabbitmqQueueType.CLASSIC, deadLetterExchange: 'amq.fanout' },
 ];
 const PROPS: Partial<RabbitmqEngineProps> = {
+  // for the official image, the synthesis rejects a missing plugin
+  image: RabbitmqImage.of(RABBITMQ_IMAGE.options),
   parameters: { 'deprecated_features.permit.transient_nonexcl_queues': 'true', 'deprecated_features.permit.global_qos': 'true' },
   plugins: ['rabbitmq_event_exchange', 'rabbitmq_shovel_management'],
   virtualHosts: [{
@@ -65,6 +68,7 @@ describe('a running broker that gets plugins and deprecated features', () => {
     await apply(synthBroker(PROPS));
     await rolled();
     await waitFor('the shovel', 120, () => getApi(POD, 'parameters/shovel/%2F/due'));
+    await waitFor('the last binding', 120, async () => (await getApi(POD, 'bindings/%2F/e/amq.headers/q/classic')).length > 0);
     await startPod(WORKER, ['node', '/load/rabbitmq-tasks.js'], asClient());
   });
   afterAll(discardApp);

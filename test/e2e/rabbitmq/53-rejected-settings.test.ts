@@ -1,5 +1,7 @@
+import { RabbitmqImage } from '../../../lib';
 import { apply, list, sleep, waitFor } from '../cluster';
 import { memberPods, restore, settled } from '../engine';
+import { RABBITMQ_IMAGE } from '../engines/images';
 import { print, scenario } from '../scenario';
 import { waitForNoReason, waitForReason } from '../wait-reason';
 import { synthBroker } from './pipeline-under-test';
@@ -13,7 +15,9 @@ describe('a setting with which the server doesn\'t boot', () => {
   scenario('is reported, and all members continue with the previous settings', async () => {
     await settled();
     const [before, began] = [await uids(), Date.now()];
-    await apply(synthBroker({ plugins: ['absent'], parameters: { 'absent.size': '1' } }));
+    // for the official image, the synthesis rejects the plugin
+    const image = RabbitmqImage.of(RABBITMQ_IMAGE.options);
+    await apply(synthBroker({ image, plugins: ['absent'], parameters: { 'absent.size': '1' } }));
     await waitFor('the Event', 400, async () => JSON.stringify(await list('events', '', '--field-selector=reason=SettingRejected')).includes('absent.size'));
     await settled();
     const seconds = (Date.now() - began) / 1000;

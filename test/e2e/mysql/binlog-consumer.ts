@@ -1,19 +1,23 @@
 import { exec, find, sleep, waitFor } from '../cluster';
-import { IMAGES } from '../engines/images';
 import { LOAD_LABELS, startPod, stopPod } from '../load';
 import { asOwner } from './members';
 
 const POD = 'e2e-binlog';
 const PAUSE_SECONDS = 4;
-/** The official image has mysqlbinlog only as a part of mysqlsh. With GTIDs, the server ignores the name of the file. */
-const READ = `PATH=$PATH:/usr/libexec/mysqlsh MYSQL_PWD=$(cat /credentials/password) timeout 10 mysqlbinlog --no-defaults -h posts-primary \\
+/** Not every image of a server has mysqlbinlog. The official one has it at most as a part of mysqlsh. */
+const IMAGE = process.env.E2E_BINLOG_IMAGE ?? 'docker.io/library/mysql:9.7.2';
+const PATH = 'PATH=$PATH:/usr/libexec/mysqlsh';
+/** With GTIDs, the server ignores the name of the file. */
+const READ = `${PATH} MYSQL_PWD=$(cat /credentials/password) timeout 10 mysqlbinlog --no-defaults -h posts-primary \\
   -u "$(cat /credentials/username)" --read-from-remote-source=BINLOG-DUMP-GTIDS --exclude-gtids="$0" --to-last-log -v --base64-output=DECODE-ROWS ''`;
 
 /** Reads the binary log through the primary's Service, and resumes by GTID, as tools for change data capture do. */
 export class BinlogConsumer {
   static async start(credentials: string, table: string): Promise<BinlogConsumer> {
     await waitFor(`the Secret ${credentials}`, 120, () => find(`secret/${credentials}`));
-    await startPod(POD, ['sleep', 'infinity'], { image: IMAGES.mysql, labels: LOAD_LABELS, credentials });
+    await startPod(POD, ['sleep', 'infinity'], { image: IMAGE, labels: LOAD_LABELS, credentials });
+    // later errors are ignored, because faults cause them
+    await exec(POD, ['sh', '-c', `${PATH} mysqlbinlog --no-defaults --version`]);
     return new BinlogConsumer(table, await asOwner("select replace(@@gtid_executed, '\\n', '')"));
   }
 

@@ -16,6 +16,7 @@ def seen(declared, pods, queues=None, **nodes):
     return {
         'statefulset': {'name': 'events', 'namespace': 'shop'}, 'declared': declared, 'queues': queues, 'removals': [],
         'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [], 'lagging': {}, 'orders': {},
+        'just_deleted': [],
         'pods': {name: {'uid': 'u' + name[-1], 'leaving': how == 'stops'} for name, how in names.items() if how != 'away'},
         'nodes': {name: {'node': 'rabbit@' + name, 'running': how != 'gone', 'drained': how == 'drained'}
                   for name, how in states.items() if how != 'none'},
@@ -35,6 +36,9 @@ class PodOrders(unittest.TestCase):
 
     def test_let_a_declared_member_restart(self):
         self.assertEqual({'u1': 'return'}, decision.orders(seen(3, 'stays stops stays')))
+
+    def test_wait_a_loop_before_they_take_a_deletion_for_a_restart(self):
+        self.assertEqual({'u1': 'return'}, decision.orders({**seen(3, 'stays stops stops'), 'just_deleted': ['u2']}))
 
     def test_let_all_members_stop_together(self):
         self.assertEqual({'u0': 'end', 'u1': 'end', 'u2': 'end'}, decision.orders(seen(3, 'stops stops stops')))

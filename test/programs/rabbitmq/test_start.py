@@ -21,7 +21,7 @@ class StartProgram(unittest.TestCase):
         self.member, self.data = (os.path.join(folder.name, name) for name in ('member', 'data'))
         os.mkdir(self.member)
         os.mkdir(self.data)
-        for name in ('start.sh', 'broker.sh', 'settings.sh'):
+        for name in ('start.sh', 'broker.sh', 'settings.sh', 'rejoin.sh'):
             with open(os.path.join(FOLDER, name)) as program:
                 text = program.read().replace('/etc/member-system', self.member)
                 text = text.replace('/etc/member', self.member).replace('=/data', '=' + self.data)
@@ -62,7 +62,7 @@ class StartProgram(unittest.TestCase):
 
     def seed(self, name, *open_ports):
         """What the function `seed` prints for one of three members. An open port is written as '1:25672', an address as '1:dns'."""
-        text = pathlib.Path(self.member, 'start.sh').read_text()
+        text = ''.join(pathlib.Path(self.member, file).read_text() for file in ('broker.sh', 'start.sh'))
         constants = ('EMPTY=', 'SERVER=', 'BOOTED=', 'MOST_MEMBERS=')
         ports = ''.join(line + '\n' for line in text.splitlines() if line.startswith(constants))
         function = text[text.index('seed() {'):text.index('find_seed() {')]
@@ -72,10 +72,11 @@ class StartProgram(unittest.TestCase):
         script = 'set -eu; cluster=shop name=%s\n%s%s%sseed' % (name, ports, listening, function)
         return subprocess.run(['bash', '-c', script], check=True, capture_output=True, text=True).stdout.strip()
 
-    def test_joins_a_member_that_has_booted_or_the_first_one(self):
+    def test_joins_a_member_that_has_booted_or_bootstraps(self):
         self.assertEqual('shop-2', self.seed('shop-0', '1:25672', '2:25672', '2:15672'))
         self.assertEqual('shop-2', self.seed('shop-1', '0:25672', '2:25672', '2:15672'))
-        self.assertEqual('shop-0', self.seed('shop-1', '0:25672', '2:4370'))
+        self.assertEqual('shop-0', self.seed('shop-1', '0:25672', '0:4370', '2:4370'))
+        self.assertEqual('', self.seed('shop-1', '0:25672', '2:4370'))
         self.assertEqual('', self.seed('shop-0', '1:25672', '2:4370'))
 
     def test_bootstraps_only_as_the_first_member_when_all_others_are_empty(self):
@@ -99,6 +100,26 @@ class StartProgram(unittest.TestCase):
         facts = pathlib.Path(LIB, 'engines', 'cluster-facts.ts').read_text()
         last = int(re.search(r'MOST_MEMBERS = (\d+)', facts)[1]) - 1
         self.assertEqual('', self.seed('shop-0', '1:4370', '2:4370', '%d:25672' % last))
+
+    def may_join(self, cli, before=':'):
+        """Returns the output of two attempts, with a script in place of the CLI."""
+        self.write('rabbitmqctl', '#!/bin/sh\n' + cli)
+        self.write('cookie', 'mounted')
+        script = ('set -eu; . ./broker.sh; . ./rejoin.sh; REJOIN_PAUSE_SECONDS=0; %s; '
+                  'if may_join shop-0 || may_join shop-0; then echo joins; fi' % before)
+        environment = dict(PATH=self.member + ':' + os.environ['PATH'], HOSTNAME='shop-1', DOMAIN='shop-headless', RABBITMQ_NODENAME='rabbit@shop-1')
+        return subprocess.run(['bash', '-c', script], cwd=self.member, env=environment, check=True, capture_output=True, text=True).stdout
+
+    def test_asks_the_seed_with_the_mounted_cookie_whether_it_is_safe_to_join(self):
+        self.assertEqual('joins\n', self.may_join('[ "$2 $(cat ~/.erlang.cookie)" = "rabbit@shop-0.shop-headless mounted" ] && echo safe'))
+
+    def test_waits_for_any_other_response_and_says_why_once(self):
+        for cli, reason in (('echo queue safe', 'queue safe'), ('', 'no response from shop-0: '),
+                            ('echo safe; echo down >&2; exit 69', 'no response from shop-0: down')):
+            self.assertRegex(self.may_join(cli), r'\Awaiting for the other replicas \(%s\).* -- touch \S+/force-join\n\Z' % reason)
+
+    def test_joins_when_it_is_forced_to(self):
+        self.assertEqual('joins\n', self.may_join('exit 69', 'touch ~/force-join'))
 
     def test_exits_on_sigterm_while_it_looks_for_a_cluster(self):
         self.assertEqual(0, self.exit_code_after('the volume is empty: looking for a member to join'))

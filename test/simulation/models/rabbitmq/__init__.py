@@ -182,7 +182,7 @@ class Model(model.Model):
             self.world.end('the volumes of a majority are lost')
         if self.has_lost_seed():
             self.world.end('all volumes with data are lost while a member joins')
-        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace
+        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace, self.force_join
         return any(remedy(why) for remedy in remedies)
 
     def has_lost_majority(self) -> bool:
@@ -244,6 +244,15 @@ class Model(model.Model):
     def replace(self, why: str) -> bool:
         command = REPLACE.search(why)
         return command is not None and command[1] in self.world.cluster.pods and self.delete_claim(command[1])
+
+    def force_join(self, why: str) -> bool:
+        """`why` names the member, and its log names the command."""
+        held = [server for server in self.broker.servers.values() if server.is_held and server.name in why]
+        if not held:
+            return False
+        held[0].is_forced = True
+        self.world.ledger.forgive(self.world.ledger.endangered)
+        return self.manually('force-join')
 
     def delete_claim(self, name: str) -> bool:
         cluster = self.world.cluster

@@ -36,9 +36,10 @@ class Queue:
         self.emitted_at, self.emitted_by = -float(STATISTICS_SECONDS), ''
 
     def elected(self, name: str, messages: int) -> None:
-        """Raft can't keep a write of which a voter has lost its copy."""
+        """Raft can't keep a write of which a voter has lost its copy, unless that voter waits, as it does for quorum queues."""
         ledger = self.broker.world.ledger
-        ledger.forgive(self.published & ~messages & ledger.endangered)
+        if self.kind != QUORUM:
+            ledger.forgive(self.published & ~messages & ledger.endangered)
         ledger.promoted('%s of the queue %s' % (name, self.name), messages | ~self.published)
 
     def just_published(self) -> int:

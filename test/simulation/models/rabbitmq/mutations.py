@@ -24,6 +24,8 @@ MUTATIONS = [
              invariant='vote', faults=('forced_scale_down',), props={'members': 3}),
     Mutation('the hook of a force-deleted member keeps waiting', 'decision.py', '**release_orphans(seen), ', '',
              invariant='vote', faults=('forced_scale_down',), props={'members': 3}),
+    Mutation('a scale-down is taken for a restart', 'decision.py', "uid not in seen['just_deleted']", 'True',
+             invariant='vote', faults=('forced_scale_down',), props={'members': 3}),
     Mutation('a removed queue is deleted with messages', 'removal.py', "statistics['messages'] > 0", 'False',
              seed=35, invariant='last copy', faults=('removal',), props={'members': 1, 'old': 'declared'}),
     Mutation('an empty replica is not reported', 'decision.py', ' or lagging(seen)', '',

@@ -29,8 +29,11 @@ class Replica:
         self.votes = votes
         self.copied_at: float | None = None
 
+    def is_voter(self, name: str) -> bool:
+        return name in self.entry.voters if self.entry.members else self.votes
+
     def grants_vote(self, name: str, candidate: Entry) -> bool:
-        return (name in self.entry.voters if self.entry.members else self.votes) and self.entry[:2] <= candidate[:2]
+        return self.is_voter(name) and self.entry[:2] <= candidate[:2]
 
 
 class Group:

@@ -1,11 +1,11 @@
-"""The members' shell scripts, modelled from their text: start.sh, maintenance.sh and stop.sh. The scripts themselves
-don't run.
+"""The members' shell scripts, modelled from their text: start.sh, rejoin.sh, maintenance.sh and stop.sh. The scripts
+themselves don't run.
 """
 from __future__ import annotations
 
 from typing import Iterator
 
-from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, STREAM, Broker
+from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, STREAM, Broker, Record
 from simulation.models.rabbitmq.servers import BOOTING, JOINING, RUNNING, SEEKING, STOPPED, Server
 from simulation.statefulset import Volume
 
@@ -40,7 +40,9 @@ class Scripts:
 
     def step(self, server: Server) -> None:
         if server.phase == SEEKING:
-            server.data.seed = self.seed(server)
+            seed = self.seed(server)
+            server.is_held = seed is not None and not self.may_join(server, self.broker.servers[seed])
+            server.data.seed = None if server.is_held else seed
             if server.data.seed == server.name:
                 self.overlooked = self.out_of_sight(server)
             if server.data.seed:
@@ -57,7 +59,7 @@ class Scripts:
         others = self.others(server)
         empty = [other for other in others if other.phase == SEEKING]
         seeds = [*(other for other in others if other.listens),
-                 *(other for other in others if other.name == member(0) and other not in empty)]
+                 *(other for other in others if other.phase == JOINING and other.data.seed == other.name)]
         if seeds:
             return seeds[0].name
         return self.seed_beyond(server) if server.name == member(0) and len(empty) == server.members - 1 else None
@@ -67,6 +69,19 @@ class Scripts:
         if not running and not any(map(self.has_address, map(member, range(server.members, MOST_MEMBERS)))):
             return server.name
         return next((other.name for other in running if other.listens), None)
+
+    def may_join(self, server: Server, seed: Server) -> bool:
+        if server.is_forced or not seed.listens:
+            return True
+        return all(self.is_on_others(record, seed) for record in self.broker.records(seed, QUORUM) if server.name in record.nodes)
+
+    def is_on_others(self, record: Record, seed: Server) -> bool:
+        logs = {name: self.broker.servers[name].data.replicas.get(record.queue.group)
+                for name in self.broker.running_members(seed) if name in record.nodes}
+        replicas = {name: replica for name, replica in logs.items() if replica}
+        numbers = [replica.entry.number for name, replica in replicas.items() if replica.is_voter(name)]
+        size = len(record.nodes) - (len(replicas) - len(numbers))
+        return size <= 2 or 2 * numbers.count(max(numbers, default=0)) >= size
 
     def has_address(self, name: str) -> bool:
         pod = self.world.cluster.pods.get(name)

@@ -34,6 +34,8 @@ class Server:
         self.members = members
         self.next_maintenance = now
         self.hook: Any = None
+        # by rejoin.sh, and its file `force-join`
+        self.is_held = self.is_forced = False
 
     @property
     def metadata(self) -> Any:

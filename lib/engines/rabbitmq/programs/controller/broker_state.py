@@ -125,6 +125,8 @@ class Seen(state.Observed, Cluster, Settings):
     outsiders: List[str]
     # the members whose replicas the controller has just tried to delete
     shrunk: List[str]
+    # the UIDs of the pods that weren't terminating in the previous loop
+    just_deleted: List[str]
     # the kept claims of removed members; read only while no member responds
     removed_claims: List[str]
     # the members that can't be scheduled, and whose data the running members have too (placement.py)

@@ -90,7 +90,7 @@ def definitions_blocker(seen: Cluster, members: List[str]) -> Optional[str]:
 
 def orders(seen: Seen) -> Dict[str, str]:
     """Returns commands by the UID of each terminating pod, and by the name of the member that has to forget a node or add stream replicas."""
-    commands = {**release_orphans(seen), **{seen['pods'][name]['uid']: command_for(name, seen) for name in terminating(seen)}}
+    commands = {**release_orphans(seen), **stop_commands(seen)}
     available = [name for name in sorted(remaining(seen), key=ordinal) if running(name, seen)]
     lost, incomplete = node_to_forget(seen), [name for name in available if name in lacking_stream_replica(seen)]
     if available and lost and not forget_blocker(seen):
@@ -98,6 +98,12 @@ def orders(seen: Seen) -> Dict[str, str]:
     elif incomplete:
         commands[available[0]] = 'copy streams to ' + incomplete[0]
     return commands
+
+
+def stop_commands(seen: Seen) -> Dict[str, str]:
+    """The StatefulSet is read before its pods, so the scale-down that has just deleted a pod may appear only in the next loop."""
+    commands = {seen['pods'][name]['uid']: command_for(name, seen) for name in terminating(seen)}
+    return {uid: command for uid, command in commands.items() if command != RETURN or uid not in seen['just_deleted']}
 
 
 def release_orphans(seen: Seen) -> Dict[str, str]:

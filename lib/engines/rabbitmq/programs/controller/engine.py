@@ -66,6 +66,7 @@ class Engine(decision.Decisions):
         self.listed_nodes: Dict[str, Node] = {}
         self.outside_since: Dict[str, float] = {}
         self.shrunk_at: Dict[str, float] = {}
+        self.terminating: List[str] = []
 
     def observe(self, want: Want, pods: Dict[str, Pod]) -> dict:
         self.want, self.hosts = want, hosts(want, pods)
@@ -82,6 +83,7 @@ class Engine(decision.Decisions):
         return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
                 'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster), 'lagging': self.lagging(cluster),
                 'shrunk': [name for name, at in self.shrunk_at.items() if time.monotonic() - at < SHRINK_SECONDS],
+                'just_deleted': self.just_deleted(pods),
                 'outsiders': self.outsiders(pods, responding, cluster), 'removed_claims': [] if responding else self.removed_claims()}
 
     def observe_majority(self, responding: List[str], pods: Dict[str, Pod]) -> Cluster:
@@ -92,6 +94,10 @@ class Engine(decision.Decisions):
             if membership.has_majority(cluster['nodes'], cluster):
                 break
         return cluster
+
+    def just_deleted(self, pods: Dict[str, Pod]) -> List[str]:
+        before, self.terminating = self.terminating, [pod['uid'] for pod in pods.values() if pod['leaving']]
+        return [uid for uid in self.terminating if uid not in before]
 
     def lagging(self, cluster: Cluster) -> Dict[str, str]:
         if cluster['queues'] is None:

@@ -1,7 +1,7 @@
 """Detects replicas of quorum queues that haven't caught up.
 
 A member with a new volume is ready, and votes, before it has copied its queues. If a second volume is replaced in that
-time, the two empty replicas can elect one of them, and the messages are lost.
+time, only one member has the messages, and the queue confirms none until the copy is complete.
 """
 import time
 from typing import Dict, List, Tuple

@@ -10,7 +10,11 @@ AWAITED=$DATA/awaited
 # shellcheck disable=SC2034
 SECRET=/etc/member-system
 PASSWORDS=/dev/shm/system-passwords
+EMPTY=4370
 export HOME
+
+# Ends the spare epmd that marks a member as empty (start.sh).
+close_empty_port() { epmd -port $EMPTY -kill > /dev/null 2>&1 || true; }
 
 # The DNS name of a member.
 host() { echo "$1.$DOMAIN"; }

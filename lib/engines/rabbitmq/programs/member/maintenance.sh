@@ -47,7 +47,10 @@ run_command() {
 booted=false
 while sleep $PAUSE_SECONDS; do
   back_up_flags
-  if ! $booted && accept_settings; then booted=true; fi
+  if ! $booted && accept_settings; then
+    booted=true
+    close_empty_port
+  fi
   run_command
   close_oversized
 done

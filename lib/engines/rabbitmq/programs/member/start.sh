@@ -9,8 +9,9 @@ set -eu
 . /etc/member/broker.sh
 # shellcheck source=lib/engines/rabbitmq/programs/member/settings.sh
 . /etc/member/settings.sh
+# shellcheck source=lib/engines/rabbitmq/programs/member/rejoin.sh
+. /etc/member/rejoin.sh
 
-EMPTY=4370
 SERVER=25672
 BOOTED=15672
 MOST_MEMBERS=7
@@ -23,10 +24,12 @@ name=$HOSTNAME
 cluster=${name%-*}
 
 is_listening() { timeout 2 bash -c "exec 3<>/dev/tcp/$(host "$1")/$2" 2>/dev/null; }
+# The member that bootstraps keeps its spare epmd until it has booted (maintenance.sh).
+is_bootstrapping() { [ "$1" = "$cluster-0" ] && is_listening "$1" $SERVER && is_listening "$1" $EMPTY; }
 has_address() { timeout 2 getent hosts "$(host "$1")" > /dev/null 2>&1; }
 
 # Prints the member to join, this member's name if it has to bootstrap, or nothing while that is unknown. A member that hasn't booted
-# may be joining this one, and both would wait for each other. Only member 0 is joined that early, so that a new cluster starts at once.
+# may be joining this one, and both would wait for each other. Only one that bootstraps is joined that early, so that a new cluster starts at once.
 seed() {
   local other early='' empty=0 members
   members=$(</etc/member/members)
@@ -38,7 +41,7 @@ seed() {
       return
     fi
     if is_listening "$other" $SERVER; then
-      [ $i != 0 ] || early=$other
+      if [ $i = 0 ] && is_listening "$other" $EMPTY; then early=$other; fi
     elif is_listening "$other" $EMPTY; then
       empty=$((empty + 1))
     fi
@@ -69,16 +72,19 @@ seed_beyond() {
   done
 }
 
+# A new cluster has no messages to wait for.
+accepts_seed() { [ "$1" = "$name" ] || is_bootstrapping "$1" || may_join "$1"; }
+
 find_seed() {
   local found
   epmd -port $EMPTY -daemon
   echo 'the volume is empty: looking for a member to join'
-  until found=$(seed) && [ -n "$found" ]; do sleep $POLL_SECONDS; done
+  until found=$(seed) && [ -n "$found" ] && accepts_seed "$found"; do sleep $POLL_SECONDS; done
   echo "$found" > $DATA/seed.new
   flush $DATA/seed.new
   mv $DATA/seed.new $DATA/seed
   flush $DATA/seed
-  epmd -port $EMPTY -kill > /dev/null || true
+  [ "$found" = "$name" ] || close_empty_port
 }
 
 # Passes the server's stderr on, and copies the reason of a failed boot to the container's termination message, which the controller reports.

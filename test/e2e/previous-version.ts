@@ -7,10 +7,11 @@ import { KubeObject, NAMESPACE, list } from './cluster';
 
 const ROOT = join(__dirname, '../..');
 const MOST_BYTES = 64 * 1024 * 1024;
-/** The releases that have the engine: the first had only PostgreSQL, and none has Valkey. */
-const RELEASES = { postgresql: ['d211080', '447f567', '15708ba'], valkey: [] }[process.env.E2E_ENGINE ?? 'postgresql']
-  ?? ['447f567', '15708ba'];
+/** The releases that have the engine: the first had only PostgreSQL, and Valkey came with the fourth. */
+const RELEASES = { postgresql: ['d211080', '447f567', '15708ba', '3786d1e'], valkey: ['3786d1e'] }[process.env.E2E_ENGINE ?? 'postgresql']
+  ?? ['447f567', '15708ba', '3786d1e'];
 /** These releases can't start on the official image of MySQL: they need one whose mysqlsh works without `--no-defaults`. */
+const WITH_LENIENT_MYSQL = /^(447f567|15708ba)/;
 const MYSQL_IMAGE = process.env.E2E_BEFORE_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7.2';
 
 /** The git refs to upgrade from. */
@@ -24,7 +25,7 @@ export function synthPrevious(ref: string): string {
     symlinkSync(join(ROOT, 'node_modules'), join(tree, 'node_modules'));
     const app = existsSync(join(tree, 'test/e2e/engine.ts')) ? 'require("./test/e2e/engine").engine' : 'require("./test/e2e/shop-under-test")';
     const synth = ['-r', 'ts-node/register', '-e', `process.stdout.write(${app}.synth({}))`];
-    const env = { ...process.env, E2E_MYSQL_IMAGE: MYSQL_IMAGE };
+    const env = { ...process.env, ...WITH_LENIENT_MYSQL.test(ref) && { E2E_MYSQL_IMAGE: MYSQL_IMAGE } };
     // the first release knows no other namespace
     return execFileSync('node', synth, { cwd: tree, env, encoding: 'utf8', maxBuffer: MOST_BYTES })
       .replace(/namespace: shop$/gm, `namespace: ${NAMESPACE}`).replace(/\.shop\.svc/g, `.${NAMESPACE}.svc`);

@@ -10,13 +10,13 @@ import { aChart, aDatabase, mysql, objectsOf, postgresql, rabbitmq } from '../gi
 import { anOperatorDatabase, postgresqlWith } from '../replicated/cloudnative-pg/given';
 
 const warn = jest.spyOn(console, 'warn').mockImplementation();
-beforeEach(() => warn.mockClear());
 
 const ofRelease = (release: string, props: Partial<PostgresqlEngineProps> = {}) =>
   ({ engine: postgresqlWith({ version: PostgresVersion.of(release), ...props }) });
 
 /** The error or the warnings of a synthesis. */
 function findings(create: () => any): string[] {
+  warn.mockClear();
   try {
     objectsOf(create());
   } catch (error) {
@@ -35,9 +35,9 @@ describe('a release of Percona\'s image', () => {
   const findingsOf = (release: string, part: string) =>
     findings(() => aDatabase(aChart(), ofRelease(release, { extensions: part === 'Patroni' ? [] : [{ name: part }] })));
 
-  each(1)('%s is refused, because it has no %s', (release, part) => {
+  each(1)('%s causes a warning, because it has no %s', (release, part) => {
     expect(findingsOf(release, part))
-      .toEqual([expect.stringContaining(`error: [shop/orders] Percona's image of PostgreSQL ${release} has no ${part}: use `)]);
+      .toEqual([expect.stringContaining(`warning: [shop/orders] Percona's image of PostgreSQL ${release} has no ${part}: use `)]);
   });
 
   each(2)('%s causes a warning, because it may have no %s', (release, part) => {
@@ -50,7 +50,7 @@ describe('a release of Percona\'s image', () => {
   test('is checked if only the image names it', () => {
     const image = PostgresImage.percona(PostgresVersion.of('17.4'));
 
-    expect(findings(() => aDatabase(aChart(), ofRelease('17.12', { image })))).toEqual([expect.stringContaining('17.4 has no Patroni')]);
+    expect(findings(() => aDatabase(aChart(), ofRelease('17.12', { image })))).toContainEqual(expect.stringContaining('17.4 has no Patroni'));
   });
 });
 
@@ -69,9 +69,9 @@ describe('a custom image of PostgreSQL', () => {
 });
 
 describe('a release of CloudNativePG\'s image', () => {
-  test.each([['16.9', '16.10'], ['17.5', '17.6']])('%s is refused without imageName, and %s is the first', (release, first) => {
+  test.each([['16.9', '16.10'], ['17.5', '17.6']])('%s causes a warning without imageName, and %s is the first', (release, first) => {
     expect(findings(() => anOperatorDatabase(aChart(), ofRelease(release))))
-      .toEqual([expect.stringContaining(`postgresql:${release}-standard-trixie: use PostgreSQL ${first} or newer, or set imageName`)]);
+      .toEqual([expect.stringMatching(`^warning: .*postgresql:${release}-standard-trixie: use PostgreSQL ${first} or newer, or set imageName`)]);
     expect(findings(() => anOperatorDatabase(aChart(), { ...ofRelease(release), imageName: `acme/postgres:${release}` }))).toEqual([]);
     expect(findings(() => anOperatorDatabase(aChart(), ofRelease(first)))).toEqual([]);
   });

@@ -10,6 +10,8 @@ const ENTRY_POINTS = ['apps/main.ts', 'apps/real/main.ts', 'apps/stages/main.ts'
 const SOURCES = /^(apps\/|test\/((backup\/|replicated\/cloudnative-pg\/)?given\.ts|everything\.ts|consumers\/app\.js|pod\/config\/files\/|(engines|lint)\/.*(?<!\.test)\.ts$))/;
 /** Replaces a file that the samples import, and that uses internals of the library. */
 const STUBS = { 'test/rendered.ts': 'export function keepRendered(..._: unknown[]): void {}\n' };
+/** An example of the docs that can't run by itself. */
+const NEEDS_USERS_FILE = /new Include\(/;
 
 /** Collects the example apps, the examples of the docs and the samples of the tests in a checkout, and the programs in the release's folder here. */
 export function collectPrograms(release: string, checkout: string): Programs {
@@ -44,17 +46,18 @@ function recorded(path: string, content: Buffer): Programs['files'][string] {
 /** The path and the content of a program for each TypeScript example of a page. */
 function examplesOf(checkout: string, page: string): [string, string][] {
   return [...readFileSync(join(checkout, page), 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)]
-    .map(([, code], i) => [page.replace(/\.md$/, `-${i + 1}.ts`), code.startsWith('import') ? code : completed(checkout, code)]);
+    .filter(([, code]) => !NEEDS_USERS_FILE.test(code))
+    .map(([, code], i) => [page.replace(/\.md$/, `-${i + 1}.ts`), code.startsWith('import') ? code : completed(checkout, page, code)]);
 }
 
 /** Adds the imports and constructs that the examples of the docs take for granted. */
-function completed(checkout: string, code: string): string {
+function completed(checkout: string, page: string, code: string): string {
   const ours: string[] = readFileSync(join(checkout, 'lib/index.ts'), 'utf8').match(/\b[A-Z]\w*\b/g)!;
   const used = [...new Set(code.match(/\b[A-Z]\w*\b/g))];
   return `import type { Construct } from 'constructs';
 import { ${used.filter((name) => name in cdk8s && !ours.includes(name)).join(', ')} } from 'cdk8s';
 import { ${[...new Set(['PatternApp', ...used])].filter((name) => ours.includes(name)).join(', ')} } from 'cdk8s-patterns';
-import { aChart, aDatabase, aWebApp } from '../test/given';
+import { aChart, aDatabase, aWebApp } from './${relative(dirname(page), 'test/given')}';
 const root = new PatternApp(), chart = aChart('shop', root), orders = aDatabase(chart), api = aWebApp(chart);
 {
 ${code}}

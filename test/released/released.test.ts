@@ -30,7 +30,7 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
   ],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
-const UNRECORDED = '15708ba docs/cluster-profiles-3.ts';
+const UNRECORDED = ['15708ba docs/cluster-profiles-3.ts', '3786d1e docs/reference/cluster-profiles-3.ts'];
 const TIMEOUT = 600_000;
 
 describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s', (release) => {
@@ -53,7 +53,7 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
   });
 
   test.each(programs.entryPoints)('synthesise without a breaking change: %s', (entryPoint) => {
-    expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(`${release} ${entryPoint}` === UNRECORDED);
+    expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(UNRECORDED.includes(`${release} ${entryPoint}`));
     expect(current[entryPoint].error).toBeUndefined();
     expect(changesOf(entryPoint).filter((change) => !deliberate.some((pattern) => pattern.test(change)))).toEqual([]);
   });

@@ -18,15 +18,14 @@ const SINCE = new Map<string, { readonly [major: string]: Since }>([
 /** The extensions of the newest images. */
 export const PERCONA_EXTENSIONS = ['pg_cron', 'pg_repack', 'pg_stat_monitor', 'pg_tde', 'pgaudit', 'set_user', 'vector'];
 
-/** Refuses a release whose image lacks Patroni or an extension, and warns if it may lack it. */
+/** Warns of a release whose image lacks Patroni or an extension, or may lack it. A mirror or a patch can replace the image. */
 export function checkInPercona(check: Check, part: string, { version, major }: PostgresVersion): void {
   const minor = Number(version.split('.')[1]);
   const [possibly, certainly] = SINCE.get(part)?.[major] ?? [0, 0];
   const release = certainly === Infinity ? 'a newer major version' : `${major}.${certainly} or newer`;
   const hint = `use ${release}, or PostgresImage.of() with an image that has it`;
-  check.that(minor >= possibly, `Percona's image of PostgreSQL ${version} has no ${part}: ${hint}`);
   if (minor < certainly) {
     check.warn('image-lacks-part',
-      `Percona's image of PostgreSQL ${version} may have no ${part}: ${hint}`);
+      `Percona's image of PostgreSQL ${version} ${minor < possibly ? 'has' : 'may have'} no ${part}: ${hint}`);
   }
 }

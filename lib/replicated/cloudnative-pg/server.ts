@@ -84,7 +84,9 @@ function standardImage({ version, major }: PostgresVersion): PostgresImage {
 function defaultImage(check: Check, version: PostgresVersion): string {
   const { image } = standardImage(version).options;
   const first = FIRST_RELEASES[version.major];
-  check.that(isReleaseAtLeast(version, first), `there is no image ${image}: use PostgreSQL ${first} or newer, or set imageName`);
+  if (!isReleaseAtLeast(version, first)) {
+    check.warn('image-lacks-part', `there is no image ${image}: use PostgreSQL ${first} or newer, or set imageName`);
+  }
   return image;
 }
 

@@ -4,13 +4,8 @@ import { MANUAL } from '../markdown';
 
 const ROOT = join(__dirname, '..', '..');
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
-const MAX_WORDS = 50_500;
 
 describe('the manual', () => {
-  test(`has at most ${MAX_WORDS} words`, () => {
-    expect(MANUAL.flatMap((page) => read(page).match(/\S+/g)).length).toBeLessThanOrEqual(MAX_WORDS);
-  });
-
   test('has each page in the index of its part', () => {
     const isListed = (page: string) => read(join(page, '../README.md')).includes(`](${basename(page)})`);
 

@@ -9,7 +9,7 @@ import type { Login } from './login';
 export interface KeyValueAccount {
   /**
    * The name: lower-case letters, digits and '-', at most 40 characters, starting with a letter. A new name creates a
-   * new account with its own Secret.
+   * new account with its own Secret. The account `default` of Valkey also logs in by its password alone (`requirepass`).
    */
   readonly name: string;
 

@@ -150,13 +150,21 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
         `a cache keeps no files, so it doesn't support ${prop}: leave it out, or use ValkeyPurpose.DATA`)),
       () => checkServerTls(check, tls, 'Valkey'),
       () => checkMinimum(check, 'resources.memory', cluster.memory, MIN_MEMORY, 'less than half of it is for data, so raise it'),
-      () => checkReservedNames(check, cluster, { product: 'Valkey', users: ['default', AGENT.name, ...SYSTEM_USERS] }),
+      () => checkReservedNames(check, cluster, { product: 'Valkey', users: [AGENT.name, ...SYSTEM_USERS] }),
+      () => checkDefaultAccount(check, cluster),
       () => checkParameters(check, parameters, isCache, hasTls),
     );
     const settings = { isCache, hasTls, failoverSeconds, parameters };
     check.all(() => check.integer('failoverAfter in seconds', failoverSeconds, 3, 60), () => checkSizes(check, cluster, settings));
     return settings;
   }
+}
+
+function checkDefaultAccount(check: Check, { accounts }: ClusterFacts): void {
+  const account = accounts.find(({ username }) => username === 'default');
+  check.each(['keyPrefixes', 'readOnly'] as const, (prop) => check.that(!account?.[prop],
+    `the account 'default' has ${prop}, but Valkey replays its append-only file with the permissions of this user, `
+    + 'and would drop writes: leave it out, or use another name'));
 }
 
 /** Sentinel refers its clients to the Service of a member. */

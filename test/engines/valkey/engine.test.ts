@@ -136,7 +136,9 @@ describe('an error has the solution for', () => {
     [{}, { resources: { memory: Size.mebibytes(32) } }, 'resources.memory must be at least 64 MiB, got 32Mi: less than half of it is for data, so raise it'],
     [{}, { durability: Durability.ZERO_LOSS }, 'durability is \'zero-loss\', which valkey doesn\'t support: use best-effort'],
     [{}, { durability: Durability.AVAILABLE }, 'durability is \'available\', which valkey doesn\'t support: use best-effort'],
-    [{}, { accounts: [{ name: 'default' }] }, 'an account can\'t be called \'default\', which Valkey or its cluster needs: use another name'],
+    [{}, { accounts: [{ name: 'default', readOnly: true }] }, 'the account \'default\' has readOnly, but Valkey replays its append-only file '
+      + 'with the permissions of this user, and would drop writes: leave it out, or use another name'],
+    [{}, { accounts: [{ name: 'sentinel' }] }, 'an account can\'t be called \'sentinel\', which Valkey or its cluster needs: use another name'],
     [{}, { accounts: [{ name: 'api', database: 16 }] }, 'database of account \'api\' must be less than 16, the number of databases of valkey, got 16: use a lower number'],
     [CACHE, { backup: { store: aStore() } }, 'a cache keeps no files, so it doesn\'t support backup: leave it out, or use ValkeyPurpose.DATA'],
     [{ version: ValkeyVersion.of('8.1.3') }, {}, 'Valkey 8.1 isn\'t supported, got version \'8.1.3\': use one of 9.1'],

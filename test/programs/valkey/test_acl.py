@@ -40,3 +40,11 @@ class Files(unittest.TestCase):
             self.assertTrue(text.startswith('user default off resetpass ~* &* +@all\n'))
             self.assertIn('user app on #%s ' % hashlib.sha256(b'app secret').hexdigest(), text)
             self.assertNotRegex(text, 'secret|late')
+
+    def test_let_the_account_default_log_in_only_when_it_has_a_password(self):
+        accounts = [{'name': 'default', 'rules': '~* +get'}]
+        for render in (acl.of_server, acl.of_sentinel):
+            for known, state in [({}, 'off resetpass'), ({'default': 'secret'}, 'on ' + acl.hashed('secret'))]:
+                text = render('agent secret', acl.accept(None, '1', passwords('')), accounts, known)
+                self.assertEqual(1, text.count('user default '))
+                self.assertIn('user default %s ' % state, text)

@@ -70,12 +70,14 @@ def of_sentinel(agent: str, logins: Logins, accounts: list[dict], passwords: dic
 def render(agent: str, users: list[tuple[str, list[str], str]]) -> str:
     """Without a line for `default`, the server would accept every client.
 
-    That user can't log in, but needs all permissions: the server replays the append-only file with them, and would
-    drop every transaction and the writes of every script.
+    That user can log in only if it is an account. It always needs all keys and write commands: the server replays the
+    append-only file with its permissions, and would drop every transaction and the writes of every script.
     """
     lines = ['user %s on %s %s' % (name, ' '.join(map(hashed, passwords)), rules)
              for name, passwords, rules in [(AGENT, [agent], EVERYTHING), *users]]
-    return '\n'.join(['user default off resetpass ' + EVERYTHING, *lines, ''])
+    if all(name != 'default' for name, _, _ in users):
+        lines.insert(0, 'user default off resetpass ' + EVERYTHING)
+    return '\n'.join([*lines, ''])
 
 
 def hashed(password: str) -> str:

@@ -72,9 +72,10 @@ const FIXED: { [name: string]: string } = {
 const CERTIFICATES = { ssl_cert: ServerTls.CERTIFICATE, ssl_key: ServerTls.KEY, ssl_ca: ServerTls.AUTHORITY };
 const PLUGINS = ['group_replication.so', 'mysql_clone.so'];
 
-/** Returns the content of `my.cnf`. `hasCertificates`: whether the certificates come from a Secret. */
-export function myCnf(parameters: Parameters, hasCertificates: boolean): string {
-  const settings = { ...sorted({ ...DEFAULTS, ...parameters }), ...FIXED, ...(hasCertificates ? CERTIFICATES : {}) };
+/** Returns the content of `my.cnf`. `hasCertificates`: whether the certificates come from a Secret. `requiresTls`: of all users. */
+export function myCnf(parameters: Parameters, hasCertificates: boolean, requiresTls = true): string {
+  const transport = { require_secure_transport: requiresTls ? 'ON' : 'OFF' };
+  const settings = { ...sorted({ ...DEFAULTS, ...parameters }), ...FIXED, ...transport, ...(hasCertificates ? CERTIFICATES : {}) };
   return [
     '[mysqld]',
     ...PLUGINS.map((plugin) => `plugin_load_add=${plugin}`),

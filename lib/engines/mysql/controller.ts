@@ -4,7 +4,7 @@ import { passwordKeys } from './system-users';
 
 /** Returns the controller, which provisions databases and users and reports why members wait. `marker`: the ConfigMap of the bootstrap marker. */
 export function controllerSpec(
-  { backup, restoreFrom }: ClusterFacts, marker: string, bootstrapSettings: BootstrapSettings, parameters: Parameters,
+  { backup, restoreFrom }: ClusterFacts, marker: string, bootstrapSettings: BootstrapSettings, parameters: Parameters, withoutTls: string[],
 ): ControllerSpec {
   const usesBackups = (backup ?? restoreFrom) && true;
   return {
@@ -16,6 +16,7 @@ export function controllerSpec(
     config: {
       bootstrapSettings,
       addsKeys: parameters.sql_generate_invisible_primary_key === undefined,
+      ...withoutTls.length > 0 && { withoutTls },
       ...usesBackups && { usesBackups },
       ...restoreFrom && { restoreFrom },
     },

@@ -18,6 +18,7 @@ import { checkParameters } from './parameter-check';
 import { RESERVED_NAMES, SYSTEM_USERS, passwordKeys } from './system-users';
 import { ALLOCATOR_ENV, checkConnectionLimits, limitOverhead, tune } from './tuning';
 import { MysqlVersion, RELEASES } from './version';
+import { checkWithoutTls } from './without-tls';
 
 /** MySQL with Group Replication, for automatic failover. */
 export interface MysqlEngineProps {
@@ -41,11 +42,20 @@ export interface MysqlEngineProps {
   readonly parameters?: { [name: string]: string };
 
   /**
-   * The TLS (SSL) certificates of the servers. Connections always use TLS.
+   * The TLS (SSL) certificates of the servers. Connections must use TLS, except those of `withoutTls`.
    *
    * @default ServerTls.selfSigned()
    */
   readonly tls?: ServerTls;
+
+  /**
+   * The users that may connect unencrypted, each with the reason: `{ blog: 'the app has no setting for TLS' }`. The
+   * server then has `require_secure_transport=OFF`, and all other declared users have `REQUIRE SSL`.
+   *
+   * @default - every connection without TLS fails with error 3159
+   * @see https://dev.mysql.com/doc/refman/8.4/en/using-encrypted-connections.html#mandatory-encrypted-connections
+   */
+  readonly withoutTls?: { [user: string]: string };
 
   /**
    * Whether table and database names are case-insensitive (`lower_case_table_names=1`). It can't be changed after the bootstrap.
@@ -137,7 +147,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       reservedConfigMaps: [marker],
       exemptions: [{ checkov: 'CKV_K8S_35', reason: 'the programs in a member read passwords from environment variables' }],
       backup: (cluster.backup ?? cluster.restoreFrom) && backupSpec(passwords, marker, PRODUCT),
-      controller: controllerSpec(cluster, marker, bootstrapSettings(this.props), this.parameters),
+      controller: controllerSpec(cluster, marker, bootstrapSettings(this.props), this.parameters, this.withoutTls),
     };
   }
 
@@ -153,6 +163,10 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
     return this.props.tls ?? ServerTls.selfSigned();
   }
 
+  private get withoutTls(): string[] {
+    return Object.keys(this.props.withoutTls ?? {}).sort();
+  }
+
   private check(check: Check, cluster: ClusterFacts): void {
     const { version, image, tls } = check.props('DatabaseEngine.mysql()', this.props, 'MysqlEngineProps');
     RELEASES.checkVersion(check, 'DatabaseEngine.mysql()', version);
@@ -164,6 +178,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
         this.image._check(check, version);
       },
       () => checkServerTls(check, tls),
+      () => checkWithoutTls(check, cluster, this.props.withoutTls),
       () => checkBootstrapSettings(check, this.props),
       () => checkReservedNames(check, cluster, RESERVED_NAMES),
       () => checkRecoveryTarget(check, cluster),
@@ -182,7 +197,8 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
 
   private settings(cluster: ClusterFacts): string {
     const all = { ...tune(cluster, this.parameters), ...this.parameters };
-    return myCnf({ ...limitOverhead(cluster.memory, all), ...all, ...bootstrapParameters(this.props) }, this.tls.secret !== undefined);
+    const parameters = { ...limitOverhead(cluster.memory, all), ...all, ...bootstrapParameters(this.props) };
+    return myCnf(parameters, this.tls.secret !== undefined, this.withoutTls.length === 0);
   }
 }
 

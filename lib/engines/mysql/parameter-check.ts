@@ -136,9 +136,10 @@ const RESERVED: [string, string][] = [
     + 'innodb_redo_log_archive_dirs innodb_temp_data_file_path innodb_temp_tablespaces_dir innodb_tmpdir innodb_undo_directory innodb_buffer_pool_filename chroot user'],
   ['would redirect the log of the container', 'log_error log_error_services console daemonize'],
   ['would put passwords into logs', 'log_raw'],
-  ['is fixed, because authentication always uses caching_sha2_password and TLS',
-    'authentication_policy default_authentication_plugin caching_sha2_* sha256_password_* mysql_native_password mysql_native_password_proxy_users require_secure_transport '
+  ['is fixed, because authentication always uses caching_sha2_password',
+    'authentication_policy default_authentication_plugin caching_sha2_* sha256_password_* mysql_native_password mysql_native_password_proxy_users '
     + 'check_proxy_users skip_grant_tables partial_revokes'],
+  ['is determined by withoutTls', 'require_secure_transport'],
   ['is determined by tls', 'ssl_* admin_ssl_* admin_tls_* auto_generate_certs tls_certificates_enforced_validation'],
   ['is determined by resources', 'innodb_dedicated_server container_aware server_memory large_pages super_large_pages'],
   ['is only for the manual repair of a single server',

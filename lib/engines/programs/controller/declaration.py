@@ -26,7 +26,7 @@ def declared(path: str, read: Callable) -> Want:
         login['password'], problem, login['waits'] = check_secret(user, login, entries)
         if problem:
             want['unfit'].append(problem)
-    want['digest'] = hashlib.sha256(json.dumps([want['databases'], want.get('pooler')]).encode()).hexdigest()
+    want['digest'] = hashlib.sha256(json.dumps([want['databases'], want.get('pooler'), want.get('withoutTls')]).encode()).hexdigest()
     return want
 
 

@@ -12,6 +12,7 @@ import provisioning
 import reports
 import requirements
 import sql
+import tls_requirement
 import state
 from bootstrap_marker import UNPROVISIONED, Marker
 from declaration import hosts, lacks_database, lacks_password, provisionable
@@ -79,6 +80,8 @@ class Engine(decision.Decisions):
     def provision(self, want: Want) -> None:
         host = self.primary_host(want)
         provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), provisionable(want))
+        if 'withoutTls' in want:
+            tls_requirement.require_tls(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), want['withoutTls'])
         if self.is_restored:
             Marker(self.namespace, want['name']).change({UNPROVISIONED: None})
 

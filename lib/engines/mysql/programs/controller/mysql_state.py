@@ -7,6 +7,7 @@ from member_status import Status
 
 
 class WantOptions(TypedDict, total=False):
+    withoutTls: list[str]
     # Whether tables without a key get one (keyless_tables.py).
     addsKeys: bool
     usesBackups: bool

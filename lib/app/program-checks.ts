@@ -22,9 +22,11 @@ export function checkProcessProps(check: Check, { workingDir, stdin, tty, shareP
 
 /** Warns of valid settings with which the containers of an app can't work. `shared`: the variables of its `config`. */
 export function warnOfContainers(check: Check, props: ProgramProps, pods: ProgramPodProps, shared: k8s.EnvVar[]): void {
-  warnOfReadOnlyImage(check, props);
+  if (props.security?.asBuilt === undefined) {
+    warnOfReadOnlyImage(check, props);
+  }
   for (const { image, sharesAll, writableRoot, ...sidecar } of props.sidecars ?? []) {
-    if (image !== undefined && !sharesAll && writableRoot === undefined) {
+    if (image !== undefined && !sharesAll && (writableRoot ?? sidecar.asBuilt) === undefined) {
       warnOfReadOnlyImage(check, { image, ...sidecar });
     }
   }

@@ -5,8 +5,8 @@ import { AppConfig, Configuration, PlainText, renderEnvFrom } from '../pod/confi
 import { Attempt, CONTENT, Check, Labels, attempt, digest } from '../core';
 import { setPropHints } from '../core/manifest';
 import {
-  ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle, ResolvedPort,
-  ResolvedResources, ResolvedSecurity, USER_NAME, Volumes, applyMetadata, checkCommand, checkPull, checkScheduling, homeOf,
+  AS_BUILT_LIMITS, ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle,
+  ResolvedPort, ResolvedResources, ResolvedSecurity, USER_NAME, Volumes, applyMetadata, checkCommand, checkPull, checkScheduling, homeOf,
   mountConfigurations, renderContainerSecurity, resolveDns, resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity, zonesOf,
 } from '../pod';
 import type { NetworkPolicy } from '../pod/network';
@@ -169,6 +169,7 @@ export class Program {
         sidecarPorts: this.helperPorts.map((port) => ({ ...port, isOfSidecar: true })),
         envFrom: this.envFrom.get(),
         home: homeFor(),
+        asBuilt: security.asBuilt,
         securityContext: renderContainerSecurity(security),
         image, command, args, workingDir, stdin, tty, preStop, postStart, writableRoot, startup, readiness, liveness,
       },
@@ -231,7 +232,8 @@ export class Program {
 
   private resolveResources(): ResolvedResources {
     const { scope, props, volumes, role: { container = PROGRAM, runsOnce } } = this;
-    const resources = resolveResources(scope, props.resources, container, { scratch: volumes.scratch, capsScratchRequest: !runsOnce });
+    const limits = props.security?.asBuilt === undefined ? undefined : AS_BUILT_LIMITS;
+    const resources = resolveResources(scope, props.resources, container, { scratch: volumes.scratch, capsScratchRequest: !runsOnce, limits });
     if (runsOnce && props.resources?.ephemeralStorage === undefined) {
       warnOfScratchRequest(this.check, volumes, resources);
     }
@@ -273,6 +275,7 @@ export class Program {
       mounts: this.volumes.mounts.bind(this.volumes),
       envFrom: this.envFrom.ifValid,
       ofImage: { workingDir: props.workingDir, capabilities: this.security.isValid ? props.security?.capabilities : undefined },
+      security: this.security.isValid ? props.security ?? {} : {},
       hasFixedNames: this.role.runsOnce,
     }, this.plain);
   }

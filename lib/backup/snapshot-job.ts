@@ -5,7 +5,7 @@ import { Construct } from 'constructs';
 import { SharedPrograms, emitVersionedFiles, referenceTo } from '../pod/config';
 import { Labels } from '../core';
 import { Kube, Names, emit } from '../core/manifest';
-import { ImagePull, Metadata, PodTemplate, Probe, Scheduling, Security, resolveSecurity } from '../pod';
+import { ImagePull, Metadata, PodTemplate, Probe, Scheduling, Security, renderContainerSecurity, resolveSecurity } from '../pod';
 import { SNAPSHOT_GROUP, snapshotSuffix } from '../pod/storage';
 import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, commonPrograms, memberNames } from '../workload';
 import { BACKUP_METRICS, backupAlerts } from './alerts';
@@ -140,13 +140,14 @@ export class SnapshotJob extends Construct {
     const { name, imagePull: pull, scheduling } = this.props;
     const { id } = scope.node;
     const { user, writableRoot, ...groups } = resolveSecurity(scope, 'security', security, defaultUser);
+    const asBuilt = security?.asBuilt && { asBuilt: security.asBuilt, securityContext: renderContainerSecurity(security) };
     return {
       name: `${name}-${id}`,
       labels: this.labelsOf(id),
       user,
       pod: { pull, scheduling, ...groups },
       terminationGrace: TERMINATION_GRACE,
-      container: { ...container, name: id, writableRoot },
+      container: { ...container, name: id, writableRoot, ...asBuilt },
     };
   }
 

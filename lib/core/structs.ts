@@ -324,8 +324,8 @@ export const STRUCTS = {
   HelperContainer: {
     props: [
       'name', 'image', 'command', 'args', 'env', 'variables', 'files', 'sharesAll', 'volumes', 'ports', 'resources', 'startup', 'readiness',
-      'liveness', 'writableRoot', 'envFrom', 'workingDir', 'imagePullPolicy', 'user', 'group', 'capabilities', 'startAfter', 'postStart',
-      'preStopCommand',
+      'liveness', 'writableRoot', 'asBuilt', 'envFrom', 'workingDir', 'imagePullPolicy', 'user', 'group', 'capabilities', 'startAfter',
+      'postStart', 'preStopCommand',
     ],
     required: ['name'],
     struct: { resources: 'Resources' },
@@ -467,7 +467,7 @@ export const STRUCTS = {
     required: ['host'],
   },
   MysqlEngineProps: {
-    props: ['version', 'image', 'parameters', 'tls', 'lowerCaseTableNames', 'innodbPageSize'],
+    props: ['version', 'image', 'parameters', 'tls', 'withoutTls', 'lowerCaseTableNames', 'innodbPageSize'],
     required: ['version'],
   },
   MysqlImageOptions: {
@@ -839,7 +839,7 @@ export const STRUCTS = {
   },
   Security: {
     props: [
-      'user', 'group', 'supplementalGroups', 'writableRoot', 'capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers',
+      'asBuilt', 'user', 'group', 'supplementalGroups', 'writableRoot', 'capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers',
       'passwdFile',
     ],
   },

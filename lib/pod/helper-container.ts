@@ -11,9 +11,9 @@ import { fileMounts } from './mounted-files';
 import { Volumes } from './pod-volumes';
 import { ContainerPort, Port, resolvePorts } from './port';
 import { Probe } from './probe';
-import { ContainerKind, Resources, resolveResources } from './resources';
+import { AS_BUILT_LIMITS, ContainerKind, Resources, resolveResources } from './resources';
 import { checkSecurity } from './security';
-import { Capability, renderContainerSecurity } from './security-options';
+import { Capability, Security, renderContainerSecurity } from './security-options';
 import { Volume } from './volume';
 
 /** An init container (`initContainers`) or a native sidecar. It has the same restricted `securityContext` as the main container. */
@@ -121,6 +121,13 @@ export interface HelperContainer {
   readonly writableRoot?: string;
 
   /**
+   * The reason why the container runs as its image was built, also as root: see `asBuilt` of `Security`.
+   *
+   * @default - that of the main container if it has the same image, else the container is restricted
+   */
+  readonly asBuilt?: string;
+
+  /**
    * Secrets and ConfigMaps whose keys all become environment variables.
    *
    * @default - none
@@ -206,6 +213,8 @@ export interface MainContainer {
   readonly sharedPorts?: ContainerPort[];
   /** The settings that belong to its image. */
   readonly ofImage?: Pick<HelperContainer, 'workingDir' | 'capabilities'>;
+  /** Its `security`. Only apps and jobs have it, and only their containers can run as they were built. */
+  readonly security?: Security;
 }
 
 /** A sidecar or init container that has been checked, with its variables and files. */
@@ -238,12 +247,13 @@ export function resolveHelpers(prefix: string, { sidecars, init }: Helpers, main
 
 function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sidecar', main: MainContainer, plain: PlainText): ResolvedHelper {
   const check = new Check(main.scope);
-  const helper = check.props(prop, given);
+  const helper = inheritAsBuilt(check.props(prop, given), main);
+  const limits = helper.asBuilt === undefined ? undefined : AS_BUILT_LIMITS;
   const { name, image = main.image, command, args, sharesAll = helper.image === undefined, volumes = {}, ports = [], writableRoot } = helper;
   check.given(`${prop}.name`, name, 'name the container');
   const [resolved, resources, envFrom, process] = check.all(
     () => resolvePorts(check, `${prop}.ports`, ports),
-    () => resolveResources(main.scope, helper.resources, HELPER, { prop: `${prop}.resources` }),
+    () => resolveResources(main.scope, helper.resources, HELPER, { prop: `${prop}.resources`, limits }),
     () => renderEnvFrom(main.scope, `${prop}.envFrom`, helper.envFrom),
     () => resolveProcess(prop, helper, main, plain),
     () => check.dnsLabel(`${prop}.name`, name),
@@ -275,13 +285,21 @@ function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sid
   return { options, configuration };
 }
 
+/** A container with the image of the main container runs like it. */
+function inheritAsBuilt(helper: HelperContainer, { image, security = {} }: MainContainer): HelperContainer {
+  const { asBuilt = security.asBuilt, user = security.user, group = security.group } = helper;
+  return security.asBuilt !== undefined && (helper.image ?? image) === image ? { ...helper, asBuilt, user, group } : helper;
+}
+
 /** Checks how the process of the container is started and stopped. */
 function resolveProcess(prop: string, helper: HelperContainer, main: MainContainer, plain: PlainText): Partial<HelperOptions> {
   const check = new Check(main.scope);
-  const { imagePullPolicy, user, group, capabilities: added, startAfter, postStart, preStopCommand } = helper;
+  const { imagePullPolicy, user, group, capabilities: added, startAfter, postStart, preStopCommand, asBuilt } = helper;
   const [{ preStop }] = check.all(
     () => resolveLifecycle(check, prop, { postStart, preStopCommand }, Duration.seconds(0)),
-    () => (user ?? group ?? added) === undefined || checkSecurity(check, prop, { user, group, capabilities: added }, true),
+    () => (user ?? group ?? added ?? asBuilt) === undefined || checkSecurity(check, prop, { user, group, capabilities: added, asBuilt }, true),
+    () => check.that(asBuilt === undefined || main.security !== undefined,
+      () => `${prop}.asBuilt is only for apps and jobs, got ${quote(asBuilt)}: leave it out`),
     () => checkWorkingDir(check, `${prop}.workingDir`, helper.workingDir),
     () => check.oneOf(`${prop}.imagePullPolicy`, imagePullPolicy, Object.values(ImagePullPolicy)),
   );
@@ -289,8 +307,8 @@ function resolveProcess(prop: string, helper: HelperContainer, main: MainContain
   plain.command(`${prop}.preStopCommand`, 'preStopCommand', preStopCommand ?? []);
   const inherited = helper.image === undefined ? main.ofImage : undefined;
   const { workingDir = inherited?.workingDir, capabilities = inherited?.capabilities } = helper;
-  const securityContext = { runAsUser: user, runAsGroup: group, ...renderContainerSecurity({ capabilities }) };
-  return { workingDir, imagePullPolicy, startAfter, postStart, preStop, securityContext };
+  const securityContext = { runAsUser: user, runAsGroup: group, ...renderContainerSecurity({ capabilities, asBuilt, user, group }) };
+  return { workingDir, imagePullPolicy, startAfter, postStart, preStop, securityContext, asBuilt };
 }
 
 /** An init container has no probes, ports and hooks. */

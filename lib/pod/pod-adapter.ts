@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import { Check, Defaults, Exemption, warnNow } from '../core';
 import { Mesh, SERVICE_MESH } from './network';
 import { containersOf } from '../analysis/objects';
+import { runsAsBuilt } from './as-built';
 import { NODE_AUTOSCALER, NodeAutoscaler } from './node-autoscaler';
 import { withPasswdFile } from './passwd-file';
 import { checkPodLimits } from './pod-limits';
@@ -94,8 +95,13 @@ export class PodAdapter {
     return this.needs.userName === undefined ? adapted : withPasswdFile(adapted, this.needs.userName);
   }
 
-  private warnOfContainer({ name, securityContext, readinessProbe }: k8s.Container): void {
-    if (this.assigned.length > 0 && securityContext?.runAsUser !== undefined) {
+  private warnOfContainer(container: k8s.Container): void {
+    const { name, securityContext, readinessProbe } = container;
+    if (this.assigned.length > 0 && runsAsBuilt(container)) {
+      warnNow(this.scope, 'user-id-not-assigned',
+        `the container '${name}' has asBuilt, but the platform replaces the user of its image (userIds): `
+        + 'permit any ID for the ServiceAccount, as the SCC anyuid does, or leave it out');
+    } else if (this.assigned.length > 0 && securityContext?.runAsUser !== undefined) {
       warnNow(this.scope, 'user-id-not-assigned',
         `the user of the container '${name}' is ${securityContext.runAsUser}, but ${OTHER_ID}`);
     }

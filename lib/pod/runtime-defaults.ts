@@ -1,6 +1,7 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { containersOf } from '../analysis/objects';
 import { tidy } from '../core';
+import { runsAsBuilt } from './as-built';
 import { DEFAULT_USER, USER_NAME } from './security';
 
 /** The settings of a pod that its runtime defaults depend on. */
@@ -69,7 +70,7 @@ export function unmetNeedOf(pod: k8s.PodSpec, container: k8s.Container, passwdFi
     return `${needsName} fails for a user that isn't in /etc/passwd`;
   }
   const mayHaveHome = hasVariable(/HOME$|CACHE/i) || volumeMounts.some(({ mountPath }) => HOME_OF_MOUNT.test(mountPath))
-    || ({ ...pod.securityContext, ...securityContext }.runAsUser ?? DEFAULT_USER) !== DEFAULT_USER;
+    || runsAsBuilt(container) || ({ ...pod.securityContext, ...securityContext }.runAsUser ?? DEFAULT_USER) !== DEFAULT_USER;
   return needsHome && !mayHaveHome ? `${needsHome} writes to the home directory, which is read-only` : undefined;
 }
 

@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { Check, MAX_INT32, checkUnique, quote } from '../core';
+import { Check, MAX_INT32, checkReason, checkUnique, quote } from '../core';
 
 /** A Linux capability that the restricted Pod Security Standard allows. */
 export enum Capability {
@@ -7,8 +7,18 @@ export enum Capability {
   NET_BIND_SERVICE = 'NET_BIND_SERVICE',
 }
 
-/** The `securityContext`: user, groups, and write access to the image. All else follows the restricted Pod Security Standard. */
+/** The `securityContext`: user, groups, and write access to the image. Without `asBuilt`, pods meet the restricted Pod Security Standard. */
 export interface Security {
+  /**
+   * The reason why the image runs as it was built, as with `docker run`: as its own user, which may be root, with a
+   * writable root file system, its own `/tmp`, and the default capabilities. The pod then meets only the baseline Pod
+   * Security Standard, and the default limits are 1 GiB of memory and 2 GiB of disk. Only for apps and jobs.
+   *
+   * @default - the container is restricted
+   * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline
+   */
+  readonly asBuilt?: string;
+
   /**
    * The numeric user ID that the container runs as (`runAsUser`).
    *
@@ -17,7 +27,8 @@ export interface Security {
   readonly user?: number;
 
   /**
-   * The numeric group ID that the container runs as (`runAsGroup`). It also owns the volumes (`fsGroup`).
+   * The numeric group ID that the container runs as (`runAsGroup`). It also owns the volumes (`fsGroup`). Apps and
+   * jobs can have the root group 0, to which many images give their files.
    *
    * @default - the same as `user`
    */
@@ -83,7 +94,7 @@ export interface Security {
 }
 
 /** The props of `Security` that depend on the container, so that neither `PatternDefaults` nor databases have them. */
-export const PROGRAM_SECURITY = ['capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers', 'passwdFile'] as const;
+export const PROGRAM_SECURITY = ['asBuilt', 'capabilities', 'fsGroup', 'sysctls', 'seccompProfile', 'hostUsers', 'passwdFile'] as const;
 
 /** @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline */
 const SAFE_SYSCTLS = [
@@ -94,15 +105,18 @@ const SAFE_SYSCTLS = [
 
 /** The solution for user 0. */
 export const AS_ROOT = 'the restricted Pod Security Standard forbids root, so use a user of the image, with volumes '
-  + 'for the folders that it writes to, or patch the securityContext of the container with { runAsUser: 0, runAsNonRoot: false }';
+  + 'for the folders that it writes to, or give an app or a job asBuilt with a reason';
 
 /** Returns the solution for group 0. */
 export function rootGroup(field: string): string {
-  return `for an image whose files belong to the root group, patch the securityContext of the pod with { ${field} }`;
+  return `only the security of an app or a job takes the root group, so set it there, or patch the securityContext of the pod with { ${field} }`;
 }
 
-/** Checks a user or group ID. `ifRoot`: the solution for 0. */
-export function checkId(check: Check, prop: string, id: number, ifRoot: string): void {
+/** Checks a user or group ID. `ifRoot`: the solution for 0, unless 0 is allowed. */
+export function checkId(check: Check, prop: string, id: number, ifRoot?: string): void {
+  if (id === 0 && ifRoot === undefined) {
+    return;
+  }
   check.that(id !== 0, `${prop} must be a whole number from 1 to ${MAX_INT32}, got 0: ${ifRoot}`);
   check.user(prop, id);
 }
@@ -111,8 +125,11 @@ export function checkId(check: Check, prop: string, id: number, ifRoot: string):
 export function checkProgramSecurity(check: Check, prop: string, security: Security): void {
   const { capabilities = [], fsGroup, sysctls = {}, seccompProfile, hostUsers = true, passwdFile = true } = security;
   check.all(
+    () => checkReason(check, `${prop}.asBuilt`, security.asBuilt),
+    () => check.that(security.asBuilt === undefined || security.passwdFile !== true || security.user !== undefined,
+      `${prop}.passwdFile needs a user ID, which asBuilt leaves to the image: set ${prop}.user, or leave it out`),
     () => checkCapabilities(check, `${prop}.capabilities`, capabilities),
-    () => fsGroup === undefined || checkId(check, `${prop}.fsGroup`, fsGroup, rootGroup('fsGroup: 0')),
+    () => fsGroup === undefined || checkId(check, `${prop}.fsGroup`, fsGroup),
     () => checkSysctls(check, `${prop}.sysctls`, sysctls),
     () => check.that(seccompProfile === undefined || (typeof seccompProfile === 'string' && /^\w[\w.-]*(\/\w[\w.-]*)*$/.test(seccompProfile)),
       () => `${prop}.seccompProfile must be a path in the kubelet's seccomp directory, got ${quote(seccompProfile)}: use one such as 'profiles/chrome.json'`),
@@ -141,16 +158,19 @@ function checkSysctls(check: Check, prop: string, sysctls: { [name: string]: str
   }
 }
 
-/** The additions to the restricted `securityContext` of a container. */
-export function renderContainerSecurity({ capabilities = [], seccompProfile }: Security): k8s.SecurityContext {
+/** The additions to the `securityContext` of a container. The default capabilities of `asBuilt` include every `Capability`. */
+export function renderContainerSecurity({ capabilities = [], seccompProfile, asBuilt, user, group }: Security): k8s.SecurityContext {
   return {
-    ...capabilities.length > 0 && { capabilities: { drop: ['ALL'], add: capabilities } },
+    ...asBuilt !== undefined && { runAsUser: user, runAsGroup: group },
+    ...asBuilt === undefined && capabilities.length > 0 && { capabilities: { drop: ['ALL'], add: capabilities } },
     ...seccompProfile !== undefined && { seccompProfile: { type: 'Localhost', localhostProfile: seccompProfile } },
   };
 }
 
 /** Adds `fsGroup` and `sysctls` to the `securityContext` of a pod. */
-export function withProgramSecurity(context: k8s.PodSecurityContext, { fsGroup, sysctls = {} }: Security = {}): k8s.PodSecurityContext {
+export function withProgramSecurity(defaults: k8s.PodSecurityContext, { user, fsGroup, sysctls = {} }: Security = {}): k8s.PodSecurityContext {
+  // root can write to every volume, and fsGroup would change the owners and modes that its entry point has set
+  const context = user === 0 && fsGroup === undefined ? { ...defaults, fsGroup, fsGroupChangePolicy: undefined } : defaults;
   const given = Object.keys(sysctls).sort().map((name) => ({ name, value: sysctls[name] }));
   if (fsGroup === undefined && given.length === 0) {
     return context;

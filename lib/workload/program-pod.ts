@@ -56,7 +56,7 @@ export function createPodTemplate(scope: Construct, props: ProgramPodProps, spre
   pod.addContainer(props.container);
   props.helpers?.forEach((helper) => pod.addHelper(helper));
   if (!props.ownTmp) {
-    pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: quantity('64Mi') } }, { volume: 'tmp', path: '/tmp' });
+    pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: quantity('64Mi') } }, { volume: 'tmp', path: '/tmp', onlyIfRestricted: true });
   }
   return pod;
 }

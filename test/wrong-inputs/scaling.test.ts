@@ -78,7 +78,7 @@ testRejected('invalid resources', [
     '[shop/orders] resources.memory must be at least 256 MiB, got 255Mi: PostgreSQL, Patroni and its callbacks need room'],
   ['root as the user', app({ security: { user: 0 } }), '[shop/api] security.user must be a whole number from 1 to 2147483647, got 0: '
     + 'the restricted Pod Security Standard forbids root, so use a user of the image, with volumes for the folders that it writes to, '
-    + 'or patch the securityContext of the container with { runAsUser: 0, runAsNonRoot: false }'],
+    + 'or give an app or a job asBuilt with a reason'],
   ['a fractional user id', app({ security: { user: 1000.5 } }), '[shop/api] security.user must be a whole number from 1 to 2147483647, got 1000.5'],
   ['a drain time above the termination grace period', app({ lifecycle: { shutdownTimeout: Duration.seconds(40), terminationGrace: Duration.seconds(30) } }),
     '[shop/api] lifecycle.terminationGrace must be at least preStopSleep (10 s) and shutdownTimeout (40 s) together, got 30 s: the program would be killed while it drains'],

@@ -1,0 +1,95 @@
+import { Size } from 'cdk8s';
+import { AppSecret, ClusterProfile, FileSource, PatternDefaults, StatelessWebAppProps, Volume } from '../../lib';
+import { aChart, aDatabase, aMigration, aWebApp, objectOf, objectsOf, warningsOf } from '../given';
+
+const asBuilt = 'its entry point starts as root';
+const BASELINE = { privileged: false, readOnlyRootFilesystem: false, runAsNonRoot: false, seccompProfile: { type: 'RuntimeDefault' } };
+const RESTRICTED = { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, capabilities: { drop: ['ALL'] } };
+
+function podOf(props: Partial<StatelessWebAppProps>, chart = aChart()): any {
+  return objectOf(aWebApp(chart, props), 'Deployment', 'api').spec.template.spec;
+}
+
+describe('an image that runs as it was built', () => {
+  test('keeps its user, capabilities, variables and folders, whatever user the scope has', () => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ security: { user: 20000 } });
+    const { securityContext, containers: [container] } = podOf({ security: { asBuilt } }, chart);
+
+    expect(securityContext).toEqual({
+      fsGroup: 20000,
+      fsGroupChangePolicy: 'OnRootMismatch',
+      seccompProfile: { type: 'RuntimeDefault' },
+      sysctls: [{ name: 'net.ipv4.ip_unprivileged_port_start', value: '0' }],
+    });
+    expect(container.securityContext).toEqual(BASELINE);
+    expect([container.env, container.volumeMounts]).toEqual([undefined, undefined]);
+  });
+
+  test('takes a user, and has no fsGroup as root', () => {
+    expect(podOf({ security: { asBuilt, user: 33 } }).containers[0].securityContext).toEqual({ ...BASELINE, runAsUser: 33 });
+    const root = podOf({ security: { asBuilt, user: 0 }, sidecars: [{ name: 'proxy', image: 'ghcr.io/acme/proxy:1' }] });
+
+    expect([root.containers[0].securityContext.runAsUser, root.securityContext.fsGroup]).toEqual([0, undefined]);
+    expect(root.initContainers[0].securityContext).toMatchObject(RESTRICTED);
+  });
+
+  test('runs so in each container, while other images stay restricted', () => {
+    const { initContainers } = podOf({ security: { asBuilt }, init: [{ name: 'same' }, { name: 'other', image: 'ghcr.io/acme/other:1' }] });
+
+    expect(initContainers).toMatchObject([{ securityContext: BASELINE }, { securityContext: RESTRICTED }]);
+  });
+
+  test('can be a sidecar of a restricted app', () => {
+    const pod = podOf({ sidecars: [{ name: 'proxy', image: 'nginx:1.27', asBuilt }] });
+
+    expect(pod.initContainers[0].securityContext).toEqual(BASELINE);
+    expect(pod.containers[0].securityContext).toMatchObject(RESTRICTED);
+    expect(pod.containers[0].volumeMounts).toMatchObject([{ mountPath: '/tmp' }, { mountPath: '/etc/passwd' }]);
+  });
+
+  test('leaves the library\'s container of a migration restricted', () => {
+    const chart = aChart();
+    aMigration(chart, { security: { asBuilt }, command: ['sh', '-c', 'npm ci && rake db:migrate'], before: [aWebApp(chart)] })
+      .connectTo(aWebApp(chart, {}, 'search'));
+    const { spec } = objectsOf(chart).find(({ kind }) => kind === 'Job').spec.template;
+
+    expect(spec).toMatchObject({ initContainers: [{ securityContext: BASELINE }], containers: [{ securityContext: RESTRICTED }] });
+  });
+
+  test('reads its bindings and secret files after a change of its user', () => {
+    const chart = aChart();
+    const files = { '/etc/key': FileSource.secret(AppSecret.existing('keys', ['key']), 'key') };
+    aWebApp(chart, { security: { asBuilt }, files }).connectTo(aDatabase(chart));
+    const { volumes } = objectOf(chart, 'Deployment', 'api').spec.template.spec;
+
+    expect(volumes.flatMap(({ secret, projected }: any) => (secret ?? projected)?.defaultMode ?? [])).toEqual([0o444, 0o444]);
+  });
+
+  test('has higher limits unless they are set', () => {
+    expect(podOf({ security: { asBuilt }, volumes: { '/cache': Volume.scratch(Size.gibibytes(1)) } }).containers[0].resources).toMatchObject({
+      requests: { 'memory': '256Mi', 'ephemeral-storage': '1280Mi' },
+      limits: { 'memory': '1Gi', 'ephemeral-storage': '3Gi' },
+    });
+    expect(podOf({ security: { asBuilt }, resources: { memory: Size.mebibytes(128) } }).containers[0].resources.limits.memory).toBe('128Mi');
+  });
+
+  test('gets a warning where the platform assigns users', () => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ cluster: ClusterProfile.openShift() });
+
+    expect(warningsOf(() => podOf({ security: { asBuilt } }, chart))).toEqual([expect.stringContaining('replaces the user of its image')]);
+  });
+
+  test('needs a reason, and is no default of a scope', () => {
+    expect(() => podOf({ security: { asBuilt: ' ' } })).toThrow('security.asBuilt must be a reason');
+    expect(() => PatternDefaults.of(aChart()).set({ security: { asBuilt } })).toThrow('security.asBuilt is only for apps and jobs');
+  });
+});
+
+describe('a restricted app', () => {
+  test('can have the root group', () => {
+    expect(podOf({ security: { user: 1001, group: 0, supplementalGroups: [0] } }).securityContext)
+      .toMatchObject({ runAsNonRoot: true, runAsUser: 1001, runAsGroup: 0, fsGroup: 0, supplementalGroups: [0] });
+  });
+});

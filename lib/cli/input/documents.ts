@@ -94,13 +94,13 @@ export class DocumentParser {
   }
 }
 
-/** PowerShell redirects output as UTF-16. */
-function decode(content: Buffer, file: string): string {
+/** Returns the content of a text file. PowerShell redirects output as UTF-16. */
+export function decode(content: Buffer, file: string, expected = 'Kubernetes manifests in YAML or JSON'): string {
   const mark = content.subarray(0, 2).toString('hex');
   const bytes = mark === 'feff' ? Buffer.from(content.subarray(0, content.length & ~1)).swap16() : content;
   const text = bytes.toString(mark === 'fffe' || mark === 'feff' ? 'utf16le' : 'utf8').replace(/^\ufeff/, '');
   if (text.includes('\0')) {
-    throw new InputError(`${file} is a binary file: give Kubernetes manifests in YAML or JSON`);
+    throw new InputError(`${file} is a binary file: give ${expected}`);
   }
   return text;
 }

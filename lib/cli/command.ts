@@ -22,12 +22,14 @@ export interface CommandOption {
   readonly multiple?: boolean;
 }
 
-/** The streams of a command. Both methods add a line break. */
+/** The streams of a command. All methods add a line break. */
 export interface Terminal {
   /** Writes a result to standard output, without escaping. */
   readonly print: (text: string) => void;
   /** Writes one line to standard error, with control characters escaped. */
   readonly warn: (line: string) => void;
+  /** Replaces the lines of its previous call on the screen. It is missing if standard error is no terminal. */
+  readonly redraw?: (lines: string[]) => void;
 }
 
 /** One call of a command. */

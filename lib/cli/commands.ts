@@ -9,6 +9,8 @@ export interface CommandEntry {
 
 /** All subcommands, in the order of the help. */
 export const COMMANDS: CommandEntry[] = [
+  { name: 'status', summary: 'Shows whether an apply is done, and which prop to change if it has failed', load: () => import('./status/command') },
+  { name: 'from-image', summary: 'Prints the construct for an image, with its user, port, probe and volumes', load: () => import('./from-image/command') },
   { name: 'diff', summary: 'Shows what an update restarts, loses or cuts off, and what Kubernetes rejects', load: () => import('./diff/command') },
   { name: 'picture', summary: 'Draw workloads, connections and data as Mermaid or SVG', load: () => import('./topology/picture') },
   { name: 'capacity', summary: 'Add up resources and costs, and simulate the loss of a node or zone', load: () => import('./topology/capacity') },

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { forTerminal } from './escape';
+import { redrawOn } from './redraw';
 import { run } from './run';
 
 // a reader such as `head` may close the pipe before the end
@@ -12,6 +13,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 void run(process.argv.slice(2), {
   print: (text) => process.stdout.write(`${text}\n`),
   warn: (line) => process.stderr.write(`${forTerminal(line)}\n`),
+  redraw: process.stderr.isTTY && process.env.TERM !== 'dumb' ? redrawOn(process.stderr) : undefined,
 }).then((code) => {
   process.exitCode = code;
 });

@@ -19,11 +19,16 @@ export function secondsOf(options: Options, name: string): number {
   return seconds;
 }
 
-/** Pins the context, so that `kubectl config use-context` in another terminal can't redirect the faults and the clean-up. */
-export function connect({ options, warn }: Invocation, namespace: string): KubectlCall {
+/** Pins the context, so that `kubectl config use-context` in another terminal can't redirect a running command. */
+export function pinnedKubectl({ options, warn }: Invocation): Kubectl {
   const context = options.context ?? new Kubectl(options).run(['config', 'view', '--output=jsonpath={.current-context}']).trim();
-  const { program, flags } = new Kubectl({ ...options, context });
   warn(`using the context '${context}'`);
+  return new Kubectl({ ...options, context });
+}
+
+/** Returns a function that runs kubectl in a namespace of the pinned context. */
+export function connect(invocation: Invocation, namespace: string): KubectlCall {
+  const { program, flags } = pinnedKubectl(invocation);
   return async (args, runOptions) => {
     const { code, stdout, stderr } = await run(program, [...flags, `--namespace=${namespace}`, ...args], { ...runOptions, detached: process.platform !== 'win32' })
       .catch((error) => ({ code: -1, stdout: '', stderr: error.message as string }));

@@ -13,18 +13,26 @@ export function resourceOf(object: KubeObject): string {
 
 /** Reads objects from a cluster. It never writes. */
 export class ClusterReader {
-  /** Whether each resource of the cluster is namespaced. */
-  private readonly namespaced: Map<string, boolean>;
+  /** The plural of each resource of the cluster, with its group. */
+  private readonly plurals: Map<string, string>;
 
   constructor(private readonly kubectl: Kubectl) {
     const rows = kubectl.run(['api-resources', '--no-headers', TIMEOUT], '', PARTIAL_DISCOVERY)
-      .trim().split('\n').map((row) => row.trim().split(/\s+/).slice(-3));
-    this.namespaced = new Map(rows.map(([apiVersion, namespaced, kind]) => [resourceOf({ apiVersion, kind, metadata: {} }), namespaced === 'true']));
+      .trim().split('\n').map((row) => row.trim().split(/\s+/));
+    this.plurals = new Map(rows.map((row) => {
+      const [apiVersion, , kind] = row.slice(-3);
+      return [resourceOf({ apiVersion, kind, metadata: {} }), resourceOf({ apiVersion, kind: row[0], metadata: {} })];
+    }));
+  }
+
+  /** Returns the resource that messages of the API server call by its plural, such as `deployments.apps`. */
+  public resourceCalled(plural: string): string | undefined {
+    return [...this.plurals].find(([, one]) => one === plural)?.[0];
   }
 
   /** Whether the cluster has a resource, such as `Cluster.postgresql.cnpg.io`. */
   public serves(resource: string): boolean {
-    return this.namespaced.has(resource);
+    return this.plurals.has(resource);
   }
 
   /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */

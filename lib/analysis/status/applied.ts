@@ -1,0 +1,40 @@
+import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
+import { LAST_APPLIED, lastApplied } from '../updates';
+
+/** GKE Autopilot changes the resources of a workload, and notes that in this annotation. */
+const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
+
+/** Returns the path of a field in which an object in the cluster differs from its manifest. Defaults and additions of the cluster don't count. */
+export function unappliedField(declared: KubeObject, live: KubeObject): string | undefined {
+  const ignored = live.metadata.annotations?.[ADJUSTED] ? ['resources'] : [];
+  const wanted = contentOf(declared);
+  const recorded = live.metadata.annotations?.[LAST_APPLIED] && contentOf(lastApplied(live));
+  // other objects have fields that their controllers rewrite
+  const isComparable = podTemplateOf(declared) || ['Service', 'NetworkPolicy', 'Ingress'].includes(declared.kind);
+  return (isComparable ? missingField(wanted, live, '', ignored) : undefined)
+    ?? (recorded ? missingField(wanted, recorded, '', []) ?? missingField(recorded, wanted, '', []) : undefined);
+}
+
+function contentOf({ metadata, spec, data }: KubeObject): object {
+  const annotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => key.startsWith('cdk8s-patterns/'));
+  return { spec, data, metadata: { annotations: Object.fromEntries(annotations) } };
+}
+
+function missingField(wanted: any, actual: any, path: string, ignored: string[]): string | undefined {
+  if (isMap(wanted)) {
+    return Object.keys(wanted).filter((key) => !ignored.includes(key))
+      .map((key) => missingField(wanted[key], actual?.[key], path ? `${path}.${key}` : key, ignored)).find(Boolean);
+  }
+  if (Array.isArray(wanted)) {
+    const items = Array.isArray(actual) ? actual : [];
+    return wanted.map((item, i) => {
+      const field = missingField(item, items[i], `${path}[${item?.name ?? i}]`, ignored);
+      const hasMoved = field && isMap(item) && items.some((other) => !missingField(item, other, path, ignored));
+      return hasMoved ? undefined : field;
+    }).find(Boolean);
+  }
+  // the API server omits empty values, or replaces them with defaults
+  const isUnset = wanted === undefined || wanted === null || (!wanted && actual === undefined);
+  const isSameQuantity = /resources|sizeLimit|divisor/.test(path) && parseQuantity(wanted) !== undefined && parseQuantity(wanted) === parseQuantity(actual);
+  return isUnset || wanted === actual || isSameQuantity ? undefined : path;
+}

@@ -1,0 +1,120 @@
+import type { KubeObject } from '../objects';
+import { Network, networkOf } from '../reachability';
+import { ObjectSet, Provider, idFor, namespaceOf, providersIn } from '../updates';
+
+/** The input of `statusOf`. Times are in milliseconds since the epoch. */
+export interface Snapshot {
+  readonly now: number;
+  /** The start of a wait. A rejection that Kubernetes retries is a failure only when it recurs after this time. */
+  readonly since?: number;
+  /** The namespaces that were read. Without `declared`, the first is checked. */
+  readonly namespaces: string[];
+  /** The manifests that were applied, with their namespaces. */
+  readonly declared?: KubeObject[];
+  /** The objects in the cluster, including pods and Events. */
+  readonly live: KubeObject[];
+  /** The types that weren't read. */
+  readonly unread: string[];
+  /** The ends of logs, by `LogRequest.key`. */
+  readonly logs: { readonly [key: string]: string };
+}
+
+/** A log that may explain a fault. */
+export interface LogRequest {
+  readonly key: string;
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly previous: boolean;
+}
+
+/** Returns a time of the API in milliseconds, or 0. */
+export const timeOf = (time: string | undefined): number => Date.parse(time ?? '') || 0;
+
+/** Returns the last time at which an Event occurred. */
+export const lastSeen = (event: KubeObject): number => timeOf(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime);
+
+/** Returns for how many seconds an Event has recurred. */
+export const secondsSeen = (event: KubeObject): number => (lastSeen(event) - timeOf(event.firstTimestamp ?? event.eventTime)) / 1000;
+
+/** Returns a condition of an object. */
+export function conditionOf({ status }: { readonly [field: string]: any }, type: string): any {
+  return status?.conditions?.find((condition: any) => condition.type === type);
+}
+
+/** Returns the items by their key, in their order. */
+export function grouped<T>(items: T[], keyOf: (item: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    groups.set(key, groups.get(key) ?? []).get(key)!.push(item);
+  }
+  return groups;
+}
+
+/** The indexes of a snapshot. It notes the logs and namespaces that a rule has missed. */
+export class ClusterView {
+  public readonly live: ObjectSet;
+  public readonly missingLogs = new Map<string, LogRequest>();
+  public readonly missingNamespaces = new Set<string>();
+  private readonly children: Map<string, KubeObject[]>;
+  private readonly events: Map<string, KubeObject[]>;
+  private providers?: Map<string, Provider>;
+  private policies?: Network;
+
+  constructor(public readonly snapshot: Snapshot) {
+    this.live = new ObjectSet(snapshot.live);
+    this.children = grouped(snapshot.live, ({ metadata }) => metadata.ownerReferences?.[0]?.uid);
+    const events = this.live.ofType('Event').sort((a, b) => lastSeen(b) - lastSeen(a));
+    this.events = grouped(events, ({ involvedObject }) => involvedObject?.uid);
+  }
+
+  /** The workloads and their NetworkPolicies. */
+  public get network(): Network {
+    return this.policies ??= networkOf(this.live.all.filter(({ kind }) => !['Pod', 'ReplicaSet'].includes(kind)));
+  }
+
+  /** Returns an object in the namespace of another. */
+  public find(type: string, name: string, beside: KubeObject): KubeObject | undefined {
+    return this.live.get(idFor(type, namespaceOf(beside), name));
+  }
+
+  /** Returns the objects of a type in the namespace of another. */
+  public list(type: string, beside: KubeObject): KubeObject[] {
+    return this.live.ofType(type).filter((object) => namespaceOf(object) === namespaceOf(beside));
+  }
+
+  public ownedBy(owner: KubeObject, kind: string): KubeObject[] {
+    return (this.children.get(owner.metadata.uid) ?? []).filter((child) => child.kind === kind);
+  }
+
+  /** Returns the Events of an object that have one of the reasons, the newest first. */
+  public eventsOf(object: KubeObject, ...reasons: string[]): KubeObject[] {
+    return (this.events.get(object.metadata.uid) ?? []).filter(({ reason }) => reasons.includes(reason));
+  }
+
+  /** Whether an Event has occurred since the wait began. The cause of an older one may have been removed. */
+  public isCurrent(event: KubeObject): boolean {
+    return lastSeen(event) >= (this.snapshot.since ?? 0);
+  }
+
+  /** Returns the manifest or live object that is, or that creates, an object. */
+  public providerOf(type: string, name: string, beside: KubeObject): Provider | undefined {
+    this.providers ??= providersIn(new ObjectSet([...this.live.all, ...this.snapshot.declared ?? []].map((object) => ({ spec: {}, ...object }))));
+    return this.providers.get(idFor(type, namespaceOf(beside), name));
+  }
+
+  public secondsSince(time: string | number | undefined): number {
+    return (this.snapshot.now - (typeof time === 'number' ? time : timeOf(time))) / 1000;
+  }
+
+  /** Returns the end of a container's log, or nothing if it wasn't read. */
+  public logOf(pod: KubeObject, container: string, previous: boolean): string {
+    const namespace = namespaceOf(pod);
+    const key = [namespace, pod.metadata.name, container, previous ? 'previous' : 'current'].join('/');
+    if (!(key in this.snapshot.logs)) {
+      this.missingLogs.set(key, { key, namespace, pod: pod.metadata.name, container, previous });
+    }
+    return this.snapshot.logs[key] ?? '';
+  }
+}

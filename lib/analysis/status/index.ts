@@ -1,0 +1,5 @@
+export * from './cluster-view';
+export * from './diagnosis';
+export * from './pods/pod-state';
+export * from './solutions';
+export * from './status';

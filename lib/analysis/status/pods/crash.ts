@@ -1,0 +1,112 @@
+import { isOfMembers } from '../../updates';
+import { lastSeen, timeOf } from '../cluster-view';
+import { prerequisitesOf } from '../dependencies';
+import { Diagnosis, Solution, failedIf } from '../diagnosis';
+import { moreMemory, readLog } from '../logs/hints';
+import { redacted } from '../logs/log-lines';
+import { hasFailed } from '../progress';
+import { isApp, setProp } from '../solutions';
+import { ContainerContext, containerEvents, hasEnded, isOnProbation, secondsOfRun } from './pod-state';
+import { failedProbe } from './probes';
+
+/** The kubelet's delays between restarts. It starts anew after a run of `reset` seconds. */
+const BACK_OFF = { first: 10, longest: 300, reset: 600 };
+/** The crashes that make a loop. Members of a database also restart in a failover. */
+const CRASHES = { app: 3, member: 4 };
+/** The longest usual time between the kubelet's decision to kill a container and its end. */
+const KILL_SECONDS = 120;
+
+/** Diagnoses a container that has ended, and hasn't recovered since. */
+export function crashProblem(context: ContainerContext): Diagnosis | undefined {
+  const { view, workload, container: { name }, status } = context;
+  const run = status.state?.terminated ?? status.lastState?.terminated;
+  if (run === undefined || isFinished(context)) {
+    return undefined;
+  }
+  const hasRecovered = status.state.running && status.ready && !isOnProbation(view, status);
+  const wasLong = secondsOfRun(run) >= BACK_OFF.reset;
+  if (run.reason === 'OOMKilled') {
+    return outOfMemory(context, hasRecovered, wasLong);
+  }
+  const kill = containerEvents(context, 'Killing').find((event) =>
+    /failed \w+ probe/.test(event.message) && lastSeen(event) >= Math.max(timeOf(run.startedAt), timeOf(run.finishedAt) - KILL_SECONDS * 1000));
+  if (hasRecovered || (status.state.running && !isOnProbation(view, status) && !kill)) {
+    return undefined;
+  }
+  if (['StartError', 'ContainerCannotRun'].includes(run.reason)) {
+    return startError(context, run.message ?? '');
+  }
+  const { pending, doneAt } = prerequisitesOf(view, workload);
+  const log = readLog(context, status.state.running !== undefined);
+  if (pending.length > 0 && !hasFailed(workload)) {
+    const solutions = log.solutions.filter(({ prop }) => /volumes|security|memory/.test(prop ?? ''));
+    const message = `the container ${name} restarts while it waits for ${pending.join(', ')}`;
+    return { state: 'waiting', cause: 'dependency-pending', message, ...solutions.length > 0 && { evidence: log.evidence, solutions } };
+  }
+  if (kill) {
+    const probe = /failed (\w+) probe/.exec(kill.message)![1];
+    const isFinal = !wasLong && timeOf(run.startedAt) > doneAt && (probe === 'startup' || status.restartCount > 1);
+    return { ...failedProbe(context, log, probe), state: failedIf(isFinal), message: `the container ${name} was killed by its ${probe} probe` };
+  }
+  const isEarly = timeOf(run.startedAt) <= doneAt;
+  return {
+    state: failedIf(workload.kind !== 'Job' && !wasLong && !status.state.running && isLoop(context, run, doneAt)),
+    cause: 'crash',
+    message: `the container ${name} exited with code ${run.exitCode}${isEarly ? ' before its connections were ready' : ''}`,
+    evidence: run.message ? [redacted(run.message.trim())] : log.evidence,
+    solutions: log.solutions.length > 0 ? log.solutions : byExitCode(context, run.exitCode),
+  };
+}
+
+/** Whether a container has ended as it should. */
+function isFinished({ pod, container, status }: ContainerContext): boolean {
+  if (container.restartPolicy === 'Always') {
+    return hasEnded(pod) && status.state.terminated?.reason !== 'OOMKilled';
+  }
+  const runsOnce = pod.spec.restartPolicy !== 'Always' || pod.spec.initContainers?.includes(container);
+  return runsOnce && status.state.terminated?.exitCode === 0;
+}
+
+/** Whether a container keeps crashing, and has done so twice since its prerequisites were done. The earlier start is derived from the back-off. */
+function isLoop({ workload, status: { restartCount } }: ContainerContext, run: any, doneAt: number): boolean {
+  const backOff = Math.min(BACK_OFF.first * 2 ** (restartCount - 2), BACK_OFF.longest);
+  const startBefore = timeOf(run.startedAt) - (1.5 * backOff + secondsOfRun(run)) * 1000;
+  return restartCount + 1 >= CRASHES[isOfMembers(workload) ? 'member' : 'app'] && startBefore > doneAt;
+}
+
+function outOfMemory(context: ContainerContext, hasRecovered: boolean, wasLong: boolean): Diagnosis {
+  const { name, resources } = context.container;
+  return {
+    state: hasRecovered ? 'done' : failedIf(!wasLong),
+    cause: 'out-of-memory',
+    message: `the container ${name} was OOMKilled`,
+    evidence: [`its memory limit is ${resources?.limits?.memory ?? 'that of its node'}`],
+    solutions: [moreMemory(context)],
+  };
+}
+
+function startError(context: ContainerContext, reported: string): Diagnosis {
+  const isOfCommand = /exec: |executable file/.test(reported);
+  return {
+    state: failedIf(isOfCommand || context.status.restartCount + 1 >= CRASHES.app),
+    cause: 'start-error',
+    message: `the container ${context.container.name} can't be started`,
+    evidence: [reported.replace(/^.*unable to start container process: /, '')],
+    solutions: isOfCommand ? byExitCode(context, 127) : /OOM-killed/.test(reported) ? [moreMemory(context)] : [],
+  };
+}
+
+function byExitCode(context: ContainerContext, code: number): Solution[] {
+  const command = (advice: string): Solution[] => isApp(context.workload) ? [setProp(context, 'command', '[\'<program>\', \'<argument>\']', advice)] : [];
+  switch (code) {
+    case 0:
+      return command('run a program that stays in the foreground, or use a OneOffJob or ScheduledJob for one that ends');
+    case 126:
+    case 127:
+      return command('name an executable file of the image, with each argument as an item, or leave command out');
+    case 137:
+      return [{ ...moreMemory(context), isGuess: true }];
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,48 @@
+import { Diagnosis, failedIf, waiting } from '../diagnosis';
+import { readLog } from '../logs/hints';
+import { asBuilt, setProp } from '../solutions';
+import { crashProblem } from './crash';
+import { imageProblem } from './image';
+import { ContainerContext, PodContext, containersIn, hasEnded, isReady, reportedReason } from './pod-state';
+import { probeProblem } from './probes';
+import { referenceProblem } from './references';
+import { schedulingProblem } from './scheduling';
+
+/** Returns the reasons why a pod isn't ready, or doesn't stay ready. */
+export function diagnosePod(context: PodContext): Diagnosis[] {
+  const { pod } = context;
+  const ofPod = schedulingProblem(context) ?? referenceProblem(context);
+  const found = ofPod ? [ofPod] : containersIn(context).flatMap((container) =>
+    imageProblem(container) ?? creationProblem(container) ?? crashProblem(container) ?? probeProblem(container) ?? hangingJob(container) ?? []);
+  if (found.length === 0 && !isReady(pod) && !hasEnded(pod)) {
+    found.push(waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
+  }
+  return found.map((diagnosis) => ({ ...diagnosis, object: `Pod ${pod.metadata.name}` }));
+}
+
+function creationProblem(context: ContainerContext): Diagnosis | undefined {
+  const { reason, message = '' } = context.status.state?.waiting ?? {};
+  if (!['CreateContainerConfigError', 'CreateContainerError'].includes(reason)) {
+    return undefined;
+  }
+  const solutions = [
+    .../runAsNonRoot/.test(message) ? [setProp(context, 'security.user', '10001', 'name a numeric user'), asBuilt(context, 'it starts as root')] : [],
+    .../no command specified/.test(message) ? [setProp(context, 'command', '[\'<program>\']', 'the image has no command: name one')] : [],
+  ];
+  return {
+    state: failedIf(solutions.length > 0),
+    cause: 'start-error',
+    message: `the container ${context.container.name} can't be created`,
+    evidence: [message],
+    solutions,
+  };
+}
+
+/** A Job has no probe that would show that it retries for ever. */
+function hangingJob(context: ContainerContext): Diagnosis | undefined {
+  if (context.workload.kind !== 'Job' || !context.status.state?.running) {
+    return undefined;
+  }
+  const { evidence, solutions } = readLog(context, false);
+  return solutions.length === 0 ? undefined : { ...waiting('running', `the container ${context.container.name} is running`), evidence, solutions };
+}

@@ -1,0 +1,121 @@
+import { KubeObject, typeOf } from '../objects';
+import { HIBERNATED, componentOf, idOf, isOfMembers, namespaceOf } from '../updates';
+import { unappliedField } from './applied';
+import { ClusterView, LogRequest, Snapshot, grouped } from './cluster-view';
+import { Diagnosis, State, stateOf, waiting } from './diagnosis';
+import { gatedBy, newestOf } from './jobs';
+import { RULES, WORKLOADS } from './kinds';
+import { isReady } from './pods/pod-state';
+import { constructName, progressOf } from './progress';
+import { parsed } from './workloads';
+
+const ORDER: State[] = ['failed', 'waiting', 'done'];
+const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
+
+/** The state of a construct, or of an object from elsewhere. */
+export interface ConstructStatus {
+  readonly namespace: string;
+  readonly name: string;
+  /** The component of a construct, such as `web` or `database`, or the kind of another object. */
+  readonly kind: string;
+  readonly state: State;
+  readonly pods?: { readonly ready: number; readonly wanted: number };
+  readonly primary?: string;
+  /** The times of the last successes, in ISO 8601. */
+  readonly lastBackup?: string;
+  readonly lastDrill?: string;
+  /** The worst first. */
+  readonly diagnoses: Diagnosis[];
+}
+
+/** The state of an apply. */
+export interface Status {
+  readonly state: State;
+  readonly constructs: ConstructStatus[];
+  /** The objects that have no rule, or weren't read, such as `Ingress web`. */
+  readonly notChecked: string[];
+  /** What a second call needs in its snapshot for the complete diagnosis. */
+  readonly missing: { readonly logs: LogRequest[]; readonly namespaces: string[] };
+}
+
+/** Tells for each construct whether it is done, is waiting or has failed, and why. */
+export function statusOf(snapshot: Snapshot): Status {
+  const view = new ClusterView(snapshot);
+  const objects = snapshot.declared ?? currentObjects(view);
+  const checked = objects.filter((object) => isCheckable(view, object));
+  const byConstruct = grouped(checked, (object) => [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
+  const constructs = [...byConstruct.keys()].sort().flatMap((key) => statusOfConstruct(view, byConstruct.get(key)!) ?? []);
+  return {
+    state: stateOf(constructs),
+    constructs,
+    notChecked: objects.filter((object) => !RULES.has(typeOf(object)) || !isCheckable(view, object))
+      .map(({ kind, metadata }) => `${kind} ${metadata.name ?? metadata.generateName}`),
+    missing: { logs: [...view.missingLogs.values()], namespaces: [...view.missingNamespaces] },
+  };
+}
+
+/** Returns the objects of the namespace that no other object owns. Of the Jobs of a construct, only one is current. */
+function currentObjects(view: ClusterView): KubeObject[] {
+  const objects = view.live.all.filter(({ kind, metadata }) => metadata.namespace === view.snapshot.namespaces[0] && !metadata.deletionTimestamp
+    && !['Event', 'Pod', 'ReplicaSet'].includes(kind) && !(kind === 'Job' && metadata.ownerReferences));
+  const jobs = grouped(objects.filter(({ kind }) => kind === 'Job'), (job) => `${constructName(job)}/${componentOf(job)}`);
+  const current = [...jobs.values()].map((versions) => versions.find((job) => gatedBy(view, job).length > 0) ?? newestOf(versions)!);
+  return [...objects.filter(({ kind }) => kind !== 'Job'), ...current];
+}
+
+/** Hooks, and Jobs with a time to live, leave no trace of their result. */
+function isCheckable(view: ClusterView, object: KubeObject): boolean {
+  const { metadata: { name, annotations = {} }, spec } = object;
+  const mayBeGone = name === undefined || spec?.ttlSecondsAfterFinished !== undefined || HOOKS.some((hook) => hook in annotations);
+  return view.live.get(idOf(object)) !== undefined || (!mayBeGone && !view.snapshot.unread.includes(typeOf(object)));
+}
+
+function statusOfConstruct(view: ClusterView, objects: KubeObject[]): ConstructStatus | undefined {
+  const [main] = WORKLOADS.flatMap((type) => objects.filter((object) => typeOf(object) === type));
+  const found = [...new Set([main ?? [], objects].flat())].flatMap((object) => diagnose(view, object));
+  if (main === undefined && found.length === 0) {
+    return undefined;
+  }
+  const distinct = [...grouped(found, ({ state, cause, message }) => state + (cause === 'not-applied' ? cause : message)).values()]
+    .map((alike) => alike.find(({ solutions }) => solutions?.length) ?? alike[0]);
+  const named = main ?? objects[0];
+  const live = main && view.live.get(idOf(main));
+  return {
+    namespace: namespaceOf(named),
+    name: constructName(named),
+    kind: componentOf(named) ?? named.kind,
+    state: stateOf(found),
+    ...live && !live.kind.endsWith('Job') && podsOf(view, live),
+    ...backupsOf(view, named),
+    diagnoses: distinct.sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state)),
+  };
+}
+
+function diagnose(view: ClusterView, object: KubeObject): Diagnosis[] {
+  const what = `the ${object.kind} ${object.metadata.name}`;
+  const live = view.live.get(idOf(object)) ?? view.live.ofType(typeOf(object)).find(({ metadata }) =>
+    metadata.namespace === undefined && metadata.name === object.metadata.name);
+  if (live === undefined || live.metadata.deletionTimestamp) {
+    return [waiting('not-applied', `${what} ${live ? 'is being deleted' : 'isn\'t applied'}`)];
+  }
+  const field = live === object ? undefined : unappliedField(object, live);
+  if (field !== undefined) {
+    return [waiting('not-applied', `${what} differs from its manifest in ${field}`)];
+  }
+  const remarks: Diagnosis[] = live.metadata.annotations?.[HIBERNATED] ? [{ state: 'done', cause: 'hibernated', message: 'hibernated' }] : [];
+  return [...RULES.get(typeOf(live))?.(view, live) ?? [], ...remarks];
+}
+
+function podsOf(view: ClusterView, workload: KubeObject): Pick<ConstructStatus, 'pods' | 'primary'> {
+  const { ready, wanted } = progressOf(view, workload);
+  const members = isOfMembers(workload) ? view.ownedBy(workload, 'Pod').filter(isReady) : [];
+  const primary = workload.status?.currentPrimary ?? members.find(({ metadata }) => metadata.labels?.role === 'primary')?.metadata.name;
+  return { pods: { ready, wanted }, primary };
+}
+
+function backupsOf(view: ClusterView, object: KubeObject): Pick<ConstructStatus, 'lastBackup' | 'lastDrill'> {
+  const results = view.find('ConfigMap', `${constructName(object)}-backup-status`, object)?.data ?? {};
+  const [lastBackup, lastDrill] = ['backup', 'drill'].map((task) => parsed(results[`${task}.success`])?.at)
+    .map((seconds) => Number.isFinite(seconds) ? new Date(seconds * 1000).toISOString() : undefined);
+  return { lastBackup, lastDrill };
+}

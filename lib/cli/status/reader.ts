@@ -1,0 +1,110 @@
+import { KubeObject, typeOf } from '../../analysis/objects';
+import { LogRequest, Snapshot, Status, statusOf } from '../../analysis/status';
+import { InputError } from '../command';
+import { ClusterReader, resourceOf } from '../input/cluster';
+import type { Kubectl } from '../kubectl';
+import { CommandResult, run } from '../prove/process';
+
+/** Without these, there is no result. Owners come first, so that their pods are at least as new. */
+const REQUIRED = ['Deployment.apps', 'StatefulSet.apps', 'ReplicaSet.apps', 'Job.batch', 'Pod'];
+const OPTIONAL = [
+  'CronJob.batch', 'DaemonSet.apps', 'Service', 'Ingress.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io', 'ConfigMap',
+  'PersistentVolumeClaim', 'NetworkPolicy.networking.k8s.io', 'CiliumNetworkPolicy.cilium.io', 'Event', 'Cluster.postgresql.cnpg.io',
+  'Certificate.cert-manager.io', 'ExternalSecret.external-secrets.io', 'SealedSecret.bitnami.com',
+];
+const TIMEOUT = '--request-timeout=30s';
+/** Enough for an error above a Java stack trace. */
+const LOG_OPTIONS = ['--tail=200', '--limit-bytes=1000000', '--request-timeout=10s'];
+/** The logs that one check reads, and how many at a time. */
+const LOGS = { total: 40, parallel: 4 };
+
+/** What is checked. */
+export interface Scope {
+  readonly namespaces: string[];
+  readonly declared?: KubeObject[];
+  readonly withLogs: boolean;
+}
+
+/** A status, and the snapshot that it is of. */
+export interface Reading {
+  readonly snapshot: Snapshot;
+  readonly status: Status;
+}
+
+/** Reads the objects and logs that a status needs. It never writes, and never reads a Secret. */
+export class StatusReader {
+  private readonly resources: string[];
+  private readonly cluster: ClusterReader;
+
+  constructor(private readonly kubectl: Kubectl, private readonly scope: Scope) {
+    this.cluster = new ClusterReader(kubectl);
+    this.resources = [...new Set([...REQUIRED, ...OPTIONAL, ...scope.declared?.map(resourceOf) ?? []])]
+      .filter((resource) => resource !== 'Secret' && this.cluster.serves(resource));
+  }
+
+  /** `since`: the start of the wait, if this is one. */
+  public async read(since?: number): Promise<Reading> {
+    const { namespaces, declared, withLogs } = this.scope;
+    let snapshot: Snapshot = { now: Date.now(), since, declared, namespaces: [], live: [], unread: ['Secret'], logs: {} };
+    for (const namespace of namespaces) {
+      snapshot = await this.withNamespace(snapshot, namespace);
+    }
+    let status = statusOf(snapshot);
+    if (withLogs && status.missing.logs.length > 0) {
+      snapshot = { ...snapshot, logs: await this.logs(status.missing.logs) };
+      status = statusOf(snapshot);
+    }
+    for (const namespace of status.missing.namespaces) {
+      // the diagnosis says so if the namespace of a connected server can't be read
+      snapshot = await this.withNamespace(snapshot, namespace).catch(() => snapshot);
+      status = statusOf(snapshot);
+    }
+    return { snapshot, status };
+  }
+
+  private async withNamespace(snapshot: Snapshot, namespace: string): Promise<Snapshot> {
+    // this is faster than indented JSON
+    const { code, stdout, stderr } = await this.call(['get', this.resources.join(','), `--namespace=${namespace}`, '--output=jsonpath={.items}', TIMEOUT]);
+    const errors = code === 0 ? [] : stderr.trim().split('\n').filter((line) => !/^(Warning:|[EWI]\d{4} )/.test(line));
+    const forbidden = errors.map((line) => this.forbiddenResource(line));
+    const fatal = forbidden.findIndex((resource) => resource === undefined || REQUIRED.includes(resource));
+    if (fatal !== -1 || (code !== 0 && errors.length === 0)) {
+      throw new InputError(`kubectl get failed: ${errors[fatal] || 'no response'}${forbidden[fatal] ? ': the ClusterRole view has this right' : ''}`);
+    }
+    const objects: KubeObject[] = JSON.parse(stdout.trim() || '[]');
+    return {
+      ...snapshot,
+      namespaces: [...snapshot.namespaces, namespace],
+      live: [...snapshot.live, ...objects],
+      unread: [...snapshot.unread, ...forbidden.map((resource) => typeOfResource(resource!))],
+    };
+  }
+
+  private forbiddenResource(error: string): string | undefined {
+    const [, plural] = /\(Forbidden\): (\S+) is forbidden/.exec(error) ?? [];
+    return this.cluster.resourceCalled(plural);
+  }
+
+  /** A log that can't be read is left out: its container may be gone, or the right may be missing. */
+  private async logs(requests: LogRequest[]): Promise<Snapshot['logs']> {
+    const queue = requests.slice(0, LOGS.total);
+    const logs: { [key: string]: string } = {};
+    await Promise.all(Array.from({ length: LOGS.parallel }, async () => {
+      for (let request = queue.shift(); request; request = queue.shift()) {
+        const { key, namespace, pod, container, previous } = request;
+        const { stdout } = await this.call(['logs', pod, `--namespace=${namespace}`, `--container=${container}`, `--previous=${previous}`, ...LOG_OPTIONS]);
+        logs[key] = stdout.startsWith('unable to retrieve container logs') ? '' : stdout;
+      }
+    }));
+    return logs;
+  }
+
+  private call(args: string[]): Promise<CommandResult> {
+    return run(this.kubectl.program, [...this.kubectl.flags, ...args]);
+  }
+}
+
+function typeOfResource(resource: string): string {
+  const [kind, ...group] = resource.split('.');
+  return typeOf({ apiVersion: `${group.join('.')}/v1`, kind, metadata: {} });
+}

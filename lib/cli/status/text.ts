@@ -1,0 +1,71 @@
+import { ConstructStatus, Diagnosis, Solution, Status, grouped } from '../../analysis/status';
+import { forTerminal } from '../escape';
+import { textTable } from '../topology/table';
+
+const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];
+const UNITS: [name: string, seconds: number][] = [['d', 86400], ['h', 3600], ['m', 60]];
+/** The objects of a kind that are named. */
+const MAX_NAMES = 3;
+
+/** Returns a table with a line for each construct, and then the evidence and the solutions. */
+export function reportOf({ constructs, notChecked }: Status, now: number): string[] {
+  const tables = [...grouped(constructs, ({ namespace }) => namespace)].map(([namespace, own]) => tableOf(namespace, own, now));
+  const details = constructs.flatMap((construct) => construct.diagnoses.filter(hasDetails).map((diagnosis) => detailsOf(construct, diagnosis)));
+  const unchecked = notChecked.length > 0 ? [[forTerminal(`not checked: ${listOf(notChecked)}`)]] : [];
+  return [...tables, ...details, ...unchecked].flatMap((block) => [...block, '']);
+}
+
+/** Returns how many constructs are in each state. */
+export function summaryOf({ constructs }: Status): string {
+  return ['done', 'waiting', 'failed'].map((state) => `${constructs.filter((construct) => construct.state === state).length} ${state}`).join(', ');
+}
+
+/** Returns the lines for a log, by a key that stays the same while there is nothing new to tell. */
+export function newsOf({ constructs }: Status): [key: string, lines: string[]][] {
+  return constructs.flatMap((construct): [string, string[]][] => {
+    const { namespace, name, state, diagnoses } = construct;
+    const line = [`${namespace}/${name}`, state, diagnoses[0]?.message].filter(Boolean).join(': ');
+    const details = diagnoses.filter(hasDetails).map((diagnosis): [string, string[]] =>
+      [JSON.stringify([namespace, name, diagnosis.message, diagnosis.solutions]), detailsOf(construct, diagnosis)]);
+    return diagnoses.length > 0 && hasDetails(diagnoses[0]) ? details : [[line, [line]], ...details];
+  });
+}
+
+function hasDetails({ evidence = [], solutions = [] }: Diagnosis): boolean {
+  return evidence.length + solutions.length > 0;
+}
+
+function tableOf(namespace: string, constructs: ConstructStatus[], now: number): string[] {
+  const rows = constructs.map(({ name, kind, state, pods, primary = '', lastBackup, lastDrill, diagnoses }) =>
+    [name, kind, state, pods ? `${pods.ready}/${pods.wanted}` : '', primary, ageOf(lastBackup, now), ageOf(lastDrill, now), diagnoses[0]?.message ?? '']);
+  const isUsed = HEADINGS.map((_, column) => rows.some((row) => row[column] !== ''));
+  const cells = [HEADINGS, ...rows].map((row) => row.filter((_, column) => isUsed[column]));
+  return textTable({ title: `Namespace ${forTerminal(namespace)}`, rows: cells }).split('\n');
+}
+
+function ageOf(time: string | undefined, now: number): string {
+  if (time === undefined) {
+    return '';
+  }
+  const seconds = Math.max(0, now - Date.parse(time)) / 1000;
+  const [unit, length] = UNITS.find(([, one]) => seconds >= 2 * one) ?? ['s', 1];
+  return `${Math.floor(seconds / length)}${unit} ago`;
+}
+
+function detailsOf({ namespace, name }: ConstructStatus, { state, message, object, evidence = [], solutions = [] }: Diagnosis): string[] {
+  return [
+    `${namespace}/${name}: ${state === 'done' ? 'note' : state}: ${message}${object ? ` (${object})` : ''}`,
+    ...evidence.map((line) => `  | ${line}`),
+    ...solutions.flatMap(solutionLines),
+  ].map(forTerminal);
+}
+
+function solutionLines({ advice, code, isGuess }: Solution, index: number): string[] {
+  const label = index > 0 ? 'or' : isGuess ? 'solution (a guess)' : 'solution';
+  return [`  ${label}: ${advice}`, ...code ? [`      ${code}${/^\w+: /.test(code) ? ',' : ''}`] : []];
+}
+
+function listOf(objects: string[]): string {
+  return [...grouped(objects, (object) => object.split(' ')[0])]
+    .flatMap(([kind, ofKind]) => ofKind.length > MAX_NAMES ? `${ofKind.length} of the kind ${kind}` : ofKind).join(', ');
+}

@@ -1,0 +1,64 @@
+import { setTimeout as sleep } from 'timers/promises';
+import { InputError, Terminal } from '../command';
+import type { Reading, StatusReader } from './reader';
+import { newsOf, reportOf, summaryOf } from './text';
+
+const POLL_MS = 2000;
+/** An API server that restarts is back within this time. */
+const OUTAGE_MS = 60_000;
+
+/** Checks until all is done, something has failed, or the time is up, and shows the progress. Returns the last reading. */
+export async function waitForResult(reader: Pick<StatusReader, 'read'>, seconds: number, terminal: Terminal, pollMs = POLL_MS): Promise<Reading> {
+  const since = Date.now();
+  const end = since + seconds * 1000;
+  const show = progressOn(terminal, since);
+  let reading = await reader.read(since);
+  let failedBefore: string[] = [];
+  try {
+    // the lists of one reading are from different moments, so a failure must be in two
+    while (reading.status.state !== 'done' && !failedIn(reading).some((name) => failedBefore.includes(name)) && Date.now() < end) {
+      show(reading);
+      // a slow cluster is read less often
+      await sleep(Math.min(Math.max(pollMs, Date.now() - reading.snapshot.now), 5 * pollMs, end - Date.now()));
+      failedBefore = failedIn(reading);
+      reading = await readPatiently(() => reader.read(since), Math.min(end, Date.now() + OUTAGE_MS), pollMs);
+    }
+    return reading;
+  } finally {
+    terminal.redraw?.([]);
+  }
+}
+
+function failedIn({ status }: Reading): string[] {
+  return status.constructs.filter(({ state }) => state === 'failed').map(({ namespace, name }) => `${namespace}/${name}`);
+}
+
+async function readPatiently(read: () => Promise<Reading>, end: number, pollMs: number): Promise<Reading> {
+  for (;;) {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof InputError) || Date.now() >= end) {
+        throw error;
+      }
+      await sleep(pollMs);
+    }
+  }
+}
+
+/** A terminal shows the current table, with the unfinished constructs first. A log gets each message once. */
+function progressOn({ redraw, warn }: Terminal, since: number): (reading: Reading) => void {
+  const told = new Set<string>();
+  return ({ status, snapshot: { now } }) => {
+    const elapsed = `[${Math.round((now - since) / 1000)}s]`;
+    if (redraw) {
+      const constructs = [...status.constructs].sort((a, b) => Number(a.state === 'done') - Number(b.state === 'done'));
+      redraw([`${elapsed} ${summaryOf(status)}`, ...reportOf({ ...status, constructs }, now)]);
+      return;
+    }
+    for (const [key, [first, ...rest]] of newsOf(status).filter(([one]) => !told.has(one))) {
+      told.add(key);
+      [`${elapsed} ${first}`, ...rest].forEach((line) => warn(line));
+    }
+  };
+}

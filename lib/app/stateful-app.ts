@@ -158,9 +158,9 @@ export class StatefulApp extends Construct implements IConnectable {
   }
 
   private emitExpansionController({ metadata, imagePull: pull, scheduling }: StatefulAppProps): void {
-    const { expansion } = this.workload;
+    const { expansion, statefulSet } = this.workload;
     if (expansion) {
-      new ExpansionController(this, 'Expansion', { expansion, replicas: false, pod: { pull, scheduling }, metadata });
+      new ExpansionController(this, 'Expansion', { expansion, statefulSet, replicas: false, pod: { pull, scheduling }, metadata });
     }
   }
 

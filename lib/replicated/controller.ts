@@ -2,11 +2,12 @@ import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
 import { emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
 import { Check, Labels } from '../core';
+import { fieldsOf } from '../core/manifest';
 import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_MODULES, deprecatedPrograms, resolveModuleConflicts } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, volumeName } from '../pod';
 import {
-  ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, annotatesStatefulSet, controllerWorkload, expansionPrograms,
+  AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, annotatesStatefulSet, controllerWorkload, expansionPrograms,
   memberHosts, memberNames,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
@@ -53,7 +54,7 @@ export class Controller extends Construct {
     this.expansion = members.workload.expansion;
     this.permissions = [...this.allPermissions(), ...ofBackups, ...this.expansion?.permissions ?? []];
     const sources = this.emitFiles();
-    const workload = this.createWorkload();
+    const workload = this.createWorkload(this.awaitedApply(members, sources[0]));
     workload.pod.addVolume({ name: 'controller', projected: { sources } }, { volume: 'controller', path: PATH, readOnly: true });
     this.mountSecrets(workload, members);
     this.allowTraffic(workload.networkPolicy, members.workload.networkPolicy);
@@ -63,7 +64,13 @@ export class Controller extends Construct {
     addExporter(this, cluster, { name: this.name, labels: this.labels, workload, path: PATH, configFile: CONFIG_FILE });
   }
 
-  private createWorkload(): StatelessWorkload {
+  /** The name of the ConfigMap `config` has the digest of its content, which includes the number of members. */
+  private awaitedApply({ workload: { statefulSet }, files }: Members, config: k8s.VolumeProjection): AwaitedApply {
+    const reloadable = (): unknown => files?.reloadable && fieldsOf(files.reloadable).data;
+    return { statefulSet, declaration: (template) => [template, reloadable(), config.configMap!.name, this.spec.env] };
+  }
+
+  private createWorkload(awaits: AwaitedApply): StatelessWorkload {
     const { name, labels, spec, cluster, cluster: { tools } } = this;
     cluster.plain.variables('engine.controller.env', spec.env ?? {});
     return controllerWorkload(this, {
@@ -71,6 +78,7 @@ export class Controller extends Construct {
       labels,
       user: tools.user,
       isStopped: cluster.isHibernated,
+      awaits,
       pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName },
       account: accountWith(cluster, this.permissions, storesOf(cluster, 'controllerUsesStore')),
       container: {

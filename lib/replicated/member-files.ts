@@ -11,6 +11,8 @@ export class MemberFiles {
   public readonly volume: k8s.Volume;
   /** The files whose changes restart the members. */
   public readonly restartFor: Files;
+  /** The ConfigMap whose content changes under the same name. */
+  public readonly reloadable?: ApiObject;
 
   public constructor(scope: Construct, { name: cluster, labels, spec, programs: shared }: Cluster) {
     const { name, reloadable = [] } = spec.folder!;
@@ -27,7 +29,8 @@ export class MemberFiles {
     if (reloadable.length > 0) {
       // not `<cluster>-<name>`: pods of earlier releases run their programs from that one, so an update must not change it
       const data = pickBy(files, (file) => reloadable.includes(file));
-      configMaps.push(emitFiles(scope, isMainReloadable ? 'ConfigMap' : 'ReloadableFiles', `${cluster}-${name}-reloadable`, labels, data));
+      this.reloadable = emitFiles(scope, isMainReloadable ? 'ConfigMap' : 'ReloadableFiles', `${cluster}-${name}-reloadable`, labels, data);
+      configMaps.push(this.reloadable);
     }
     const sources = [...configMaps.map((configMap) => ({ configMap: referenceTo(configMap) })), ...shared.sourcesFor('member', programs)];
     this.volume = { name, projected: { sources } };

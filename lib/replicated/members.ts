@@ -22,6 +22,7 @@ export class Members {
   public readonly account: ResolvedAccount;
   /** The Secrets of the engine's `connections`, by the name of the connection. */
   public readonly connectionSecrets: Map<string, SecretEntries[]>;
+  public readonly files?: MemberFiles;
 
   private readonly check: Check;
   private readonly configuration: Configuration;
@@ -29,7 +30,6 @@ export class Members {
   private readonly mounts: Mount[];
   private readonly container: ContainerOptions;
   private readonly helpers: ResolvedHelper[];
-  private readonly files?: MemberFiles;
 
   public constructor(private readonly scope: Construct, private readonly cluster: Cluster) {
     const { name, labels, spec, plain } = cluster;

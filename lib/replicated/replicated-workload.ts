@@ -78,7 +78,7 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     const controller = spec.controller && new Controller(this, 'Controller', cluster, members, secrets);
     if (workload.expansion && !controller) {
       const options = { pod: toolPodOptions(cluster), metadata: cluster.metadata, isStopped: isHibernated };
-      new ExpansionController(this, 'Expansion', { expansion: workload.expansion, replicas: true, ...options });
+      new ExpansionController(this, 'Expansion', { expansion: workload.expansion, statefulSet, replicas: true, ...options });
     }
     this.cronJobs = { ...emitBackups(this, cluster, networkPolicy), ...emitSnapshotBackup(this, cluster) };
 

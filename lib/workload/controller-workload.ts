@@ -1,6 +1,7 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Probe, resolveSecurity } from '../pod';
+import { AwaitedApply, WITHOUT_DEADLINE, annotateDeclaration, withApplyProbe } from './apply-status';
 import type { ProgramPodProps } from './program-pod';
 import type { Permission } from './service-account';
 import { StatelessWorkload } from './stateless-workload';
@@ -8,6 +9,8 @@ import { StatelessWorkload } from './stateless-workload';
 export interface ControllerWorkloadProps extends Pick<ProgramPodProps, 'name' | 'labels' | 'container' | 'user' | 'pod' | 'permissions' | 'account'> {
   /** Whether it has no pod, as during hibernation. */
   readonly isStopped?: boolean;
+  /** Without it, the pod is ready after its first loop. */
+  readonly awaits?: AwaitedApply;
 }
 
 /** A busy node takes seconds to start an exec probe. */
@@ -24,9 +27,10 @@ const PROBES = {
 };
 
 /** Creates the Deployment of a reconcile loop, which touches /tmp/beat after each run. `user` is that of the image. */
-export function controllerWorkload(scope: Construct, { isStopped, permissions = [], ...props }: ControllerWorkloadProps): StatelessWorkload {
+export function controllerWorkload(scope: Construct, { isStopped, awaits, permissions = [], ...props }: ControllerWorkloadProps): StatelessWorkload {
   const { user, ...groups } = resolveSecurity(scope, 'security', undefined, props.user);
-  return new StatelessWorkload(scope, 'Workload', {
+  const container = { ...props.container, ...PROBES };
+  const workload = new StatelessWorkload(scope, 'Workload', {
     account: { permissions, annotations: {}, callsApiServer: true },
     ...props,
     user,
@@ -36,8 +40,13 @@ export function controllerWorkload(scope: Construct, { isStopped, permissions = 
     terminationGrace: Duration.seconds(5),
     // recovery may depend on it, and a second pod would only repeat its steps
     lostNodeTimeout: Duration.seconds(30),
-    container: { ...props.container, ...PROBES },
+    rollout: awaits && WITHOUT_DEADLINE,
+    container: awaits ? withApplyProbe(container) : container,
   });
+  if (awaits) {
+    annotateDeclaration(workload.deployment, awaits);
+  }
+  return workload;
 }
 
 /** Returns the rules for reports in the annotations of a StatefulSet. The subresource can't change its pod template. */

@@ -1,4 +1,4 @@
-import { Size } from 'cdk8s';
+import { ApiObject, Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Labels } from '../core';
 import { ContainerKind, Metadata, PodOptions, resolveResources } from '../pod';
@@ -9,6 +9,7 @@ import { PYTHON, commonPrograms, controllerPrograms } from './generated-secrets'
 
 export interface ExpansionControllerProps {
   readonly expansion: ClaimExpansion;
+  readonly statefulSet: ApiObject;
   /** Whether all members have the same data. */
   readonly replicas: boolean;
   readonly pod: Pick<PodOptions, 'pull' | 'scheduling'>;
@@ -36,6 +37,7 @@ export class ExpansionController extends Construct {
       labels,
       user: PYTHON.user,
       isStopped: props.isStopped,
+      awaits: { statefulSet: props.statefulSet, declaration: () => expansion.target.members },
       pod: props.pod,
       permissions,
       container: {

@@ -106,7 +106,7 @@ export function commonPrograms(): Files {
 
 /** Returns the modules that all controllers of StatefulSets import, by file name. */
 export function controllerPrograms(): Files {
-  return programsCalled('quantities.py', 'status_report.py');
+  return programsCalled('apply_status.py', 'quantities.py', 'status_report.py');
 }
 
 function jobPrograms(main: string): Files {

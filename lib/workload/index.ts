@@ -2,6 +2,7 @@ export * from './account';
 export * from './adoption';
 export * from './alert';
 export * from './app-objects';
+export * from './apply-status';
 export * from './scaling/autoscaling';
 export * from './claim-expansion';
 export * from './cloud-identity';

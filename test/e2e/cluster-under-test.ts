@@ -11,14 +11,15 @@ import {
 } from './engines/images';
 import { LOAD_LABELS } from './load';
 
-type Props = Omit<ReplicatedDatabaseProps, 'engine'> & { tls?: ServerTls };
+/** `parameters` are for PostgreSQL. */
+type Props = Omit<ReplicatedDatabaseProps, 'engine'> & { tls?: ServerTls; parameters?: Record<string, string> };
 
 /** Little WAL, so that it fits on a small volume. */
-const parameters = { max_wal_size: '128MB', min_wal_size: '32MB' };
+const LITTLE_WAL = { max_wal_size: '128MB', min_wal_size: '32MB' };
 
 /** By the driver of the load, with the names that its clients use. */
 const CLUSTERS: Record<string, (chart: Chart, props: Props) => ReplicatedWorkload> = {
-  postgresql: (chart, { tls, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
+  postgresql: (chart, { tls, parameters = LITTLE_WAL, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
     { ...props, engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, tls }) }),
   mysql: (chart, { tls, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
     { ...props, engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, tls }), databases: [{ name: 'blog' }] }),

@@ -10,7 +10,7 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 // the scenarios in these folders deploy their own apps
 const OWN_APPS = [
   'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
-  'pooler', 'import', 'cert-manager', 'monitoring',
+  'pooler', 'import', 'cert-manager', 'monitoring', 'helm', 'pauses',
 ];
 // they, `mutation`, `operations` and `measurements` run only when they are named on the command line
 const ARGUMENTS = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));

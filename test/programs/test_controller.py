@@ -127,7 +127,7 @@ class ObserveCluster(unittest.TestCase):
     def test_the_controller_combines_the_state_of_pods_secrets_and_members(self):
         sample = mock.Mock(STEPS={}, DELETES={}, provisioned=None)
         runs = controller.Controller('want.json', 'ns', sample)
-        runs.pods, runs.secrets = mock.Mock(), mock.Mock()
+        runs.pods, runs.secrets = mock.Mock(statefulset={'metadata': {}}), mock.Mock()
         runs.pods.observe.return_value = {'settled': True, 'pods': {'orders-0': {}}, 'refused': {}}
         runs.secrets.missing.return_value = {}
         sample.observe.side_effect = lambda want, pods: {'members': dict.fromkeys(pods), 'leader': None}

@@ -119,6 +119,15 @@ class Loop(unittest.TestCase):
         used = self.used[member]
         return {'data': {'total': 10 * GIB, 'available': (10 - used) * GIB}} if isinstance(used, int) else used
 
+    def test_an_apply_is_done_when_all_claims_have_the_declared_size(self):
+        self.rejected = {'data-a-1': 403}
+        self.loops(1)
+        is_done, failures = self.controller.expansion.progress()
+        self.assertEqual((False, ['VolumeNotExpanded']), (is_done, [failure.reason for failure in failures]))
+        self.rejected = {}
+        self.loops(4)
+        self.assertEqual((True, []), self.controller.expansion.progress())
+
     def loops(self, count):
         """Returns `why` after loops that are five seconds apart."""
         with contextlib.redirect_stdout(io.StringIO()):

@@ -68,10 +68,13 @@ describe.each(WORKLOADS)('the volume expansion of %s', (_, render) => {
     expect(rules(automatic, render({ maxSize: GiB(60) }))).toEqual(['warning change-ignored']);
   });
 
-  test('to other sizes changes only an annotation', () => {
+  test('to other sizes changes only annotations, and restarts no member', () => {
     const { objects } = analyzeUpdate(automatic, render({ size: GiB(90), maxSize: GiB(900) }));
 
-    expect(objects.flatMap(({ fields }) => fields)).toEqual([expect.stringContaining('cdk8s-patterns/expansion')]);
+    expect(objects.map(({ fields }) => fields)).toEqual([
+      ['spec.template.metadata.annotations.cdk8s-patterns/declared'],
+      ['metadata.annotations.cdk8s-patterns/declared', 'metadata.annotations.cdk8s-patterns/expansion'],
+    ]);
   });
 
   test('is the solution that diff names for a larger size, and can\'t be undone', () => {

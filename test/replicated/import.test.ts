@@ -27,7 +27,9 @@ function anUpgrade(options?: Partial<DataImport>, props: Partial<ReplicatedDatab
 
 describe('an import', () => {
   const changed = (before: Chart, after: Chart) =>
-    analyzeUpdate(objectsOf(before), objectsOf(after)).objects.map(({ object: { kind, metadata: { name } } }) => `${kind}/${name}`);
+    analyzeUpdate(objectsOf(before), objectsOf(after)).objects
+      .filter(({ fields }) => fields.some((field) => field.startsWith('spec.')))
+      .map(({ object: { kind, metadata: { name } } }) => `${kind}/${name}`);
 
   test('keeps the controller from creating an empty database', () => {
     expect(JSON.parse(filesOf(anUpgrade({}), 'orders-controller', 'controller')['want.json']).imported).toEqual(['orders']);
@@ -55,8 +57,8 @@ describe('an import', () => {
     expect(peers.map((labels: any) => labels['app.kubernetes.io/component']).sort()).toEqual(components);
   });
 
-  test('restarts only its own pod for the cut-over, and no member when it is removed', () => {
-    expect(changed(anUpgrade({}), anUpgrade({ cutOver: true }))).toEqual(['Deployment/orders-import']);
+  test('restarts no member for the cut-over, or when it is removed', () => {
+    expect(changed(anUpgrade({}), anUpgrade({ cutOver: true }))).toEqual(['Deployment/orders-controller', 'Deployment/orders-import']);
     expect(changed(anUpgrade({}), anUpgrade()).filter((name) => name.startsWith('StatefulSet'))).toEqual([]);
   });
 

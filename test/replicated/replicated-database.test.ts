@@ -230,7 +230,7 @@ describe('the controller of a database', () => {
 
   test('runs and reports it if a Secret is missing', () => {
     const { containers: [{ env }], volumes } = specOf('Deployment').spec.template.spec;
-    expect(env).toEqual([{ name: 'PATRONI_RESTAPI_USERNAME', value: 'patroni' }]);
+    expect(env.filter(({ valueFrom }: any) => !valueFrom?.fieldRef)).toEqual([{ name: 'PATRONI_RESTAPI_USERNAME', value: 'patroni' }]);
     expect(volumes.filter(({ secret }: any) => secret).map(({ secret }: any) => [secret.secretName, secret.optional]))
       .toEqual([['orders-db-orders', true], ['orders-system', true]]);
   });

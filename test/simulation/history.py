@@ -5,10 +5,11 @@ import os
 import re
 from typing import Any
 
+import apply_status
 import controller
 import engine
 import generated_secrets
-from simulation.api_server import NAMESPACE
+from simulation.api_server import NAMESPACE, parse
 from simulation.faults import Faults
 from simulation.world import API, CONTROLLER, Restart, World
 
@@ -70,7 +71,7 @@ class History:
         world, interventions = self.world, 0
         until, why, since = world.now + world.model.CONVERGENCE_SECONDS, self.why(), world.now
         self.loop()
-        while self.trouble or self.why() or self.faults.replace_controller_at is not None:
+        while self.trouble or self.why() or self.faults.replace_controller_at is not None or not self.is_applied():
             if self.why() != why:
                 why, since = self.why(), world.now
             is_due = world.now - since >= (PAUSE_SECONDS if CONFIRM.search(why or '') else world.model.PATIENCE_SECONDS) or world.now >= until
@@ -79,9 +80,20 @@ class History:
                 if self.intervene(why):
                     until, interventions = world.now + world.model.CONVERGENCE_SECONDS, interventions + 1
             if world.now >= until:
-                world.violate('convergence', '%s; why: %s' % (self.trouble, why))
+                world.violate('convergence', '%s; why: %s' % (self.trouble or 'the controller isn\'t done', why))
             self.loop()
         return 'converged after a manual command' if interventions else 'converged'
+
+    def is_applied(self) -> bool:
+        return self.process is not None and self.process.applied.is_ready
+
+    def record_apply(self, method: str, path: str, body: dict, content_type: str) -> None:
+        """No generation is recorded as done while a pod is outdated. The request draws no random number, so it changes no history."""
+        applied = body['metadata']['annotations'].get(apply_status.APPLIED) or ''
+        outdated = [name for name, pod in self.cluster.pods.items() if pod.revision != self.cluster.revision]
+        if applied.endswith('/%d' % self.cluster.generation) and outdated:
+            self.world.violate('applied', 'the apply is recorded as done, but %s is outdated' % outdated[0])
+        self.world.api.respond(parse(method, path), body, content_type)
 
     def intervene(self, why: str) -> bool:
         """Runs a command that `why` names. The invariants apply to it too."""
@@ -146,7 +158,9 @@ class History:
         world.note('the controller starts')
         os.environ.clear()
         os.environ.update(world.variant.env)
+        os.environ[apply_status.DIGEST_VARIABLE] = world.variant.statefulset['metadata']['annotations'][apply_status.DECLARED]
         process: Any = controller.Controller(world.variant.want_file, NAMESPACE, engine.Engine(NAMESPACE).as_hooks())
+        process.applied.call = self.record_apply
         act = process.act
 
         def counted(want: Any, step: str, argument: Any) -> None:

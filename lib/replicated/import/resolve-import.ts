@@ -18,7 +18,7 @@ export function withImport(scope: Construct, cluster: Cluster, given?: DataImpor
   }
   const dataImport = resolveImport(scope, cluster, given);
   const controller = cluster.spec.controller!;
-  const config = { ...controller.config, imported: dataImport.sources.map(({ name }) => name) };
+  const config = { ...controller.config, imported: dataImport.sources.map(({ name }) => name), cutOver: dataImport.cutOver };
   return { ...cluster, dataImport, spec: { ...cluster.spec, controller: { ...controller, config } } };
 }
 

@@ -16,9 +16,11 @@ import time
 import traceback
 from typing import Any, Counter, List, Optional, Tuple, cast
 
+import apply_progress
 import hooks
 import image_check
 import kube_api
+from apply_status import ApplyStatus
 from declaration import declared, is_valid_password
 from log_once import LogOnce
 from order import DELETES, decide, explain_failure
@@ -68,6 +70,7 @@ class Controller:
         self.pods, self.volumes = Pods(namespace), Volumes(namespace)
         self.secrets = SecretStore(namespace, is_valid_password)
         self.uris, self.system_secret = SecretUris(self.secrets), SystemSecret(engine.MAX_PASSWORD_BYTES)
+        self.applied = ApplyStatus(namespace, kube_api.call)
         self.log = LogOnce()
         self.repeats: Counter[str] = collections.Counter()
         self.revision: Optional[str] = None
@@ -124,6 +127,7 @@ class Controller:
         step, argument = self.run(want, step, argument)
         if step != decided:
             argument = self.explain(want, seen, problems, decided, argument)
+        self.record_apply(want, seen, problems)
         self.status.observe(seen, bool(problems or self.failed_step))
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)
@@ -132,6 +136,18 @@ class Controller:
             self.pause = self.engine.IDLE_PAUSE_SECONDS or PAUSE_SECONDS
         if self.short_pauses < MAX_SHORT_PAUSES and self.engine.is_starting(seen):
             self.pause, self.short_pauses = SHORT_PAUSE_SECONDS, self.short_pauses + 1
+
+    def record_apply(self, want: Want, seen: Seen, problems: List[hooks.Problem]) -> None:
+        if not self.applied.is_pending():
+            return
+        parts = [
+            apply_progress.of_members(self.engine, want, seen, problems, self.provision_error(want)),
+            apply_progress.of_import(want, seen),
+        ]
+        if self.expansion:
+            parts.append(self.expansion.progress())
+        failures = [failure for _, found in parts for failure in found]
+        self.applied.record(all(is_done for is_done, _ in parts), failures)
 
     def explain(self, want: Want, seen: Seen, problems: List[hooks.Problem], step: str, error: str) -> str:
         """Returns the reason to wait after a failed step. After provisioning, it is that of the loops until the next attempt."""
@@ -195,6 +211,7 @@ class Controller:
 
     def observe(self, want: Want) -> Seen:
         pods = self.pods.observe(want)
+        self.applied.observe(self.pods.statefulset)
         members = self.engine.observe(want, pods['pods'])
         return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned})
 
@@ -244,6 +261,7 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     namespace = kube_api.read('namespace')
     controller = Controller(sys.argv[1], namespace, Engine(namespace).as_hooks())
+    controller.applied.serve()
     while True:
         controller.loop()
         with open(HEARTBEAT, 'w'):

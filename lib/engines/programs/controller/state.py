@@ -51,6 +51,7 @@ class WantOptions(TypedDict, total=False):
     backupStatus: dict
     # the databases that an import creates
     imported: List[str]
+    cutOver: bool
 
 
 class Want(WantOptions):

@@ -112,6 +112,10 @@ class Engine(Generic[Want, Seen]):
         """Returns a step or a reason to wait, when all pods are up to date and all members are healthy."""
         return None
 
+    def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
+        """Whether tools may stop waiting for an apply. Called when no step is due. `why` is the reason to wait, or None."""
+        return why is None
+
     def act(self, step: str, argument: Any) -> None:
         """Runs one of `STEPS`. The message of an OSError is reported."""
 

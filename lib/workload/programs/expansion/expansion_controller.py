@@ -7,6 +7,7 @@ import sys
 import time
 
 import kube_api
+from apply_status import ApplyStatus
 from log_once import LogOnce
 from status_report import StatusReport
 from volume_expansion import VolumeExpansion
@@ -19,11 +20,15 @@ class ExpansionController:
     def __init__(self, namespace: str, name: str, config: dict) -> None:
         self.status = StatusReport(namespace, name + '-expansion')
         self.expansion = VolumeExpansion(namespace, name, config, self.status)
+        self.applied = ApplyStatus(namespace, kube_api.call)
         self.log = LogOnce()
 
     def loop(self) -> None:
         try:
             problems = self.expansion.reconcile()
+            self.applied.observe(self.expansion.statefulset)
+            if self.applied.is_pending():
+                self.applied.record(*self.expansion.progress())
             reason = '; '.join(problem.message for problem in problems) or None
             self.log(reason or 'done')
             self.status.waiting(self.expansion.statefulset, reason)
@@ -36,6 +41,7 @@ def main(name: str, config: str) -> None:
     # process 1 has no default handler
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     controller = ExpansionController(kube_api.read('namespace'), name, json.loads(config))
+    controller.applied.serve()
     while True:
         controller.loop()
         HEARTBEAT.touch()

@@ -1,6 +1,6 @@
 """Expands the claims of a StatefulSet, whose claim templates are immutable.
 
-The declaration is an annotation of the StatefulSet, so a change restarts no pod. Nothing here needs a running server:
+The declaration is an annotation of the StatefulSet, so a change restarts no member. Nothing here needs a running server:
 the usage is from a sidecar (volume_usage.py).
 """
 import concurrent.futures
@@ -11,6 +11,7 @@ from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tu
 
 import http_client
 import kube_api
+from apply_status import Failure
 from expansion_plan import Claim, Limits, Usage, claim_of, limits_of, next_size, obstacle, quantity
 from status_report import StatusReport
 
@@ -72,6 +73,12 @@ class VolumeExpansion:
         for volume in sorted(filter(self.is_due, volumes), key=lambda one: self.read_at.get(one, -1))[:MAX_READS]:
             self.expand(volume)
         return grouped((self.problem(volume), volume.name) for volume in volumes)
+
+    def progress(self) -> Tuple[bool, List[Failure]]:
+        """Returns whether all claims have the declared size, and why they won't. Automatic growth is no part of an apply."""
+        small = [volume for volume, claim in self.claims.items() if claim is None or claim.capacity < self.limits[volume.template].size]
+        rejected = grouped((self.problem(volume), volume.name) for volume in small if volume in self.failures)
+        return not small, [Failure(problem.reason, problem.message) for problem in rejected]
 
     def measure(self, members: List[str]) -> None:
         now, self.usage = time.monotonic(), {}

@@ -64,6 +64,11 @@ class Decisions(hooks.Engine[Want, Seen]):
         why = read_only_primary(seen) or outdated_passwords(seen)
         return ('wait', why) if why else None
 
+    def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
+        """A removed member that was killed counts for the majority until the group has expelled it."""
+        primary = seen['members'].get(seen['leader'] or '')
+        return why is None and primary is not None and set(primary['group']) == set(want['members'])
+
     def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
         # an outdated pod reports on settings that are no longer declared
         reported = [hooks.Problem(reason, message, holds_rollout=reason == reports.SETTING_REJECTED)

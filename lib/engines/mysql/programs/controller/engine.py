@@ -12,8 +12,8 @@ import provisioning
 import reports
 import requirements
 import sql
-import tls_requirement
 import state
+import tls_requirement
 from bootstrap_marker import UNPROVISIONED, Marker
 from declaration import hosts, lacks_database, lacks_password, provisionable
 from keyless_tables import TABLES_PER_STEP, KeylessTables

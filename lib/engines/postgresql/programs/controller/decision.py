@@ -82,6 +82,14 @@ class Decisions(hooks.Engine[Want, Seen]):
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         return restart(seen['leader'], seen['members']) or sql_error(seen) or cascading(want, seen) or durability_pending(want, seen)
 
+    def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
+        """Patroni adds a replica to the sync state a few seconds after it streams, and promotes no other."""
+        if why:
+            return False
+        if want['config']['synchronous_mode'] == 'off' or 'standby_cluster' in seen['config']:
+            return True
+        return are_all_synchronous(want, seen['leader'], seen['members'], seen['sync'])
+
 
 def failing(seen: Seen) -> dict[str, str]:
     """Returns the members with a failing server, each with the reason. During a rollout, the cause may be the change instead of the data."""

@@ -17,6 +17,7 @@ from diagnosis import unreachable
 from hooks import Problem, Step
 from leaders import leader_problems
 from membership import running
+from order import wait
 from scale_down import ordinal
 
 HOLD, DRAIN, SHED, LEAVE, RETURN, END = 'hold', 'drain', 'shed', 'leave', 'return', 'end'
@@ -76,7 +77,12 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
-        return enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
+        return (enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
+                or wait(in_use(seen)))
+
+    def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
+        """The consumers of a removed queue may be updated only after the broker is done."""
+        return why is None or why == in_use(seen)
 
 
 def definitions_blocker(seen: Cluster, members: List[str]) -> Optional[str]:
@@ -233,9 +239,14 @@ def remove(seen: Seen) -> Optional[Step]:
 
 
 def waiting(seen: Seen) -> Optional[Step]:
-    """Reports why a node can't be forgotten, links can't be created, and removed definitions can't be deleted yet."""
-    reasons = [forget_blocker(seen), *seen['links']['waits'], *(removal['held'] for removal in seen['removals'])]
-    return ('wait', '; '.join(filter(None, reasons))) if any(reasons) else None
+    """Reports why a node can't be forgotten and links can't be created, together with the removed definitions that are in use."""
+    reasons = [forget_blocker(seen), *seen['links']['waits']]
+    return ('wait', '; '.join(filter(None, [*reasons, in_use(seen)]))) if any(reasons) else None
+
+
+def in_use(seen: Seen) -> str:
+    """Returns why removed definitions can't be deleted yet."""
+    return '; '.join(filter(None, (removal['held'] for removal in seen['removals'])))
 
 
 def replicate(seen: Seen) -> Optional[Step]:

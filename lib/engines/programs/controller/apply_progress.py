@@ -1,0 +1,51 @@
+"""Decides whether a cluster has reached its declaration (apply_status.py). Pure functions.
+
+Only problems of the declaration count. An overdue backup or a table without a key must not fail a release.
+"""
+from typing import List, Optional, Sequence, Tuple
+
+from apply_status import FAILURE_SECONDS, Failure
+from hooks import Engine, Problem
+from order import decide
+from state import Seen, Want
+
+# For steps that are retried: long enough for several attempts.
+RETRIED_SECONDS = 60
+# The reasons of the problems that fail an apply, each with the time that it has to last.
+FAILING = {
+    'BootstrapSettingChanged': FAILURE_SECONDS,
+    'ImageIncomplete': FAILURE_SECONDS,
+    'RestoreSourceChanged': FAILURE_SECONDS,
+    'SettingOverridden': FAILURE_SECONDS,
+    'SettingRejected': FAILURE_SECONDS,
+    'SlotFailed': RETRIED_SECONDS,
+}
+# Annotations of importer.py.
+IMPORT_PHASE = 'cdk8s-patterns/import'
+IMPORT_STATUS = 'cdk8s-patterns/import-status'
+
+# Whether it is done, and why it won't be.
+Progress = Tuple[bool, List[Failure]]
+
+
+def of_members(engine: Engine, want: Want, seen: Seen, problems: Sequence[Problem], provision_error: Optional[str]) -> Progress:
+    failures = [Failure(one.reason, one.message, FAILING[one.reason]) for one in problems if one.reason in FAILING]
+    holding = [one for one in problems if one.holds_rollout]
+    step, reason = decide(engine, want, seen, holding, provision_error)
+    # with another reason to wait, that may be the cause
+    if provision_error and reason == provision_error:
+        failures.append(Failure('ProvisioningFailed', provision_error, RETRIED_SECONDS))
+    if failures or want['unfit'] or step not in ('wait', 'done'):
+        return False, failures
+    return engine.is_apply_done(want, seen, reason), []
+
+
+def of_import(want: Want, seen: Seen) -> Progress:
+    """An import is as declared when it is ready for the cut-over, and with `cutOver` when that has finished."""
+    if not want.get('imported'):
+        return True, []
+    annotations = seen['statefulset'].get('annotations') or {}
+    phase = annotations.get(IMPORT_PHASE)
+    if phase == 'blocked':
+        return False, [Failure('ImportBlocked', annotations.get(IMPORT_STATUS, ''), RETRIED_SECONDS)]
+    return phase == 'done' or (phase == 'ready' and not want.get('cutOver')), []

@@ -1,0 +1,118 @@
+"""Records on the StatefulSet that an apply is done, and makes the controller's pod ready from then on.
+
+Helm, Flux and kubectl don't wait for a StatefulSet with the strategy OnDelete, but they all wait for a Deployment.
+The synthesis gives both objects the same digest, because they are applied one by one, and either can be rejected.
+"""
+import contextlib
+import json
+import os
+import socket
+import socketserver
+import threading
+import time
+from typing import Callable, Dict, NamedTuple, Optional, Sequence
+
+from status_report import MAX_LENGTH, annotate
+
+DECLARED = 'cdk8s-patterns/declared'
+# The digest and the generation. A cluster that wakes from hibernation has its previous digest again.
+APPLIED = 'cdk8s-patterns/applied'
+FAILED = 'cdk8s-patterns/apply-failed'
+DIGEST_VARIABLE = 'CDK8S_PATTERNS_DECLARED'
+PORT = 18480
+# Until the pods of the previous apply have withdrawn their reports.
+FAILURE_SECONDS = 20
+
+
+class Failure(NamedTuple):
+    """A problem of this apply that only the user can correct."""
+
+    reason: str
+    message: str
+    # how long it has to last
+    seconds: int = FAILURE_SECONDS
+
+
+class ApplyStatus:
+    def __init__(self, namespace: str, call: Callable) -> None:
+        self.namespace = namespace
+        self.call = call
+        self.digest = os.environ.get(DIGEST_VARIABLE)
+        self.is_ready = False
+        # of the StatefulSet
+        self.metadata: dict = {}
+        # the value of APPLIED that this loop and the previous one have found to be true
+        self.found: Optional[str] = None
+        self.found_before: Optional[str] = None
+        self.failing_since: Dict[str, float] = {}
+
+    def observe(self, statefulset: dict) -> None:
+        """Called before the step of each loop. Removes the record of another digest, or a rollback would look done."""
+        self.metadata = statefulset['metadata']
+        self.found_before, self.found = self.found, None
+        recorded = self.annotation(APPLIED) or ''
+        is_own = recorded.partition('/')[0] == self.digest
+        self.is_ready = is_own and (self.is_ready or recorded == self.expected())
+        if not is_own:
+            self.set(APPLIED, None)
+
+    def is_pending(self) -> bool:
+        """Whether the StatefulSet has the digest of this controller, and its generation isn't recorded as done."""
+        return self.expected() not in (None, self.annotation(APPLIED))
+
+    def record(self, is_done: bool, failures: Sequence[Failure]) -> None:
+        """Two consecutive loops have to find the apply done, because members report a pending restart with a delay."""
+        self.record_failure(failures)
+        self.found = self.expected() if is_done else None
+        if self.found and self.found == self.found_before and self.set(APPLIED, self.found):
+            self.is_ready = True
+
+    def record_failure(self, failures: Sequence[Failure]) -> None:
+        now = time.monotonic()
+        self.failing_since = {one.reason: self.failing_since.get(one.reason, now) for one in failures}
+        lasting = [one for one in failures if now - self.failing_since[one.reason] >= one.seconds]
+        if lasting:
+            report = {'declared': self.digest, 'reason': lasting[0].reason, 'message': lasting[0].message[:MAX_LENGTH]}
+            self.set(FAILED, json.dumps(report))
+        elif not failures:
+            self.set(FAILED, None)
+
+    def expected(self) -> Optional[str]:
+        if self.digest is None or self.annotation(DECLARED) != self.digest:
+            return None
+        return '%s/%d' % (self.digest, self.metadata['generation'])
+
+    def annotation(self, key: str) -> Optional[str]:
+        return (self.metadata.get('annotations') or {}).get(key)
+
+    def set(self, key: str, value: Optional[str]) -> bool:
+        """Returns whether the annotation has the value now. A rejection must not stop the healing of the cluster."""
+        try:
+            if self.annotation(key) != value:
+                annotate(self.namespace, self.metadata['name'], key, value, self.call)
+        except OSError as error:
+            print('can\'t change the annotation %s: %s' % (key, error), flush=True)
+            return False
+        return True
+
+    def serve(self, port: int = PORT) -> socketserver.TCPServer:
+        """Responds to the readiness probe. http.server would take several megabytes more."""
+        status = self
+
+        class Probe(socketserver.StreamRequestHandler):
+            timeout = 10
+
+            def handle(self) -> None:
+                with contextlib.suppress(OSError):
+                    self.request.recv(4096)
+                    result = b'200 OK' if status.is_ready else b'503 Service Unavailable'
+                    self.wfile.write(b'HTTP/1.0 %s\r\nContent-Length: 0\r\n\r\n' % result)
+
+        class Server(socketserver.ThreadingTCPServer):
+            address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
+            allow_reuse_address = True
+            daemon_threads = True
+
+        server = Server(('', port), Probe)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        return server

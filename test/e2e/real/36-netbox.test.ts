@@ -45,7 +45,10 @@ const since = (from: number): string => `${((Date.now() - from) / 1000).toFixed(
 /** Runs a line of Python in the server's container. */
 const inServer = async (line: string): Promise<string> => exec(await podOf('netbox'), [...PYTHON, 'shell', '-c', line], { container: 'netbox', seconds: DONE_SECONDS });
 
-describe('NetBox with a worker, a nightly job, a database, a queue and a shared volume', () => {
+// NetBox has no stand-in, and a cluster with CLUSTER_TOOL has only stand-ins
+const withPublicImage = process.env.CLUSTER_TOOL ? describe.skip : describe;
+
+withPublicImage('the public image of NetBox with a worker, a nightly job, a database, a queue and a shared volume', () => {
   beforeAll(async () => {
     await apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'mail' }, stringData: { username: 'netbox', password: 'of the mail server' } }));
     await priorityClass('tools');

@@ -16,8 +16,10 @@ import { rejections } from './rules/rejections';
 import { hooksWithData, pruningProtection, removals } from './rules/removals';
 import { confusedEntries, repeatedKeys } from './rules/repeated-keys';
 import { admission, rollout } from './rules/rollout';
+import { rejectedPods } from './rules/pod-admission';
 import { routes } from './rules/routes';
 import { autoscalerLimits, disruptionBudgets, scaling } from './rules/scaling';
+import { unservedVersions } from './rules/served-versions';
 import { services } from './rules/services';
 import { invalidObjects } from './rules/validity';
 import { valkey } from './rules/valkey';
@@ -33,7 +35,7 @@ const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = 
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [
   removals, hooksWithData, configuration, routes, networkPolicies, jobs, openGates, disruptionBudgets, duplicates, cloudNativePgNames,
-  invalidObjects, repeatedKeys,
+  invalidObjects, repeatedKeys, unservedVersions, rejectedPods,
 ];
 
 /** An object that an update adds, changes or removes. */

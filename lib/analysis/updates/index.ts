@@ -15,3 +15,4 @@ export * from './object-set';
 export * from './products';
 export * from './references';
 export * from './update';
+export { identityProblem } from './validity/problems';

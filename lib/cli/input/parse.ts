@@ -1,4 +1,5 @@
 import { KubeObject, isMap, isStandard } from '../../analysis/objects';
+import { identityProblem } from '../../analysis/updates';
 import { InputError } from '../command';
 import { DocumentParser, notRendered } from './documents';
 import type { SourceFile } from './files';
@@ -76,6 +77,10 @@ function checked(value: any, place: string, warn: (line: string) => void): KubeO
   }
   if (actions.length > 0) {
     warn(`warning: ${place} has a Helm action in ${actions[0]}: if it is a template, give the output of 'helm template'`);
+  }
+  const misspelt = identityProblem(value);
+  if (misspelt) {
+    warn(`warning: the API server rejects ${place}, so the result may leave it out: ${misspelt.field} ${misspelt.rule}`);
   }
   const problem = shapeProblem(value);
   if (problem) {

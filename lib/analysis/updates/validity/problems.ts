@@ -13,6 +13,8 @@ const TYPES: typeof API_TYPES = {
   DaemonSetSpec: 'minReadySeconds:int32 revisionHistoryLimit:int32 selector:LabelSelector template:PodTemplateSpec updateStrategy:any',
 };
 const VERSIONS = new Map([...Object.entries(API_VERSIONS), ['DaemonSet', 'apps/v1']]);
+/** Built-in kinds without a schema here. */
+const OTHER_KINDS = ['ControllerRevision', 'LimitRange', 'PersistentVolume', 'ReplicaSet', 'ReplicationController', 'ResourceQuota'];
 
 const isInt32 = (value: any) => Number.isInteger(value) && Math.abs(value) <= 2 ** 31;
 const SCALARS = new Map(Object.entries<[(value: any) => boolean, string]>({
@@ -46,6 +48,27 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(text);
 }
 
+/** Returns the problem of an `apiVersion` and a `kind` that are meant for a built-in kind, and name none. */
+export function identityProblem({ apiVersion, kind }: KubeObject): Problem | undefined {
+  if (VERSIONS.get(kind) === apiVersion) {
+    return undefined;
+  }
+  const spelled = kind.trim().toLowerCase();
+  const meant = [...VERSIONS.keys(), ...OTHER_KINDS].find((one) => [spelled, spelled.replace(/s$/, '')].includes(one.toLowerCase()));
+  const version = VERSIONS.get(meant!);
+  const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
+  // the group of a custom resource has a dot
+  if (group.includes('.') && apiVersion.trim().toLowerCase() !== version) {
+    return undefined;
+  }
+  if (meant !== kind) {
+    const isBuiltIn = meant !== undefined || /^(apps|autoscaling|batch)\//.test(apiVersion);
+    return isBuiltIn ? { field: 'kind', rule: `must be ${meant ?? `a kind of ${apiVersion}`}, got ${kind}` } : undefined;
+  }
+  const isOtherVersion = REMOVED.test(`${apiVersion} ${kind}`) || apiVersion === 'autoscaling/v1';
+  return version === undefined || isOtherVersion ? undefined : { field: 'apiVersion', rule: `must be ${version}, got ${apiVersion}` };
+}
+
 /**
  * Returns why the API server rejects an object: first by the types of the fields in its `manifest`, then by the rules
  * for the `result` of the apply. Of kinds without a known schema, only the metadata is checked.
@@ -56,8 +79,9 @@ export function problemsOf(manifest: KubeObject, result: KubeObject): Problem[] 
     return [{ field: 'apiVersion', rule: `must be a version that Kubernetes still serves, got ${apiVersion}` }];
   }
   const isKnown = VERSIONS.get(kind) === apiVersion;
-  if (!isKnown && VERSIONS.has(kind) && /^((apps|batch|policy)\/)?v\d+$/.test(apiVersion)) {
-    return [{ field: 'apiVersion', rule: `must be ${VERSIONS.get(kind)}, got ${apiVersion}` }];
+  const misspelt = identityProblem(manifest);
+  if (misspelt) {
+    return [misspelt];
   }
   const inspect = (object: KubeObject, rules?: TypeRules): Problem[] => {
     const problems: Problem[] = [];

@@ -1,1 +1,3 @@
-export * from './matchers';
+export { matchers } from './matchers';
+export type { ManifestSource, SafeUpdateOptions } from './matchers';
+export * from './program-digests';

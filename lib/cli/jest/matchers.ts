@@ -61,7 +61,8 @@ function checked(options: SafeUpdateOptions): SafeUpdateOptions {
   return options;
 }
 
-function objectsOf(source: any, name: string): KubeObject[] {
+/** Returns the objects of a source. `name`: what it is called in error messages. */
+export function objectsOf(source: any, name: string): KubeObject[] {
   if (typeof source === 'string' && !source.includes('\n')) {
     return readManifests(source, console.warn).objects;
   }

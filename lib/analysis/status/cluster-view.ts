@@ -11,6 +11,8 @@ export interface Snapshot {
   readonly namespaces: string[];
   /** The manifests that were applied, with their namespaces. */
   readonly declared?: KubeObject[];
+  /** The constructs to check, instead of all. */
+  readonly names?: string[];
   /** The objects in the cluster, including pods and Events. */
   readonly live: KubeObject[];
   /** The types that weren't read. */

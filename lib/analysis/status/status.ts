@@ -41,10 +41,13 @@ export interface Status {
 /** Tells for each construct whether it is done, is waiting or has failed, and why. */
 export function statusOf(snapshot: Snapshot): Status {
   const view = new ClusterView(snapshot);
-  const objects = snapshot.declared ?? currentObjects(view);
+  const objects = (snapshot.declared ?? currentObjects(view)).filter((object) => snapshot.names?.includes(constructName(object)) ?? true);
   const checked = objects.filter((object) => isCheckable(view, object));
   const byConstruct = grouped(checked, (object) => [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
   const constructs = [...byConstruct.keys()].sort().flatMap((key) => statusOfConstruct(view, byConstruct.get(key)!) ?? []);
+  for (const name of snapshot.names?.filter((one) => !objects.some((object) => constructName(object) === one)) ?? []) {
+    constructs.push({ namespace: snapshot.namespaces[0], name, kind: '', state: 'waiting', diagnoses: [waiting('not-applied', 'there is no such construct')] });
+  }
   return {
     state: stateOf(constructs),
     constructs,

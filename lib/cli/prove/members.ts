@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../analysis/objects';
-import { isReady, reportedReason } from '../../analysis/status';
+import { DECLARED, isReady, reportedReason } from '../../analysis/status';
 import { Instance, partOf } from './instance';
 import type { KubectlCall } from './process';
 
@@ -13,10 +13,16 @@ export async function readyMembers(kubectl: KubectlCall, instance: Instance): Pr
   const [members, { replicas }] = [ownedBy('StatefulSet'), partOf(instance, 'StatefulSet').spec];
   const problems = [
     ...members.length === replicas ? [] : [`${members.length} of ${replicas} members exist`],
-    ...pods.filter((pod) => !isReady(pod) && !ownedBy('Job').includes(pod)).map((pod) => `${pod.metadata.name}: ${reportedReason(pod)}`),
+    ...pods.filter((pod) => !isReady(pod) && !isRunningController(pod) && !ownedBy('Job').includes(pod))
+      .map((pod) => `${pod.metadata.name}: ${reportedReason(pod)}`),
   ];
   if (problems.length > 0) {
     throw new Error([...problems, ...objects.flatMap(({ metadata }) => metadata.annotations?.['cdk8s-patterns/why'] || [])].join('; '));
   }
   return members;
+}
+
+/** A controller is ready only when all that is declared exists, and the copy under test may lack parts such as links. */
+function isRunningController({ metadata, status }: KubeObject): boolean {
+  return metadata.annotations?.[DECLARED] !== undefined && status.containerStatuses?.every(({ started }: any) => started) === true;
 }

@@ -15,6 +15,7 @@ export const command: Command = {
     'wait': { description: 'Waits until all is done, or something has failed' },
     'timeout': { value: 'TIME', default: '15m', description: 'The longest wait' },
     'namespace': { value: 'NAME', short: 'n', description: 'The namespace to check, or that of objects without one, instead of the context\'s' },
+    'name': { value: 'NAME', multiple: true, description: 'Checks only this construct. It can be repeated' },
     'format': { choices: ['text', 'json'], default: 'text', description: 'The format of the result' },
     'no-logs': { description: 'Reads and shows no logs of containers' },
     ...KUBECTL_OPTIONS,
@@ -49,5 +50,6 @@ function scopeOf({ args, options, warn }: Invocation, kubectl: Kubectl): Scope {
   const namespace = options.namespace ?? kubectl.defaultNamespace();
   const declared = args.length === 0 ? undefined : objects.map((object) => inNamespace(object, namespace));
   const namespaces = [...new Set<string>(declared?.flatMap(({ metadata }) => metadata.namespace ?? []))];
-  return { declared, namespaces: namespaces.length > 0 ? namespaces : [namespace], withLogs: !options['no-logs'] };
+  const names = options.name.length > 0 ? options.name : undefined;
+  return { declared, names, namespaces: namespaces.length > 0 ? namespaces : [namespace], withLogs: !options['no-logs'] };
 }

@@ -6,6 +6,7 @@ import { Copying, copyWith, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
 import { quote } from './quote';
 import { Factories, StructName, StructOptions, checkStruct } from './struct-check';
+import { hasToken, resolveTokens } from './tokens';
 import { ValidationError } from './validation-error';
 import { warn } from './warning';
 import type { WarningId } from './warning-ids';
@@ -29,6 +30,7 @@ const SYSTEM_PATH = /^\/(proc|sys|dev(?!\/shm$)|(var\/)?run\/secrets\/kubernetes
 const MAX_KIBIBYTES = Number.MAX_SAFE_INTEGER;
 /** NUL, which no environment variable, argument or file name can contain, and unpaired surrogates. */
 const INVALID_CHARACTER = /\0|\p{Cs}/u;
+const UNRESOLVED = ' (a token in a prop needs a resolver of the App that knows its value when the construct is created)';
 
 /** Integers in the Kubernetes API have 32 bits, and so do user ids. */
 export const MAX_INT32 = 2147483647;
@@ -52,7 +54,13 @@ export class Check {
 
   /** Returns an error that starts with the path of the construct. */
   public error(message: string): Error {
-    return new ValidationError([`[${this.scope.node.path}] ${this.prefix}${message}`]);
+    const hint = hasToken(message) ? UNRESOLVED : '';
+    return new ValidationError([`[${this.scope.node.path}] ${this.prefix}${message}${hint}`]);
+  }
+
+  /** Returns a value without the tokens that the resolvers of the app know. */
+  public resolved<T>(value: T): T {
+    return resolveTokens(this.scope as Construct, value);
   }
 
   /** Runs independent checks and returns their results. Throws one error with the problems of all that failed. Calls can be nested. */

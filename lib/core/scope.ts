@@ -2,6 +2,7 @@ import { Chart } from 'cdk8s';
 import { Construct } from 'constructs';
 import type { IConstruct } from 'constructs';
 import { Check } from './check';
+import { checkCopyOfCdk8s } from './peer-copies';
 import { quote } from './quote';
 
 /** Checks the scope and the id of a new construct, and returns the scope. It must be a chart or a construct in a chart. */
@@ -15,6 +16,7 @@ export function checkScope(scope: Construct, id: string): Construct {
   if (chart === undefined) {
     throw new Error(`[${scope.node.path === '' ? '' : `${scope.node.path}/`}${id}] scope must be a chart or a construct in one, got an app: create a chart in it`);
   }
+  checkCopyOfCdk8s(chart);
   const { namespace } = chart as Chart;
   if (namespace !== undefined) {
     check.namespace('the chart\'s namespace', namespace);

@@ -2,6 +2,7 @@ import { isPlain } from './copy';
 import { quote } from './quote';
 import { closest } from './spelling';
 import { STRUCTS, Struct } from './structs';
+import { hasToken } from './tokens';
 import type { WarningId } from './warning-ids';
 
 /** A struct of the public API. */
@@ -29,10 +30,13 @@ interface Reporter {
   each<T, R>(items: readonly T[], step: (item: T) => R): R[];
   that(condition: boolean, message: string | (() => string)): void;
   warn(id: WarningId, message: string): void;
+  resolved<T>(value: T): T;
 }
 
 /** From this length on, a name with two differences is more likely a typo than another word. */
 const LONG_NAME = 10;
+/** Like the values of maps such as `env`, these props take any string, so their tokens are left to the synthesis. */
+const COMMANDS = /command$|^args$|^postStart$/i;
 
 /**
  * Warns of unknown props at any depth, and returns the struct without them, and with deprecated props moved to their
@@ -69,7 +73,9 @@ export function checkStruct(check: Reporter, path: string, value: any, name: str
   return checked;
 }
 
-function checkNested(check: Reporter, path: string, value: any, { struct = {} }: Struct, options: StructOptions): any {
+function checkNested(check: Reporter, path: string, given: any, { struct = {} }: Struct, options: StructOptions): any {
+  const withTokens = Object.keys(given).filter((prop) => hasToken(given[prop]) && !COMMANDS.test(prop));
+  const value = changed(given, withTokens, withTokens.map((prop) => check.resolved(given[prop])));
   const inner = { keepsDeprecated: options.keepsDeprecated, isExact: options.isExact };
   const nested = Object.keys(struct).filter((prop) => value[prop] !== undefined);
   return changed(value, nested, check.each(nested, (prop) =>

@@ -66,8 +66,8 @@ const GKE_METADATA: Agent[] = [{ cidr: '169.254.169.252/32', port: 988 }, { cidr
 export function awsRole(roleArn: string): CloudIdentity {
   return {
     annotations: { 'eks.amazonaws.com/role-arn': roleArn },
-    check: (check, prop) => check.that(typeof roleArn === 'string' && ROLE_ARN.test(roleArn),
-      () => `${prop}: the role must be an ARN such as 'arn:aws:iam::123456789012:role/api', got ${quote(roleArn)}`),
+    check: (check, prop) => check.that(typeof roleArn === 'string' && ROLE_ARN.test(check.resolved(roleArn)),
+      () => `${prop}: the role must be an ARN such as 'arn:aws:iam::123456789012:role/api', got ${quote(check.resolved(roleArn))}`),
   };
 }
 
@@ -81,8 +81,8 @@ export function gcpServiceAccount(email: string): CloudIdentity {
   return {
     annotations: { 'iam.gke.io/gcp-service-account': email },
     agents: GKE_METADATA,
-    check: (check, prop) => check.that(typeof email === 'string' && SERVICE_ACCOUNT.test(email),
-      () => `${prop}: the service account must be an address such as 'api-shop@my-project.iam.gserviceaccount.com', got ${quote(email)}`),
+    check: (check, prop) => check.that(typeof email === 'string' && SERVICE_ACCOUNT.test(check.resolved(email)),
+      () => `${prop}: the service account must be an address such as 'api-shop@my-project.iam.gserviceaccount.com', got ${quote(check.resolved(email))}`),
   };
 }
 
@@ -93,7 +93,7 @@ export function azureClient(clientId: string, tenantId?: string): CloudIdentity 
     podLabels: { 'azure.workload.identity/use': 'true' },
     check: (check, prop) => {
       for (const [what, id] of [['client', clientId], ['tenant', tenantId]].filter(([name, given]) => name === 'client' || given !== undefined)) {
-        check.that(typeof id === 'string' && GUID.test(id), () => `${prop}: the ${what}'s id must be one such as '6f1c4c51-8a2c-4b1e-9f0a-3d5b7c9e1a2b', got ${quote(id)}`);
+        check.that(typeof id === 'string' && GUID.test(check.resolved(id)), () => `${prop}: the ${what}'s id must be one such as '6f1c4c51-8a2c-4b1e-9f0a-3d5b7c9e1a2b', got ${quote(check.resolved(id))}`);
       }
     },
   };

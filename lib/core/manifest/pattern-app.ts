@@ -3,7 +3,7 @@ import { dirname, join } from 'path';
 import { ApiObject, App, Chart, DependencyGraph } from 'cdk8s';
 import type { AppProps } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { Slot, quote } from '..';
+import { Slot, explainCopyOfConstructs, quote } from '..';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
 import { throwErrors } from './validation';
@@ -34,6 +34,7 @@ export class PatternApp extends App {
     super(props);
     this.hasConstructMetadata = props.recordConstructMetadata ?? process.env.CDK8S_RECORD_CONSTRUCT_METADATA === 'true';
     PATTERN_APP.set(this, true);
+    explainCopyOfConstructs(this);
   }
 
   /** Writes all manifests to the output directory. In a Helm chart, it escapes each `{{` that isn't meant for Helm. */

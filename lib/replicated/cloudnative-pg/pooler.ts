@@ -6,7 +6,7 @@ import type { Parameters } from '../../engines';
 import { HostSpread, ResolvedResources } from '../../pod';
 import { ROLLING, disruptionsOf, emitDisruptionBudget, withinQuota } from '../../workload';
 import { CNPG, PORT, SCRATCH } from './cloudnative-pg';
-import { CloudNativePgPooler, PGBOUNCER_USER, RECONNECT, resolvePoolerSettings } from '../pooler';
+import { CloudNativePgPooler, PGBOUNCER_USER, RECONNECT, resolvePoolerSettings, sessionReset } from '../pooler';
 import { Settings, labelsFor } from './settings';
 
 export interface Pooler {
@@ -20,7 +20,7 @@ const METRICS = { name: 'metrics', port: 9127 };
 /** Creates the `Pooler` with its NetworkPolicy, PodDisruptionBudget and PodMonitor. */
 export function emitPooler(scope: Construct, settings: Settings, given: CloudNativePgPooler, primary: ServerPods): Pooler {
   const { replicas, poolMode, image, resources, parameters: declared } = resolvePoolerSettings(scope, given, checkNames, SCRATCH);
-  const parameters = { ...RECONNECT, ...settings.server.tls && { client_tls_sslmode: 'require' }, ...declared };
+  const parameters = { ...RECONNECT, ...sessionReset(poolMode, declared), ...settings.server.tls && { client_tls_sslmode: 'require' }, ...declared };
   const name = `${settings.name}-pooler-rw`;
   const labels = labelsFor(scope, settings, 'pooler', { 'cnpg.io/poolerName': name });
   const pods = new OperatorPods(scope, 'Pooler', name, labels);

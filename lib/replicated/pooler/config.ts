@@ -1,6 +1,7 @@
 import { Parameters, ServerTls } from '../../engines';
 import { LOOKUP_CONNECTIONS } from './pools';
 import { POOLER_ROLE, RECONNECT, ResolvedPooler } from './resolve-pooler';
+import { sessionReset } from './session-reset';
 
 /** The Service of the primary. The pooler listens on the same port. */
 export interface PooledServer {
@@ -57,6 +58,7 @@ export function pgbouncerIni({ poolMode, parameters, pools, tls }: ResolvedPoole
       auth_query: `select * from ${POOLER_ROLE}.verifier($1)`,
       ...tls && TLS,
       ...DEFAULTS,
+      ...sessionReset(poolMode, parameters),
       ...parameters,
     })),
   ].join('\n');

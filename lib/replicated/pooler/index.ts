@@ -2,3 +2,4 @@ export * from './pooler';
 export * from './pools';
 export * from './props';
 export * from './resolve-pooler';
+export * from './session-reset';

@@ -2,7 +2,7 @@ import type { Resources } from '../../pod';
 
 /** When PgBouncer gives a server connection to another client (`pool_mode`). */
 export enum PoolMode {
-  /** When the client disconnects. All features of PostgreSQL work. */
+  /** When the client disconnects. Session state works, but most startup parameters, such as `statement_timeout`, are refused. */
   SESSION = 'session',
   /** After each transaction. Session state such as `SET`, `LISTEN` and advisory locks doesn't work. */
   TRANSACTION = 'transaction',

@@ -16,12 +16,12 @@ export function everything(chart: Chart): Chart {
     env: { LEVEL: 'info' }, args: ['run'], config: [settings], security,
     variables: {
       SIGNING: Variable.secret(session, 'signing'), POD_IP: Variable.podField(PodField.IP),
-      SMTP: Variable.compose('smtp://{user}:{password}@mail', { user: Variable.secret(mail, 'username'), password: Variable.secret(mail, 'password') }),
+      SMTP: Variable.compose('smtp://{user}:{password}@mail.example.com', { user: Variable.secret(mail, 'username'), password: Variable.secret(mail, 'password') }),
     },
     files: { '/etc/app': FileSource.localFolder('test/pod/config/files'), '/etc/mail': FileSource.secretFolder(mail) },
     volumes: { '/srv/uploads': Volume.claim(shared, 'images'), '/tmp': Volume.scratch(Size.gibibytes(1)), '/dev/shm': Volume.memory(Size.mebibytes(64)) },
     scheduling: { priorityClass: 'high', nodeSelector: { pool: 'web' }, zones: ['a', 'b'] },
-    dns: { hostAliases: { 'ldap.example.com': '10.1.2.3' }, ndots: 2 },
+    dns: { hostAliases: { 'ldap.example.com': '10.1.2.3' }, ndots: 3 },
     imagePull: { secrets: ['registry'] },
     metadata: { labels: { team: 'shop' }, podAnnotations: { 'example.com/scrape': 'no' } },
     account: Account.withRights([{ resource: 'pods', verbs: ['list'] }]),
@@ -42,7 +42,7 @@ export function everything(chart: Chart): Chart {
   });
   queue.connectTo(app);
   const migration = aMigration(chart, { ...program, before: [app] });
-  const others = [migration, aWorker(chart, program), aScheduledJob(chart, program), aOneOffJob(chart, program)];
+  const others = [migration, aWorker(chart, program), aScheduledJob(chart, program), aOneOffJob(chart, { ...program, runtimeDefaults: true })];
   [app, ...others].forEach((one) => one.connectTo(orders, { env: { PGHOST: 'host' } }));
   others.forEach((one) => one.connectTo(app.port('grpc')));
   others.forEach((one) => one.connectTo(queue.port('ship')));

@@ -4,12 +4,13 @@ import { containersOf } from '../analysis/objects';
 import { warnNow } from '../core';
 import { changeLate } from '../core/manifest';
 import { RuntimeOptions, addRuntimeDefaults, unmetNeedOf } from '../pod';
-import { AppObjects, RERUN_HINT, addInputsDigest, templateOf } from '../workload';
+import { AppObjects, addInputsDigest, templateOf } from '../workload';
 
 /** What is added to the patched pods of an app. */
 interface PodChanges extends RuntimeOptions {
-  /** Whether the template has to remain that of earlier releases, so that nothing is added. */
+  /** Whether the template has to remain that of earlier releases, so that it gets no digest. */
   readonly keepsTemplate?: boolean;
+  readonly lacksRuntimeDefaults?: boolean;
 }
 
 /** Adds the runtime defaults and the digest of their inputs to the pods of a workload, after its patches. */
@@ -20,13 +21,15 @@ export function completePods(scope: Construct, workload: ApiObject, changes: Pod
     if (template === undefined) {
       return;
     }
-    if (!changes.keepsTemplate) {
+    if (!changes.lacksRuntimeDefaults) {
       addRuntimeDefaults(template, changes);
-      addInputsDigest(objects, manifest, template);
     } else {
       containersOf(template.spec).filter(({ name }) => changes.containers.includes(name))
         .flatMap((container) => unmetNeedOf(template.spec, container, changes.passwdFile) ?? [])
-        .forEach((need) => warnNow(scope, 'job-keeps-old-defaults', `${need}: ${RERUN_HINT}`));
+        .forEach((need) => warnNow(scope, 'job-keeps-old-defaults', `${need}: set runtimeDefaults: true. A Job that has run then runs once more`));
+    }
+    if (!changes.keepsTemplate) {
+      addInputsDigest(objects, manifest, template);
     }
   });
 }

@@ -1,4 +1,5 @@
 import type { Check } from '../core';
+import type { ContainerOptions, VolumeSource } from '../pod';
 import type { ProgramProps } from './program-props';
 
 /** Official images of servers, with the folders that they write to at their start. None responds to `/readyz`. */
@@ -8,7 +9,7 @@ const SERVERS = new Map<string, string[]>([
   ['postgres', ['/var/run/postgresql']],
   ['mysql', ['/var/run/mysqld']],
   ['mariadb', ['/var/run/mysqld']],
-  ...['nginx-unprivileged', 'caddy', 'haproxy', 'varnish', 'tomcat', 'ghost', 'redmine', 'adminer', 'registry', 'redis', 'valkey',
+  ...['nginx-unprivileged', 'caddy', 'haproxy', 'varnish', 'tomcat', 'ghost', 'redmine', 'registry', 'redis', 'valkey',
     'memcached', 'mongo', 'rabbitmq'].map((name): [string, string[]] => [name, []]),
 ]);
 /** Official images that run Apache, unless their tag names another variant. */
@@ -19,6 +20,21 @@ const OFFICIAL = /^(?:.*\/library\/|(?:docker\.io\/)?(?:(?:library|nginxinc|valk
 const CONTENT = /^\/(usr\/share\/nginx\/html|usr\/local\/apache2\/htdocs|docker-entrypoint-initdb\.d)(?!.*readyz)/;
 /** These add routes, but can't move the PID file. */
 const NGINX_SITES = /^\/etc\/nginx\/(conf\.d|templates)(\/|$)/;
+/** The `VOLUME` in which an official image keeps uploads or data. */
+const DATA_FOLDERS = new Map<string, string>([
+  ...['wordpress', 'joomla', 'matomo', 'nextcloud'].map((name): [string, string] => [name, '/var/www/html']),
+  ['ghost', '/var/lib/ghost/content'],
+  ['redmine', '/usr/src/redmine/files'],
+  ['registry', '/var/lib/registry'],
+  ['postgres', '/var/lib/postgresql'],
+  ['mysql', '/var/lib/mysql'],
+  ['mariadb', '/var/lib/mysql'],
+  ['mongo', '/data/db'],
+  ['rabbitmq', '/var/lib/rabbitmq'],
+]);
+/** No list has all needs of an image, so each message leads to the image's own description. */
+const FROM_IMAGE = '`cdk8s-patterns from-image` prints the props for an image';
+const AS_BUILT = 'give it asBuilt with a reason, as in security: { asBuilt: \'the official image\' }';
 
 type ImageProps = Pick<ProgramProps, 'image' | 'command' | 'args' | 'files' | 'config' | 'volumes'>;
 
@@ -31,8 +47,24 @@ export function warnOfReadOnlyImage(check: Check, props: ImageProps): void {
   if (missing?.length) {
     check.warn('image-needs-settings',
       `${image} writes to ${missing.join(' and ')}, but the root file system is read-only: `
-      + `mount a Volume.scratch() there${/\bnginx:/.test(image) ? ', or use StaticSite' : ''}`);
+      + `${/\bnginx:/.test(image) ? 'mount a Volume.scratch() there, or use StaticSite, or ' : ''}${AS_BUILT}. ${FROM_IMAGE}`);
   }
+}
+
+/** Warns of Caddy without the capability that its executable requests. */
+export function warnOfFileCapability(check: Check, { image, command = ['caddy'], asBuilt, securityContext }: ContainerOptions): void {
+  const isCaddy = OFFICIAL.exec(image)?.[1] === 'caddy' && command[0] === 'caddy';
+  check.should(!isCaddy || (asBuilt ?? securityContext?.capabilities) !== undefined, 'image-needs-settings',
+    `${image} fails with "operation not permitted" without the capability NET_BIND_SERVICE: add it to capabilities, or ${AS_BUILT}`);
+}
+
+/** Warns of a well-known image whose data is in no claim. containerd makes its `VOLUME` writable, so nothing fails. */
+export function warnOfImageVolume(check: Check, { image, command }: ContainerOptions, volumes: Map<string, VolumeSource>): void {
+  const folder = command === undefined ? DATA_FOLDERS.get(OFFICIAL.exec(image)?.[1] ?? '') : undefined;
+  const isKept = [...volumes].some(([path, { disk, memory }]) => `${path}/`.startsWith(`${folder}/`) && (disk ?? memory) === undefined);
+  check.should(folder === undefined || isKept, 'image-volume-not-persistent',
+    `${image} keeps its uploads or data in ${folder}, so each pod has its own, and a restart deletes them: `
+    + `mount a Volume.claim() there, or a Volume.perPod() in a StatefulApp. ${FROM_IMAGE}`);
 }
 
 /** Warns of a well-known image that never passes the default probes. Call it if the props have no `health`. */

@@ -7,7 +7,7 @@ import {
   MAX_SCRATCH_REQUEST, PodTemplate, ResolvedResources, Volumes, checkWorkingDir, warnOfReferences,
 } from '../pod';
 import { ProgramPodProps, templateOf } from '../workload';
-import { warnOfReadOnlyImage } from './known-images';
+import { warnOfFileCapability, warnOfReadOnlyImage } from './known-images';
 import { warnOfListener, warnOfProcess } from './process-warnings';
 import type { ProgramProps } from './program-props';
 
@@ -30,6 +30,7 @@ export function warnOfContainers(check: Check, props: ProgramProps, pods: Progra
       warnOfReadOnlyImage(check, { image, ...sidecar });
     }
   }
+  [pods.container, ...pods.helpers ?? []].forEach((container) => warnOfFileCapability(check, container));
   warnOfProcess(check, pods.container, shared);
   pods.helpers?.forEach((helper) => warnOfProcess(check, helper));
   if (pods.labels.pod['app.kubernetes.io/component'] === 'web') {

@@ -7,15 +7,16 @@ import { setPropHints } from '../core/manifest';
 import {
   AS_BUILT_LIMITS, ContainerKind, ContainerPort, Mount, PodClaim, PodOptions, PodTemplate, ResolvedHealth, ResolvedHelper, ResolvedLifecycle,
   ResolvedPort, ResolvedResources, ResolvedSecurity, USER_NAME, Volumes, applyMetadata, checkCommand, checkPull, checkScheduling, homeOf,
-  mountConfigurations, renderContainerSecurity, resolveDns, resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity, zonesOf,
+  mountConfigurations, renderContainerSecurity, resolveDns, resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity,
+  withMemoryOf, zonesOf,
 } from '../pod';
 import type { NetworkPolicy } from '../pod/network';
 import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, checkAdoptedPods } from '../workload';
 import { completePods } from './complete-pods';
+import { reviewPod } from './pod-review';
 import { checkProcessProps, checkReferences, warnOfContainers, warnOfScratchRequest } from './program-checks';
 import type { ProgramProps } from './program-props';
 import { propHints } from './prop-hints';
-import { checkCertificateFiles, checkNamedServices } from './reference-warnings';
 
 /** The settings that depend on the construct that runs the app. */
 export interface ProgramRole {
@@ -31,6 +32,8 @@ export interface ProgramRole {
   readonly runsOnce?: boolean;
   /** Whether it also keeps their other defaults, because it would run again with another template. */
   readonly keepsTemplate?: boolean;
+  /** Whether that leaves it without `HOME`, a temporary folder for Ruby, and a user name. */
+  readonly lacksRuntimeDefaults?: boolean;
   /** The existing pods to adopt. */
   readonly adopted?: AdoptedPods;
   /** The default resources of the main container. Defaults to those of `programs`. */
@@ -73,6 +76,8 @@ export class Program {
   private readonly mounts: Attempt<Mount[]>;
   private readonly helpers: Attempt<ResolvedHelper[]>;
   private readonly podOptions: Attempt<PodOptions>;
+  /** The result of `workload`. */
+  private pods?: ProgramPodProps;
 
   public constructor(private readonly scope: Construct, id: string, private readonly props: ProgramProps, private readonly role: ProgramRole) {
     const check = this.check = new Check(scope);
@@ -147,8 +152,8 @@ export class Program {
     const { user, group, supplementalGroups, writableRoot } = this.security.get();
     const { preStop, postStart, graceSeconds } = this.lifecycle.get();
     // a role with its own container runs a known program, which needs no home directory
-    const homeFor = (id = user) => this.keepsTemplate || this.role.container ? undefined : homeOf(id);
-    const pods: ProgramPodProps = {
+    const homeFor = (id = user) => this.role.lacksRuntimeDefaults || this.role.container ? undefined : homeOf(id);
+    const pods: ProgramPodProps = this.pods = {
       name: this.name,
       labels: this.labels,
       isAdopted: this.role.adopted !== undefined,
@@ -157,7 +162,8 @@ export class Program {
       user,
       terminationGrace: Duration.seconds(graceSeconds),
       account: this.account.get(),
-      helpers: this.helpers.get().map(({ options }) => ({ home: homeFor(options.securityContext?.runAsUser), ...options })),
+      helpers: this.helpers.get().map(({ options }) => ({ home: homeFor(options.securityContext?.runAsUser), ...options }))
+        .map((helper) => this.role.runsOnce ? helper : withMemoryOf({ image, resources: this.resources.get() }, helper)),
       changeablePorts: [...ports, ...this.helperPorts.map((port) => ({ ...port, isOfSidecar: true }))],
       ownTmp: volumes?.[TMP] !== undefined,
       exemptions,
@@ -191,14 +197,17 @@ export class Program {
       pod.addAnnotations(() => ({ [CONTENT]: digest(mounted.map((configuration) => configuration.digest())) }));
     }
     checkReferences(this.scope, pod, ApiObject.of(workload));
-    const all = [this.configuration.get(), ...shared, ...ofHelpers];
-    checkNamedServices(this.scope, all.flatMap(({ env }) => env), this.labels, workload.networkPolicy);
-    checkCertificateFiles(this.scope, this.role.component === 'job' ? [] : all.flatMap(({ files }) => files));
+    reviewPod(this.scope, {
+      pod, pods: this.pods!, policy: workload.networkPolicy, isKnown: this.role.container !== undefined,
+      configurations: [this.configuration.get(), ...shared, ...ofHelpers],
+      volumes: new Map(this.mounts.get().map((mount) => [mount.path, this.volumes.sourceOf(mount)])),
+    });
     const helpers = this.helpers.get().map(({ options }) => options.name);
     completePods(this.scope, ApiObject.of(workload), {
       containers: this.role.container ? helpers : [this.containerName, ...helpers],
       passwdFile: this.props.security?.passwdFile,
       keepsTemplate: this.keepsTemplate,
+      lacksRuntimeDefaults: this.role.lacksRuntimeDefaults,
     });
     workload.exempt();
   }

@@ -2,7 +2,7 @@ import { ApiObject, Chart } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Labels, atSynthesis, warnNow } from '../core';
-import { fieldsOf } from '../core/manifest';
+import { fieldsOf, isEmitted } from '../core/manifest';
 import type { MountedFile } from '../pod/config';
 import type { NetworkPolicy } from '../pod/network';
 import { AppObjects } from '../workload';
@@ -12,7 +12,7 @@ const SERVICE = /([a-z][a-z0-9-]*)(?:\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local)?
 const IN_URL = new RegExp(`://(?:[^/@\\s]*@)?${SERVICE}(?:[/?]|$)`);
 const ALONE = new RegExp(`^${SERVICE}$`);
 const HOST_VARIABLE = /(HOST|HOSTNAME|ADDR|ADDRESS|SERVERS?|ENDPOINT)$/i;
-const DNS_PORTS = [53, 5353, 8053];
+export const DNS_PORTS = [53, 5353, 8053];
 
 /** At synthesis, warns of variables that name a Service of the app which the NetworkPolicy doesn't allow. */
 export function checkNamedServices(scope: Construct, env: k8s.EnvVar[], labels: Labels, policy: NetworkPolicy): void {
@@ -25,7 +25,7 @@ export function checkNamedServices(scope: Construct, env: k8s.EnvVar[], labels: 
     }
     atSynthesis(scope, () => {
       const service = objects.in(namespace)('Service', name);
-      const selector = ApiObject.isApiObject(service) ? fieldsOf(service)?.spec?.selector : undefined;
+      const selector = ApiObject.isApiObject(service) ? specOf(service).selector : undefined;
       // its own name is often meant for links, or for other members
       if (selector !== undefined && !maySelect(labels.pod, selector) && !mayReach(policy, selector)) {
         warnNow(scope, 'undeclared-connection',
@@ -48,15 +48,20 @@ export function checkCertificateFiles(scope: Construct, files: MountedFile[]): v
   }
 }
 
+/** Returns the `spec` of a Service, whichever construct has created it. */
+export function specOf(service: ApiObject): k8s.ServiceSpec {
+  return (isEmitted(service) ? fieldsOf(service) : service.toJson())?.spec ?? {};
+}
+
 /** Whether an egress rule other than those for DNS may select the pods behind a Service. */
-function mayReach(policy: NetworkPolicy, selector: { [label: string]: string }): boolean {
+export function mayReach(policy: NetworkPolicy, selector: { [label: string]: string }): boolean {
   const { egress = [] }: k8s.NetworkPolicySpec = fieldsOf(policy.resource).spec;
   return egress.some(({ to, ports = [] }) => !ports.some(({ port }) => DNS_PORTS.includes(Number(port))) && (to === undefined
     || to.some(({ ipBlock, podSelector }) => ipBlock === undefined && maySelect(podSelector?.matchLabels ?? {}, selector))));
 }
 
 /** Whether two selectors agree on the labels that both have. One without labels selects all pods. */
-function maySelect(labels: { [label: string]: string }, others: { [label: string]: string }): boolean {
+export function maySelect(labels: { [label: string]: string }, others: { [label: string]: string }): boolean {
   const shared = Object.keys(labels).filter((label) => label in others);
   return (shared.length > 0 || Object.keys(labels).length === 0) && shared.every((label) => labels[label] === others[label]);
 }

@@ -33,9 +33,11 @@ const NO_PROBES: ResolvedHealth = { startSeconds: 0, exemptions: [] };
 /** Checks the props that all jobs have, and reports the errors of independent props together. */
 export function resolveJob(scope: Construct, id: string, props: RunOnceProps, kind: 'Job' | 'CronJob'): ResolvedJob {
   const check = new Check(scope);
+  const keepsTemplate = kind === 'Job' && props.rerunOnUpgrade !== true;
+  const { runtimeDefaults = !keepsTemplate } = props;
   const program = new Program(scope, id, props, {
     component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), runsOnce: kind === 'Job',
-    keepsTemplate: kind === 'Job' && props.rerunOnUpgrade !== true,
+    keepsTemplate, lacksRuntimeDefaults: !runtimeDefaults,
   });
   const { deadline = DEADLINE, retries = RETRIES, keepFor, rerunOnUpgrade = false } = props;
   const [, deadlineSeconds, keepForSeconds, policy] = check.all(
@@ -47,8 +49,9 @@ export function resolveJob(scope: Construct, id: string, props: RunOnceProps, ki
     () => check.boolean('rerunOnUpgrade', rerunOnUpgrade),
     () => check.that(kind === 'Job' || rerunOnUpgrade !== true,
       'rerunOnUpgrade is only for a OneOffJob or a Migration, as other jobs always get the current defaults: leave it out'),
-    () => check.that(!program.keepsTemplate || props.security?.passwdFile !== true,
-      'security.passwdFile is one of the defaults that rerunOnUpgrade turns on: set that too'),
+    () => check.boolean('runtimeDefaults', runtimeDefaults),
+    () => check.that(runtimeDefaults || props.security?.passwdFile !== true,
+      'security.passwdFile is one of the defaults that runtimeDefaults turns on: set that too'),
   );
   return { program, run: { deadlineSeconds, retries, keepForSeconds, policy } };
 }

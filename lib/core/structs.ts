@@ -116,7 +116,7 @@ export const STRUCTS = {
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'toolsImage',
+      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'toolsImage',
     ],
     required: ['image'],
     struct: {
@@ -453,7 +453,7 @@ export const STRUCTS = {
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'before', 'after', 'ordering', 'toolsImage',
+      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'before', 'after', 'ordering', 'toolsImage',
     ],
     required: ['image'],
     struct: {
@@ -772,7 +772,7 @@ export const STRUCTS = {
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade',
+      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults',
     ],
     required: ['image'],
     struct: {
@@ -803,8 +803,8 @@ export const STRUCTS = {
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'schedule', 'timeZone', 'concurrencyPolicy', 'startingDeadline', 'suspend',
-      'overlap', 'suspended', 'successfulJobsHistoryLimit', 'failedJobsHistoryLimit',
+      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'schedule', 'timeZone', 'concurrencyPolicy',
+      'startingDeadline', 'suspend', 'overlap', 'suspended', 'successfulJobsHistoryLimit', 'failedJobsHistoryLimit',
     ],
     required: ['image', 'schedule'],
     struct: {

@@ -1,7 +1,7 @@
 import type { IConstruct } from 'constructs';
 import { Defaults } from './defaults';
 import { ValidationError } from './validation-error';
-import type { WarningId } from './warning-ids';
+import { ADVISORY_IDS, WarningId } from './warning-ids';
 import { Slot } from './slot';
 
 /** The type of the metadata entries that carry warnings. */
@@ -94,10 +94,10 @@ export class Warnings {
   }
 
   /** Returns a validation that fails with the message in a strict scope, and otherwise prints it once. */
-  public reporter(message: string): () => string[] {
+  public reporter(message: string, isAdvisory = false): () => string[] {
     let isPrinted = false;
     return () => {
-      if (this.isStrict) {
+      if (this.isStrict && !isAdvisory) {
         return [`strict: ${message}`];
       }
       if (!isPrinted) {
@@ -110,7 +110,7 @@ export class Warnings {
 
   private raise(id: WarningId, message: string): () => string[] {
     this.raised.set(message, id);
-    const report = this.reporter(`${message} (to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`);
+    const report = this.reporter(`${message} (to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`, ADVISORY_IDS.includes(id));
     return () => this.isAcknowledged(id) ? [] : report();
   }
 

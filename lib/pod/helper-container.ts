@@ -88,7 +88,7 @@ export interface HelperContainer {
   /**
    * CPU, memory and ephemeral-storage requests and limits.
    *
-   * @default - 20m CPU, at most 500m; 64 MiB memory
+   * @default - 20m CPU, at most 500m; 64 MiB memory. An init container with the image of an app has the app's memory limit
    */
   readonly resources?: Resources;
 
@@ -243,6 +243,16 @@ export function resolveHelpers(prefix: string, { sidecars, init }: Helpers, main
   sidecars?.forEach(({ startAfter }, i) => check.that(startAfter === undefined || names.includes(startAfter),
     () => `${prefix}sidecars[${i}].startAfter must be the name of an init container (${names.join(', ') || 'there are none'}), got ${quote(startAfter)}: use one of them, or leave it out`));
   return [...first, ...second];
+}
+
+/** Gives an init container the memory limit of the app whose image it runs. They never run together, so the pod needs no more. */
+export function withMemoryOf(main: Pick<HelperOptions, 'image' | 'resources'>, helper: HelperOptions): HelperOptions {
+  const { role, image, resources } = helper;
+  const { memory } = main.resources;
+  if (role !== 'init' || image !== main.image || resources.isMemoryChosen || memory.toKibibytes() <= resources.memory.toKibibytes()) {
+    return helper;
+  }
+  return { ...helper, resources: { ...resources, memory, memoryRequest: resources.memoryRequest ?? resources.memory } };
 }
 
 function resolveHelper(prop: string, given: HelperContainer, role: 'init' | 'sidecar', main: MainContainer, plain: PlainText): ResolvedHelper {

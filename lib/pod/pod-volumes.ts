@@ -54,6 +54,11 @@ export class Volumes {
     byName.forEach((source, name) => pod.addVolume({ name, ...source }));
   }
 
+  /** Returns the source of a mounted volume. */
+  public sourceOf({ volume }: Mount): VolumeSource {
+    return [...this.resolved.values()].find(({ name }) => name === volume)!.source;
+  }
+
   /** The volume claim templates. */
   public get claims(): PodClaim[] {
     return [...this.resolved.values()].flatMap(({ source }) => source.claim ?? []);

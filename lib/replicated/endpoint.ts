@@ -2,7 +2,7 @@ import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { POD_NAME_LABEL } from '../analysis/objects';
 import { Labels, exemptionAnnotations } from '../core';
-import { EndpointSpec, EngineSpec, MemberPort, REQUESTED_CERTIFICATE } from '../engines';
+import { BuiltInEngine, EndpointSpec, EngineSpec, MemberPort, REQUESTED_CERTIFICATE } from '../engines';
 import { Connection, NetworkPolicy, serviceEntries } from '../pod/network';
 import { emitPodService, memberNames, serviceHost } from '../workload';
 import { databaseOf, fillPlaceholders, uriKeyOf } from './client-uri';
@@ -21,6 +21,9 @@ export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clien
   /** Whether the `uri` in the Secrets has the host of another Service. */
   readonly withoutUri?: boolean;
   readonly isPooler?: boolean;
+  readonly poolsTransactions?: boolean;
+  /** The `sslmode` of PostgreSQL for clients that can't verify the server. */
+  readonly sslmode?: string;
   /** The end of the binding's name, for an additional endpoint. */
   readonly suffix?: string;
 }
@@ -84,7 +87,8 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
   const { clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri } = spec;
   const { service, ports } = addressOf(cluster, endpoint);
   const numbers = ports.map(({ port }) => port);
-  return { name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri };
+  const sslmode = engine instanceof BuiltInEngine && product === 'postgresql' ? /sslmode=(\w+)/.exec(clientUri!)?.[1] ?? 'disable' : undefined;
+  return { name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode };
 }
 
 /** Like `clientConnection`, for any pods. */
@@ -95,6 +99,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   // independent of all other logins, so that adding a login moves no binding folder
   const binding = suffix === undefined || suffix === name ? name : `${name}-${suffix}`;
   const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined, isPooler: server.isPooler });
+  const implied: { [entry: string]: string } = server.sslmode === undefined || clientEntries?.sslmode !== undefined ? {} : { sslmode: server.sslmode };
   return Connection._toPods({
     scope,
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,
@@ -104,7 +109,11 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
     facts: {
       legacyFolder,
       keyPrefixes: login?.keyPrefixes,
+      requiredUsername: product === 'redis' && login?.username !== 'default' ? login?.username : undefined,
+      poolsTransactions: server.poolsTransactions,
+      impliedEntries: Object.keys(implied),
       entries: {
+        ...implied,
         ...serviceEntries(product, host, port),
         ...(database === undefined ? {} : { database }),
         ...(clientJdbc === undefined ? {} : { jdbc: fillPlaceholders(clientJdbc, { host, port: String(port), database }) }),

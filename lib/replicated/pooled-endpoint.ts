@@ -5,7 +5,7 @@ import { serviceHost } from '../workload';
 import { Cluster, toolPodOptions } from './cluster';
 import { DatabaseConnections } from './database-connections';
 import { loginConnection, serviceOf } from './endpoint';
-import { Pooler, isPoolable } from './pooler';
+import { PoolMode, Pooler, isPoolable } from './pooler';
 
 /** The pooler of a database, and the connections through it. */
 export interface PooledEndpoint {
@@ -29,7 +29,7 @@ export function emitPooledEndpoint(scope: Construct, cluster: Cluster, networkPo
   const server = { ...direct, service: settings.name, labels: pooler.labels, networkPolicy: pooler.workload.networkPolicy, isPooler: true };
   const connections = new DatabaseConnections(scope, cluster, (login, legacyFolder) => {
     new Check(scope).that(isPoolable(login), `'${login.name}' is a replication user, which the pooler doesn't accept: use user('${login.name}')`);
-    return loginConnection(scope, server, login, legacyFolder);
+    return loginConnection(scope, { ...server, poolsTransactions: settings.poolMode === PoolMode.TRANSACTION }, login, legacyFolder);
   });
   return { pooler, connections };
 }

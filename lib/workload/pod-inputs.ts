@@ -2,6 +2,7 @@ import { ApiObject } from 'cdk8s';
 import { Slot, digest, pickBy } from '../core';
 import { fieldsOf, isUnmodified } from '../core/manifest';
 import { annotatePod } from '../pod';
+import { Binding } from '../pod/network';
 import { targetsOfPod } from '../analysis/updates';
 import { AppObjects, Source } from './app-objects';
 
@@ -62,7 +63,7 @@ function valuesOf(source: Source, key: string | undefined): { [key: string]: unk
       return { ...template ? remote : ofKey(remote), '/': { store, dataFrom, template } };
     }
     default:
-      return ofKey({ ...data, ...binaryData, ...stringData, ...spec });
+      return pickBy(ofKey({ ...data, ...binaryData, ...stringData, ...spec }), (one) => !Binding.isImplied(source, one));
   }
 }
 

@@ -1,12 +1,15 @@
-import { Duration } from 'cdk8s';
+import { Duration, Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import type { Exemption, Labels } from '../core';
-import { quantity } from '../core';
+import { sizeQuantity } from '../core';
 import { ContainerOptions, ContainerPort, HelperOptions, HostSpread, PodOptions, PodTemplate } from '../pod';
 import type { ResolvedAccount } from './account';
 import { callsApiServer } from './exemptions';
 import { Permission, emitRights, emitServiceAccount } from './service-account';
+
+/** The default size of `/tmp`. A pod that writes more is evicted. */
+export const TMP_SIZE = Size.mebibytes(64);
 
 /** The pod settings that all kinds of workloads have in common. */
 export interface ProgramPodProps {
@@ -56,7 +59,7 @@ export function createPodTemplate(scope: Construct, props: ProgramPodProps, spre
   pod.addContainer(props.container);
   props.helpers?.forEach((helper) => pod.addHelper(helper));
   if (!props.ownTmp) {
-    pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: quantity('64Mi') } }, { volume: 'tmp', path: '/tmp', onlyIfRestricted: true });
+    pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: sizeQuantity(TMP_SIZE) } }, { volume: 'tmp', path: '/tmp', onlyIfRestricted: true });
   }
   return pod;
 }

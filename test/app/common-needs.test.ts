@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import {
-  AppConfig, AppSecret, Connection, EnvFrom, FileSource, Peer, PersistentFolder, Probe, RandomSecret, ScalingTrigger, SecretFormat,
+  AppConfig, AppSecret, Connection, EnvFrom, FileSource, PatternDefaults, Peer, PersistentFolder, Probe, RandomSecret, ScalingTrigger, SecretFormat,
   StatefulApp, StatelessWebAppProps, Volume,
 } from '../../lib';
 import { aChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf } from '../given';
@@ -106,8 +106,8 @@ describe('an error names the way out', () => {
   const secret = AppSecret.existing('a', ['a']);
 
   test.each<[string, (chart: ReturnType<typeof aChart>) => unknown]>([
-    ['patch the securityContext of the container with { runAsUser: 0, runAsNonRoot: false }', (chart) => aWorker(chart, { security: { user: 0 } })],
-    ['patch the securityContext of the pod with { runAsGroup: 0 }', (chart) => aWorker(chart, { security: { group: 0 } })],
+    ['asBuilt with a reason', (chart) => aWorker(chart, { security: { user: 0 } })],
+    ['patch the securityContext of the pod with { runAsGroup: 0 }', (chart) => PatternDefaults.of(chart).set({ security: { group: 0 } })],
     ['the sidecar \'proxy\': readiness probe needs a port, but the container has none: add one to its ports',
       (chart) => aWorker(chart, { sidecars: [{ name: 'proxy', readiness: Probe.http('/', { port: 9000 }) }] })],
     ['rerunOnUpgrade is only for a OneOffJob or a Migration', (chart) => aScheduledJob(chart, { rerunOnUpgrade: true })],

@@ -31,7 +31,8 @@ describe('a valid web app that can\'t work as intended', () => {
     [{ image: 'public.ecr.aws/docker/library/httpd:2.4' }, [IMAGE, IMAGE]],
     [{ image: 'nginxinc/nginx-unprivileged:1.27' }, [IMAGE]],
     [{ image: 'docker.io/library/php:8.4-apache', health: Health.single('/') }, [IMAGE]],
-    [{ image: 'wordpress:6-fpm', health: Health.tcp() }, []],
+    [{ image: 'wordpress:6-fpm', health: Health.tcp() }, ['image-volume-not-persistent']],
+    [{ image: 'adminer:5' }, []],
     [{ image: 'nginx:1.27', health: Health.single('/'), volumes: { '/var/cache': scratch(), '/run': scratch() } }, []],
     [{ image: 'nginx:1.27', files: { '/etc/nginx/nginx.conf': FileSource.text('') } }, []],
     [{ image: 'ghcr.io/acme/nginx:1.27' }, []],
@@ -41,7 +42,7 @@ describe('a valid web app that can\'t work as intended', () => {
     [{ sidecars: [{ name: 'proxy', image: 'nginx:1.27', volumes: { '/var/cache': scratch(), '/run': scratch() } }] }, []],
     ...[
       'gunicorn -b 0.0.0.0:8000', 'puma -b tcp://0.0.0.0:3000', 'php -S localhost:8080', 'python manage.py runserver 0.0.0.0:8000',
-      'java -Dserver.port=9000', 'dotnet a.dll --urls http://+:5000', 'uvicorn a:app --port 8080', 'python3 -m flask --app a run',
+      'java -Xmx64m -Dserver.port=9000', 'dotnet a.dll --urls http://+:5000', 'uvicorn a:app --port 8080', 'python3 -m flask --app a run',
     ].map((line): [Props, string[]] => [{ command: line.split(' ') }, [LISTENS]]),
     ...['gunicorn -b :8080', 'uwsgi -b 32768', 'python manage.py runserver 0:8080', 'uvicorn a:app --host 0.0.0.0 --port 8080']
       .map((line): [Props, string[]] => [{ command: line.split(' ') }, []]),
@@ -67,7 +68,7 @@ describe('a valid web app that can\'t work as intended', () => {
     [{ env: { JAVA_TOOL_OPTIONS: '-Xms64m -Xmx1G' } }, [HEAP]],
     [{ command: ['node', '--max-old-space-size=4096', 'a.js'] }, [HEAP]],
     [{ env: { GOMEMLIMIT: '1GiB' } }, [HEAP]],
-    [{ init: [{ name: 'a', command: ['java', '-Xmx128m'] }] }, [HEAP]],
+    [{ init: [{ name: 'a', command: ['java', '-Xmx512m'] }] }, [HEAP]],
     [{ env: { JAVA_OPTS: '-Xmx192m', GOMEMLIMIT: '200000000' } }, []],
     [{ command: ['npm start'] }, ['command-in-one-string']],
     [{ command: ['/my scripts/run.sh'] }, []],

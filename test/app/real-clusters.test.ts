@@ -89,14 +89,14 @@ describe('detection of secrets in plain text', () => {
 
   test.each([
     { APP_SECRET_KEY: 'file:///run/secrets/key' }, { GF_SECURITY_ADMIN_PASSWORD: '$__file{/run/secrets/admin}' }, { DB_PASSWORD: '$(OTHER)' }, { MAX_TOKENS: '4k' },
-    { URL: 'postgres://app:$(PGPASSWORD)@db/app' }, { DSN: 'host=db passfile=/run/secrets/pgpass' },
+    { URL: 'postgres://app:$(PGPASSWORD)@db.example.com/app' }, { DSN: 'host=db passfile=/run/secrets/pgpass' },
   ])('accepts the variable %j', (env: any) => {
     expect(templateOf({ env, envFrom }).spec.containers[0].env).toEqual([...Object.entries(env).map(([name, value]) => ({ name, value })), HOME]);
   });
 
   test.each([
     'PGPASSWORD=$(cat /bindings/orders/password) psql', 'PGPASSWORD="$PASSWORD" psql', 'export TOKEN=`cat /run/token`', '[ "$TOKEN" = "" ] || run', 'run --token=$(TOKEN)', 'run --token --verbose',
-    'curl -u "$USER:$PASSWORD" http://a', 'curl -u admin http://a:80', 'curl --user-agent=a:b http://a', 'curl -sf http://localhost:8080/up', 'mysqladmin ping -h 127.0.0.1 -P 3306 -p', 'mongosh -p --quiet',
+    'curl -u "$USER:$PASSWORD" http://a.test', 'curl -u admin http://a.test:80', 'curl --user-agent=a:b http://a.test', 'curl -sf http://localhost:8080/up', 'mysqladmin ping -h 127.0.0.1 -P 3306 -p', 'mongosh -p --quiet',
     'redis-cli -a "$PASS" ping', 'gosu -u 1000:1000 run', 'mysql -p"$PASSWORD"',
   ])('accepts the shell command %j', (text) => {
     expect(templateOf({ command: ['sh', '-c', text], envFrom }).spec.containers[0].command[2]).toBe(text);

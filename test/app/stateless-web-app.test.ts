@@ -197,7 +197,7 @@ describe('connection from a StatelessWebApp to a database', () => {
   test('mounts a service binding', () => {
     expect(objectOf(app, 'ConfigMap', 'api-binding-orders').data).toEqual({
       type: 'postgresql', provider: 'cdk8s-patterns', host: 'orders-primary.shop.svc', port: '5432', database: 'orders',
-      jdbc: 'jdbc:postgresql://orders-primary.shop.svc:5432/orders',
+      jdbc: 'jdbc:postgresql://orders-primary.shop.svc:5432/orders', sslmode: 'disable',
     });
     const items = ['username', 'password', 'uri'].map((key) => ({ key, path: key }));
     expect(pod.volumes).toContainEqual({

@@ -17,7 +17,7 @@ export function findings(objects: any[]): string[] {
       ...unless(pod.serviceAccountName !== undefined && pod.serviceAccountName !== 'default', 'default ServiceAccount'),
       ...unless(!(object.spec.replicas > 1) || objects.some(({ kind, spec }) => kind === 'PodDisruptionBudget' && selects(spec.selector.matchLabels, labels)), 'no PodDisruptionBudget'),
       ...unless(object.kind !== 'CronJob' || object.spec.startingDeadlineSeconds > 0, 'no startingDeadlineSeconds'),
-      ...restricted(pod),
+      ...restricted(pod, containers.filter((container) => !isAsBuilt(container, isExempt))),
       ...containers.flatMap((container) => ofContainer(container, isExempt).map((finding) => `${container.name}: ${finding}`)),
       ...(isLongRunning(object) ? probes(pod.containers[0], isExempt) : []),
     ].map((finding) => `${object.kind} ${metadata.name}: ${finding}`);
@@ -25,19 +25,28 @@ export function findings(objects: any[]): string[] {
 }
 
 /** @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted */
-function restricted(pod: any): string[] {
+function restricted(pod: any, containers: any[]): string[] {
   const { securityContext: own = {} } = pod;
+  const users = containers.map(({ securityContext }) => ({ ...own, ...securityContext }));
   return [
-    ...unless(own.runAsNonRoot === true && own.runAsUser > 0 && own.seccompProfile?.type === 'RuntimeDefault', 'pod security context isn\'t restricted'),
+    ...unless(users.every(({ runAsNonRoot, runAsUser }) => runAsNonRoot === true && runAsUser > 0) && own.seccompProfile?.type === 'RuntimeDefault',
+      'pod security context isn\'t restricted'),
     ...unless([pod.hostNetwork, pod.hostPID, pod.hostIPC].every((shared) => shared !== true), 'shares a namespace of the node'),
     ...unless((pod.volumes ?? []).every((volume: any) => volume.hostPath === undefined), 'has a hostPath volume'),
   ];
 }
 
+/** Whether a container is exempt from the restricted standard, and within the baseline. */
+function isAsBuilt({ securityContext = {} }: any, isExempt: (check: string) => boolean): boolean {
+  const { runAsNonRoot, privileged, capabilities } = securityContext;
+  return runAsNonRoot === false && privileged === false && capabilities === undefined && ['CKV_K8S_20', 'CKV_K8S_23', 'CKV_K8S_37'].every(isExempt);
+}
+
 function ofContainer({ securityContext = {}, resources = {}, image, imagePullPolicy }: any, isExempt: (check: string) => boolean): string[] {
   const { requests = {}, limits = {} } = resources;
   return [
-    ...unless(securityContext.allowPrivilegeEscalation === false && String(securityContext.capabilities?.drop) === 'ALL', 'container security context isn\'t restricted'),
+    ...unless((securityContext.allowPrivilegeEscalation === false && String(securityContext.capabilities?.drop) === 'ALL')
+      || isAsBuilt({ securityContext }, isExempt), 'container security context isn\'t restricted'),
     ...unless(securityContext.readOnlyRootFilesystem === true || isExempt('CKV_K8S_22'), 'writable root file system without an exemption'),
     ...unless(['cpu', 'memory', 'ephemeral-storage'].every((name) => name in requests && (name in limits || (name === 'cpu' && isExempt('CKV_K8S_11')))),
       'no resource requests or limits'),

@@ -36,6 +36,9 @@ const PROGRAM: Factors<Level> = {
       envFrom: [EnvFrom.secret(SECRET)],
       resources: { cpu: '1', cpuLimit: 'none' },
     }),
+    rootGroup: () => ({ security: { user: 1001, group: 0 } }),
+    asBuilt: () => ({ security: { asBuilt: 'its entry point starts as root' } }),
+    root: () => ({ security: { asBuilt: 'its entry point starts as root', user: 0 } }),
     writable: () => ({ security: { writableRoot: 'it keeps its cache beside its programs' } }),
   },
   account: {
@@ -49,6 +52,7 @@ const PROGRAM: Factors<Level> = {
     none: NONE,
     init: () => ({ init: [{ name: 'prepare', command: ['app', 'prepare'] }] }),
     sidecar: () => ({ sidecars: [{ name: 'agent', image: 'ghcr.io/acme/agent:1.0.0', writableRoot: 'its image has its queue' }] }),
+    asBuilt: () => ({ sidecars: [{ name: 'agent', image: 'ghcr.io/acme/agent:1.0.0', asBuilt: 'it runs as root' }] }),
     both: () => ({ init: [{ name: 'wait', image: 'ghcr.io/acme/wait:1.0.0' }], sidecars: [{ name: 'agent', image: 'ghcr.io/acme/agent:1.0.0', sharesAll: true }] }),
   },
   imagePull: { none: NONE, always: () => ({ imagePull: { policy: ImagePullPolicy.ALWAYS } }), secrets: () => ({ imagePull: { secrets: ['registry'] } }) },
@@ -61,7 +65,7 @@ const PROGRAM: Factors<Level> = {
   },
   pod: {
     none: NONE,
-    metadata: () => ({ metadata: { labels: { team: 'shop' }, podAnnotations: { 'example.com/log': 'json' } }, dns: { ndots: 1, hostAliases: { 'ldap.example.com': '10.1.2.3' } } }),
+    metadata: () => ({ metadata: { labels: { team: 'shop' }, podAnnotations: { 'example.com/log': 'json' } }, dns: { ndots: 3, hostAliases: { 'ldap.example.com': '10.1.2.3' } } }),
   },
 };
 
@@ -113,7 +117,7 @@ function ingress(n: number): Expose {
 }
 
 function gateway(n: number): Expose {
-  return Expose.gateway({ gateway: 'main', host: `shop${n}.example.com`, peer: Peer.pods({ app: 'gateway' }, 'gateways') });
+  return Expose.gateway({ gateway: 'main', listener: 'https', host: `shop${n}.example.com`, peer: Peer.pods({ app: 'gateway' }, 'gateways') });
 }
 
 const EXPANSION = { maxSize: Size.gibibytes(100) };

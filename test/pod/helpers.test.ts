@@ -46,10 +46,11 @@ describe('init containers', () => {
     expect(check.volumeMounts.map(({ mountPath }: any) => mountPath)).toEqual(['/bindings/orders', '/tmp']);
   });
 
-  test('have the security context of the app, and small resource limits', () => {
+  test('have the security context of the app, and small resource limits unless they run its image', () => {
     for (const container of pod.initContainers) {
       expect(container.securityContext).toEqual(pod.containers[0].securityContext);
-      expect(container.resources.limits).toEqual({ 'cpu': '500m', 'memory': '64Mi', 'ephemeral-storage': '256Mi' });
+      const memory = container.image === pod.containers[0].image ? '256Mi' : '64Mi';
+      expect(container.resources.limits).toEqual({ 'cpu': '500m', 'memory': memory, 'ephemeral-storage': '256Mi' });
     }
   });
 

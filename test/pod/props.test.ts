@@ -38,7 +38,7 @@ describe('independent errors in one group of props', () => {
 
   test.each<[string[], Props]>([
     [['resources.cpu', 'resources.memory'], { resources: { cpu: 'much', memory: Size.kibibytes(1) } }],
-    [['security.user', 'security.group'], { security: { user: 0, group: 0 } }],
+    [['security.user', 'security.group'], { security: { user: 0, group: -1 } }],
     [['scheduling.priorityClass', 'scheduling.zones'], { scheduling: { priorityClass: 'High', zones: [] } }],
     [['lifecycle.shutdownTimeout', 'lifecycle.postStart'], { lifecycle: { shutdownTimeout: Duration.millis(1), postStart: [] } }],
     [['dns.ndots', 'dns.searches[0]'], { dns: { ndots: 99, searches: ['A B'] } }],

@@ -36,6 +36,7 @@ describe('the containers of an app', () => {
     ['stateful app', (props) => aStatefulApp(aChart(), props)],
     ['scheduled job', (props) => aScheduledJob(aChart(), props)],
     ['bootstrap job', (props) => new BootstrapJob(aChart(), 'seed', { image: 'a:1', ...props })],
+    ['Job with runtimeDefaults', (props) => aOneOffJob(aChart(), { ...props, runtimeDefaults: true })],
     ['Job with rerunOnUpgrade', (props) => aOneOffJob(aChart(), { ...props, rerunOnUpgrade: true })],
   ])('have a temporary directory for Ruby and a named user in a %s', (_, create) => {
     expect(runtimeOf(create(helpers))).toEqual(Array(3).fill({ variables: BOTH, account: account('/tmp') }));
@@ -119,7 +120,7 @@ describe('pods without these defaults', () => {
 
   test('cause a warning if they are known to run Ruby', () => {
     expect(warningsOf(() => objectsOf(aOneOffJob(aChart(), { command: ['rails', 'db:seed'] })))).toEqual([printed(
-      '[shop/import] Ruby rejects its /tmp, which has no sticky bit: set rerunOnUpgrade, so that the Job gets the current defaults. It then runs once more',
+      '[shop/import] Ruby rejects its /tmp, which has no sticky bit: set runtimeDefaults: true. A Job that has run then runs once more',
       'job-keeps-old-defaults')]);
   });
 });

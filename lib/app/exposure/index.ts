@@ -21,3 +21,4 @@ export * from './service';
 export * from './stream-route';
 export * from './tls';
 export * from './tls-certificate';
+export * from './upload-room';

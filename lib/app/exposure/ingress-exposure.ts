@@ -14,6 +14,7 @@ import { HttpPath, IngressPathType, REGEX, checkExposedPath } from './ingress-pa
 import { PlainHttp } from './plain-http';
 import { checkSharedHost } from './shared-hosts';
 import { Tls } from './tls';
+import { warnOfUploadRoom } from './upload-room';
 
 /** Options of an Ingress. */
 export interface IngressExposure extends HttpRouting {
@@ -132,6 +133,7 @@ export function emitIngress(scope: Construct, app: Exposed, given: IngressExposu
 
   const backend = new Backend(scope, app, name, 'Ingress', controller.peer);
   checkBackendHasTls(backend, routing.verification);
+  warnOfUploadRoom(check, app.networkPolicy, given);
   const annotations = new Annotations(check, given.annotations);
   const { tls = tlsFields.tls, path: rewritten = routing, redirectBackend, redirectIngress, ...sharing } = controller._dialect.apply({
     backend, annotations, ingressClass, tls: source, plainHttp, maxBodyKibibytes: maxBodySize?.toKibibytes(), ...routing,

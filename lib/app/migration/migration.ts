@@ -104,6 +104,10 @@ export class Migration extends Construct implements IWorkload {
   public connectTo(target: IConnectable, options?: ConnectOptions): void {
     this.workload.connectTo(target, options);
     this.strategy.connect?.(target);
+    const check = new Check(this);
+    check.should(!target.endpoint._resolve(check, this).facts?.poolsTransactions, 'migration-through-pooler',
+      'it connects through a pooler with PoolMode.TRANSACTION, where the advisory lock of a migration tool outlives its '
+      + 'client, and blocks the next migration: connect to database() or user()');
   }
 
   /** At synthesis, rejects a migration without connections and volumes: it couldn't change anything. */

@@ -59,6 +59,8 @@ const READABLE_LENGTH = 200;
 export class Configuration {
   public readonly env: k8s.EnvVar[];
   public readonly files: MountedFile[] = [];
+  /** The content of each text file in the ConfigMap. */
+  public readonly texts: [path: string, text: string][] = [];
   /** Undefined if there are no such files. */
   public readonly configMap?: ApiObject;
 
@@ -141,11 +143,13 @@ export class Configuration {
       return;
     }
     const items = files.map((file): k8s.KeyToPath => {
-      const dataKey = keyOf(file.path === undefined ? path : `${path}/${file.path}`);
+      const mountedAt = file.path === undefined ? path : `${path}/${file.path}`;
+      const dataKey = keyOf(mountedAt);
       if (file.text === undefined) {
         this.binaryData[dataKey] = file.bytes!;
       } else {
         this.data[dataKey] = file.text;
+        this.texts.push([mountedAt, file.text]);
       }
       return { key: dataKey, path: file.path ?? dataKey, mode };
     });

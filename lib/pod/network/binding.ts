@@ -15,6 +15,12 @@ export interface BindingContent {
   readonly secrets: SecretEntries[];
   /** The prefixes of the keys that the login can access, if it is restricted. Not an entry. */
   readonly keyPrefixes?: string[];
+  /** The account of a server whose clients often send only a password, unless it accepts that. Not an entry. */
+  readonly requiredUsername?: string;
+  /** Whether a pooler shares each server connection between clients. Not an entry. */
+  readonly poolsTransactions?: boolean;
+  /** The entries that only repeat what others contain, and that earlier releases lack. */
+  readonly impliedEntries?: string[];
   /** The directory of this binding in the first release. It is mounted there too. */
   readonly legacyFolder?: string;
   /** The Secret with the `ca.crt` that verifies the server. Not an entry. */
@@ -58,6 +64,11 @@ interface BindingProps {
 
 /** A Service Binding: a directory with the connection details of one service, one file for each entry. */
 export class Binding extends Construct {
+  /** Whether a key of a ConfigMap is one of the `impliedEntries` of a binding, whose addition must run no Job again. */
+  public static isImplied({ node: { scope } }: ApiObject, key: string): boolean {
+    return scope instanceof Binding && (scope.props.facts.impliedEntries ?? []).includes(key);
+  }
+
   public readonly configMap: ApiObject;
 
   public constructor(scope: Construct, id: string, private readonly props: BindingProps) {

@@ -12,6 +12,7 @@ import { REDIS, RedisConnectionProps } from './external/redis-connection';
 import { S3, S3ConnectionProps } from './external/s3-connection';
 import { toService } from './external/service-connection';
 import { SMTP, SmtpConnectionProps } from './external/smtp-connection';
+import { checkLoginVariable } from './login-variables';
 import { PodTarget, toPods } from './pod-target';
 import type { ResolvedTarget, Backend, Target } from './target';
 
@@ -121,6 +122,7 @@ export class Connection implements IConnectable {
       const { facts } = this._resolve(check, client);
       check.that(facts !== undefined, () => `${prop}: the connection '${this.name}' has no kind, and therefore no binding: set one, such as { kind: 'kafka' }`);
       checkConnected(client, this.name, prop);
+      checkLoginVariable(client, facts!, name, entry);
       return [bindingVariable(check, this.name, facts!, name, entry)];
     });
   }

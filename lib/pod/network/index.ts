@@ -16,6 +16,7 @@ export * from './external/s3-connection';
 export * from './external/service-connection';
 export * from './external/smtp-connection';
 export * from './ip-family';
+export * from './login-variables';
 export * from './network-plugin';
 export * from './network-policy';
 export * from './peer';

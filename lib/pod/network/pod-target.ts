@@ -20,7 +20,7 @@ export interface PodTarget {
 }
 
 /** The connection details of the pods. */
-interface PodBinding extends Pick<BindingContent, 'entries' | 'keyPrefixes' | 'legacyFolder' | 'caSecret' | 'mountedCa'> {
+interface PodBinding extends Omit<BindingContent, 'secrets'> {
   /** The Secret with the credentials, in the namespace of the pods. */
   readonly secret?: Credentials;
 }

@@ -7,6 +7,7 @@ import { REQUESTED_CERTIFICATE } from '../../engines';
 import { clientSpec } from '../../engines/postgresql';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
 import { DatabaseConnections, IDatabase, emitServerCertificate, loginConnection, throughPooler } from '..';
+import { PoolMode } from '../pooler';
 import { alerts, panels } from './alerts';
 import { emitBackups, storesOf } from './backups';
 import { bootstrapFields } from './bootstrap';
@@ -168,10 +169,15 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
     return jobs;
   }
 
-  private connectionsTo(service: string, labels: Labels, networkPolicy: NetworkPolicy, withoutUri: boolean): DatabaseConnections {
+  private connectionsTo(service: string, labels: Labels, networkPolicy: NetworkPolicy, isPooler: boolean): DatabaseConnections {
     const { name, settings } = this;
     const { clientJdbc, clientEntries } = clientSpec(settings.server.tls);
-    const server = { name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, withoutUri, clientJdbc, clientEntries };
+    const server = {
+      name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, withoutUri: isPooler, clientJdbc, clientEntries,
+      // the operator's servers always offer TLS
+      sslmode: 'require',
+      poolsTransactions: isPooler && settings.props.pooler?.poolMode === PoolMode.TRANSACTION,
+    };
     return new DatabaseConnections(this, settings, (login, legacyFolder) => loginConnection(this, server, login, legacyFolder));
   }
 }

@@ -15,7 +15,7 @@ export function anIngress(controller: IngressController | undefined, more: Parti
 }
 
 export function aRoute(controller: GatewayController | undefined, more: Partial<GatewayExposure> = {}): Expose {
-  return Expose.gateway({ gateway: 'main', host: HOST, controller, ...more });
+  return Expose.gateway({ gateway: 'main', listener: more.listenerTls ? undefined : 'https', host: HOST, controller, ...more });
 }
 
 export function aChartOn(cluster: ClusterProfile, chart = aChart()): Chart {

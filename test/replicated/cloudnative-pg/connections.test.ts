@@ -24,7 +24,8 @@ describe('a client of CloudNativePG', () => {
     ['orders-owner-audit', { databases }, (orders) => orders.database('audit')],
     ['orders-role-reader', { databases }, (orders) => orders.user('reader')],
   ])('gets the files of a ReplicatedDatabase, from the Secret %s', (secret, props, select) => {
-    const own = JSON.stringify(bindingFiles(aDatabase(aChart(), props), select));
+    // the operator's servers always have TLS
+    const own = JSON.stringify(bindingFiles(aDatabase(aChart(), props), select)).replace(/"disable"/g, '"require"');
     expect(bindingFiles(anOperatorDatabase(aChart(), props), select)).toEqual(JSON.parse(own.replace(/-primary/g, '-rw').replace(/orders-(db|user)-\w+/g, secret)));
   });
 

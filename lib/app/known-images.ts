@@ -32,7 +32,7 @@ const DATA_FOLDERS = new Map<string, string>([
   ['mongo', '/data/db'],
   ['rabbitmq', '/var/lib/rabbitmq'],
 ]);
-/** No list has all needs of an image, so each message leads to the image's own description. */
+/** No list has all needs of an image, so each message refers to the image's own description. */
 const FROM_IMAGE = '`cdk8s-patterns from-image` prints the props for an image';
 const AS_BUILT = 'give it asBuilt with a reason, as in security: { asBuilt: \'the official image\' }';
 

@@ -158,7 +158,7 @@ export interface PatternDefaultsProps {
 
   /**
    * Whether warnings are errors: the synthesis fails with all warnings of the scope that aren't acknowledged. A later
-   * release can add warnings, and so fail a strict program.
+   * release can add warnings, and so fail a strict program. Advisory warnings, whose input can work, are only printed.
    *
    * @default false
    */

@@ -1,5 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Exemption } from '../core';
+import { unlessEmpty } from './container';
 import { UNPRIVILEGED_PORTS } from './security';
 
 const FOR_GROUP = 0o440;
@@ -36,7 +37,7 @@ export function withImageUsers(pod: k8s.PodSpec): k8s.PodSpec {
     securityContext: { ...shared, sysctls: hasPorts ? sysctls : [UNPRIVILEGED_PORTS, ...sysctls] },
     initContainers: pod.initContainers?.map(withIds),
     containers: pod.containers.map(withIds),
-    volumes: pod.volumes?.map(readableByAll),
+    volumes: unlessEmpty((pod.volumes ?? []).map(readableByAll)),
   };
 }
 

@@ -88,18 +88,20 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
   const { service, ports } = addressOf(cluster, endpoint);
   const numbers = ports.map(({ port }) => port);
   const sslmode = engine instanceof BuiltInEngine && product === 'postgresql' ? /sslmode=(\w+)/.exec(clientUri!)?.[1] ?? 'disable' : undefined;
-  return { name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode };
+  return {
+    name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode,
+  };
 }
 
 /** Like `clientConnection`, for any pods. */
 export function loginConnection(scope: Construct, server: ClientService, login?: Login, legacyFolder?: string): Connection {
-  const { name, product, labels, networkPolicy, service, ports, clientEntries, clientJdbc, clientCa, withoutUri } = server;
+  const { name, product, labels, networkPolicy, service, ports, clientEntries, clientJdbc, clientCa, withoutUri, sslmode } = server;
   const [host, port, database] = [serviceHost(scope, service), ports[0], login && databaseOf(login, server.clientUri).database];
   const suffix = login && inObjectName(login.name);
   // independent of all other logins, so that adding a login moves no binding folder
   const binding = suffix === undefined || suffix === name ? name : `${name}-${suffix}`;
   const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined, isPooler: server.isPooler });
-  const implied: { [entry: string]: string } = server.sslmode === undefined || clientEntries?.sslmode !== undefined ? {} : { sslmode: server.sslmode };
+  const isImplied = sslmode !== undefined && clientEntries?.sslmode === undefined;
   return Connection._toPods({
     scope,
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,
@@ -111,12 +113,12 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
       keyPrefixes: login?.keyPrefixes,
       requiredUsername: product === 'redis' && login?.username !== 'default' ? login?.username : undefined,
       poolsTransactions: server.poolsTransactions,
-      impliedEntries: Object.keys(implied),
+      impliedEntries: isImplied ? ['sslmode'] : [],
       entries: {
-        ...implied,
         ...serviceEntries(product, host, port),
         ...(database === undefined ? {} : { database }),
         ...(clientJdbc === undefined ? {} : { jdbc: fillPlaceholders(clientJdbc, { host, port: String(port), database }) }),
+        ...isImplied && { sslmode },
         ...clientEntries,
       },
       secret: login && { name: login.secretName, generated: login.generated, withoutUri, uriKey },

@@ -58,7 +58,7 @@ export function createPodTemplate(scope: Construct, props: ProgramPodProps, spre
   });
   pod.addContainer(props.container);
   props.helpers?.forEach((helper) => pod.addHelper(helper));
-  if (!props.ownTmp) {
+  if (!props.ownTmp && [props.container, ...props.helpers ?? []].some(({ asBuilt }) => asBuilt === undefined)) {
     pod.addVolume({ name: 'tmp', emptyDir: { sizeLimit: sizeQuantity(TMP_SIZE) } }, { volume: 'tmp', path: '/tmp', onlyIfRestricted: true });
   }
   return pod;

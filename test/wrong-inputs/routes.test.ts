@@ -46,7 +46,7 @@ testRejected('invalid options of an Ingress', ofApp([
 ]));
 
 testRejected('invalid routes and load balancers', ofApp([
-  ['a redirect without the HTTPS listener', route({ redirectListener: 'http' }), 'redirectListener \'http\' would also serve the app: set listener to the name of the HTTPS listener'],
+  ['a redirect without the HTTPS listener', route({ listener: undefined, redirectListener: 'http' }), 'redirectListener \'http\' would also serve the app: set listener to the name of the HTTPS listener'],
   ['a duplicate header', route({ responseHeaders: { A: '1', a: '2' } }), 'responseHeaders has \'a\' twice: leave one of them out'],
   ['a credential in a header', route({ requestHeaders: { Authorization: 'Bearer a' } }),
     'requestHeaders: Authorization would put a credential into the YAML: use a policy of the gateway that reads a Secret'],

@@ -1,4 +1,4 @@
-"""Requires TLS of each user but those of `withoutTls`, for whom the server no longer requires it of all.
+"""Requires TLS of each user but those of `withoutTls`, because the server no longer requires it of all.
 
 It covers every user that was ever declared. A stricter requirement that was set manually, such as X509, stays.
 """

@@ -8,6 +8,8 @@ import { RELEASES, Results, readRecording } from './release';
 const API_SERVER_ONLY = /NetworkPolicy (database(-controller)?|\w+-credentials): TCP 6?443 to "anywhere" is missing$/;
 /** A corrected result: the utilization is that of the main container, as documented, and not that of its pod. */
 const MAIN_CONTAINER_ONLY = /HorizontalPodAutoscaler [\w-]+: metrics was .*, and is \[\{"containerResource"/;
+/** A corrected result: an init container that runs the image of its app was killed at a quarter of the app's memory, or less. */
+const INIT_MEMORY = /(Deployment|StatefulSet|CronJob) \w+: container (wait|folders|prepare|migrate): resources: limits: memory was "64Mi"/;
 /** The deliberate changes since each release. docs/reference/compatibility.md explains them. */
 const DELIBERATE: { [release: string]: RegExp[] } = {
   'd211080': [
@@ -17,17 +19,20 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
     /imagePullPolicy was "Always", and is "IfNotPresent"$/,
   ],
   '447f567': [
+    INIT_MEMORY,
     MAIN_CONTAINER_ONLY,
     // browsers could keep a stale page, and nginx didn't start without IPv6
     /: file \/etc\/static-site\/nginx\.conf was /,
     API_SERVER_ONLY,
   ],
   '15708ba': [
+    INIT_MEMORY,
     MAIN_CONTAINER_ONLY,
     // egress selects all pods of a CloudNativePG cluster, because EKS didn't open its Service for the instances alone
     /TCP 5432 to \{"podSelector":\{"matchLabels":\{"cnpg.io\/cluster":"[\w-]+","cnpg.io\/podRole":"instance"\}\}\} is missing$/,
     API_SERVER_ONLY,
   ],
+  '3786d1e': [INIT_MEMORY],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
 const UNRECORDED = ['15708ba docs/cluster-profiles-3.ts', '3786d1e docs/reference/cluster-profiles-3.ts'];

@@ -41,11 +41,12 @@ export interface Status {
 /** Tells for each construct whether it is done, is waiting or has failed, and why. */
 export function statusOf(snapshot: Snapshot): Status {
   const view = new ClusterView(snapshot);
-  const objects = (snapshot.declared ?? currentObjects(view)).filter((object) => snapshot.names?.includes(constructName(object)) ?? true);
+  const all = snapshot.declared ?? currentObjects(view);
+  const objects = snapshot.names?.flatMap((name) => objectsCalled(view, all, name)) ?? all;
   const checked = objects.filter((object) => isCheckable(view, object));
   const byConstruct = grouped(checked, (object) => [namespaceOf(object), constructName(object), componentOf(object) ? '' : object.kind].join('/'));
   const constructs = [...byConstruct.keys()].sort().flatMap((key) => statusOfConstruct(view, byConstruct.get(key)!) ?? []);
-  for (const name of snapshot.names?.filter((one) => !objects.some((object) => constructName(object) === one)) ?? []) {
+  for (const name of snapshot.names?.filter((one) => objectsCalled(view, all, one).length === 0) ?? []) {
     constructs.push({ namespace: snapshot.namespaces[0], name, kind: '', state: 'waiting', diagnoses: [waiting('not-applied', 'there is no such construct')] });
   }
   return {
@@ -64,6 +65,13 @@ function currentObjects(view: ClusterView): KubeObject[] {
   const jobs = grouped(objects.filter(({ kind }) => kind === 'Job'), (job) => `${constructName(job)}/${componentOf(job)}`);
   const current = [...jobs.values()].map((versions) => versions.find((job) => gatedBy(view, job).length > 0) ?? newestOf(versions)!);
   return [...objects.filter(({ kind }) => kind !== 'Job'), ...current];
+}
+
+/** Returns the objects of a construct, or else a single Job or workload. */
+function objectsCalled(view: ClusterView, objects: KubeObject[], name: string): KubeObject[] {
+  const ofConstruct = objects.filter((object) => constructName(object) === name);
+  const single = [...view.live.ofType('Job'), ...objects.filter((object) => WORKLOADS.includes(typeOf(object)))];
+  return ofConstruct.length > 0 ? ofConstruct : single.filter(({ metadata }) => metadata.name === name).slice(0, 1);
 }
 
 /** Hooks, and Jobs with a time to live, leave no trace of their result. */

@@ -39,7 +39,7 @@ const HINTS: Hint[] = [
   [/\bWRONGPASS\b/, () => [
     propSolution('accounts', '[{ name: \'default\' }]', 'pass the username too, or let the KeyValueStore accept a password alone'),
   ]],
-  [/insecure transport are prohibited|ER_SECURE_TRANSPORT_REQUIRED/, () => [
+  [/insecure transport are prohibited|ER_SECURE_TRANSPORT_REQUIRED|Access denied for user '.*using password/, () => [
     propSolution('withoutTls', '{ \'<user>\': \'the app has no setting for TLS\' }', 'let the app ask for TLS, or exempt its user in DatabaseEngine.mysql()'),
   ]],
   [/timed? ?out|ETIMEDOUT|refused|unreachable|no route to host|ENOTFOUND|no such host|not known|UnknownHost|(could not|couldn't|can't|cannot|unable to|failed to) (connect|resolve)/i,

@@ -1,12 +1,12 @@
 import { isOfMembers } from '../../updates';
-import { lastSeen, timeOf } from '../cluster-view';
+import { conditionOf, lastSeen, timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { moreMemory, readLog } from '../logs/hints';
 import { redacted } from '../logs/log-lines';
 import { hasFailed } from '../progress';
 import { isApp, setProp } from '../solutions';
-import { ContainerContext, containerEvents, hasEnded, isOnProbation, secondsOfRun } from './pod-state';
+import { ContainerContext, containerEvents, hasEnded, isOnProbation, isReady, secondsOfRun, statusesOf } from './pod-state';
 import { failedProbe } from './probes';
 
 /** The kubelet's delays between restarts. It starts anew after a run of `reset` seconds. */
@@ -15,6 +15,8 @@ const BACK_OFF = { first: 10, longest: 300, reset: 600 };
 const CRASHES = { app: 3, member: 4 };
 /** The longest usual time between the kubelet's decision to kill a container and its end. */
 const KILL_SECONDS = 120;
+/** Until all nodes route to a server that has become ready. */
+const ENDPOINT_SECONDS = 5;
 
 /** Diagnoses a container that has ended, and hasn't recovered since. */
 export function crashProblem(context: ContainerContext): Diagnosis | undefined {
@@ -67,11 +69,21 @@ function isFinished({ pod, container, status }: ContainerContext): boolean {
   return runsOnce && status.state.terminated?.exitCode === 0;
 }
 
-/** Whether a container keeps crashing, and has done so twice since its prerequisites were done. The earlier start is derived from the back-off. */
-function isLoop({ workload, status: { restartCount } }: ContainerContext, run: any, doneAt: number): boolean {
+/**
+ * Whether a container keeps crashing although its prerequisites are done. If another pod started at the same time, both may have migrated the
+ * schema, so it takes a second crash, whose time is derived from the back-off.
+ */
+function isLoop(context: ContainerContext, run: any, doneAt: number): boolean {
+  const { workload, status: { restartCount } } = context;
+  const start = timeOf(run.startedAt);
   const backOff = Math.min(BACK_OFF.first * 2 ** (restartCount - 2), BACK_OFF.longest);
-  const startBefore = timeOf(run.startedAt) - (1.5 * backOff + secondsOfRun(run)) * 1000;
-  return restartCount + 1 >= CRASHES[isOfMembers(workload) ? 'member' : 'app'] && startBefore > doneAt;
+  const margin = hasStartedBeside(context, start) ? 1.5 * backOff + secondsOfRun(run) : ENDPOINT_SECONDS;
+  return restartCount + 1 >= CRASHES[isOfMembers(workload) ? 'member' : 'app'] && start - margin * 1000 > doneAt;
+}
+
+function hasStartedBeside({ view, pod }: ContainerContext, start: number): boolean {
+  return view.list('Pod', pod).filter((other) => other !== pod && statusesOf(other).some(({ state }) => state?.running))
+    .some((other) => !isReady(other) || timeOf(conditionOf(other, 'Ready').lastTransitionTime) >= start);
 }
 
 function outOfMemory(context: ContainerContext, hasRecovered: boolean, wasLong: boolean): Diagnosis {

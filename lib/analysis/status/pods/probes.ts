@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../objects';
 import { componentOf } from '../../updates';
-import { lastSeen, secondsSeen, timeOf } from '../cluster-view';
+import { timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, Solution, failedIf, waiting } from '../diagnosis';
 import { LogReading, readLog } from '../logs/hints';
@@ -11,7 +11,7 @@ import { ContainerContext, containerEvents } from './pod-state';
 
 const DEFAULT_PATHS = ['/readyz', '/healthz'];
 /** How long a probe is rejected before that is a failure. Some servers respond with 404 on their real path until the app is loaded. */
-const REJECTED_SECONDS = { defaultPath: 20, chosenPath: 90 };
+const REJECTED_SECONDS = { usually: 20, whileLoading: 90 };
 /** An ordinary start, whose failed probes aren't worth showing. */
 const START_SECONDS = 10;
 const REJECTED = /statuscode: 4(?!08|25|29)\d\d|HTTP response to HTTPS|malformed HTTP|executable file not found|does not implement the grpc/;
@@ -39,9 +39,10 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
   }
   const event = failureOf(context, kind);
   const since = Math.max(startedAt, doneAt);
-  const patience = REJECTED_SECONDS[DEFAULT_PATHS.includes(container[`${kind}Probe`].httpGet?.path) ? 'defaultPath' : 'chosenPath'];
-  const isRejected = event !== undefined && REJECTED.test(event.message)
-    && Math.min(secondsSeen(event), (lastSeen(event) - since) / 1000) >= patience;
+  const mayBeLoading = /statuscode: 404/.test(event?.message) && !DEFAULT_PATHS.includes(container[`${kind}Probe`].httpGet?.path);
+  // the kubelet stops repeating an Event after a while, so only its first time counts
+  const rejectedFor = REJECTED.test(event?.message) ? view.secondsSince(Math.max(since, timeOf(event!.firstTimestamp))) : 0;
+  const isRejected = rejectedFor >= REJECTED_SECONDS[mayBeLoading ? 'whileLoading' : 'usually'];
   const isOverdue = kind === 'readiness' && view.secondsSince(Math.max(since, unreadySince(context))) > workload.spec.progressDeadlineSeconds;
   return { ...failedProbe(context, log, kind), state: failedIf(isRejected || isOverdue) };
 }

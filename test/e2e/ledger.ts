@@ -36,6 +36,8 @@ export interface LedgerOptions extends PodOptions {
   readonly members?: number;
   /** The hosts of the two loads, instead of the Service and the members of the engine under test. */
   readonly hosts?: [string, string];
+  /** Options of only the second load. */
+  readonly second?: PodOptions;
   /** Rows per second for each of the two loads. */
   readonly perSecond?: number;
   /** Runs the loads in another namespace, for faults that affect the whole namespace of the app. */
@@ -46,15 +48,15 @@ export interface LedgerOptions extends PodOptions {
  * Two constant write loads, and the result of each write: one connects through the Service, the other with the names of all members.
  */
 export class Ledger {
-  static async open({ outside, ...options }: LedgerOptions = {}): Promise<Ledger> {
+  static async open({ outside, second, ...options }: LedgerOptions = {}): Promise<Ledger> {
     if (outside) await allowFromOutside();
     const namespace = outside ? OUTSIDE : undefined;
     const { service: name, mostPerSecond = Infinity } = engine.clients;
     const rate = process.env.E2E_PER_SECOND ?? String(Math.min(options.perSecond ?? PER_SECOND, mostPerSecond));
-    const start = (load: string, slot: string, primary: string): Promise<Load<WriteReport>> => Load.start<WriteReport>(load, 'write.js',
-      asClient({ namespace, ...options, env: { ...options.env, PRIMARY: primary, SLOT: slot, PER_SECOND: rate } }));
+    const start = (load: string, slot: string, primary: string, own?: PodOptions): Promise<Load<WriteReport>> => Load.start<WriteReport>(load, 'write.js',
+      asClient({ namespace, ...options, ...own, env: { ...options.env, PRIMARY: primary, SLOT: slot, PER_SECOND: rate } }));
     const { hosts = [`${name}.${NAMESPACE}.svc`, memberHosts(options.members).join(',')] } = options;
-    const [service, members] = await Promise.all([start('e2e-write-service', '1', hosts[0]), start('e2e-write-members', '2', hosts[1])]);
+    const [service, members] = await Promise.all([start('e2e-write-service', '1', hosts[0]), start('e2e-write-members', '2', hosts[1], second)]);
     const ledger = new Ledger(service, members, 2 * Number(rate));
     await ledger.waitForWrites();
     await sleep(STEADY_SECONDS);

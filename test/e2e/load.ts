@@ -28,6 +28,8 @@ export interface PodOptions {
   readonly notOnNode?: string;
   /** Uses the PID namespace of the node. */
   readonly hostPid?: boolean;
+  /** Uses the network of the node. */
+  readonly hostNetwork?: boolean;
   readonly user?: number;
   /** The Secret with credentials to mount. */
   readonly credentials?: string;
@@ -74,6 +76,7 @@ function manifest(name: string, command: string[], options: PodOptions): object 
       automountServiceAccountToken: false,
       terminationGracePeriodSeconds: 0,
       hostPID: options.hostPid,
+      hostNetwork: options.hostNetwork,
       affinity: affinity(options),
       securityContext: { runAsNonRoot: true, runAsUser: user, runAsGroup: user, seccompProfile: { type: 'RuntimeDefault' } },
       containers: [{

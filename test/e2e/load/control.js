@@ -2,7 +2,7 @@
 'use strict';
 const http = require('node:http');
 
-const PORT = 9000;
+const PORT = Number(process.env.CONTROL_PORT ?? 9000);
 
 /**
  * Serves `actions[name](parameters)` as GET /name?…; the return value, or its promise, is the JSON response.

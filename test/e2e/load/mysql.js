@@ -5,7 +5,7 @@ const mysql = require('mysql2/promise');
 const sql = require('./sql');
 const { connectToFirst, withTimeout } = require('./retry');
 
-const CONNECT_MS = 1000;
+const CONNECT_MS = Number(process.env.CONNECT_MS ?? 1000);
 const QUERY_MS = Number(process.env.QUERY_MS ?? 3000);
 const CREDENTIALS = process.env.CREDENTIALS ?? '/credentials';
 /** Errors of a read-only server. After any other error, the row may be committed. */

@@ -5,7 +5,7 @@ const { Client } = require('pg');
 const sql = require('./sql');
 const { connectToFirst, withTimeout } = require('./retry');
 
-const CONNECT_MS = 1000;
+const CONNECT_MS = Number(process.env.CONNECT_MS ?? 1000);
 const QUERY_MS = Number(process.env.QUERY_MS ?? 3000);
 const CREDENTIALS = process.env.CREDENTIALS ?? '/credentials';
 

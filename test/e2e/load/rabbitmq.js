@@ -7,8 +7,9 @@ const { connectToFirst, withTimeout } = require('./retry');
 
 const CREDENTIALS = process.env.CREDENTIALS ?? '/credentials';
 const PORT = 5672;
-const CONNECT_MS = 4000;
-const CONFIRM_MS = 3000;
+const CONNECT_MS = Number(process.env.CONNECT_MS ?? 4000);
+const CONFIRM_MS = Number(process.env.QUERY_MS ?? 3000);
+const HEARTBEAT_SECONDS = Number(process.env.HEARTBEAT_SECONDS ?? 5);
 const DECLARE_MS = 10_000;
 const DRAIN_MS = 150_000;
 const QUORUM = { arguments: { 'x-queue-type': 'quorum' } };
@@ -27,7 +28,7 @@ const drop = (client) => client?.connection.connection.stream.destroy(new Error(
 
 async function connect(host) {
   const opening = amqp.connect({
-    hostname: host, port: PORT, username: read('username'), password: read('password'), heartbeat: 5,
+    hostname: host, port: PORT, username: read('username'), password: read('password'), heartbeat: HEARTBEAT_SECONDS,
   }, { noDelay: true, timeout: CONNECT_MS }).then((connection) => connection.on('error', () => {})); // without a listener, a lost connection would end the program
   try {
     const connection = await withTimeout(CONNECT_MS, opening, `connection to ${host}`);

@@ -5,8 +5,8 @@ const { Redis } = require('ioredis');
 const { connectToFirst, withTimeout } = require('./retry');
 
 const CREDENTIALS = process.env.CREDENTIALS ?? '/credentials';
-const CONNECT_MS = 1000;
-const QUERY_MS = 3000;
+const CONNECT_MS = Number(process.env.CONNECT_MS ?? 1000);
+const QUERY_MS = Number(process.env.QUERY_MS ?? 3000);
 const LEDGER = 'ledger';
 const READ_AT_ONCE = 5000;
 

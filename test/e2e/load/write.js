@@ -3,6 +3,8 @@
 //   PRIMARY     the Service for writes, or the names of all members, separated by commas
 //   SLOT        a digit that is different for each concurrent load
 //   PER_SECOND  writes per second
+//   WORKERS     the number of connections; by default, enough for the rate
+//   BACKOFF_MS  the pause after an error
 'use strict';
 const { serve } = require('./control');
 const { retrying } = require('./retry');
@@ -13,9 +15,9 @@ const driver = require(`./${DRIVER}`);
 const PER_SECOND = Number(process.env.PER_SECOND ?? 300);
 /** Writes per second of one worker: a commit takes about 10 ms on a busy cluster. */
 const PER_WORKER = 60;
-const WORKERS = Math.max(4, Math.ceil(PER_SECOND / PER_WORKER));
+const WORKERS = Number(process.env.WORKERS ?? Math.max(4, Math.ceil(PER_SECOND / PER_WORKER)));
 const PAUSE_MS = (1000 * WORKERS) / PER_SECOND;
-const BACKOFF_MS = 50;
+const BACKOFF_MS = Number(process.env.BACKOFF_MS ?? 50);
 
 // an id consists of the start time in seconds, the slot and an eight-digit counter, and fits into a bigint
 const FIRST_ID = BigInt(Math.floor(Date.now() / 1000)) * 1_000_000_000n + BigInt(process.env.SLOT ?? 0) * 100_000_000n;

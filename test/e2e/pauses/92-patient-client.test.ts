@@ -1,0 +1,70 @@
+import { Peer } from '../../../lib';
+import { KubeObject, get, waitFor } from '../cluster';
+import { synthCluster } from '../cluster-under-test';
+import { engine, replaced } from '../engine';
+import { deleteByForce, deleteGracefully } from '../faults';
+import { Gap, Ledger, rowSummary } from '../ledger';
+import { expectShortPause, losePrimary } from '../lost-primary';
+import { REPEATS, print, scenario } from '../scenario';
+import { startManifests } from '../start-app';
+import { SETTLED_SECONDS, TimeBudget } from '../time-budgets';
+
+const { service, port } = engine.clients;
+/** One connection, which no timeout rescues: the defaults of drivers are ten seconds or more. */
+const CLIENT = { WORKERS: '1', BACKOFF_MS: '20', CONNECT_MS: '30000', QUERY_MS: '30000', HEARTBEAT_SECONDS: '60' };
+const PER_SECOND = 25;
+/** On the node's network, each engine needs its own. */
+const CONTROL_PORT = String(20_000 + port);
+
+const deletion = (how: (pod: string) => Promise<unknown>) => async (primary: KubeObject): Promise<void> => {
+  await how(primary.metadata.name);
+  await replaced(primary);
+};
+
+/** Returns when Kubernetes shows the effect, so that the cluster no longer looks healthy from before. */
+async function kill(primary: KubeObject): Promise<void> {
+  const state = ({ metadata, status }: KubeObject): string =>
+    JSON.stringify([metadata.labels?.role, status.containerStatuses.map(({ restartCount }: any) => restartCount)]);
+  await engine.killServer(primary);
+  await waitFor('a restart or another role', SETTLED_SECONDS, async () => state(await get(`pod/${primary.metadata.name}`)) !== state(primary));
+}
+
+describe('a client with default timeouts, which writes through the Service from a pod and from a node,', () => {
+  let ledger: Ledger;
+
+  beforeAll(async () => {
+    await startManifests(synthCluster({}, ({ networkPolicy }) => networkPolicy.allowFrom(Peer.anywhere(), [port])));
+    const { clusterIP } = (await get(`service/${service}`)).spec;
+    ledger = await Ledger.open({
+      outside: true,
+      hosts: [clusterIP, clusterIP],
+      second: { hostNetwork: true },
+      perSecond: PER_SECOND,
+      env: { ...CLIENT, CONTROL_PORT },
+    });
+  });
+
+  afterAll(() => ledger?.close());
+
+  async function measure(name: string, pause: TimeBudget, fault: (primary: KubeObject) => Promise<void>): Promise<void> {
+    const found: Gap[] = [];
+    for (let i = 0; i < REPEATS; i++) {
+      const gap = await losePrimary(ledger, `${name} ${i}`, fault);
+      const { service: fromPod, members: fromNode } = gap;
+      print(92, `${name}: ${fromPod.toFixed(2)} s from a pod, ${fromNode.toFixed(2)} s from a node`);
+      found.push(gap);
+    }
+    const rows = await ledger.verify();
+    print(92, `${name}: ${rowSummary(rows)}`);
+    expectShortPause(rows, found, pause);
+  }
+
+  scenario('pauses briefly for a graceful deletion of the primary', () =>
+    measure('graceful deletion', engine.pauses.graceful, deletion(deleteGracefully)));
+
+  scenario('pauses briefly for a killed server', () =>
+    measure('kill -9', engine.pauses.crash, kill));
+
+  scenario('pauses briefly for a forced deletion of the primary', () =>
+    measure('forced deletion', engine.pauses.forced, deletion(deleteByForce)));
+});

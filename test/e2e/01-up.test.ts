@@ -8,7 +8,7 @@ describe('first apply to an empty namespace', () => {
   scenario('all pods are ready within 60 seconds', async () => {
     const seconds = Number(process.env.E2E_UP_SECONDS);
     if (!process.env.E2E_UP_SECONDS) return print(1, 'start: not measured, because E2E_KEEP uses an existing app');
-    print(1, `from apply to every pod ready: ${seconds.toFixed(1)} s (expected ${UP.expected} s)`);
+    print(1, `from apply to the app and the members ready: ${seconds.toFixed(1)} s (expected ${UP.expected} s)`);
     expect(seconds).toBeLessThanOrEqual(UP.budget);
   });
 

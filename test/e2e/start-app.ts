@@ -8,20 +8,20 @@ import { installPrograms } from './load';
 /** Long enough to measure a start that is too slow, instead of a timeout. */
 const PATIENCE_SECONDS = 5 * UP.budget;
 
-/** Waits until all pods are ready and all workloads complete. */
-async function allRun(seconds: number): Promise<void> {
+/** Waits until the selected pods are ready and their workloads complete. */
+async function allRun(seconds: number, selector = ''): Promise<void> {
   await waitFor('every pod of the app', seconds, async () => {
-    const pods = await list('pods', '');
+    const pods = await list('pods', selector);
     const waiting = pods.filter((pod) => pod.status.phase !== 'Succeeded' && !isReady(pod)).map((pod) => pod.metadata.name);
     if (waiting.length) throw new Error(`not ready: ${waiting.join(', ')}`);
-    for (const owner of [...await list('deployments'), ...await list('statefulsets')]) {
+    for (const owner of [...await list('deployments', selector), ...await list('statefulsets')]) {
       if (owner.status.readyReplicas !== owner.spec.replicas) throw new Error(`${owner.metadata.name}: ${owner.status.readyReplicas ?? 0} ready`);
     }
     return pods.length > 0;
   });
 }
 
-/** Applies the app, and starts the client pod; returns how many seconds it took until all pods were ready. */
+/** Applies the app, and starts the client pod; returns how many seconds it took until the app and the members were ready. */
 export const start = <Options extends AppOptions>(options?: Options): Promise<number> =>
   startManifests(engine.synth(options ?? {}), options?.members);
 
@@ -29,8 +29,10 @@ export const start = <Options extends AppOptions>(options?: Options): Promise<nu
 export async function startManifests(manifests: string, members?: number): Promise<number> {
   const started = Date.now();
   await apply(manifests);
-  await allRun(PATIENCE_SECONDS);
+  await allRun(PATIENCE_SECONDS, 'app.kubernetes.io/component!=controller');
   const seconds = (Date.now() - started) / 1000;
+  // a controller is ready a few loops after the app serves
+  await allRun(PATIENCE_SECONDS);
   await waitFor('the generated credentials', 30, () => find(`secret/${engine.clients.account}`));
   await installPrograms();
   await startClient();

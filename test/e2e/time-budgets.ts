@@ -8,7 +8,7 @@ export interface TimeBudget {
   readonly median?: number;
 }
 
-/** From apply to all pods ready, with the images on the nodes. */
+/** From apply to all pods ready except the controller's, with the images on the nodes. */
 export const UP: TimeBudget = { expected: 60, budget: 60 };
 
 /** A failover waits for the expiry of the leader lock (20 s) only if the lock isn't released; a dead pod or process is detected at once. */

@@ -58,8 +58,8 @@ describe('a connected logical consumer, an idle slot and a pg_cron job under con
 
   scenario('are added to a running database', () => survive('declaration', async () => {
     await apply(manifests());
-    await rollout('orders-controller');
     await rolled();
+    await rollout('orders-controller');
     await startTools();
     await slotsOnAllMembers();
     await waitFor('pg_cron', SECONDS, () =>

@@ -4,6 +4,15 @@ import { join } from 'node:path';
 import { blocksOf } from '../markdown';
 import { NAMESPACE, run } from './cluster';
 
+const ROOT = join(__dirname, '../..');
+const SOURCES = `-r ${require.resolve('ts-node/register/transpile-only')} ${ROOT}/lib/cli/main.ts`;
+/** `npx cdk8s-patterns`, from the sources or E2E_CLI. `status` gets the namespace that a user has in the context. */
+const NPX = `npx() {
+  shift
+  if [ "$1" = status ]; then set -- "$@" --namespace ${NAMESPACE}; fi
+  TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
+}`;
+
 /** Returns the `sh` blocks below a second-level heading of a page in docs. */
 export function documentedCommands(page: string, heading: string): string[] {
   return blocksOf(`docs/${page}`, heading, 'sh');
@@ -16,8 +25,8 @@ export async function runDocumented(blocks: string[], files: Record<string, stri
   const prelude = `set -euo pipefail; cd "$0"; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
     kubectl() { command "\${KUBECTL:-kubectl}" --namespace ${NAMESPACE} "$@"; }`;
   try {
-    const { code, stdout, stderr } = await run('bash', ['-Ec', [prelude, ...blocks].join('\n'), folder], { seconds: 900 });
-    if (code !== 0) throw new Error(`exit ${code}: ${stderr.slice(-2000)}`);
+    const { code, stdout, stderr } = await run('bash', ['-Ec', [prelude, NPX, ...blocks].join('\n'), folder], { seconds: 900 });
+    if (code !== 0) throw new Error(`exit ${code}: ${stderr.slice(-2000)}\n${stdout.slice(-2000)}`);
     return stdout;
   } finally {
     rmSync(folder, { recursive: true });

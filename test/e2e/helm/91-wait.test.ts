@@ -4,6 +4,7 @@ import { ImagePullPolicy, Metrics, ReplicatedWorkload, Worker } from '../../../l
 import { selects } from '../../../lib/analysis/objects';
 import { CommandResult, KubeObject, NAMESPACE, apply, get, isReady, kubectl, list, resetNamespaces, waitFor } from '../cluster';
 import { synthCluster } from '../cluster-under-test';
+import { documentedCommands, runDocumented } from '../documented-commands';
 import { MEMBERS, SELECTOR, engine, memberPods, noPods } from '../engine';
 import { IDLE, LOAD_IMAGE } from '../load';
 import { print, scenarioIf } from '../scenario';
@@ -45,6 +46,8 @@ function render({ cpu = '60m', withApp, ...props }: Options): any[] {
 /** The cluster needs no Prometheus Operator. */
 const upgrade = (options: Options, seconds = ROLLED_SECONDS): Promise<CommandResult> =>
   release(render(options).filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.')), seconds);
+
+const status = (): Promise<string> => runDocumented(documentedCommands('how-to/updates.md', 'Wait until an apply is done'));
 
 const controllerPod = async (): Promise<KubeObject> => (await list('pods', 'app.kubernetes.io/component=controller'))[0];
 
@@ -93,8 +96,11 @@ describe('helm --wait', () => {
   scenario('returns from the corrected install when all members are ready', () =>
     expectRunning('install', upgrade({ cpu: '50m' }), '50m'));
 
-  scenario('returns from an update when all members have restarted, the primary too', () =>
-    expectRunning('update', upgrade({})));
+  scenario('returns from an update when all members have restarted, the primary too', async () => {
+    await expectRunning('update', upgrade({}));
+
+    expect(await status()).toContain(engine.cluster);
+  });
 
   scenario('fails an update that can\'t be scheduled, and returns from the rollback when the member is back', async () => {
     expectTimeout(await upgrade({ cpu: '64' }, FAILING_SECONDS));
@@ -109,6 +115,7 @@ describe('helm --wait', () => {
 
     expect(JSON.parse(await waitFor('the failure', SETTLED_SECONDS, failure)).reason).toBe('SettingRejected');
     expect(isReady(await controllerPod())).toBe(false);
+    await expect(status()).rejects.toThrow('shared_preload_libraries');
 
     await expectRunning('reverted setting', upgrade({}));
     expect(await failure()).toBeUndefined();

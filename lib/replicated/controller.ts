@@ -67,7 +67,7 @@ export class Controller extends Construct {
   /** The name of the ConfigMap `config` has the digest of its content, which includes the number of members. */
   private awaitedApply({ workload: { statefulSet }, files }: Members, config: k8s.VolumeProjection): AwaitedApply {
     const reloadable = (): unknown => files?.reloadable && fieldsOf(files.reloadable).data;
-    return { statefulSet, declaration: (template) => [template, reloadable(), config.configMap!.name, this.spec.env] };
+    return { statefulSet, declaration: (template) => [template, reloadable(), config.configMap!.name, this.spec.env ?? {}] };
   }
 
   private createWorkload(awaits: AwaitedApply): StatelessWorkload {

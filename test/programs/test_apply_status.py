@@ -9,7 +9,7 @@ from unittest import mock
 import mysql
 import postgresql
 import rabbitmq
-from programs import apply_progress, apply_status, hooks, pods
+from programs import apply_progress, apply_status, hooks, import_record, pods
 
 APPLIED, DECLARED, FAILED = apply_status.APPLIED, apply_status.DECLARED, apply_status.FAILED
 
@@ -152,10 +152,21 @@ class Progress(unittest.TestCase):
         for why, expected in (('it has consumers', True), ('a link waits; it has consumers', False)):
             self.assertEqual(expected, rabbitmq.decision.Decisions('ns').is_apply_done({}, seen, why))
 
+    def test_the_phase_of_a_removed_import_does_not_count_for_the_next(self):
+        done, marker = {import_record.PHASE: 'done'}, {import_record.REMOVED: 'true'}
+        cleared = dict.fromkeys((*done, *marker, import_record.STATUS))
+        for imported, annotations, patches in (([], {}, []), ([], done, [marker]), ([], {**done, **marker}, []),
+                                               (['a'], done, []), (['a'], {**done, **marker}, [cleared])):
+            metadata = {'name': 'a', 'namespace': 'ns', 'annotations': annotations}
+            with mock.patch.object(import_record.kube_api, 'call') as call:
+                import_record.update(bool(imported), metadata)
+            self.assertEqual(patches, [one.args[2]['metadata']['annotations'] for one in call.call_args_list])
+            self.assertEqual((not patches, []), apply_progress.of_import({'imported': imported}, {'statefulset': metadata}))
+
     def test_an_import_has_to_reach_the_declared_phase(self):
         for cut_over, phase, expected in ((False, None, False), (False, 'copying', False), (False, 'ready', True),
                                           (True, 'ready', False), (True, 'done', True), (False, 'blocked', False)):
-            seen = {'statefulset': {'annotations': {apply_progress.IMPORT_PHASE: phase}}}
+            seen = {'statefulset': {'annotations': {import_record.PHASE: phase}}}
             is_done, failures = apply_progress.of_import({'imported': ['a'], 'cutOver': cut_over}, seen)
             self.assertEqual((expected, phase == 'blocked'), (is_done, bool(failures)))
 

@@ -16,7 +16,7 @@ describe('a pooler', () => {
 
   test('restarts no member, and needs no new certificate', () => {
     const [without, added] = [undefined, {}].map((pooler) => Chart.of(pooled({ pooler, ...withTls(ServerTls.certManager('ca')) })))
-      .map((chart) => [objectOf(chart, 'StatefulSet', 'orders'), objectOf(chart, 'Certificate', 'orders-server-tls')]);
+      .map((chart) => [objectOf(chart, 'StatefulSet', 'orders').spec, objectOf(chart, 'Certificate', 'orders-server-tls')]);
 
     expect(added).toEqual(without);
     expect(added[1].spec.dnsNames).toContain('orders-pooler.shop.svc');

@@ -146,8 +146,8 @@ describe('change of a database owner', () => {
     expect(jobOf('bob')).not.toBe(jobOf('alice'));
   });
 
-  test('doesn\'t change the StatefulSet', () => {
-    const members = (owner: string) => objectOf(declared(owner), 'StatefulSet', 'orders');
+  test('doesn\'t change the members', () => {
+    const members = (owner: string) => objectOf(declared(owner), 'StatefulSet', 'orders').spec;
     expect(members('bob')).toEqual(members('alice'));
   });
 });

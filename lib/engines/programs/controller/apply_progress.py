@@ -4,6 +4,7 @@ Only problems of the declaration count. An overdue backup or a table without a k
 """
 from typing import List, Optional, Sequence, Tuple
 
+import import_record
 from apply_status import FAILURE_SECONDS, Failure
 from hooks import Engine, Problem
 from order import decide
@@ -20,9 +21,6 @@ FAILING = {
     'SettingRejected': FAILURE_SECONDS,
     'SlotFailed': RETRIED_SECONDS,
 }
-# Annotations of importer.py.
-IMPORT_PHASE = 'cdk8s-patterns/import'
-IMPORT_STATUS = 'cdk8s-patterns/import-status'
 
 # Whether it is done, and why it won't be.
 Progress = Tuple[bool, List[Failure]]
@@ -42,10 +40,12 @@ def of_members(engine: Engine, want: Want, seen: Seen, problems: Sequence[Proble
 
 def of_import(want: Want, seen: Seen) -> Progress:
     """An import is as declared when it is ready for the cut-over, and with `cutOver` when that has finished."""
+    annotations = seen['statefulset'].get('annotations') or {}
+    if import_record.changes(bool(want.get('imported')), annotations):
+        return False, []
     if not want.get('imported'):
         return True, []
-    annotations = seen['statefulset'].get('annotations') or {}
-    phase = annotations.get(IMPORT_PHASE)
+    phase = annotations.get(import_record.PHASE)
     if phase == 'blocked':
-        return False, [Failure('ImportBlocked', annotations.get(IMPORT_STATUS, ''), RETRIED_SECONDS)]
+        return False, [Failure('ImportBlocked', annotations.get(import_record.STATUS, ''), RETRIED_SECONDS)]
     return phase == 'done' or (phase == 'ready' and not want.get('cutOver')), []

@@ -19,6 +19,7 @@ from typing import Any, Counter, List, Optional, Tuple, cast
 import apply_progress
 import hooks
 import image_check
+import import_record
 import kube_api
 from apply_status import ApplyStatus
 from declaration import declared, is_valid_password
@@ -140,6 +141,7 @@ class Controller:
     def record_apply(self, want: Want, seen: Seen, problems: List[hooks.Problem]) -> None:
         if not self.applied.is_pending():
             return
+        import_record.update(bool(want.get('imported')), seen['statefulset'])
         parts = [
             apply_progress.of_members(self.engine, want, seen, problems, self.provision_error(want)),
             apply_progress.of_import(want, seen),

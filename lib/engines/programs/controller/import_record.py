@@ -1,0 +1,26 @@
+"""The annotations in which an import records its state (importer.py). That of a removed import must not count for the next."""
+from typing import Dict, Optional
+
+import kube_api
+
+PHASE = 'cdk8s-patterns/import'
+STATUS = 'cdk8s-patterns/import-status'
+REMOVED = 'cdk8s-patterns/import-removed'
+
+
+def changes(is_declared: bool, annotations: Dict[str, str]) -> Dict[str, Optional[str]]:
+    if is_declared:
+        return dict.fromkeys((REMOVED, PHASE, STATUS)) if REMOVED in annotations else {}
+    return {REMOVED: 'true'} if PHASE in annotations and REMOVED not in annotations else {}
+
+
+def update(is_declared: bool, metadata: dict) -> None:
+    """`metadata` is that of the StatefulSet. After a failure, the next loop tries again."""
+    annotations = changes(is_declared, metadata.get('annotations') or {})
+    if not annotations:
+        return
+    path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (metadata['namespace'], metadata['name'])
+    try:
+        kube_api.call('PATCH', path, {'metadata': {'annotations': annotations}}, kube_api.MERGE_PATCH)
+    except OSError as error:
+        print('can\'t update the state of the import: %s' % error, flush=True)

@@ -1,8 +1,10 @@
 """follow.sh of the pooler, with scripted sessions in the place of psql, and a record in the place of signals."""
 import os
 import pathlib
+import socket
 import subprocess
 import tempfile
+import time
 import unittest
 
 FOLLOW = pathlib.Path(__file__).parents[2] / 'lib/replicated/pooler/programs/follow.sh'
@@ -17,7 +19,7 @@ esac
 # Each attempt takes 20 seconds, and the script ends after the last session.
 SHELL = """
 later() { SECONDS=$((SECONDS + 20)); [ -n "$(ls sessions)" ] || exit 0; }
-kill() { case $1 in -USR1) echo pause ;; -USR2) echo resume ;; [0-9]*) builtin kill "$1"; later ;; esac >> record; }
+kill() { case $1 in -USR1) echo pause ;; -USR2) echo resume ;; -TERM) builtin kill "$2" ;; [0-9]*) builtin kill "$1"; later ;; esac >> record; }
 sleep() { if [ "$1" = 1 ]; then later; else command sleep "$1"; fi; }
 . "$0"
 """
@@ -25,15 +27,18 @@ FIRST, SECOND = 'primary|first\nalive\n\nalive\nFATAL: terminating connection', 
 REFUSED = 'psql: error: server is in hot standby mode'
 
 
-def follow(*sessions):
-    with tempfile.TemporaryDirectory() as name:
+def follow(*sessions, refuses=False):
+    with tempfile.TemporaryDirectory() as name, socket.socket() as service:
+        service.bind(('127.0.0.1', 0))
+        if not refuses:
+            service.listen()
+        env = {'PATH': name + os.pathsep + os.environ['PATH'], 'PGHOST': '127.0.0.1', 'PGPORT': str(service.getsockname()[1])}
         folder = pathlib.Path(name)
         (folder / 'sessions').mkdir()
         for file, text in {'psql': PSQL, 'record': '', **{'sessions/%d' % i: text for i, text in enumerate(sessions)}}.items():
             (folder / file).write_text(text)
         (folder / 'psql').chmod(0o755)
-        subprocess.run(['bash', '-c', SHELL, FOLLOW, 'pgbouncer', os.devnull], cwd=name, env={'PATH': name + os.pathsep + os.environ['PATH']},
-                       check=True, capture_output=True, timeout=60)
+        subprocess.run(['bash', '-c', SHELL, FOLLOW, 'pgbouncer', os.devnull], cwd=name, env=env, check=True, capture_output=True, timeout=60)
         return (folder / 'record').read_text().splitlines()
 
 
@@ -48,3 +53,8 @@ class Follow(unittest.TestCase):
         ):
             with self.subTest(name):
                 self.assertEqual(steps, follow(*sessions))
+
+    def test_resumes_two_seconds_later_if_the_service_still_refuses_connections(self):
+        began = time.monotonic()
+        self.assertIn('resume', follow(FIRST, SECOND, refuses=True))
+        self.assertGreaterEqual(time.monotonic() - began, 2)

@@ -52,7 +52,7 @@ class SwitchoverProgram(unittest.TestCase):
 
     def test_the_hook_stops_the_server_and_starts_an_election(self):
         done, _ = self.run_with(LEADER, LEADER, own=(LEADER, NO_PRIMARY, REPLICA))
-        self.assertEqual(['checkpoint', WAKE, 'drain', 'unlabel', 'stop', WAKE], done)
+        self.assertEqual(['checkpoint', WAKE, 'drain', 'stop', WAKE], done)
 
     def test_the_hook_of_a_force_deleted_pod_releases_the_lock_after_the_stop(self):
         for pods in ({**leaving(), ME: False}, {name: gone for name, gone in leaving().items() if name != ME}):
@@ -77,7 +77,7 @@ class SwitchoverProgram(unittest.TestCase):
 
     def test_the_hook_stops_waiting_if_all_other_pods_are_deleted_during_the_stop(self):
         done, _ = self.run_with(LEADER, LEADER, (LEADER, leaving(1, 2), NO_OTHER_PRIMARY), own=leader_lock.CHECKS_PER_SECOND * [NO_PRIMARY])
-        self.assertEqual(['checkpoint', WAKE, 'drain', 'unlabel', 'stop', WAKE], done)
+        self.assertEqual(['checkpoint', WAKE, 'drain', 'stop', WAKE], done)
 
     def test_replica_waits_while_a_terminating_primary_is_still_running(self):
         working, stopping = ((REPLICA, leaving(1, 2), primary(status)) for status in (LEADER, STOPPING))

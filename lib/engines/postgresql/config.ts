@@ -5,8 +5,8 @@ import { splitParameters } from './tuning';
 
 export const PRODUCT = 'postgresql';
 
-/** The label that Patroni keeps on a member's pod, and its values. */
-export const ROLE_LABEL = 'role';
+/** The label that Patroni keeps on a member's pod, and its values. service_label.py copies it to `role`, which the Services select. */
+export const ROLE_LABEL = 'cdk8s-patterns/patroni-role';
 export const PRIMARY = 'primary';
 export const REPLICA = 'replica';
 

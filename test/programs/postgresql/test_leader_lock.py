@@ -56,7 +56,7 @@ class ForceDeletedPrimary(unittest.TestCase):
         with mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
                 mock.patch.object(leader_lock.kube_api, 'call', side_effect=urllib.error.HTTPError('', 404, '', {}, None)) as call:
             leader_lock.withdraw_status(ME)
-        patch = {'metadata': {'labels': {'role': None}, 'annotations': {'status': None}}}
+        patch = {'metadata': {'labels': {'role': None, 'cdk8s-patterns/patroni-role': None}, 'annotations': {'status': None}}}
         self.assertEqual(('PATCH', '/api/v1/namespaces/ns/pods/' + ME, patch), call.call_args[0][:3])
 
 

@@ -1,4 +1,4 @@
-"""The pod label by which Services select the primary. A new primary takes it, and an old primary releases it as early as possible.
+"""The pod label by which Services select the primary. A new primary takes it from the old primary.
 
 kube-proxy applies changes at most once a second (--iptables-min-sync-period). If the label is released in the same second in which it is taken, new
 connections wait for another second.
@@ -17,7 +17,7 @@ def is_on(pod):
     return pod['metadata']['labels'].get(LABEL) == PRIMARY
 
 
-def take(namespace, cluster, me, leads):
+def take(namespace, cluster, me, leads, keys=(LABEL,)):
     """Labels this pod as the primary, and removes the label from all other pods.
 
     A partitioned old primary can't release the label, and would get half of the new connections until its node is marked as not ready. This call
@@ -25,13 +25,13 @@ def take(namespace, cluster, me, leads):
     """
     pods = [pod['metadata']['name'] for pod in holders(namespace, cluster)]
     if me not in pods:
-        put(namespace, me, PRIMARY)
+        put(namespace, me, PRIMARY, keys=keys)
     if not leads():
-        put(namespace, me, None)
+        put(namespace, me, None, keys=keys)
         return
     for name in pods:
         if name != me:
-            put(namespace, name, None)
+            put(namespace, name, None, keys=keys)
 
 
 def holders(namespace, cluster, timeout=5, role=PRIMARY):
@@ -40,17 +40,18 @@ def holders(namespace, cluster, timeout=5, role=PRIMARY):
     return kube_api.call('GET', '/api/v1/namespaces/%s/pods?labelSelector=%s' % (namespace, selector), timeout=timeout)['items']
 
 
-def release(namespace, name):
+def release(namespace, name, keys=(LABEL,)):
     """Removes the label from a pod. A failure is only logged, because the next primary removes it too."""
     try:
-        put(namespace, name, None, RELEASE_TIMEOUT_SECONDS)
+        put(namespace, name, None, RELEASE_TIMEOUT_SECONDS, keys)
     except OSError as error:
         print('%s keeps its label: %s' % (name, error), flush=True)
 
 
-def put(namespace, name, value, timeout=5, **metadata):
-    """Sets the role of a pod, or removes the label if `value` is None. `metadata` is patched in the same request."""
-    kube_api.call('PATCH', '/api/v1/namespaces/%s/pods/%s' % (namespace, name), {'metadata': {'labels': {LABEL: value}, **metadata}},
+def put(namespace, name, value, timeout=5, keys=(LABEL,), **metadata):
+    """Sets the role of a pod in the labels `keys`, or removes them if `value` is None. `metadata` is patched in the same request."""
+    labels = dict.fromkeys(keys, value)
+    kube_api.call('PATCH', '/api/v1/namespaces/%s/pods/%s' % (namespace, name), {'metadata': {'labels': labels, **metadata}},
                   kube_api.MERGE_PATCH, timeout)
 
 

@@ -11,6 +11,9 @@ SILENCE_SECONDS=5
 LOGIN_SECONDS=3
 # From the cancellation of the heartbeat, which announces a switchover (pooler_drain.py), until the server has stopped.
 SWITCHOVER_SECONDS=3
+# Until kube-proxy's next update, the Service can also lead to the stopped primary. So many connections in a row rule that out.
+ACCEPTED_IN_A_ROW=12
+PROXY_SECONDS=2
 # tcp_user_timeout also ends a connection to a deleted pod, which NetworkPolicies have cut off
 CONNECTION='user=_pooler dbname=postgres target_session_attrs=primary tcp_user_timeout=1000'
 # A running query ends at once with the server.
@@ -29,6 +32,23 @@ wait_for_primary() {
   kill $!
 }
 
+connect_until_none_is_refused() {
+  local accepted=0
+  while ((accepted < ACCEPTED_IN_A_ROW)); do
+    if true 2> /dev/null 4<> "/dev/tcp/$PGHOST/$PGPORT"; then
+      accepted=$((accepted + 1))
+    else
+      accepted=0
+      sleep 0.05
+    fi
+  done
+}
+
+wait_for_proxy() {
+  read -r -t $PROXY_SECONDS _ < <(connect_until_none_is_refused)
+  kill -TERM $! 2> /dev/null
+}
+
 pause() {
   kill -USR1 "$pgbouncer"
   paused_at=$SECONDS
@@ -42,6 +62,7 @@ resume() {
 # Connections to a lost or frozen primary would occupy the pools until TCP gives up.
 resume_with_new_primary() {
   local column value link='' commands=''
+  wait_for_proxy
   while IFS='|' read -r column value; do
     case $column in
       link) link=$value ;;

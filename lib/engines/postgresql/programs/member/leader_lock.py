@@ -22,6 +22,7 @@ import patroni_api
 import peers
 import pooler_drain
 import role_label
+import service_label
 import system_passwords
 from pid_file import postmaster
 from scale_down import followers, is_force_deleted, is_scaled_down
@@ -62,7 +63,6 @@ def switchover(member, seen, away):
         if seen.step != 'hand over':
             return  # the other members are terminating now, or no longer stream
         pooler_drain.drain(system_passwords.local_sql(programs + '/psql', member.folder))
-        role_label.release(kube_api.read('namespace'), me)
     disconnect_consumers(member, seen.status)
     stop(programs, data)
     candidate = None
@@ -133,7 +133,7 @@ def withdraw_status(me: str) -> None:
     A requested switchover spares that wait too, but then the standby that loses the election sleeps as long, and confirms no write.
     """
     with contextlib.suppress(OSError):
-        role_label.put(kube_api.read('namespace'), me, None, role_label.RELEASE_TIMEOUT_SECONDS, annotations={'status': None})
+        role_label.put(kube_api.read('namespace'), me, None, role_label.RELEASE_TIMEOUT_SECONDS, service_label.BOTH, annotations={'status': None})
 
 
 def release(me: str, data: str) -> None:

@@ -13,6 +13,7 @@ import kube_api
 import patroni_api
 import patroni_state
 import role_label
+import service_label
 import system_passwords
 
 
@@ -32,7 +33,7 @@ def main():
     if not patroni_state.is_primary(role):
         return
     try:
-        role_label.take(kube_api.read('namespace'), scope, os.environ['HOSTNAME'], leads)
+        role_label.take(kube_api.read('namespace'), scope, os.environ['HOSTNAME'], leads, service_label.BOTH)
     finally:
         system_passwords.after_promotion(system_passwords.local_sql(psql, socket))
 

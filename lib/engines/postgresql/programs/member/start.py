@@ -28,6 +28,7 @@ import password_rotation
 import requirements
 import role_label
 import runtime_config
+import service_label
 import signals
 import state_restore
 import supervise
@@ -122,7 +123,7 @@ def restrict_permissions(folder):
 
 def unlabel():
     """Removes the primary label after a container restart (role_label.py). A promotion sets it again."""
-    role_label.release(os.environ['PATRONI_KUBERNETES_NAMESPACE'], os.environ['PATRONI_NAME'])
+    role_label.release(os.environ['PATRONI_KUBERNETES_NAMESPACE'], os.environ['PATRONI_NAME'], service_label.BOTH)
 
 
 def configure(programs: str, folder: str, config: str) -> None:
@@ -152,6 +153,7 @@ def run_patroni(programs: str, folder: str) -> int:
     limit = int(os.environ['PROCESS_MEMORY_KIB']) * 1024
     tasks = [ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
     store = Store(*cluster())
+    tasks.append(service_label.ServiceLabel(store.namespace, os.environ['PATRONI_NAME']).poll)
     tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)
     tasks.append(PendingBootstrap(folder, lambda: annotations_at(store.path('config')).get('initialize')).poll)
     if os.environ.get('BACKUP_AGENT'):

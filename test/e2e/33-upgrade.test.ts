@@ -14,11 +14,14 @@ const CONTROLLER = `${engine.cluster}-controller`;
 /** Several reconcile loops of the controller. */
 const OBSERVED_SECONDS = 15;
 
-if (IS_DEFAULT_SERIES && PREVIOUS.length > 0) withOwnApp();
+/** The apps of releases before 3786d1e ignore E2E_SERIES. */
+const HAS_SERIES = IS_DEFAULT_SERIES || !PREVIOUS.some((ref) => /^(d211080|447f567|15708ba)/.test(ref));
+
+if (HAS_SERIES && PREVIOUS.length > 0) withOwnApp();
 
 describe('an upgrade of the library', () => {
   const scenario = (name: string, body: () => Promise<void>): void =>
-    scenarioIf(IS_DEFAULT_SERIES, 'the apps of the releases have the default series', name, body);
+    scenarioIf(HAS_SERIES, 'the apps of the releases have the default series', name, body);
 
   // afterwards the app has the current version
   PREVIOUS.forEach((previous) => scenario(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
@@ -31,6 +34,7 @@ describe('an upgrade of the library', () => {
     try {
       const found = await update(ledger, `from ${previous}`, now, async () => true);
       for (const name of engine.deployments) await rollout(name);
+      if (now.includes(CONTROLLER)) await rollout(CONTROLLER);
       const failedHooks = await list('events', '', '--field-selector=reason=FailedPreStopHook');
       const { seconds, replacedMembers, switchovers, gap, rows } = found;
       print(33, `from ${previous}: ${replacedMembers} members replaced in ${seconds.toFixed(0)} s, switchovers ${switchoverCount(switchovers)}, failed hooks ${failedHooks.length}, `

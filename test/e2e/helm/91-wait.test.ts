@@ -5,13 +5,14 @@ import { selects } from '../../../lib/analysis/objects';
 import { CommandResult, KubeObject, NAMESPACE, apply, get, isReady, kubectl, list, resetNamespaces, waitFor } from '../cluster';
 import { synthCluster } from '../cluster-under-test';
 import { documentedCommands, runDocumented } from '../documented-commands';
-import { MEMBERS, SELECTOR, engine, memberPods, noPods } from '../engine';
+import { SELECTOR, engine, memberPods, noPods } from '../engine';
 import { IDLE, LOAD_IMAGE } from '../load';
 import { print, scenarioIf } from '../scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
 import { HELM, helm, release } from './release';
 
 const CONTROLLER = `${engine.cluster}-controller`;
+const MEMBERS = Number(process.env.E2E_MEMBERS ?? 3);
 /** Long enough for a controller to start, and to replace a member. */
 const FAILING_SECONDS = 45;
 const IS_POSTGRESQL = engine.clients.driver === 'postgresql';
@@ -37,9 +38,9 @@ function addApp(cluster: ReplicatedWorkload): void {
   app.connectTo(cluster);
 }
 
-function render({ cpu = '60m', withApp, ...props }: Options): any[] {
+function render({ cpu = '260m', withApp, ...props }: Options): any[] {
   const resources = { cpu, memory: Size.gibibytes(1) };
-  const yaml = synthCluster({ ...props, resources, metrics: Metrics.prometheus() }, withApp ? addApp : undefined);
+  const yaml = synthCluster({ ...props, members: MEMBERS, resources, metrics: Metrics.prometheus() }, withApp ? addApp : undefined);
   return parseAllDocuments(yaml).map((document) => document.toJS());
 }
 
@@ -57,7 +58,7 @@ function expectTimeout({ code, stderr }: CommandResult): void {
 }
 
 /** Checks the members at the moment at which Helm returns. */
-async function expectRunning(what: string, command: Promise<CommandResult>, cpu = '60m'): Promise<void> {
+async function expectRunning(what: string, command: Promise<CommandResult>, cpu = '260m'): Promise<void> {
   const began = Date.now();
   const { code, stderr } = await command;
   const members = await memberPods();
@@ -94,7 +95,7 @@ describe('helm --wait', () => {
   });
 
   scenario('returns from the corrected install when all members are ready', () =>
-    expectRunning('install', upgrade({ cpu: '50m' }), '50m'));
+    expectRunning('install', upgrade({ cpu: '250m' }), '250m'));
 
   scenario('returns from an update when all members have restarted, the primary too', async () => {
     await expectRunning('update', upgrade({}));

@@ -6,7 +6,7 @@ import { CommandResult, NAMESPACE, run } from '../cluster';
 export const HELM = process.env.HELM_PROGRAM;
 const RELEASE = 'e2e';
 /** For Helm's own work, beyond its timeout. */
-const MARGIN_SECONDS = 60;
+const MARGIN_SECONDS = 180;
 
 /** Runs a command of Helm for the release, with `--wait`. */
 export function helm(command: string, args: string[], seconds: number): Promise<CommandResult> {

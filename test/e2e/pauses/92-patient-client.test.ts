@@ -33,7 +33,8 @@ describe('a client with default timeouts, which writes through the Service from 
   let ledger: Ledger;
 
   beforeAll(async () => {
-    await startManifests(synthCluster({}, ({ networkPolicy }) => networkPolicy.allowFrom(Peer.anywhere(), [port])));
+    const resources = { cpu: '250m' };
+    await startManifests(synthCluster({ resources }, ({ networkPolicy }) => networkPolicy.allowFrom(Peer.anywhere(), [port])));
     const { clusterIP } = (await get(`service/${service}`)).spec;
     ledger = await Ledger.open({
       outside: true,

@@ -8,7 +8,7 @@ import { constructName } from '../progress';
 import { literal, variableFor } from '../solutions';
 
 /** `db:5432`, `db port 5432`, `"db" (10.0.0.1), port 5432`, `host='db', port=5432`, `('db', 5432)`. */
-const HOST_AND_PORT = /(?<![\w.-])([a-z][\w.-]*|\d+(?:\.\d+){3})(?::|["')]*,? port[ =]|', )(\d{2,5})\b/gi;
+const HOST_AND_PORT = /(?<![\w.-])([a-z][\w.-]*|\d+(?:\.\d+){3}|\[[\da-f:]+\]|::1)(?::|["')]*,? port[ =]|', )(\d{2,5})\b/gi;
 const URL_HOST = /\b([a-z]+):\/\/(?:[^\s/]*@)?([\w.-]+)(?![\w.:@-])/g;
 const SCHEME_PORTS = new Map(Object.entries({ http: 80, https: 443, postgres: 5432, postgresql: 5432, mysql: 3306, redis: 6379, amqp: 5672 }));
 const SOURCE_FILE = /\.([cm]?[jt]s|py|rb|go|java|php|rs|c|cc|ex)$/;
@@ -33,7 +33,7 @@ export function addressHints(context: ContainerContext, line: string): Solution[
 
 function addressesIn(text: string): Address[] {
   return [
-    ...[...text.matchAll(HOST_AND_PORT)].map(([, host, port]) => ({ host, port: Number(port) })),
+    ...[...text.matchAll(HOST_AND_PORT)].map(([, host, port]) => ({ host: host.replace(/[[\]]/g, ''), port: Number(port) })),
     ...[...text.matchAll(URL_HOST)].map(([, scheme, host]) => ({ host, port: SCHEME_PORTS.get(scheme) })),
   ].filter(({ host }) => !SOURCE_FILE.test(host));
 }
@@ -51,7 +51,7 @@ function solutionFor(context: ContainerContext, { host, port }: Address): Soluti
   if (service) {
     return toService(context, from, service, port ?? service.spec.ports?.[0].port);
   }
-  if (/^(localhost|127\.|0\.0\.0\.0)/.test(host)) {
+  if (/^(localhost|127\.|0\.0\.0\.0|::1$)/.test(host)) {
     const advice = 'the app connects to localhost, so it lacks its server\'s address: pass it in the variable that the app reads';
     return STORE_PORTS.includes(port!) ? { prop: 'connectTo', code: `${client}.connectTo(<server>, { env: { <VARIABLE>: 'uri' } });`, advice } : undefined;
   }

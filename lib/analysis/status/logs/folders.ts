@@ -9,9 +9,9 @@ import { asBuilt, literal, setProp, sizeCode } from '../solutions';
 export const READ_ONLY = /read-only file ?system|\bEROFS\b|ENOENT: no such file or directory, mkdir/i;
 const PATH = /(?<=^|[\s'"`‘(=[])(?:unix:)?(\/[\w.@+-]+(?:\/[\w.@+-]+)*)(?![\w./@+-]|:\d|: line \d|: \d+:)|(?<=['"‘])(\/[\w.@+/ -]+?)\/?(?=['"’])/g;
 /** Folders whose content a volume must not hide. */
-const OF_IMAGE = /^\/$|^\/(etc|bin|sbin|lib|usr\/(local\/)?(bin|sbin|lib|etc))(\/|$)|^\/(app|opt|srv|usr|var|home|usr\/src\/\w+|opt\/[^/]+)$/;
+const OF_IMAGE = /^\/$|^\/(etc|bin|sbin|lib|usr\/(local\/)?(bin|sbin|lib|etc))(\/|$)|^\/(app|opt|srv|usr|var|var\/lib|home|usr\/src\/\w+|opt\/[^/]+)$/;
 /** A program that writes to one entry of such a folder usually writes to others. */
-const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/]+/;
+const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/.]+(?=\/|$)/;
 const TEMPORARY = /cache|te?mp|\blogs?\b|\brun\b|\bpids?\b|\block\b|nginx/i;
 
 /** Returns the solutions for a line that reports a read-only file system. */
@@ -26,7 +26,7 @@ export function writableFolder(context: ContainerContext, line: string): Solutio
   }
   const wholeImage = asBuilt(context, `it writes to ${path ?? 'its own files'}`);
   const parent = path && (/mkdir|create (the )?director|makedirs/i.test(line) || posix.dirname(path) === '/' ? path : posix.dirname(path));
-  const folder = parent && (OWN_FOLDER.exec(parent)?.[0] ?? parent);
+  const folder = path && (OWN_FOLDER.exec(path)?.[0] ?? parent);
   if (!folder || OF_IMAGE.test(folder) || /^\/[^/]+\.\w+$/.test(folder) || /ch(own|mod)|changing (owner|perm)/.test(line)) {
     return [wholeImage];
   }

@@ -1,0 +1,106 @@
+// With E2E_RECORD=1, this renews the recordings of test/analysis/status.
+import { Snapshot, Status } from '../../../lib/analysis/status';
+import { Kubectl } from '../../../lib/cli/kubectl';
+import { StatusReader } from '../../../lib/cli/status/reader';
+import { reportOf } from '../../../lib/cli/status/text';
+import { FAULTS, PYTHON, REGISTRY_PORT, WAITS, manifestsOf } from '../../analysis/status/cases';
+import { writeRecording } from '../../analysis/status/recording';
+import { NAMESPACE, OUTSIDE, apply, get, kubectl, sleep } from '../cluster';
+
+const AIM_SECONDS = 30;
+const TIMEOUT_SECONDS = 300;
+/** The reasons of the Events that are signs of a cause. Any start has others, such as a first probe that is too early. */
+const SIGNS: { [cause: string]: RegExp } = { 'evicted': /Evicted/, 'crash': /BackOff/, 'out-of-memory': /BackOff/, 'unschedulable': /FailedScheduling/ };
+const REGISTRY = `
+import http.server
+class Registry(http.server.BaseHTTPRequestHandler):
+    def handle(self):
+        if self.rfile.peek(1)[:1] == b'\\x16':  # a TLS handshake
+            self.wfile.write(b'HTTP/1.0 400 Bad Request\\r\\n\\r\\n')
+        else:
+            super().handle()
+    def do_GET(self):
+        self.send_response(401 if '/private/' in self.path else 404)
+        self.send_header('WWW-Authenticate', 'Basic realm="registry"')
+        self.end_headers()
+    do_HEAD = do_GET
+http.server.ThreadingHTTPServer(('127.0.0.1', ${REGISTRY_PORT}), Registry).serve_forever()`;
+
+let registryNode: string;
+
+beforeAll(async () => {
+  jest.spyOn(console, 'warn').mockImplementation();
+  const spec = { hostNetwork: true, terminationGracePeriodSeconds: 1, containers: [{ name: 'registry', image: PYTHON, command: ['python3', '-c', REGISTRY] }] };
+  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'registry' }, spec }), '-n', OUTSIDE);
+  await kubectl(['wait', 'pod/registry', '--for=condition=Ready', '--timeout=100s', '-n', OUTSIDE]);
+  registryNode = (await get('pod/registry', '-n', OUTSIDE)).spec.nodeName;
+});
+
+async function inNamespace(name: string, body: (namespace: string) => Promise<void>) {
+  const namespace = `${NAMESPACE}-${name}`;
+  await kubectl(['create', 'namespace', namespace]);
+  try {
+    await body(namespace);
+  } finally {
+    await kubectl(['delete', 'namespace', namespace, '--wait=false']);
+  }
+}
+
+/** Applies the objects, and reads their status until the condition holds. */
+async function watch(namespace: string, declared: any[], until: (status: Status) => boolean) {
+  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: declared }), '-n', namespace);
+  const reader = new StatusReader(new Kubectl({}), { namespaces: [namespace], declared, withLogs: true });
+  const since = Date.now();
+  const read = async () => ({ ...await reader.read(since), shownAt: Date.now() });
+  const readings = [await read()];
+  while (!until(readings.at(-1)!.status)) {
+    if (Date.now() - since > TIMEOUT_SECONDS * 1000) throw new Error(reportOf(readings.at(-1)!.status, Date.now()).join('\n'));
+    await sleep(3);
+    readings.push(await read());
+  }
+  return readings;
+}
+
+/** The time of the first warning or crash that Kubernetes reports for the construct. */
+function firstSign(snapshots: Snapshot[], reason = /./) {
+  const objects = snapshots.flatMap(({ live }) => live).filter(({ metadata }) => /^(data-)?app\b/.test(metadata.name));
+  const warnings = objects.filter((one) => one.type === 'Warning' && reason.test(one.reason)).map((one) => one.firstTimestamp ?? one.eventTime);
+  const ends = objects.flatMap(({ status }) => [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []])
+    .flatMap(({ state, lastState }) => (lastState.terminated ?? state.terminated)?.finishedAt ?? []);
+  return Math.min(...[...warnings, ...ends].map(Date.parse));
+}
+
+const diagnosesOf = ({ constructs }: Status) => constructs.flatMap(({ diagnoses }) => diagnoses);
+const isOver = ({ state }: Status) => state !== 'waiting';
+const reportOfLast = (readings: { status: Status }[]) => reportOf(readings.at(-1)!.status, Date.now()).join('\n');
+
+test.concurrent.each(Object.entries(FAULTS))('names the prop for the fault %s', (name, { build, cause, prop, paste, waits }) =>
+  inNamespace(name, async (namespace) => {
+    const namesProp = (status: Status) =>
+      diagnosesOf(status).some((one) => one.cause === cause && one.solutions?.find((solution) => solution.prop)?.prop === prop);
+    const readings = await watch(namespace, manifestsOf(build, namespace, '', registryNode), (status) =>
+      status.state === 'failed' || (waits === true && namesProp(status)));
+    const snapshots = readings.map(({ snapshot }) => snapshot);
+    const sign = firstSign(snapshots, SIGNS[cause]);
+    const [named, ended] = [readings.find(({ status }) => namesProp(status)), readings.at(-1)]
+      .map((reading) => Math.max(0, Math.round(((reading?.shownAt ?? NaN) - sign) / 1000)));
+    process.stdout.write(`e2e status: ${name}: ${prop} after ${named} s${waits ? '' : `, failed after ${ended} s`}\n${reportOfLast(readings)}\n`);
+    if (process.env.E2E_RECORD) writeRecording(name, snapshots.slice(-1));
+
+    expect(namesProp(readings.at(-1)!.status)).toBe(true);
+    expect(named).toBeLessThanOrEqual(AIM_SECONDS);
+    if (paste !== undefined) {
+      expect(reportOfLast(readings)).toContain(paste);
+      expect(reportOfLast(await watch(namespace, manifestsOf(build, namespace, paste), isOver))).not.toMatch(/failed|waiting/);
+    }
+  }));
+
+test.concurrent.each(Object.entries(WAITS))('reports no failure for the wait %s', (name, { build, cause }) =>
+  inNamespace(name, async (namespace) => {
+    const readings = await watch(namespace, manifestsOf(build, namespace), isOver);
+    process.stdout.write(`e2e status: ${name}: ${readings.length} readings\n${reportOfLast(readings)}\n`);
+    if (process.env.E2E_RECORD) writeRecording(name, readings.map(({ snapshot }) => snapshot));
+
+    expect(readings.at(-1)!.status.state).toBe('done');
+    expect(readings.flatMap(({ status }) => diagnosesOf(status)).map((one) => one.cause)).toContain(cause);
+  }));

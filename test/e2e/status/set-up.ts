@@ -1,0 +1,4 @@
+import { createNamespaces } from '../cluster';
+
+/** Creates only the namespaces: these scenarios need no app and no client pod. */
+export default createNamespaces;

@@ -52,7 +52,7 @@ describe('clients that were written for the official images', () => {
       ['blog', 'wiki'].forEach((name) => client.connectTo(posts.database(name), { name }));
     });
     const logIn = (user: string, mode: string): string => `MYSQL_PWD=$(cat /bindings/${user}/password) `
-      + `mysql --no-defaults -BN -h posts-primary -u ${user} --ssl-mode=${mode} --get-server-public-key -e 'select 1' ${user}`;
+      + `mysql --no-defaults -BN -h posts-primary -u ${user} --ssl-mode=${mode} -e 'select 1' ${user}`;
 
     for (const [user, other] of [['blog', 'wiki'], ['wiki', 'blog']]) {
       await exempt(user);

@@ -17,6 +17,7 @@ import tls_requirement
 from bootstrap_marker import UNPROVISIONED, Marker
 from declaration import hosts, lacks_database, lacks_password, provisionable
 from keyless_tables import TABLES_PER_STEP, KeylessTables
+from login_cache import LoginCache
 from member_status import Status
 from mysql_state import Findings, Keyless, Members, Want
 from objects import remove
@@ -44,6 +45,7 @@ class Engine(decision.Decisions):
         self.orphaned_marker: Twice[state.Marker] = Twice()
         self.sessions: dict[tuple[str, str], sql.Session] = {}
         self.keyless = KeylessTables()
+        self.login_cache = LoginCache()
         self.check_passwords_at = 0.0
         # whether the primary's readiness waits for the provisioning
         self.is_restored = False
@@ -64,6 +66,7 @@ class Engine(decision.Decisions):
         if self.leader is not None:
             self.check_databases(addresses[self.leader])
             self.check_passwords()
+            self.login_cache.fill(want, [addresses[name] for name, status in statuses.items() if status])
         marker = Marker(self.namespace, want['name']).object()
         self.is_restored = bool(want.get('usesBackups')) and UNPROVISIONED in (marker or {}).get('data', {})
         if self.is_restored:
@@ -82,6 +85,7 @@ class Engine(decision.Decisions):
         provisioning.provision(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), provisionable(want))
         if 'withoutTls' in want:
             tls_requirement.require_tls(lambda text: sql.run(text, host, PROVISION_SECONDS, 'provisioner'), want['withoutTls'])
+            self.login_cache.due = 0.0
         if self.is_restored:
             Marker(self.namespace, want['name']).change({UNPROVISIONED: None})
 

@@ -13,6 +13,8 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version: 20 }
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster
       # .ci/run compares the effect of only every 7th prop
       - run: npm run prop-effects && git diff --exit-code docs/prop-effects.json

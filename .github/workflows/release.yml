@@ -19,6 +19,8 @@ jobs:
         run: |
           test "v$(node -p 'require("./package.json").version')" = "$GITHUB_REF_NAME"
           grep -F "## [${GITHUB_REF_NAME#v}] - 20" CHANGELOG.md
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster
       - run: npm run test:outdated
       - run: npx jsii-pacmak --target java go

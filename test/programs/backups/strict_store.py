@@ -14,10 +14,10 @@ MAX_PARTS = 10_000
 
 
 def certificate(folder, name):
-    """Returns a file with a self-signed certificate for loopback, and its key."""
+    """Returns a file with a self-signed certificate for loopback, and its key. Older releases of pgBackRest read only DNS names."""
     file = str(Path(folder, name + '.pem'))
     subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes',
-                    '-subj', '/CN=' + name, '-addext', 'subjectAltName=IP:127.0.0.1', '-keyout', file, '-out', file],
+                    '-subj', '/CN=' + name, '-addext', 'subjectAltName=IP:127.0.0.1,DNS:127.0.0.1', '-keyout', file, '-out', file],
                    check=True, capture_output=True)
     return file
 

@@ -19,7 +19,8 @@ const LARGEST_MAXMEMORY = 0.75;
 const MAX_LAG_SECONDS = 3;
 const MEBIBYTE = 2 ** 20;
 
-const bytes = (size: Size): number => size.toKibibytes() * 1024;
+/** Returns a size in bytes. */
+export const bytes = (size: Size): number => size.toKibibytes() * 1024;
 const shown = (amount: number): string => `${Math.ceil(amount / MEBIBYTE)} MiB`;
 
 /** Returns all parameters. At a limit of 1 GiB, the buffers for replicas have the server's default sizes. */
@@ -57,6 +58,7 @@ export function memberConfig(cluster: ClusterFacts, settings: Settings, systemSe
   const parameters = parametersOf(cluster, settings);
   const config = {
     name: cluster.name,
+    memory: bytes(cluster.memory),
     persistent: !isCache,
     tls: hasTls,
     failoverAfterMs: failoverSeconds * 1000,

@@ -2,6 +2,7 @@ import { Duration, Size } from 'cdk8s';
 import { ClusterFacts, EnginePrograms, EngineSpec } from '..';
 import { HelperContainer, Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
+import { bytes } from './config';
 
 export const CONFIG_PATH = '/etc/valkey';
 export const SERVER = { name: 'valkey', port: 6379, betweenMembers: true };
@@ -24,11 +25,12 @@ const alive = (process: string, period: number, failureThreshold: number, termin
   Probe.exec(script('alive.sh', process), { period: Duration.seconds(period), timeout: EXEC_TIMEOUT, failureThreshold, terminationGrace });
 
 /** Returns the server, Sentinel, and the agent that configures both. A single member has them too, so scaling restarts nothing. */
-export function containers() {
+export function containers({ memory }: ClusterFacts) {
   const { image, interpreter = [] } = EnginePrograms.python();
   const agent: HelperContainer = {
     name: AGENT.name, image, sharesAll: true,
     command: [...interpreter, `${CONFIG_PATH}/agent.py`],
+    env: { VALKEY_MEMORY_LIMIT: String(bytes(memory)) },
     resources: { memory: Size.mebibytes(96), memoryRequest: Size.mebibytes(32) },
     liveness: Probe.http('/live', { port: AGENT.port, timeout: Duration.seconds(5), failureThreshold: 6, terminationGrace: AT_ONCE }),
   };

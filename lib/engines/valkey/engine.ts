@@ -95,7 +95,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
     return {
       image,
       user,
-      ...containers(),
+      ...containers(cluster),
       folder: {
         name: 'member',
         path: CONFIG_PATH,

@@ -1,5 +1,6 @@
+import { Size } from 'cdk8s';
 import { ValkeyPurpose } from '../../../lib';
-import { exec, list, resetNamespaces } from '../cluster';
+import { apply, exec, list, resetNamespaces, waitFor } from '../cluster';
 import { engine, memberPods, replaced, settled } from '../engine';
 import { deleteByForce } from '../faults';
 import { Gap, Ledger, rowSummary } from '../ledger';
@@ -53,6 +54,18 @@ describe('a cache without volumes', () => {
     expect(kept).toBeLessThan(keys / 2);
     expect(copied).toBe(kept);
     expect(Math.max(...await restarts())).toBeLessThanOrEqual(Math.max(...before));
+  });
+
+  scenario('keeps the maxmemory of its old pods while a larger pod can\'t start', async () => {
+    const { primary: { metadata: { name } } } = await settled();
+    const before = await setting(name, 'maxmemory');
+    const resources = { memory: Size.gibibytes(4), cpu: '640' };
+    await apply(synthStore({ purpose: ValkeyPurpose.CACHE, parameters: { timeout: '900' } }, { storage: undefined, resources }));
+    await waitFor('the new configuration', 180, async () => await setting(name, 'timeout') === '900');
+
+    expect(await setting(name, 'maxmemory')).toBe(before);
+    await apply(synthStore({ purpose: ValkeyPurpose.CACHE }, { storage: undefined }));
+    await settled();
   });
 
   scenario('starts empty when all pods are lost', async () => {

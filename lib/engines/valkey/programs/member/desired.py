@@ -11,6 +11,7 @@ from typing import Any, Iterable, Optional
 import files
 import kube_api
 import objects
+import own_limit
 import peers
 from password_rules import MIN_LENGTH, violation
 
@@ -28,7 +29,7 @@ UNREAD = 'hasn\'t read the API server yet'
 class Desired:
     def __init__(self, name: str) -> None:
         self.name, self.namespace = name, kube_api.read('namespace')
-        self.config: dict[str, Any] = files.read_json(files.CONFIG)
+        self.config: dict[str, Any] = own_limit.read_config()
         self.copy = files.read_json(COPY) or [0, {}, None, {}]
         self.declared: int = self.copy[0]
         self.addresses: dict[str, str] = self.copy[1]
@@ -49,7 +50,7 @@ class Desired:
 
     def refresh(self, members: int, primary: str) -> float:
         """Reads everything, and returns the pause. What is missing or invalid keeps its last value."""
-        self.config = files.read_json(files.CONFIG) or self.config
+        self.config = own_limit.read_config() or self.config
         try:
             # with zero replicas, all members stop together
             declared = peers.declared_members(self.name) or self.declared

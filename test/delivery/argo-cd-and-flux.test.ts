@@ -5,6 +5,7 @@ import {
   AppConfig, AppSecret, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Ordering, PatternDefaults, PersistentFolder,
   ProgramProps, RandomSecret, Variable, Volume,
 } from '../../lib';
+import { analyzeUpdate } from '../../lib/analysis/updates';
 import { everything } from '../everything';
 import { aRoute } from '../app/exposure/given';
 import { aBroker, aChart, aDatabase, aMigration, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, mysql, objectsOf, rabbitmq } from '../given';
@@ -205,4 +206,10 @@ describe('a manual change in the docs', () => {
     expect(pages.filter(([, text]) => /kubectl (scale|delete) \S*statefulset(?!.*orphan)/.test(text) && !text.includes('#manual-changes'))
       .map(([page]) => page)).toEqual([]);
   });
+});
+
+test('the command of diff that protects a Namespace from pruning has a field manager that Flux keeps', () => {
+  const [{ commands }] = analyzeUpdate([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }], []).findings;
+
+  expect(commands).toEqual([expect.stringMatching(/^kubectl annotate .* --field-manager=flux-client-side-apply$/)]);
 });

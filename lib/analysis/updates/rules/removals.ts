@@ -117,7 +117,7 @@ function dataRemoved(object: KubeObject, loss: string, successor: KubeObject | u
   const claims = object.kind === 'PersistentVolumeClaim' ? [name] : typeOf(object) === CNPG_CLUSTER ? ['-l', `cnpg.io/cluster=${name}`] : claimNames(object);
   const [protect, command] = claims.length > 0
     ? ['retain its volumes', retainVolumes(object, claims)]
-    : ['exclude it from pruning', kubectl('annotate', object, ...Object.entries(KEEP).map((pair) => pair.join('=')))];
+    : ['exclude it from pruning', kubectl('annotate', object, ...Object.entries(KEEP).map((pair) => pair.join('=')), '--field-manager=flux-client-side-apply')];
   const pruning = `pruning${isKept(object) ? ' by a tool that ignores its annotations' : ''} ${loss}`;
   return successor
     ? finding('data-renamed', object, `it seems to be replaced by ${displayName(successor)}, which doesn't get its data; ${pruning}`,

@@ -4,6 +4,8 @@ import { Check, Slot, WARNING_IDS, WarningId, Warnings, attempt, closest, quote 
 import { Names, isEmitted, throwErrors } from '../core/manifest';
 
 const REVIEW = new Slot<WarningReview>('warning-review');
+/** A release gave these warnings for more inputs, so its strict programs may have acknowledgements that match none now. */
+const NARROWED: WarningId[] = ['image-needs-settings'];
 
 /**
  * Raises all warnings of an app before its constructs are validated. Some arise only in validations or while objects
@@ -43,7 +45,7 @@ export class WarningReview {
       `acknowledge: '${id}' is already acknowledged for this scope: remove one call`);
     // no error by itself, because a later release may stop warning
     const report = warnings.reporter(`acknowledge: no construct in this scope has the warning '${id}': `
-      + 'remove the call, or move it to the construct that the warning names');
+      + 'remove the call, or move it to the construct that the warning names', NARROWED.includes(id));
     scope.node.addValidation({ validate: () => !this.warnings.areComplete || warnings.includes(id) ? [] : report() });
   }
 

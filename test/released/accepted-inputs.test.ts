@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, IngressExposure, MessageBroker, PostgresImage, PostgresVersion, Probe,
+  DatabaseEngine, Expose, Health, IngressController, IngressExposure, MessageBroker, PatternDefaults, PostgresImage, PostgresVersion, Probe,
   ProbeOptions, StaticSite, Tls,
 } from '../../lib';
 import { aChart, aDatabase, aWebApp, objectOf, objectsOf, printed, rabbitmq } from '../given';
@@ -83,4 +83,13 @@ describe('a likely mistake that a release accepted is rendered as in that releas
     expect(render({ port })).toEqual(render({}));
     expect(warn).toHaveBeenCalledWith(printed(`[shop/api] liveness probe runs a command, so its port ${port} has no effect: leave port out`, 'exec-probe-with-port'));
   });
+});
+
+test('a strict program may still acknowledge a warning that a release gave wrongly', () => {
+  const chart = aChart();
+  PatternDefaults.of(chart).set({ strict: true });
+  PatternDefaults.of(chart).acknowledge('image-needs-settings', 'it responds on every path');
+
+  expect(objectsOf(aWebApp(chart, { image: 'adminer:5' }))).not.toEqual([]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('no construct in this scope has the warning'));
 });

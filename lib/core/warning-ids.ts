@@ -41,6 +41,7 @@ export const WARNING_IDS = [
   'image-needs-settings',
   'image-version-mismatch',
   'image-volume-not-persistent',
+  'import-omits-settings',
   'issuer-annotation-conflict',
   'job-keeps-old-defaults',
   'job-runs-again',
@@ -117,6 +118,7 @@ export type WarningId = typeof WARNING_IDS[number];
 export const ADVISORY_IDS: WarningId[] = [
   'default-memory-limit',
   'image-volume-not-persistent',
+  'import-omits-settings',
   'migration-through-pooler',
   'password-without-username',
   'probe-lacks-header',

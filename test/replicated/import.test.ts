@@ -5,7 +5,7 @@ import {
 import { analyzeUpdate } from '../../lib/analysis/updates';
 import { isolatedCopy } from '../../lib/cli/prove/isolated-copy';
 import { aStore } from '../backup/given';
-import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql } from '../given';
+import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql, warningsOf } from '../given';
 import { Row, testRejected } from '../wrong-inputs/table';
 import { anOperatorDatabase } from './cloudnative-pg/given';
 
@@ -33,6 +33,21 @@ describe('an import', () => {
 
   test('keeps the controller from creating an empty database', () => {
     expect(JSON.parse(filesOf(anUpgrade({}), 'orders-controller', 'controller')['want.json']).imported).toEqual(['orders']);
+  });
+
+  test.each<[string, object, object]>([
+    ['backup', { backup: { store: aStore() } }, {}],
+    ['metrics', { metrics: Metrics.prometheus() }, {}],
+    ['initdb.icuLocale', {}, { initdb: { icuLocale: 'de-DE' } }],
+    ['the parameter work_mem', {}, { parameters: { work_mem: '8MB' } }],
+    ['the extension vector', {}, { extensions: [{ name: 'vector' }] }],
+  ])('warns if only its source has %s', (what, props, ofEngine) => {
+    const declared = { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, ...ofEngine }), ...props };
+    const warnings = (ofSuccessor: object, chart = aChart()) =>
+      warningsOf(() => objectsOf(anImport(chart, { sources: { orders: aDatabase(chart, declared, 'old') }, offline: true }, ofSuccessor)));
+
+    expect(warnings({})).toEqual([expect.stringContaining(`the source 'old' has ${what}, which this cluster lacks`)]);
+    expect(warnings(declared)).toEqual([]);
   });
 
   test('reads a database of the library as its superuser', () => {

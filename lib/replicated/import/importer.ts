@@ -66,15 +66,18 @@ export class Importer extends Construct {
     const { sources, cutOver, offline } = cluster.dataImport!;
     const server = (folder: string, dbname: string, own?: Cluster) =>
       ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { host: addressOf(own).service, user: spec.superuser } } });
+    const usersOf = (name: string): string[] => logins.filter(({ database }) => database === name).map(({ username }) => username);
     return {
       name: cluster.name,
       cutOver,
       offline,
       programs: spec.binaries,
       logins: logins.map(({ username }) => username),
+      parameters: spec.parameters,
+      declaresLocale: spec.declaresLocale,
       target: server(TARGET, 'postgres', cluster),
       databases: sources.map(({ name, owner, database, cluster: own }, i) =>
-        ({ name, owner, source: server(sourceFolder(i), own ? database : name, own) })),
+        ({ name, owner, logins: usersOf(name), source: server(sourceFolder(i), own ? database : name, own) })),
       metricsPort: metrics && BACKUP_METRICS.port,
     };
   }

@@ -5,6 +5,7 @@ import { Connection, IConnectable } from '../../pod/network';
 import type { Cluster, ImportSource, ResolvedImport } from '../cluster';
 import type { DataImport } from '../data-import';
 import { isAdditionalUser } from '../login';
+import { warnOfOmissions } from './omissions';
 
 interface OwnDatabase {
   readonly _cluster: Cluster;
@@ -46,6 +47,7 @@ function resolveImport(scope: Construct, cluster: Cluster, given: DataImport): R
     () => offline || check.each(clusters, (source) => checkCanFollow(check, source)),
     () => offline || checkWorkers(check, cluster, sources.length),
   );
+  clusters.forEach((source) => warnOfOmissions(check, cluster, source));
   return { sources, cutOver, offline };
 }
 

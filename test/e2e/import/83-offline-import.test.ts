@@ -55,4 +55,16 @@ describe('a foreign source without logical WAL, a superuser, and a primary key i
     await waitForOutput('a write', () => sql(OLD, `select 1 from keyless where writes > ${writes}`));
     expect(Number(await sql(NEW, 'table keyless'))).toBeGreaterThan(Number(writes));
   });
+
+  scenario('is copied again by a second import, which never serves the first copy', async () => {
+    await applyStep({ ...step, offline: true, cutOver: true });
+    await waitForPhase('blocked');
+    await waitForOutput('the closed copy', () => sql(NEW, 'select 1 from pg_database where datname = \'stock\' and datconnlimit = 0'));
+    expect(await annotation('import-status')).toContain('from an earlier import');
+
+    await kubectl(['exec', `service/${NEW}-primary`, '--', 'psql', '-c', 'drop database stock with (force)']);
+    await waitForPhase('done');
+    const rows = `select md5(string_agg(items::text, '' order by id)) from items where id <= ${await sql(OLD, 'select max(id) from items')}`;
+    expect(await sql(NEW, rows)).toBe(await sql(OLD, rows));
+  });
 });

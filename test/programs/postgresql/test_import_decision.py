@@ -11,6 +11,7 @@ STAGING = {'attempt': 'a', 'source': 'old', 'schema': 's', 'copied_at': None, 'c
 FENCED = {'stopped_seconds': 1, 'fence': 100}
 SEALED = {**FENCED, 'sealed': True}
 VERIFIED = {'verified': [100, 'first']}
+IMPORTED = {'exists': True, 'is_imported': True, 'is_closed': False}
 FAILED_TWICE = {'different': ['t'], 'is_retry': True}
 
 
@@ -66,7 +67,14 @@ STEPS = [
     ('sealed, and withdrawn too late', given(SEALED, None, VERIFIED, cut_over=False), 'cutting-over open'),
     ('a failover after the seal', given(SEALED, None, VERIFIED, target={'server': 'second'}), 'cutting-over verify'),
     ('that has lost rows', given(SEALED, None, FAILED_TWICE), 'blocked'),
-    ('finished, without the source', given(source=None, target={'exists': True, 'is_imported': True}), 'done'),
+    ('finished', given(SEALED, target=IMPORTED), 'done'),
+    ('finished, and the source is removed', given(source=None, target=IMPORTED, has_ended=True), 'done'),
+    ('finished, and the source is writable', given(None, target=IMPORTED, has_ended=True), 'blocked'),
+    ('the same with a withdrawn cut-over', given(None, target=IMPORTED, has_ended=True, cut_over=False), 'blocked close'),
+    ('a second import', given(None, target=IMPORTED), 'blocked close'),
+    ('that has closed the first copy', given(None, target={**IMPORTED, 'is_closed': True}), 'blocked'),
+    ('a second import without its source', given(source=None, target=IMPORTED), 'waiting'),
+    ('another cluster has imported the source since', given({**SEALED, 'cluster': '2'}, target=IMPORTED), 'blocked close'),
     ('finished, and dropped', given(SEALED, None, None), 'blocked'),
     ('another database has the name', given(None, None, None, target={'exists': True}), 'blocked'),
     ('it was created during the cut-over', given(FENCED, target={'exists': True}), 'blocked release'),
@@ -78,11 +86,11 @@ STEPS = [
     ('offline after following', given(offline=True), 'copying release'),
 ]
 
-TARGET = {'major': 17, 'locale': 'UTF8 C', 'extensions': ['plpgsql']}
+TARGET = {'major': 17, 'locale': 'UTF8 C', 'extensions': ['plpgsql'], 'declares_locale': True}
 FIT = {
     **TARGET, 'user': 'admin', 'wal_level': 'logical', 'wal_limit': '1GB', 'has_capacity': True, 'may_replicate': True, 'has_large_objects': False,
     **dict.fromkeys(('foreign_owners', 'hidden_rows', 'unfollowed', 'unlogged', 'materialized', 'replica_triggers', 'subscriptions'), []),
-    'publications': [], 'roles': ['shop'], 'other_owners': ['shop'],
+    'publications': [], 'roles': ['shop'], 'superuser_owner': [], 'usable_keys': [],
 }
 # a fact, a part of its message, and its effect without and with `offline`
 FINDINGS = [
@@ -102,7 +110,8 @@ FINDINGS = [
     ('unlogged', ['t'], 'unlogged', 'noted', None),
     ('materialized', ['v'], 'refreshed', 'noted', None),
     ('roles', ['shop', 'manual'], 'copied: manual', 'noted', 'noted'),
-    ('other_owners', ['migrator'], 'other owners than shop', 'noted', 'noted'),
+    ('superuser_owner', ['root'], 'is no superuser', 'noted', 'noted'),
+    ('usable_keys', ['ALTER TABLE t'], 'follow such tables', 'noted', None),
     ('publications', ['cdc'], 'publications', 'noted', 'noted'),
     ('extensions', ['pg_cron'], 'its jobs', 'noted', 'noted'),
     ('locale', 'UTF8 en_US', 'sort differently', 'noted', 'noted'),
@@ -132,7 +141,7 @@ class Import(unittest.TestCase):
 
     def test_the_report_has_the_phase_of_the_slowest_database(self):
         def one(phase, source):
-            return types.SimpleNamespace(step=import_decision.Step(phase, ''), message=phase, last_seen=source)
+            return types.SimpleNamespace(step=import_decision.Step(phase, ''), message=phase, last_seen=source, has_ended=False)
         whole = importer.Importer('shop', 'new', {'a': one('done', None), 'b': one('waiting', {'notes': ['note'], 'slot': SLOT, 'position': 107})})
         whole.log = mock.Mock()
         with mock.patch.object(importer.kube_api, 'call', return_value={'metadata': {}}) as call:
@@ -141,3 +150,11 @@ class Import(unittest.TestCase):
         self.assertEqual([{importer.STATUS: 'a: done\nb: waiting\nb: note'}, {importer.PHASE: 'waiting'}],
                          [patch.args[2]['metadata']['annotations'] for patch in call.call_args_list[1:]])
         self.assertRegex(whole.metrics(), '(?s)import_stalled 1\n.*import_lag_bytes 7\n')
+
+    def test_a_restart_is_told_from_a_new_import(self):
+        for annotations, has_ended in (({}, False), ({importer.STATUS: 'a: imported'}, True), ({importer.STATUS: 'b: imported'}, False),
+                                       ({importer.STATUS: 'a: ' + import_decision.LEFT_OPEN}, True), ({importer.REMOVED: 'true'}, True)):
+            one = types.SimpleNamespace()
+            with mock.patch.object(importer.kube_api, 'call', return_value={'metadata': {'annotations': annotations}}):
+                importer.Importer('shop', 'new', {'a': one}).recall()
+            self.assertEqual(has_ended, one.has_ended, annotations)

@@ -21,7 +21,7 @@ LEFTOVERS = """select (select count(*) from pg_publication) + count(*) from pg_r
 
 
 @unittest.skipUnless(PROGRAMS, 'POSTGRES_PROGRAMS is not set')
-class RealImport(unittest.TestCase):
+class WithServers(unittest.TestCase):
     """As on RDS, the user of the source is no superuser."""
 
     @classmethod
@@ -44,12 +44,12 @@ class RealImport(unittest.TestCase):
     def new(self, text, user='shop'):
         return self.target.sql(self.name, text, user)
 
-    def process(self, user='admin', source=None, **options):
+    def process(self, user='admin', source=None, owner='shop', **options):
         if self.source.major < 13 and not options.get('offline'):
             self.skipTest('the source can\'t be followed')
         config = {'name': 'new', 'programs': PROGRAMS, 'cutOver': False, 'offline': False, 'logins': ['shop'],
                   'target': self.target.binding('postgres', 'postgres'), **options}
-        database = {'name': self.name, 'owner': 'shop', 'source': source or self.source.binding(self.name, user)}
+        database = {'name': self.name, 'owner': owner, 'source': source or self.source.binding(self.name, user)}
         one = importer.import_of('ns', config, database, tempfile.mkdtemp(dir=self.target.folder))
         self.log = []
         one.log = lambda message, topic=None: self.log.append(message)
@@ -89,6 +89,8 @@ class RealImport(unittest.TestCase):
         self.assertTrue(acknowledged)
         self.assertEqual(set(), set(acknowledged) - set(self.new('select id from items').split()))
 
+
+class RealImport(WithServers):
     def test_all_kinds_of_tables_arrive_with_their_last_changes(self):
         self.process()
         schema, changes = (HERE / 'imported.sql').read_text().split('-- changes\n')
@@ -122,9 +124,8 @@ class RealImport(unittest.TestCase):
         self.old("""alter database :DBNAME owner to postgres; grant all on schema public to app; select lo_from_bytea(77, 'large');
                     create table floats as select 0.1::float8 / 3 a, 1.1::float4 b; create extension hstore""", 'postgres')
         with self.load():
-            self.assertIn('other owners than shop', str(self.until('ready', offline=True, user='postgres').last_seen['notes']))
+            self.assertIn('is no superuser', str(self.until('ready', offline=True, user='postgres').last_seen['notes']))
             self.until('done', cutOver=True, offline=True, user='postgres')
-            self.new('grant select on items to shop', 'postgres')
         self.assertEqual('large', self.new("alter table floats add c hstore; select convert_from(lo_get(77), 'UTF8')"))
 
     def test_an_unfit_source_is_named_and_not_changed(self):
@@ -236,7 +237,7 @@ class RealImport(unittest.TestCase):
         self.old("alter role rotated password 'two'; select pg_terminate_backend(pid) from pg_stat_replication", 'postgres')
         self.finish(source=source)
 
-    def test_a_finished_import_never_runs_again_and_the_source_is_the_way_back(self):
+    def test_a_second_import_after_a_return_to_the_source_never_serves_the_first_copy(self):
         self.finish(offline=True)
         page = (HERE / '../../../docs/how-to/postgresql-import.md').read_text()
         self.target.sql('postgres', 'alter database %s rename to kept' % self.name)
@@ -244,8 +245,11 @@ class RealImport(unittest.TestCase):
         self.old(re.findall(r"<<'SQL'\n(.*?)\nSQL", page, re.S)[1].replace('stock', self.name), 'admin')
         self.old('insert into items default values')
         self.target.sql('postgres', 'alter database kept rename to ' + self.name)
-        self.until('done', cutOver=True, offline=True)
-        self.assertEqual(['2', '1'], [side('select count(*) from items') for side in (self.old, self.new)])
+        self.assertIn('from an earlier import', self.until('blocked', cutOver=True, offline=True).message)
+        self.assertRaisesRegex(OSError, 'too many connections', self.new, 'select')
+        self.target.sql('postgres', 'alter database %s rename to kept' % self.name)
+        self.finish(offline=True)
+        self.assertEqual(['2', '1'], [self.new('select count(*) from items'), self.target.sql('kept', 'select count(*) from items')])
 
     def test_the_documented_commands_cancel_an_import(self):
         self.until('ready')

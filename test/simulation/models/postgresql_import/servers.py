@@ -50,6 +50,9 @@ class Source:
         return {'identity': 'source', 'position': self.position, 'claim': claim, 'slot': slot, 'is_published': True,
                 'blockers': list(self.blockers), 'notes': []}
 
+    def describe(self) -> dict:
+        return {}
+
     def unsealed(self, claim: dict) -> dict:
         require(self.row and self.row['attempt'] == claim['attempt'] and not self.row['sealed'])
         return self.row
@@ -92,13 +95,13 @@ class Target:
 
     def observe(self) -> dict:
         return {'cluster': 'target', 'server': self.server, 'exists': bool(self.opened), 'is_imported': bool(self.opened),
-                'staging': next((one.state for one in self.copies.values()), None)}
+                'is_closed': False, 'staging': next((one.state for one in self.copies.values()), None)}
 
     def find(self, attempt: str) -> Copy:
         require(attempt in self.copies, 'the database doesn\'t exist')
         return self.copies[attempt]
 
-    def create(self, attempt: str) -> None:
+    def create(self, attempt: str, original: dict) -> None:
         require(attempt not in self.copies, 'the database exists')
         self.copies[attempt] = Copy({'attempt': attempt})
 
@@ -124,7 +127,13 @@ class Transfer:
     def __init__(self, source: Source, target: Target, offline: bool) -> None:
         self.source, self.target, self.offline = source, target, offline
 
-    def copy(self, attempt: str) -> tuple[int, int]:
+    def rehearse(self) -> None:
+        """Roles and settings aren't modelled."""
+
+    def copy_access(self, attempt: str, original: dict) -> None:
+        self.target.find(attempt)
+
+    def copy(self, attempt: str, original: dict) -> tuple[int, int]:
         staging = self.target.find(attempt)
         require(attempt not in self.source.slots, 'the slot exists')
         require(self.source.row and self.source.row['attempt'] == attempt and not self.source.row['sealed'])

@@ -4,7 +4,7 @@ import secrets
 import time
 from typing import Any, Callable, Optional
 
-from import_decision import MAX_LAG_SECONDS, Claim, Situation, SourceState, Staging, Step, TargetState, decide
+from import_decision import MAX_LAG_SECONDS, Claim, Situation, SourceState, Staging, Step, TargetState, decide, is_stopped
 from import_source import Source
 from import_target import Target
 from import_transfer import Transfer
@@ -17,7 +17,7 @@ SCHEMA_CHECK_SECONDS = 60
 # Doubled after each further failure, because a copy loads the source, and a cut-over stops its writes.
 FIRST_BACK_OFF_SECONDS, MAX_BACK_OFF_SECONDS = 15, 3600
 # How often a step may fail before the back-off, in which the source accepts writes. Other steps are repeated in each loop.
-TRIES = {'copy': 1, 'fence': 3, 'verify': 3}
+TRIES = {'claim': 2, 'copy': 1, 'fence': 3, 'verify': 3}
 # An import that starts again more often backs off too, as with a source whose schema keeps changing.
 FREE_RESTARTS = 3
 
@@ -35,6 +35,8 @@ class DatabaseImport:
         self.back_off_seconds, self.back_off_until = FIRST_BACK_OFF_SECONDS, 0.0
         self.next_schema_check = 0.0
         self.restarts, self.is_retry = 0, False
+        # whether this declaration of the import has finished before, or is removed
+        self.has_ended = False
         self.log = LogOnce()
 
     @property
@@ -59,13 +61,13 @@ class DatabaseImport:
     def observe(self, others_ready: bool) -> tuple[Situation, Optional[str]]:
         """The target is first: a staging database is younger than its claim, so a claim that is missing afterwards has been released."""
         target, target_error = result_of(self.target.observe)
-        source, source_error = (None, None) if target and target['is_imported'] else result_of(self.source.observe)
+        source, source_error = result_of(self.source.observe)
         self.last_seen, at, lag = source, time.monotonic(), None
         if source and source['slot']:
             self.positions.append((at, source['position']))
             lag = min((at - then for then, position in self.positions if position <= source['slot']['confirmed']), default=None)
         now = Situation(self.name, self.offline, self.cut_over, target, source, lag, others_ready,
-                        at < self.back_off_until, at >= self.next_schema_check)
+                        at < self.back_off_until, at >= self.next_schema_check, self.has_ended)
         return now, source_error or target_error
 
     def attempt(self, action: str, now: Situation) -> bool:
@@ -90,12 +92,15 @@ class DatabaseImport:
         self.back_off_seconds = min(2 * self.back_off_seconds, MAX_BACK_OFF_SECONDS)
 
     def claim(self, target: TargetState, **_: Any) -> None:
+        self.has_ended = False
+        self.transfer.rehearse()
         self.source.claim(self.target.prefix + secrets.token_hex(4), self.name, target['cluster'])
 
     def copy(self, source: SourceState, target: TargetState, claim: Claim, **_: Any) -> None:
         attempt = claim['attempt']
-        self.target.create(attempt)
-        schema, seconds = self.transfer.copy(attempt)
+        original = self.source.describe()
+        self.target.create(attempt, original)
+        schema, seconds = self.transfer.copy(attempt, original)
         self.target.record(target['server'], {
             'attempt': attempt, 'source': source['identity'], 'schema': schema, 'copied_at': claim['fence'],
             'comparison_seconds': seconds, 'is_retry': self.is_retry})
@@ -110,7 +115,14 @@ class DatabaseImport:
         self.next_schema_check = time.monotonic() + SCHEMA_CHECK_SECONDS
         return is_current
 
-    def fence(self, claim: Claim, **_: Any) -> None:
+    def fence(self, target: TargetState, claim: Claim, staging: Staging, **_: Any) -> None:
+        """Roles and settings are in no dump, and may have changed since the copy."""
+        if not is_stopped(claim) and self.offline:
+            self.transfer.rehearse()
+        elif not is_stopped(claim):
+            if not self.check_schema(target, staging):
+                return
+            self.transfer.copy_access(claim['attempt'], self.source.describe())
         self.source.stop_sessions(claim)
         self.source.fence(claim)
 
@@ -125,10 +137,13 @@ class DatabaseImport:
         self.source.seal(claim)
 
     def open(self, target: TargetState, claim: Claim, **_: Any) -> None:
-        """The slot is dropped first, so that a finished import needs no source."""
+        """The slot is dropped first, so that a finished import leaves nothing that retains WAL."""
         self.target.unsubscribe(claim['attempt'])
         self.source.unpublish()
         self.target.open(target['server'], claim['attempt'])
+
+    def close(self, **_: Any) -> None:
+        self.target.close()
 
     def resume(self, claim: Claim, **_: Any) -> None:
         self.source.resume(claim)

@@ -31,7 +31,8 @@ RELATIONS = """
         where relkind = 'r')
 """
 TABLES = RELATIONS + """
-    select coalesce(json_agg(t order by name), '[]') from (select name, columns, condition, is_followed from tables) t"""
+    select coalesce(json_agg(t order by name), '[]') from (select name, columns, condition, is_followed,
+      exists (select from pg_constraint where confrelid = tables.oid) as is_referenced from tables) t"""
 SEQUENCES = RELATIONS + r"""
     select format('select format(%L, %L, last_value, is_called) from %s', 'select setval(%L, %s, %L);', name, name)
       from relations where relkind = 'S' \gexec
@@ -40,15 +41,32 @@ SEQUENCES = RELATIONS + r"""
 ROLES = """
     select r.* from pg_roles r, pg_database d where datname = current_database() and rolname !~ '^pg_' and (r.oid = 10
       or exists (select from pg_shdepend where refobjid = r.oid and (dbid = d.oid or (classid, objid) = ('pg_database'::regclass, d.oid))))"""
-# What pg_dump leaves out without --create.
+# The options of CREATE DATABASE for the encoding and the locale of the database `d`.
+LOCALE_OPTIONS = """(select concat_ws(' ', 'encoding', quote_literal(pg_encoding_to_char(d.encoding)), 'lc_collate', quote_literal(d.datcollate),
+        'lc_ctype', quote_literal(d.datctype), 'locale_provider', provider, 'icu_rules ' || quote_literal(j ->> 'daticurules'),
+        provider || '_locale ' || quote_literal(coalesce(j ->> 'datlocale', j ->> 'daticulocale')))
+      from to_jsonb(d) j, coalesce('{"i": "icu", "b": "builtin"}'::json ->> (j ->> 'datlocprovider'), 'libc') provider)"""
+# What pg_dump leaves out without --create. The roles include the declared :'logins', and the groups of all.
 DATABASE = """
-    select json_build_object('owner', pg_get_userbyid(datdba),
-        'roles', (select json_agg(json_build_object('name', rolname, 'login', rolcanlogin, 'comment', shobj_description(oid, 'pg_authid')))
-          from (%s) r),
+    with recursive used (id) as (
+      select oid from pg_roles where oid in (select oid from (%s) r) or :'logins'::jsonb ? rolname
+      union select roleid from pg_auth_members join used on id = member where roleid >= 16384)
+    select json_build_object('owner', pg_get_userbyid(datdba), 'locale', %s,
+        'server_locale', (select %s from pg_database d where datname = 'template0'),
+        'roles', (select json_agg(json_build_object('name', rolname, 'login', rolcanlogin, 'comment', shobj_description(id, 'pg_authid'),
+            'is_superuser', rolsuper, 'has_schema', exists (select from pg_namespace where nspname = rolname),
+            'settings', array(select unnest(setconfig) from pg_db_role_setting
+              where setrole = id and setdatabase in (0, d.oid) order by setdatabase)))
+          from pg_roles r join used on id = r.oid),
+        'memberships', array(select json_build_object('role', pg_get_userbyid(roleid), 'member', rolname, 'admin', admin_option,
+            'inherits', coalesce((to_jsonb(m) ->> 'inherit_option')::boolean, rolinherit), 'sets', coalesce(to_jsonb(m) -> 'set_option', 'true'))
+          from pg_auth_members m join used on id = member join pg_roles r on r.oid = member),
+        'owners', array(select distinct pg_get_userbyid(refobjid) from pg_shdepend where deptype = 'o'
+          and case when dbid = d.oid then (pg_identify_object(classid, objid, 0)).identity !~ '^cdk8s_import' end),
         'grants', array(select format('grant %%s on database :"staging" to %%s;', privilege_type, grantee::regrole)
           from aclexplode(datacl) where grantee not in (0, datdba)),
         'settings', array(select unnest(setconfig) from pg_db_role_setting where (setdatabase, setrole) = (d.oid, 0)))
-      from pg_database d where datname = current_database()""" % ROLES
+      from pg_database d where datname = current_database()""" % (ROLES, LOCALE_OPTIONS, LOCALE_OPTIONS)
 LOCALE = "concat_ws(' ', pg_encoding_to_char(encoding), datcollate, to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')"
 # The input of import_findings.py.
 FACTS = RELATIONS + """
@@ -61,7 +79,13 @@ FACTS = RELATIONS + """
         'may_replicate', rolsuper or rolreplication or exists (select from pg_roles where rolname = 'rds_replication' and pg_has_role(oid, 'member')),
         'foreign_owners', array(select owner::regrole::text from (select relowner from relations where not of_extension union select datdba) o (owner)
           where not pg_has_role(owner, 'usage') order by 1),
-        'other_owners', array(select distinct pg_get_userbyid(relowner) from relations where not of_extension and relowner <> datdba order by 1),
+        'superuser_owner', array(select rolname from pg_roles o where o.oid = datdba and o.rolsuper),
+        'usable_keys', array(select distinct on (relpages, name) format('ALTER TABLE %%s REPLICA IDENTITY USING INDEX %%I', name,
+            (select relname from pg_class i where i.oid = indexrelid))
+          from tables t join pg_index on indrelid = t.oid where not is_followed and not of_extension and relpersistence = 'p'
+            and indisunique and indisvalid and indimmediate and indpred is null and indexprs is null and not exists (select from pg_attribute a
+              where attrelid = t.oid and attnum = any (indkey) and (not attnotnull or to_jsonb(a) ->> 'attgenerated' <> ''))
+          order by relpages desc, name),
         'hidden_rows', array(select name from tables where relforcerowsecurity and row_security_active(oid) order by 1),
         'unfollowed', array(select name from tables where not is_followed and not of_extension and relpersistence = 'p' order by relpages desc, 1),
         'unlogged', array(select name from tables where relpersistence = 'u' order by 1),

@@ -11,6 +11,7 @@ MAX_LAG_SECONDS = 5
 # The source accepts writes again if the last changes haven't arrived by then.
 CATCH_UP_SECONDS = 60
 WAY_BACK = 'run the commands of "Cancel, or return to the source" (docs/how-to/postgresql-import.md)'
+LEFT_OPEN = 'the source accepts writes again, and so does the imported database'
 
 
 class Claim(TypedDict):
@@ -66,6 +67,7 @@ class TargetState(TypedDict):
     server: str
     exists: bool
     is_imported: bool
+    is_closed: bool
     staging: Optional[Staging]
 
 
@@ -82,6 +84,8 @@ class Situation(NamedTuple):
     # after failed steps
     backs_off: bool = False
     schema_is_due: bool = False
+    # whether this declaration of the import has finished before, or is removed
+    has_ended: bool = False
 
 
 class Step(NamedTuple):
@@ -94,7 +98,7 @@ def decide(now: Situation) -> Step:
     target, source = now.target, now.source
     claim = source['claim'] if source else None
     if target and target['is_imported']:
-        return Step('done', 'imported')
+        return after_opening(now, target)
     if target and target['exists']:
         has_begun = claim and (claim['name'], claim['cluster']) == (now.name, target['cluster']) and not claim['sealed']
         return Step('blocked', 'the database exists already, and is never overwritten: import into another name, or drop it',
@@ -172,7 +176,7 @@ def following(now: Situation, source: SourceState, staging: Staging) -> Step:
         return Step('waiting', 'the subscription isn\'t connected (see the log of the primary): ' + lag, check or 'reconnect')
     if now.lag_seconds is None or now.lag_seconds > MAX_LAG_SECONDS:
         return Step('catching-up', lag, check)
-    return Step('ready', '%s; the comparison at the cut-over takes about %d s' % (lag, staging['comparison_seconds']), check)
+    return Step('ready', '%s; the cut-over stops writes for about %d s' % (lag, staging['comparison_seconds']), check)
 
 
 def cut_over(now: Situation, source: SourceState, target: TargetState, claim: Claim) -> Step:
@@ -198,6 +202,21 @@ def after_seal(target: TargetState, claim: Claim) -> Step:
     if is_verified(target, claim):
         return Step('cutting-over', 'the database is opened', 'open')
     return Step('cutting-over', 'the tables are compared again on the new primary', 'verify')
+
+
+def after_opening(now: Situation, target: TargetState) -> Step:
+    """The database is complete only while the source is sealed. One that has served clients ever since its cut-over isn't closed."""
+    is_in_use = now.has_ended and now.cut_over and not target['is_closed']
+    if now.source is None:
+        return Step('done', 'imported earlier') if is_in_use else Step('waiting', 'can\'t check that the source is still read-only')
+    claim = now.source['claim']
+    if claim and claim['sealed'] and claim['cluster'] == target['cluster'] and not target['is_closed']:
+        return Step('done', 'imported')
+    if is_in_use:
+        return Step('blocked', LEFT_OPEN + ': remove dataImport to keep it, or rename it to import again')
+    return Step('blocked', 'the database is from an earlier import, and is closed, because the source has been writable since: rename or drop it to '
+                'import again, or remove dataImport and run ALTER DATABASE with CONNECTION LIMIT -1 to keep it',
+                None if target['is_closed'] else 'close')
 
 
 def is_stopped(claim: Claim) -> bool:

@@ -46,19 +46,20 @@ def obstacles_to_following(source: dict, has_slot: bool) -> Iterator[str]:
 def notes(source: dict, target: dict, offline: bool, owner: str, logins: Sequence[str]) -> Iterator[str]:
     during_pause = [
         (source['unfollowed'], 'tables without a usable primary key or replica identity are copied while writes are stopped'),
+        (source['usable_keys'], 'these statements in the source let the import follow such tables'),
         (source['unlogged'], 'unlogged tables are copied while writes are stopped'),
         (source['materialized'], 'materialized views are refreshed while writes are stopped'),
     ]
     always = [
         ([name for name in source['roles'] if name not in (*logins, 'postgres')],
-         'passwords, attributes, settings and memberships of undeclared users aren\'t copied'),
-        ([name for name in source['other_owners'] if name != owner], 'tables keep other owners than %s, which may lack privileges on them' % owner),
+         'passwords, attributes and settings of undeclared users aren\'t copied'),
+        (source['superuser_owner'], '%s gets all privileges within the database, but is no superuser, unlike its owner in the source' % owner),
         (source['publications'], 'publications and their slots aren\'t copied'),
         ([name for name in source['extensions'] if name == 'pg_cron'], 'the extension and its jobs aren\'t copied'),
     ]
     yield from ('%s: %s' % (text, listed(names)) for names, text in (always if offline else during_pause + always) if names)
-    if source['locale'] != target['locale']:
-        yield 'the encoding and locale change from %s to %s, so text may sort differently: set initdb of a new cluster to keep them' % (
+    if source['locale'] != target['locale'] and target['declares_locale']:
+        yield 'the encoding and locale can change from %s to the declared %s, so text may sort differently: leave initdb out to keep them' % (
             source['locale'], target['locale'])
 
 

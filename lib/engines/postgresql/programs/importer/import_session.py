@@ -2,9 +2,10 @@
 import contextlib
 import json
 import os
+import re
 import subprocess
 import tempfile
-from typing import Any, Callable, Iterator, Optional
+from typing import Any, Callable, Iterable, Iterator, Optional
 
 # The name of the schema, the triggers, the publication and the subscription, and the beginning of those of slots and staging databases.
 NAME = 'cdk8s_import'
@@ -26,6 +27,7 @@ NEWER_SETTINGS = r"""select count(set_config(name, '0', false)) from pg_settings
 # The details of an error can have the values of a row, which don't belong in an Event.
 PSQL = ('psql', '-XAtq', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse')
 MAX_ERROR_LENGTH = 500
+ERROR = re.compile(r'(\S+: )?(error|ERROR|FATAL|PANIC): ')
 
 
 class Session:
@@ -35,6 +37,12 @@ class Session:
 
     def using(self, **parameters: str) -> 'Session':
         return Session(self.programs, lambda: {**self.parameters(), **parameters}, self.settings)
+
+    def without(self, *names: str) -> 'Session':
+        """Returns a session that gets these settings from the server."""
+        session = self.using()
+        session.settings = {name: value for name, value in self.settings.items() if name not in names}
+        return session
 
     def sql(self, text: str, timeout: Optional[float] = TIMEOUT_SECONDS, **variables: Any) -> str:
         """Returns the output, or raises OSError with the server's message. The variable `name` is :'name' in the text."""
@@ -75,8 +83,19 @@ class Session:
                     process.returncode = 1
             if process.returncode != 0:
                 errors.seek(0)
-                message = ' '.join(errors.read(MAX_ERROR_LENGTH).decode(errors='replace').split())
+                message = first_error(line.decode(errors='replace') for line in errors)
                 raise OSError(message or '%s has ended with the status %d' % (program, process.returncode))
+
+
+def first_error(lines: Iterable[str]) -> str:
+    """Returns a program's messages from its first error on, or else their end. Any number of warnings can precede an error."""
+    text, has_error = '', False
+    for line in lines:
+        if not has_error and ERROR.match(line):
+            text, has_error = '', True
+        text = ' '.join((text + ' ' + line).split())
+        text = text[:MAX_ERROR_LENGTH] if has_error else text[-MAX_ERROR_LENGTH:]
+    return text
 
 
 def conninfo(parameters: dict[str, str]) -> str:

@@ -4,29 +4,52 @@ import json
 from typing import Iterator, Optional
 
 import import_findings
-from import_catalog import FACTS, RELATIONS
+from import_catalog import DATABASE, FACTS, RELATIONS
 from import_decision import Claim, SourceState
 from import_session import NEWER_SETTINGS, PSQL, Session, require
 from import_target import Target
 
 OLDEST = 10
+LOCK = "select pg_advisory_xact_lock(hashtext('cdk8s_import')) \\gset\n"
+# The claim is the comment of the schema. A table would break the subscribers of all tables, and the dumps of users that may not read it.
+CLAIM_VIEW = """
+    create view cdk8s_import.claim as select c.* from pg_namespace n, json_to_record(obj_description(n.oid, 'pg_namespace')::json)
+        c (attempt text, name text, cluster text, stopped_at timestamptz, fence numeric, sealed boolean, was_read_only boolean)
+      where nspname = 'cdk8s_import';
+    grant usage on schema cdk8s_import to public;
+    grant select on cdk8s_import.claim to public;
+"""
+
+
+def update_claim(fields: str, condition: str = 'true') -> str:
+    """`fields`: names and values, as for jsonb_build_object()."""
+    return r"""select 'comment on schema cdk8s_import is ' || quote_literal(to_jsonb(c) || jsonb_build_object(%s))
+      from cdk8s_import.claim c where %s \gexec
+    """ % (fields, condition)
+
+
+# The release 3786d1e9 has kept the claim in a table.
+MIGRATE = 'begin;' + LOCK + 'lock cdk8s_import.claim;' + update_claim('') + 'drop table cdk8s_import.claim;' + CLAIM_VIEW + 'commit;'
 OBSERVE = require("select where current_setting('server_version_num')::int >= %d0000" % OLDEST,
                   'the source is older than PostgreSQL %d: copy it with pg_dump' % OLDEST) + r"""
-    select exists (select from pg_namespace where nspname = 'cdk8s_import') as is_claimed \gset
+    select exists (select from pg_namespace where nspname = 'cdk8s_import') as is_claimed,
+      exists (select from pg_tables where schemaname = 'cdk8s_import') as has_table \gset
+    \if :has_table
+      %s
+    \endif
     \if :is_claimed
       select to_json(c) from (select attempt, name, cluster, extract(epoch from now() - stopped_at) as stopped_seconds, fence, sealed
         from cdk8s_import.claim) c;
     \else
       select 'null';
     \endif
-""" + FACTS
-# The table has a key, because the source may publish all tables. An event trigger may log the import's own statements in a table.
+""" % MIGRATE + FACTS
+# An event trigger may log the import's own statements in a table.
 CLAIM = """
     begin;
     create schema cdk8s_import;
-    create table cdk8s_import.claim (attempt text primary key, name text, cluster text, stopped_at timestamptz, fence numeric,
-      sealed boolean default false, was_read_only boolean);
-    insert into cdk8s_import.claim values (:'attempt', :'name', :'cluster');
+    comment on schema cdk8s_import is :'claim';
+""" + CLAIM_VIEW + """
     create function cdk8s_import.reject() returns trigger language plpgsql as $$ begin
       if pg_catalog.current_setting('application_name') = 'cdk8s_import' then return null; end if;
       raise read_only_sql_transaction using message = 'this database is read-only, because it is imported into ' || tg_argv[0];
@@ -57,19 +80,18 @@ DISCONNECT = """
 
 def with_claim(condition: str = 'true') -> str:
     """Begins a transaction that fails if another process has sealed, released or changed the claim."""
-    return 'begin;' + require("select from cdk8s_import.claim where attempt = :'attempt' and not sealed and %s for update" % condition,
-                              'the state of the import has changed')
+    return 'begin;' + LOCK + require("select from cdk8s_import.claim where attempt = :'attempt' and not sealed and %s" % condition,
+                                     'the state of the import has changed')
 
 
 PUBLISH = with_claim() + RELATIONS + r"""
     select 'create publication cdk8s_import' || coalesce(' for table ' || string_agg('only ' || name, ', '), '') from tables where is_followed \gexec
     commit;
 """
-STOP_SESSIONS = with_claim() + r"""
-    update cdk8s_import.claim set stopped_at = now(), was_read_only = exists (
+STOP_SESSIONS = with_claim() + update_claim("""'stopped_at', now(), 'was_read_only', exists (
         select from pg_db_role_setting join pg_database d on d.oid = setdatabase, unnest(setconfig) setting
           where datname = current_database() and setrole = 0 and setting ~* '^default_transaction_read_only=(on|t|y|1)')
-      where stopped_at is null;
+""", 'stopped_at is null') + """
     alter database :"DBNAME" set default_transaction_read_only = on;
     commit;
 """ + DISCONNECT
@@ -78,17 +100,13 @@ FENCE = with_claim('stopped_at is not null and fence is null') + RELATIONS + r""
     select string_agg(format('create trigger cdk8s_import before insert or update or delete or truncate on %1$s
         execute procedure cdk8s_import.reject(%2$L); alter table only %1$s enable always trigger cdk8s_import', name, :'name'), ';')
       from relations where relkind in ('r', 'p') and not of_extension \gexec
-    update cdk8s_import.claim set fence = pg_current_wal_insert_lsn() - '0/0';
-    commit;
-"""
-SEAL = with_claim("fence = :'fence'") + 'update cdk8s_import.claim set sealed = true; commit;'
+""" + update_claim("'fence', pg_current_wal_insert_lsn() - '0/0'") + 'commit;'
+SEAL = with_claim("fence = :'fence'") + update_claim("'sealed', true") + 'commit;'
 # The first disconnection ends the queries that DROP TRIGGER would wait for, and the second one the sessions that are still read-only.
 RESUME = with_claim() + DISCONNECT + r"""
     select string_agg(format('drop trigger cdk8s_import on %s', tgrelid::regclass), ';') from pg_trigger where tgname = 'cdk8s_import' \gexec
     select format('alter database %I reset default_transaction_read_only', current_database()) from cdk8s_import.claim where not was_read_only \gexec
-    update cdk8s_import.claim set fence = null;
-    commit;
-""" + DISCONNECT + with_claim('fence is null') + 'update cdk8s_import.claim set stopped_at = null; commit;'
+""" + update_claim("'fence', null") + 'commit;' + DISCONNECT + with_claim('fence is null') + update_claim("'stopped_at', null") + 'commit;'
 RELEASE = with_claim('stopped_at is null') + 'drop schema cdk8s_import cascade; commit;'
 
 
@@ -107,8 +125,11 @@ class Source:
             'notes': list(import_findings.notes(facts, target, offline, self.target.owner, self.config['logins'])) if target else [],
         }
 
+    def describe(self) -> dict:
+        return self.session.json(DATABASE, timeout=None, logins=json.dumps(self.target.logins))
+
     def claim(self, attempt: str, name: str, cluster: str) -> None:
-        self.session.sql(CLAIM, attempt=attempt, name=name, cluster=cluster)
+        self.session.sql(CLAIM, claim=json.dumps({'attempt': attempt, 'name': name, 'cluster': cluster, 'sealed': False}))
 
     def synchronizes_slots(self) -> bool:
         return self.session.sql("select current_setting('sync_replication_slots', true)") == 'on'

@@ -1,7 +1,7 @@
 """The staging database in this cluster. Its comment has the state of the attempt, so replicas and backups have it with the data."""
 import hashlib
 import json
-import re
+from typing import Sequence
 
 from import_catalog import LOCALE
 from import_decision import Staging, TargetState
@@ -19,6 +19,7 @@ ON_SAME_SERVER = require("select where %s = :'server'" % SERVER, 'the primary ha
 OBSERVE = """
     select json_build_object('cluster', (select system_identifier::text from pg_control_system()), 'server', %s,
         'exists', exists (select from pg_database where datname = :'database'),
+        'is_closed', exists (select from pg_database where datname = :'database' and datconnlimit = 0),
         'is_imported', exists (select from pg_db_role_setting join pg_database on oid = setdatabase
           where datname = :'database' and 'cdk8s_patterns.imported=on' = any (setconfig)),
         'staging', (select coalesce(shobj_description(oid, 'pg_database')::json, json_build_object('attempt', datname))
@@ -29,11 +30,12 @@ OBSERVE = """
 # The limit doesn't apply to superusers.
 CREATE = r"""
     select format('create role %I login', :'owner') where not exists (select from pg_roles where rolname = :'owner') \gexec
-    create database :"staging" owner :"owner" template template0 connection limit 0;
+    create database :"staging" owner :"owner" template template0 :locale connection limit 0;
     revoke connect, temporary on database :"staging" from public;
 """
 # Without a password, none can log in. The controller finds its group roles by their comment.
 ROLES = r"""
+    select pg_advisory_lock(hashtext('cdk8s_import'));
     select format('create role %1$I %2$s; comment on role %1$I is %3$L', name, case when login then 'login' end, comment)
       from json_to_recordset(:'roles') r (name text, login boolean, comment text) where not exists (select from pg_roles where rolname = name) \gexec
 """
@@ -41,6 +43,7 @@ ROLES = r"""
 OWNED = {
     'pg_namespace': 'nspowner', 'pg_class': 'relowner', 'pg_type': 'typowner', 'pg_proc': 'proowner', 'pg_operator': 'oprowner',
     'pg_collation': 'collowner', 'pg_statistic_ext': 'stxowner', 'pg_ts_config': 'cfgowner', 'pg_ts_dict': 'dictowner',
+    'pg_foreign_server': 'srvowner',
 }
 CHANGE_OWNER = r"""
     begin;
@@ -59,9 +62,6 @@ CHANGE_OWNER = r"""
     select format('alter large object %%s owner to %%I', oid, :'owner')
       from pg_largeobject_metadata where pg_get_userbyid(lomowner) = :'former' \gexec
 """ % ' union all '.join("select '%s'::regclass, oid, %s from %s" % (catalog, owner, catalog) for catalog, owner in OWNED.items())
-# The values of these settings are lists of names, which the catalog has with quotes.
-LISTS = ('search_path', 'temp_tablespaces', 'session_preload_libraries', 'local_preload_libraries')
-NOT_COPIED = re.compile(r'(default_transaction_read_only|default_tablespace|cdk8s_patterns\.\w+)=')
 # Without its slot, a subscription is dropped without a connection to the source.
 UNSUBSCRIBE = r"""
     select 'alter subscription cdk8s_import disable', 'alter subscription cdk8s_import set (slot_name = none)', 'drop subscription cdk8s_import'
@@ -76,34 +76,53 @@ OPEN = ON_SAME_SERVER + """
     alter database :"staging" rename to :"database";
     commit;
 """
+CLOSE = """
+    alter database :"database" connection limit 0;
+    select pg_terminate_backend(pid) from pg_stat_activity where datname = :'database';
+"""
 
 
 class Target:
-    def __init__(self, session: Session, database: str, owner: str) -> None:
+    def __init__(self, session: Session, database: str, owner: str, logins: Sequence[str], declares_locale: bool) -> None:
+        """`logins`: the declared users of this database."""
         self.session, self.database, self.owner = session, database, owner
+        self.logins, self.declares_locale = logins, declares_locale
         self.prefix = '%s_%s_' % (NAME, hashlib.sha256(database.encode()).hexdigest()[:8])
         # for import_findings.py, after the first observation
         self.facts: dict = {}
 
     def observe(self) -> TargetState:
         state = self.session.json(OBSERVE, database=self.database, prefix=self.prefix)
-        self.facts = state.pop('facts')
+        self.facts = {**state.pop('facts'), 'declares_locale': self.declares_locale}
         return state
 
-    def create(self, staging: str) -> None:
-        self.session.sql(CREATE, staging=staging, owner=self.owner)
+    def create(self, staging: str, original: dict) -> None:
+        """Creates a database with the locale, the roles and the privileges of the original (import_catalog.DATABASE).
 
-    def prepare(self, staging: str, original: dict) -> None:
-        """Gives the staging database the roles, privileges and settings of the original (import_catalog.DATABASE)."""
-        self.session.sql(ROLES + '\n'.join(original['grants']), staging=staging, roles=json.dumps(original['roles']))
-        for name, value in (one.split('=', 1) for one in original['settings'] if not NOT_COPIED.match(one)):
-            text = 'alter database :"staging" set :"name" ' + ('from current' if name in LISTS else "= :'value'")
-            self.session.sql(("select set_config(:'name', :'value', false);" if name in LISTS else '') + text,
-                             staging=staging, name=name, value=value)
+        A declared locale replaces the default of the source's server, but not one that was chosen for this database.
+        """
+        locale = '' if self.declares_locale and original['locale'] == original['server_locale'] else original['locale']
+        try:
+            self.session.sql(CREATE, staging=staging, owner=self.owner, locale=locale)
+        except OSError as error:
+            if 'locale' not in str(error):
+                raise
+            raise OSError('%s: use an image with the locale of the source, or accept that of this cluster with initdb.locale' % error) from None
+        self.create_roles(staging, original)
 
-    def change_owner(self, staging: str, former: str) -> None:
-        if former != self.owner:
-            self.session.using(dbname=staging).sql(CHANGE_OWNER, None, former=former, owner=self.owner)
+    def create_roles(self, staging: str, original: dict) -> None:
+        roles = [{key: role[key] for key in ('name', 'login', 'comment')} for role in original['roles']]
+        self.session.sql(ROLES + '\n'.join(original['grants']), staging=staging, roles=json.dumps(roles))
+
+    def change_owners(self, staging: str, original: dict) -> None:
+        """The views and functions of other superusers keep working as those of this cluster's superuser."""
+        superusers = [role['name'] for role in original['roles'] if role['is_superuser'] and role['name'] not in (original['owner'], *self.logins)]
+        for former, owner in [(original['owner'], self.owner), *((name, self.session.parameters()['user']) for name in superusers)]:
+            if former != owner:
+                self.session.using(dbname=staging).sql(CHANGE_OWNER, None, former=former, owner=owner)
+
+    def close(self) -> None:
+        self.session.sql(CLOSE, database=self.database)
 
     def record(self, server: str, staging: Staging) -> None:
         """Fails after a failover, which may have lost a part of the recorded work."""

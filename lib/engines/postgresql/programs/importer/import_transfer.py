@@ -8,8 +8,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import import_catalog
+from import_access import Access
 from import_findings import MAX_NAMES
 from import_session import NAME, NETWORK, NEWER_SETTINGS, PSQL, Session, conninfo
+from import_settings import copy_settings
 from import_source import Source
 from import_target import Target
 
@@ -17,6 +19,22 @@ DUMP = ('pg_dump', '--encoding=UTF8', '--lock-wait-timeout=10s', '--no-publicati
 # In the list of pg_restore: the fence, and pg_cron, which can be created only in a database with its final name.
 LEFT_OUT = re.compile(rb'\d+; \d+ \d+ (TRIGGER .* cdk8s_import |(EXTENSION -|COMMENT - EXTENSION) pg_cron )')
 CRON = re.compile(rb'\d+; \d+ \d+ ([A-Z ]+|ACL - SCHEMA) cron ')
+VIEW_DATA = re.compile(rb'\d+; \d+ \d+ MATERIALIZED VIEW DATA ')
+# Only a superuser may own these, and those of the source are ordinary roles here.
+OWNED_BY_SUPERUSER = re.compile(r'^ALTER (EVENT TRIGGER|FOREIGN DATA WRAPPER) .* OWNER TO .*;$', re.MULTILINE)
+LOCALE_SETTINGS = ('lc_monetary', 'lc_numeric', 'lc_time')
+# The import's own values of these settings would change the rows of a materialized view.
+FORMATS = ('timezone', 'datestyle', 'intervalstyle', 'extra_float_digits', 'bytea_output', 'lc_monetary')
+# Old rows may violate a constraint that is NOT VALID, which COPY would check.
+DROP_UNVALIDATED = r"""
+    select coalesce(string_agg(format('alter %s %s drop constraint %I;', kind, name, conname), ''), '') as drop_unvalidated,
+        coalesce(string_agg(format('alter %1$s %2$s add constraint %3$I %4$s; comment on constraint %3$I on %5$s %2$s is %6$L;', kind, name, conname,
+          pg_get_constraintdef(c.oid), nullif(kind, 'table'), obj_description(c.oid, 'pg_constraint')), ''), '') as add_unvalidated
+      from pg_constraint c, lateral (select case conrelid when 0 then 'domain' else 'table' end as kind,
+        case conrelid when 0 then contypid::regtype::text else conrelid::regclass::text end as name) o
+      where not convalidated and contype in ('c', 'n') and coninhcount = 0 \gset
+    :drop_unvalidated
+"""
 # These lines differ between dumps of the same schema.
 VOLATILE = (b'-- Dumped ', b'\\restrict ', b'\\unrestrict ')
 COLUMN_OPTIONS = re.compile(r'^(ALTER .* ALTER COLUMN .* SET )\((.*)\);$', re.MULTILINE)
@@ -47,28 +65,61 @@ class Transfer:
     def staging(self, attempt: str) -> Session:
         return self.target.session.using(dbname=attempt)
 
-    def copy(self, attempt: str) -> tuple[str, int]:
-        """Returns the digest of the schema, and the seconds that a comparison is expected to take."""
+    def rehearse(self) -> None:
+        """Copies all but the rows into a temporary database, so that an import that can't succeed fails before it changes the source."""
+        name = self.target.prefix.rstrip('_')
+        self.target.drop(name)
+        try:
+            original = self.source.describe()
+            self.target.create(name, original)
+            self.dump_schema()
+            self.restore_section(name, 'pre-data')
+            self.complete_schema(name, original)
+        finally:
+            self.target.drop(name)
+
+    def copy(self, attempt: str, original: dict) -> tuple[str, int]:
+        """Returns the digest of the schema, and the seconds for which a cut-over is expected to stop writes."""
         source, staging = self.source.session, self.staging(attempt)
-        original = source.json(import_catalog.DATABASE)
-        self.target.prepare(attempt, original)
         with self.source.snapshot(None if self.offline else attempt) as snapshot:
             schema = self.dump_schema('--snapshot=' + snapshot)
-            script = self.restore(staging, self.entries, '--section=pre-data', '--file=-', connects=False)
-            staging.sql(without_column_versions(script.decode()), None)
+            self.restore_section(attempt, 'pre-data')
             excluded = ['--exclude-schema=cron'] if self.has_cron else []
             with staging.process(*PSQL, '--output=' + os.devnull) as psql:
                 source.run(*DUMP, *excluded, '--section=data', '--snapshot=' + snapshot, stdout=psql.stdin)
-        self.restore(staging, self.entries, '--section=post-data')
-        self.target.change_owner(attempt, original['owner'])
+        self.complete_schema(attempt, original)
         staging.sql('set lock_timeout = 0; analyze', None)
         if self.offline:
             return schema, 0
+        # the work of the cut-over, for its duration and its errors
+        began = time.monotonic()
+        if self.dump_schema() == schema:
+            self.copy_rest(attempt)
+        self.checksums(staging, staging.json(import_catalog.TABLES))
+        seconds = math.ceil(time.monotonic() - began)
         failover = ', failover = true' if self.source.synchronizes_slots() else ''
         staging.sql(SUBSCRIBE % failover, connection=self.connection(), slot=attempt)
-        began = time.monotonic()
-        self.checksums(staging, staging.json(import_catalog.TABLES))
-        return schema, math.ceil(time.monotonic() - began)
+        return schema, seconds
+
+    def restore_section(self, attempt: str, section: str) -> None:
+        """Leaves materialized views empty: their refresh needs the privileges of their owners, and the settings of the database."""
+        entries = [entry for entry in self.entries if not VIEW_DATA.match(entry)]
+        staging = self.staging(attempt)
+        script = self.restore(staging, entries, '--section=' + section, '--file=-', connects=False).decode()
+        staging.sql(OWNED_BY_SUPERUSER.sub('', without_column_versions(script)), None)
+
+    def complete_schema(self, attempt: str, original: dict) -> None:
+        self.restore_section(attempt, 'post-data')
+        self.target.change_owners(attempt, original)
+        self.copy_access(attempt, original)
+
+    def copy_access(self, attempt: str, original: dict) -> None:
+        """Raises OSError if a declared user would see or be allowed something else than in the source."""
+        self.target.create_roles(attempt, original)
+        access = Access(self.source.session, self.staging(attempt), original, self.target.owner, self.target.logins)
+        access.equalise()
+        of_locale = LOCALE_SETTINGS if self.target.declares_locale else ()
+        copy_settings(access, self.target.session, [*self.source.config.get('parameters', []), *of_locale])
 
     def dump_schema(self, *options: str) -> str:
         """Stores the schema of the source, and returns its digest."""
@@ -104,24 +155,25 @@ class Transfer:
         source, staging = self.source.session, self.staging(attempt)
         if not self.offline:
             self.copy_tables(staging, [table for table in source.json(import_catalog.TABLES) if not table['is_followed']])
-            views = [entry for entry in self.entries if re.match(rb'\d+; \d+ \d+ MATERIALIZED VIEW DATA ', entry)]
-            if views:
-                self.restore(staging, views)
+        views = [entry for entry in self.entries if VIEW_DATA.match(entry)]
+        if views:
+            self.restore(staging.without(*FORMATS), views)
         staging.sql('begin; %s commit;' % source.sql(import_catalog.SEQUENCES, None), None)
 
     def copy_tables(self, staging: Session, tables: list[dict]) -> None:
         """TRUNCATE rejects a table that a foreign key refers to. After a failure of the source, the target gets no COMMIT."""
-        script = NEWER_SETTINGS + "select 'begin;';\n"
+        script = NEWER_SETTINGS
         for table in tables:
             name, columns, condition = table['name'], table['columns'] or '', table['condition']
-            load = 'lock only %s in exclusive mode; delete from only %s %s; copy %s %s from stdin;' % (
-                name, name, condition, name, columns and '(%s)' % columns)
+            empty = 'delete from' if condition or table['is_referenced'] else 'truncate'
+            load = 'lock only %s in exclusive mode; %s only %s %s; copy %s %s from stdin;' % (
+                name, empty, name, condition, name, columns and '(%s)' % columns)
             script += "select '%s'; copy (select %s from only %s %s) to stdout; select '\\.';\n" % (load.replace("'", "''"), columns, name, condition)
         if tables:
             with staging.process(*PSQL) as psql:
-                psql.stdin.write(NEWER_SETTINGS.encode())
+                psql.stdin.write((NEWER_SETTINGS + 'begin;' + DROP_UNVALIDATED).encode())
                 with self.source.session.process(*PSQL, stdout=psql.stdin) as reader:
-                    reader.communicate((script + "select 'commit;';").encode())
+                    reader.communicate((script + "select ':add_unvalidated commit;';").encode())
 
     def compare(self, attempt: str) -> list[str]:
         """Returns the first tables whose rows differ."""

@@ -13,6 +13,7 @@ import backup_metrics
 import import_target
 import kube_api
 from database_import import DatabaseImport
+from import_decision import LEFT_OPEN
 from import_session import Session
 from import_source import Source
 from import_transfer import Transfer
@@ -20,6 +21,8 @@ from log_once import LogOnce
 from status_report import MAX_LENGTH, StatusReport, annotate
 
 PHASE, STATUS = 'cdk8s-patterns/import', 'cdk8s-patterns/import-status'
+# The controller sets it when `dataImport` is removed. For the next import, it removes all three annotations.
+REMOVED = 'cdk8s-patterns/import-removed'
 # The first that a database has is that of the whole import.
 PHASES = ('blocked', 'waiting', 'copying', 'catching-up', 'ready', 'cutting-over', 'done')
 STALLED, READY = PHASES[:2], PHASES[-3:]
@@ -45,7 +48,8 @@ def parameters_of(server: dict) -> dict[str, str]:
 
 def import_of(namespace: str, config: dict, database: dict, folder: str) -> DatabaseImport:
     session = Session(config['programs'], lambda: parameters_of(config['target']), import_target.SETTINGS)
-    target = import_target.Target(session, database['name'], database['owner'])
+    target = import_target.Target(session, database['name'], database['owner'], database.get('logins', config['logins']),
+                                  config.get('declaresLocale', False))
     source = Source(Session(config['programs'], lambda: parameters_of(database['source'])), target, config)
     name = '/'.join((namespace, config['name'], database['name']))
     return DatabaseImport(name, config, source, target, Transfer(source, target, config['offline'], folder))
@@ -57,10 +61,22 @@ class Importer:
         self.status = StatusReport(namespace, name + '-import')
         self.reported: Optional[str] = None
         self.next_report = 0.0
+        self.was_annotated = False
         self.log = LogOnce()
 
     def phase(self) -> str:
         return min((one.step.phase for one in self.imports.values()), key=PHASES.index)
+
+    def statefulset(self) -> dict:
+        return kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, self.name))
+
+    def recall(self) -> None:
+        """Tells a restart of this pod from a new import."""
+        annotations = self.statefulset()['metadata'].get('annotations', {})
+        self.was_annotated = PHASE in annotations
+        for name, one in self.imports.items():
+            ends = tuple('%s: %s' % (name, message) for message in ('imported', LEFT_OPEN))
+            one.has_ended = REMOVED in annotations or any(line.startswith(ends) for line in annotations.get(STATUS, '').splitlines())
 
     def finish(self, one: DatabaseImport) -> None:
         while one.step.phase != 'done':
@@ -70,16 +86,22 @@ class Importer:
         phase = self.phase()
         if phase == self.reported and time.monotonic() < self.next_report:
             return
+        # the next process needs the previous report until this one has a result
+        if any(one.has_ended and one.step.phase == 'waiting' for one in self.imports.values()):
+            return
         self.reported, self.next_report = phase, time.monotonic() + REPORT_SECONDS
         states = ['%s: %s' % (name, one.message) for name, one in self.imports.items()]
         notes = ['%s: %s' % (name, note) for name, source in self.sources().items() for note in source['notes']]
         for note in notes:
             self.log(note, note)
-        statefulset = kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, self.name))
+        statefulset = self.statefulset()
         annotations = statefulset['metadata'].get('annotations', {})
+        if self.was_annotated and PHASE not in annotations:
+            sys.exit('the import is declared again, so this process starts again')
         for key, value in ((STATUS, '\n'.join(states + notes)), (PHASE, phase)):
             if annotations.get(key) != value:
                 annotate(self.namespace, self.name, key, value, kube_api.call)
+        self.was_annotated = True
         if phase == 'blocked':
             blocked = ('%s: %s' % (name, one.message) for name, one in self.imports.items() if one.step.phase == phase)
             self.status.event(statefulset, 'Warning', 'ImportBlocked', '; '.join(blocked)[:MAX_LENGTH])
@@ -104,6 +126,7 @@ def main(text: str) -> None:
     config, namespace = json.loads(text), kube_api.read('namespace')
     imports = {one['name']: import_of(namespace, config, one, tempfile.mkdtemp()) for one in config['databases']}
     importer = Importer(namespace, config['name'], imports)
+    importer.recall()
     threads = {threading.Thread(target=importer.finish, args=(one,), daemon=True): one for one in imports.values()}
     for thread in threads:
         thread.start()

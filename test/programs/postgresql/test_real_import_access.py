@@ -1,0 +1,116 @@
+"""What surrounds the rows of an import, between real servers: users, settings, the locale, and the source's other readers."""
+import re
+import time
+
+from postgresql import provisioning, psql
+from postgresql.import_servers import PROGRAMS
+from postgresql.situations import OPTIONS
+from postgresql.test_real_import import WithServers
+
+
+class Users(WithServers):
+    def assert_same(self, query, old='app', new='shop'):
+        self.assertEqual(self.old(query, old), self.new(query, new))
+
+    def test_keep_their_settings_groups_and_rows(self):
+        self.old("""create role visitor; create role api login noinherit in role visitor; alter role api set search_path = store;
+            alter role app in database :DBNAME set work_mem = '9MB'; alter system set shop.tenant = 'one'; select pg_reload_conf()""", 'postgres')
+        self.old("""create schema app; create table app.mine as select 1; grant select on items to visitor;
+            create materialized view days as select '2026-01-01 20:00Z'::timestamptz::date;
+            alter table items enable row level security, force row level security; create policy own on items to app, visitor using (true)""")
+        options = {'user': 'postgres', 'logins': ['shop', 'api']}
+        self.until('ready', **options)
+        self.old("create role late role api; alter role api set datestyle = 'German'", 'postgres')
+        self.finish(**options)
+        self.assert_same("table mine; table days; show work_mem; show shop.tenant; select '2026-01-01 20:00Z'::timestamptz::date")
+        self.assert_same('show search_path; show datestyle; set role late; set role visitor; table public.items', 'api', 'api')
+        self.assertRaisesRegex(OSError, 'permission denied', self.new, 'table public.items', 'api')
+
+    def test_block_the_import_before_it_changes_the_source_if_they_would_differ(self):
+        self.old('create role analyst login', 'postgres')
+        for change, undo, named in (
+                ('grant pg_monitor to analyst', 'revoke pg_monitor from analyst', 'analyst would lack the role pg_monitor'),
+                ('alter role app createdb', 'alter role app nocreatedb', 'shop would lack the attribute CREATEDB'),
+                ('create view own as select from items where name = current_user', 'drop view own', 'declare app as the owner')):
+            self.old(change, 'postgres')
+            message = self.until('blocked', user='postgres', logins=['shop', 'analyst'], offline=True, cutOver=True).message
+            self.old(undo, 'postgres')
+            self.assertIn(named, message)
+            self.assertEqual('', self.old("insert into items default values; select to_regnamespace('cdk8s_import')"))
+
+    def test_block_the_cut_over_after_a_late_change_until_it_is_made_here_too(self):
+        self.old('create role auditor login', 'postgres')
+        self.until('ready', logins=['shop', 'auditor'])
+        self.old('alter role auditor createrole', 'postgres')
+        self.assertIn('CREATEROLE', self.until('blocked', logins=['shop', 'auditor'], cutOver=True).message)
+        self.old('insert into items default values')
+        self.target.sql('postgres', 'alter role auditor createrole')
+        self.finish(logins=['shop', 'auditor'])
+
+    def test_of_this_library_are_imported_at_each_level(self):
+        users = [{'name': level.replace('-', ''), 'privileges': level, 'password': None} for level in ('read-only', 'replication', 'owner')]
+        databases = [{'name': self.name, 'owner': 'app', 'password': None, 'users': users}]
+
+        def provision(server):
+            provisioning.provision(lambda text, variables, name='postgres': psql.run(PROGRAMS + '/psql', server.local(name), text, variables),
+                                   databases, {**OPTIONS, 'databases': databases, 'imported': [self.name]})
+        for server in (self.source, self.target):
+            server.sql('postgres', 'create role rewinder; create role replicator')
+            provision(server)
+        self.until('done', cutOver=True, user='postgres', owner='app', logins=['app', *(user['name'] for user in users)])
+        provision(self.target)
+        for user in users:
+            self.assert_same('select current_user, * from items', user['name'], user['name'])
+
+
+class Databases(WithServers):
+    def test_keep_their_encoding_and_locale(self):
+        self.name += 'latin'
+        self.source.sql('postgres', "create database %s owner app template template0 encoding 'LATIN1' locale_provider icu icu_locale 'sv'"
+                        % self.name)
+        self.old("create table items as select chr(n) id from unnest(array[228, 229, 90, 97]) n")
+        self.until('done', cutOver=True, offline=True, declaresLocale=True)
+        self.assertEqual('LATIN1 97 90 229 228'.split(), self.new('show server_encoding; select ascii(id) from items order by id').split())
+
+    def test_arrive_with_the_objects_of_any_superuser_and_with_rows_that_violate_a_check(self):
+        self.old("""create role root superuser; set role root; create foreign data wrapper files;
+            create function noop() returns event_trigger language plpgsql as 'begin end';
+            create event trigger noop on ddl_command_end execute function noop();
+            create function total() returns bigint security definer language sql as 'select count(*) from public.items'""", 'postgres')
+        self.old("""create domain small int; create table keyless (id int not null unique, n small);
+            insert into keyless select n, n from generate_series(1, 5000) n;
+            alter table keyless add check (id > 1) not valid; alter domain small add check (value < 9) not valid;
+            create materialized view slow as select pg_sleep(2)::text""")
+        ready = self.until('ready', user='postgres')
+        self.assertGreater(int(re.search(r'stops writes for about (\d+) s', ready.message)[1]), 2)
+        self.assertIn('public.keyless REPLICA IDENTITY USING INDEX keyless_id_key', str(ready.last_seen['notes']))
+        self.finish(user='postgres')
+        query = 'select total(), count(*), max(ctid) from keyless; select conname from pg_constraint where not convalidated order by 1'
+        self.assertEqual(self.old(query), self.new(query))
+
+    def test_report_the_error_after_any_number_of_warnings(self):
+        script = "set client_min_messages = warning; do $$ begin for i in 1..99 loop raise warning 'old'; end loop; raise 'broken'; end $$"
+        self.assertRaisesRegex(OSError, '^ERROR: broken$', self.process().target.session.sql, script)
+
+    def test_stay_readable_for_subscribers_and_dumps(self):
+        self.old('create publication everything for all tables', 'postgres')
+        self.target.sql('postgres', 'create database reader')
+        self.target.sql('reader', "create table items (id int primary key, name text); create subscription reader connection '%s' "
+                                  'publication everything' % self.source.local(self.name))
+        self.until('ready', user='postgres')
+        self.source.run('pg_dump', self.source.local(self.name, 'app'))
+        self.old('insert into items default values')
+        self.until('done', user='postgres', cutOver=True)
+        self.source.run('pg_dump', self.source.local(self.name, 'app'))
+        deadline = time.monotonic() + 30
+        while self.target.sql('reader', 'select count(*) from items') != '2':
+            self.assertLess(time.monotonic(), deadline)
+        self.assertEqual('0', self.target.sql('reader', "select apply_error_count from pg_stat_subscription_stats where subname = 'reader'"))
+
+    def test_continue_with_the_claim_in_a_table_as_the_release_3786d1e9_has_kept_it(self):
+        for action in ('copy', 'fence', 'seal'):
+            self.until(action, cutOver=True)
+            self.old("""begin read write; create table cdk8s_import.old as table cdk8s_import.claim; drop view cdk8s_import.claim;
+                alter table cdk8s_import.old rename to claim; comment on schema cdk8s_import is null; commit""", 'admin')
+        self.finish()
+        self.assertEqual(0, self.copies())

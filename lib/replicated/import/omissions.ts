@@ -19,7 +19,7 @@ function declarationsOf({ engine, backup, snapshots, metrics, storage }: Cluster
     'backup': backup ?? snapshots.backup,
     'metrics': metrics,
     'tls': tls,
-    'storage.expansion': storage.expansion,
+    'storage.expansion': storage.claim.expansion,
     'initdb.encoding': initdb?.encoding,
     'initdb.locale': initdb?.locale,
     'initdb.icuLocale': initdb?.icuLocale,

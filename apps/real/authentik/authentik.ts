@@ -65,7 +65,7 @@ export class Authentik extends Chart {
       }),
       ...(props.managed ? this.single(geoip) : {
         autoscaling: { maxReplicas: 6, memoryUtilization: 80 },
-        expose: Expose.gateway({ gateway: 'public', gatewayNamespace: 'gateways', host: HOST, peer: Peer.pods({ 'app.kubernetes.io/name': 'envoy' }, 'gateways') }),
+        expose: Expose.gateway({ gateway: 'public', gatewayNamespace: 'gateways', listener: 'https', host: HOST, peer: Peer.pods({ 'app.kubernetes.io/name': 'envoy' }, 'gateways') }),
       }),
     });
     const worker = new Worker(this, 'worker', {

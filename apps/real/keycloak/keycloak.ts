@@ -102,7 +102,7 @@ function ingresses(): Expose {
 
 function managed(): Expose {
   return Expose.several([
-    Expose.gateway({ gateway: 'public', gatewayNamespace: 'gateways', host: HOST, peer: Peer.pods({ 'app.kubernetes.io/name': 'envoy' }, 'gateways') }),
+    Expose.gateway({ gateway: 'public', gatewayNamespace: 'gateways', listener: 'https', host: HOST, peer: Peer.pods({ 'app.kubernetes.io/name': 'envoy' }, 'gateways') }),
     Expose.loadBalancer({ sourceRanges: ['198.51.100.0/24'] }),
   ]);
 }

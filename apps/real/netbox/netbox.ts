@@ -137,5 +137,5 @@ export class Netbox extends Chart {
 }
 
 function gateway(): Expose {
-  return Expose.gateway({ gateway: 'internal', gatewayNamespace: 'gateways', host: HOST, peer: Peer.pods({ 'app.kubernetes.io/name': 'envoy' }, 'gateways') });
+  return Expose.gateway({ gateway: 'internal', gatewayNamespace: 'gateways', listener: 'https', host: HOST, peer: Peer.pods({ 'app.kubernetes.io/name': 'envoy' }, 'gateways') });
 }

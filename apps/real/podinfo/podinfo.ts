@@ -47,7 +47,7 @@ export class Podinfo extends Chart {
       env: { PODINFO_BACKEND_URL: '$(BACKEND_URL)/echo' },
       resources: { cpu: '100m' },
       autoscaling: { maxReplicas: 6, memoryUtilization: 80, podMetrics: { http_requests_per_second: '100' } },
-      expose: Expose.gateway({ gateway: 'public', gatewayNamespace: 'gateways', host: 'podinfo.example.com', peer: GATEWAY }),
+      expose: Expose.gateway({ gateway: 'public', gatewayNamespace: 'gateways', listener: 'https', host: 'podinfo.example.com', peer: GATEWAY }),
     });
     [backend, frontend].forEach((app) => app.connectTo(cache, { env: { PODINFO_CACHE_SERVER: 'uri' } }));
     frontend.connectTo(backend, { env: { BACKEND_URL: 'uri' } });

@@ -1,0 +1,2 @@
+/* global module */
+module.exports = { apps: [{ name: 'directus', script: 'cli.js', args: ['start'], exec_mode: 'cluster', autorestart: false }] };

@@ -156,8 +156,8 @@ class RemoveRoleLabel(unittest.TestCase):
         return call.call_args[0][:3], printed.getvalue()
 
     def test_removes_the_role_label_of_its_pod(self):
-        self.assertEqual((('PATCH', '/api/v1/namespaces/ns/pods/my-db-0', {'metadata': {'labels': {'role': None, 'cdk8s-patterns/patroni-role': None}}}), ''),
-                         self.unlabel({}))
+        patch = {'metadata': {'labels': {'role': None, 'cdk8s-patterns/patroni-role': None}}}
+        self.assertEqual((('PATCH', '/api/v1/namespaces/ns/pods/my-db-0', patch), ''), self.unlabel({}))
 
     def test_failure_does_not_delay_the_start(self):
         self.assertIn('keeps its label', self.unlabel(OSError('no route'))[1])

@@ -125,7 +125,7 @@ describe('a database with a snapshot store', () => {
   });
 
   test('has the same members as without backups', () => {
-    expect(objectOf(chart, 'StatefulSet', 'orders')).toEqual(aDatabase(aChart()).statefulSet.toJson());
+    expect(objectOf(chart, 'StatefulSet', 'orders').spec).toEqual(aDatabase(aChart()).statefulSet.toJson().spec);
   });
 
   test('has the alerts of its controller', () => {

@@ -250,7 +250,7 @@ describe('the engines of the library', () => {
   /** Internal helpers for checks, YAML and parts of a spec. They give an engine no ability that custom engines lack. */
   const HELPERS = [
     'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'checkParameterText',
-    'backupPrograms', 'checkedInterpreter', 'requireInImage',
+    'backupPrograms', 'checkedInterpreter', 'checkReason', 'requireInImage',
     'checkReservedNames', 'checkServerTls', 'copyOf', 'memberPrograms', 'primaryAndReplicas', 'programsIn', 'programsOf', 'quote', 'checkUnique', 'script', 'secretVariables', 'writeYaml',
   ];
   const exported = readFileSync(join(LIB, 'index.ts'), 'utf8').match(/\b[A-Za-z]\w*\b/g)!;

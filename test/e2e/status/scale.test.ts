@@ -7,10 +7,11 @@ import { stringify } from 'yaml';
 import { Worker } from '../../../lib';
 import { bin } from '../../../package.json';
 import { PYTHON, manifestsOf } from '../../analysis/status/cases';
-import { NAMESPACE, kubectl, run } from '../cluster';
+import { NAMESPACE, kubectl, run, waitFor } from '../cluster';
 
 const CLI = process.env.E2E_CLI ?? join(__dirname, '../../..', bin['cdk8s-patterns']);
-const [WORKLOADS, RUNS] = [200, 5];
+/** The pods of the other workloads can't be scheduled, so a small cluster is enough, and each needs a diagnosis. */
+const [WORKLOADS, RUNNING, RUNS] = [200, 5, 5];
 const KINDS = 'deployments,statefulsets,replicasets,jobs,pods,cronjobs,daemonsets,services,ingresses,configmaps,pvc,networkpolicies,events';
 
 const folder = mkdtempSync(join(tmpdir(), 'status-'));
@@ -20,7 +21,9 @@ const status = (...args: string[]) => run('node', [CLI, 'status', '-n', NAMESPAC
 beforeAll(async () => {
   jest.spyOn(console, 'warn').mockImplementation();
   const props = { image: PYTHON, command: ['sleep', '9999'], resources: { cpu: '1m' }, lifecycle: { shutdownTimeout: Duration.seconds(1) } };
-  const objects = manifestsOf((chart) => Array.from({ length: WORKLOADS }, (_, i) => new Worker(chart, `worker-${i}`, props)), NAMESPACE);
+  const nowhere = { scheduling: { nodeSelector: { 'example.com/pool': 'none' } } };
+  const objects = manifestsOf((chart) =>
+    Array.from({ length: WORKLOADS }, (_, i) => new Worker(chart, `worker-${i}`, { ...props, ...i >= RUNNING && nowhere })), NAMESPACE);
   writeFileSync(manifests, objects.map((object) => stringify(object)).join('---\n'));
   await kubectl(['apply', '-f', manifests], { seconds: 600 });
   await kubectl(['create', 'rolebinding', 'viewer', '--clusterrole=view', '--user=viewer']);
@@ -28,15 +31,21 @@ beforeAll(async () => {
   config.users[0].user.as = 'viewer';
   writeFileSync(kubeconfig, JSON.stringify(config));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(async () => {
+  rmSync(folder, { recursive: true });
+  await kubectl(['delete', 'deployments', '--all', '--wait=false'], { seconds: 300 });
+});
 
-test('a user with the ClusterRole view waits for 200 workloads', async () => {
-  expect(await status(manifests, '--wait')).toMatchObject({ code: 0, stdout: expect.stringContaining(`${WORKLOADS} done, 0 waiting`) });
+test('a user with the ClusterRole view gets the state of 200 workloads', async () => {
+  const summary = `${RUNNING} done, 0 waiting, ${WORKLOADS - RUNNING} failed`;
+
+  expect(await status(manifests, '--wait', '--name=worker-0')).toMatchObject({ code: 0 });
+  await waitFor(summary, 300, async () => (await status(manifests)).stdout.includes(summary));
 });
 
 test.each([['the namespace', [], KINDS], ['the manifests', [manifests], `${KINDS},serviceaccounts`]])(
   'the status of %s takes at most twice as long as kubectl get', async (what, args, kinds) => {
-    const commands = [async () => expect((await status(...args)).code).toBe(0), () => kubectl(['get', kinds, '--output=json'])];
+    const commands = [async () => expect((await status(...args)).code).toBe(1), () => kubectl(['get', kinds, '--output=json'])];
     const times: number[][] = [[], []];
     for (let i = 0; i < 2 * RUNS; i += 1) {
       const started = Date.now();

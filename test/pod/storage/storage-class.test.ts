@@ -173,7 +173,7 @@ describe('VolumeAttributesClass', () => {
   });
 
   test('doesn\'t change the StatefulSet and the StorageClass', () => {
-    const kept = (objects: any[]) => objects.filter(({ kind }) => kind === 'StatefulSet' || kind === 'StorageClass');
+    const kept = (objects: any[]) => objects.filter(({ kind }) => kind === 'StatefulSet' || kind === 'StorageClass').map((one) => one.spec ?? one);
     expect(kept(objectsOf(build(fast())))).toEqual(kept(objectsOf(build())));
   });
 

@@ -1,0 +1,11 @@
+import { springBoot } from '../../../apps/recipes/spring-boot';
+import { keepsItsData } from './keeps-its-data';
+
+describe('the starter of Spring Boot, with a note', () => keepsItsData({
+  recipe: springBoot, name: 'spring-boot', port: 8080, host: 'app.example.com', page: '/notes',
+
+  async store(browser, text) {
+    await browser.send('POST', '/notes', text);
+    return ['/notes'];
+  },
+}));

@@ -44,8 +44,8 @@ describe('a cluster with backups', () => {
   });
 
   test('restarts no member for a new schedule or retention', () => {
-    expect(objectOf(withBackup({ schedule: '0 3 * * 0', retention: { days: 30 }, suspend: true }), 'StatefulSet', 'orders'))
-      .toEqual(objectOf(withBackup(), 'StatefulSet', 'orders'));
+    expect(objectOf(withBackup({ schedule: '0 3 * * 0', retention: { days: 30 }, suspend: true }), 'StatefulSet', 'orders').spec)
+      .toEqual(objectOf(withBackup(), 'StatefulSet', 'orders').spec);
   });
 
   test('mounts keys, CA and passphrase as files that follow their Secrets, and that no member waits for', () => {

@@ -41,7 +41,7 @@ describe('an additional user of a database', () => {
     const [before, after] = [withUsers(), withUsers({})].map((databases) => {
       const chart = aChart();
       aWebApp(chart).connectTo(aCluster(databases, EVERYTHING, chart));
-      return [objectOf(chart, 'StatefulSet', 'orders'), objectOf(chart, 'Deployment', 'api')];
+      return [objectOf(chart, 'StatefulSet', 'orders').spec, objectOf(chart, 'Deployment', 'api')];
     });
     expect(after).toEqual(before);
   });

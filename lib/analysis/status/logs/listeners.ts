@@ -17,7 +17,8 @@ export function listenerHints(context: ContainerContext, lines: string[], port: 
   if (same.length > 0) {
     return same.every(({ host }) => LOOPBACK.test(host)) ? { evidence: [same[0].line], solutions: [allAddresses(context)] } : undefined;
   }
-  const other = listeners.find(({ host }) => !LOOPBACK.test(host)) ?? listeners[0];
+  // a port on the loopback address is for the app itself, but many servers print `localhost` for all addresses
+  const other = listeners.find(({ host }) => !LOOPBACK.test(host)) ?? listeners.find(({ host }) => host === 'localhost');
   if (other === undefined) {
     return undefined;
   }

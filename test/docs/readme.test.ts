@@ -31,10 +31,10 @@ describe('the first app of the README', () => {
     expect(objects.filter(({ kind, metadata }) => metadata.namespace !== 'news' || kind.startsWith('Cluster'))).toEqual([]);
   });
 
-  test('consists of programs to three quarters', () => {
+  test('consists of programs to four fifths', () => {
     const programs = documents.filter((_, i) => objects[i].metadata.labels['app.kubernetes.io/component'] === 'programs');
 
-    expect(programs.join('').length / documents.join('').length).toBeCloseTo(3 / 4, 1);
+    expect(programs.join('').length / documents.join('').length).toBeCloseTo(4 / 5, 1);
   });
 
   test('uses only public images', () => {

@@ -6,9 +6,9 @@ import { NAMESPACE, run } from './cluster';
 
 const ROOT = join(__dirname, '../..');
 const SOURCES = `-r ${require.resolve('ts-node/register/transpile-only')} ${ROOT}/lib/cli/main.ts`;
-/** `npx cdk8s-patterns`, from the sources or E2E_CLI. `status` gets the namespace that a user has in the context. */
+/** `npx --no-install cdk8s-patterns`, from the sources or E2E_CLI. `status` gets the namespace that a user has in the context. */
 const NPX = `npx() {
-  shift
+  shift 2
   if [ "$1" = status ]; then set -- "$@" --namespace ${NAMESPACE}; fi
   TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
 }`;

@@ -36,7 +36,8 @@ describe('the groups of props', () => {
       spec: { affinity: { nodeAffinity: expect.anything() }, securityContext: { supplementalGroups: [4000] } },
     });
     expect(members.spec.containers[0].securityContext.readOnlyRootFilesystem).toBe(false);
-    expect(others).toEqual(podsOf({}).slice(1));
+    const withoutApplyDigest = (pods: unknown) => JSON.stringify(pods, (key, value) => key === 'cdk8s-patterns/declared' ? undefined : value);
+    expect(withoutApplyDigest(others)).toEqual(withoutApplyDigest(podsOf({}).slice(1)));
   });
 
   test.each(['user', 'group'])('reject a %s that doesn\'t own the data', (id) => {

@@ -26,6 +26,7 @@ if (status !== 0) {
 cpSync('lib', 'build', { recursive: true, filter: (source) => !source.endsWith('.ts') && !source.includes('__pycache__') });
 writeStrippedPrograms();
 await import('./bundle.mjs');
+await import('./prune-declarations.mjs');
 writeFileSync('API.md', execFileSync(process.execPath, ['scripts/reference.mjs'], { maxBuffer: Infinity }));
 
 function writeStrippedPrograms() {

@@ -18,8 +18,8 @@ export interface AwaitedApply {
   readonly declaration: (template: unknown) => unknown;
 }
 
-/** A restore can take days. Kubernetes reads the largest number as no deadline. */
-export const WITHOUT_DEADLINE: ResolvedRollout = { ...ROLLING, minReadySeconds: 0, progressDeadlineSeconds: MAX_INT32 };
+/** A restore can take days. Kubernetes reads the largest number as no deadline. It stores no 0, which each apply would send again. */
+export const WITHOUT_DEADLINE: ResolvedRollout = { ...ROLLING, minReadySeconds: 1, progressDeadlineSeconds: MAX_INT32 };
 
 /** Returns a controller's container with the readiness probe that succeeds when the apply is done. */
 export function withApplyProbe(container: ContainerOptions): ContainerOptions {

@@ -25,10 +25,13 @@ function importsOf(python) {
     .flatMap(([module, names]) => names.length > 0 ? [`from ${module} import ${names.join(', ')}\n`] : []).join('');
 }
 
+/** Rosetta changes an unquoted key of a map to snake case. A key with two underscores is a variable, and never a prop. */
+const withQuotedKeys = (source) => source.replace(/(?<=[{,]\s*)\w+__\w+(?=: )/g, '\'$&\'');
+
 /** Translates all examples as functions of one program, because the compiler takes seconds to start. */
 function toPython(sources) {
   const translator = new SnippetTranslator({
-    visibleSource: PRELUDE + sources.map((source, i) => `function example${i}() {\n${source}}\n`).join(''),
+    visibleSource: PRELUDE + sources.map((source, i) => `function example${i}() {\n${withQuotedKeys(source)}}\n`).join(''),
     location: { api: { api: 'file', fileName: 'examples.ts' } },
     parameters: { [SnippetParameters.$COMPILATION_DIRECTORY]: ROOT },
   });

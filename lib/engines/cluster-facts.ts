@@ -5,6 +5,7 @@ import { AppSecret } from '../pod/config';
 import { Check, Labels, millicores, warn } from '../core';
 import { IpFamily, familiesOf } from '../pod/network';
 import type { ResolvedResources } from '../pod';
+import { Capacity, capacityOf } from '../pod/storage';
 import { ResolvedStorage, headlessName, memberHosts, memberNames, serviceHost } from '../workload';
 import type { ClientAccount } from './client-account';
 import { ServerTls } from './server-tls';
@@ -78,7 +79,7 @@ export class ClusterFacts {
   public readonly cpuLimit: number;
   /** The memory request and limit of each member. */
   public readonly memory: Size;
-  /** The requested size of each member's volume. */
+  /** The size with which each member's volume is created. It may be expanded later. */
   public readonly storage: Size;
   /** Whether each member has a PersistentVolumeClaim. Only a `KeyValueStore` can lack them. */
   public readonly hasClaims: boolean;
@@ -98,6 +99,11 @@ export class ClusterFacts {
    */
   public _passwords: string[] = [];
 
+  /**
+   * @internal
+   */
+  public readonly _capacity: Capacity;
+
   private readonly check: Check;
 
   private constructor(private readonly scope: Construct, private readonly settings: ClusterSettings, accounts: ClientAccount[]) {
@@ -116,7 +122,8 @@ export class ClusterFacts {
     this.cpu = millicores(resources.cpu) / 1000;
     this.cpuLimit = millicores(resources.cpuLimit) / 1000;
     this.memory = resources.memory;
-    this.storage = storage.claim.size;
+    this._capacity = capacityOf(storage.claim);
+    this.storage = this._capacity.initial;
     this.hasClaims = !storage.isEphemeral;
     this.accounts = accounts.filter(({ privileges }) => privileges === undefined);
     this.users = accounts.filter(({ privileges }) => privileges !== undefined);

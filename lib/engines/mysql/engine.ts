@@ -187,7 +187,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
   }
 
   private checkSettings(check: Check, cluster: ClusterFacts): void {
-    const { memory, storage } = cluster;
+    const { memory, _capacity: { declared: storage } } = cluster;
     checkMinimum(check, 'resources.memory', memory, MIN_MEMORY, 'an idle MySQL server needs more than 512 MiB in addition to its buffer pool');
     check.map('parameters', this.parameters);
     const all = { ...tune(cluster, this.parameters), ...this.parameters };

@@ -26,12 +26,12 @@ const SERIES: ServerSeries = {
 };
 
 /** Returns the metrics, alerts and dashboard of a cluster. `port`: that of Patroni. `lag`: the maximum replication lag. */
-export function memberMetrics({ members, storage, restoreFrom }: ClusterFacts, port: string, lag: Size): MemberMetrics {
+export function memberMetrics({ members, _capacity, restoreFrom }: ClusterFacts, port: string, lag: Size): MemberMetrics {
   const primary = restoreFrom?.standby ? 'patroni_standby_leader{selector}' : SERIES.primary;
   const series = { ...SERIES, primary };
   return {
     port,
-    alerts: [...alerts(members, lag, primary), ...serverAlerts(series, storage)],
+    alerts: [...alerts(members, lag, primary), ...serverAlerts(series, _capacity.declared)],
     panels: serverPanels(series, members),
     // it uses the HTTP server of the backups' metrics
     exporter: { ...programsIn(dirname(__dirname), 'metrics'), ...backupPrograms('shared', 'metrics'), ...programsIn(__dirname, 'exporter') },

@@ -75,7 +75,7 @@ export function serverAlerts(series: ServerSeries, storage: Size): Alert[] {
     {
       name: 'PostgresqlSlotRetainsWal',
       expr: `${max(series.slotBytes, 'pod', 'slot_name')} > ${storage.toKibibytes() * 1024 * SLOT_SHARE}`,
-      summary: 'a replication slot retains WAL of over a quarter of storage.size: start its consumer, or drop the slot',
+      summary: 'a replication slot retains WAL of over a quarter of the volume: start its consumer, or drop the slot',
     },
     {
       name: 'PostgresqlSlotLost', pendingPeriod: SOON,

@@ -47,9 +47,11 @@ export function checkSizes(check: Check, cluster: ClusterFacts, settings: Settin
     + `resources.memory, got '${settings.parameters.maxmemory}': lower it, or raise resources.memory`);
   check.that(backlog * 2 <= maxmemory, `parameters: repl-backlog-size (${shown(backlog)}) counts towards maxmemory `
     + `(${shown(maxmemory)}), and must be at most half of it: lower it, or raise maxmemory`);
-  check.that(!cluster.hasClaims || bytes(cluster.storage) >= 2 * maxmemory,
-    `storage.size must be at least ${shown(2 * maxmemory)}, twice maxmemory, got ${cluster.storage.asString()}: `
-    + 'a rewrite or a full sync needs room for a second copy, so raise it, or lower resources.memory');
+  const { declared } = cluster._capacity;
+  check.that(!cluster.hasClaims || bytes(declared) >= 2 * maxmemory,
+    `storage.size must be at least ${shown(2 * maxmemory)}, twice maxmemory, got ${declared.asString()}: `
+    + 'a rewrite or a full sync needs room for a second copy, so raise it, or lower resources.memory. '
+    + 'For existing volumes, raise storage.expansion.size');
 }
 
 /** Returns the content of `config.json`, which the sidecar reads while it runs. */

@@ -29,6 +29,21 @@ export interface ResolvedExpansion extends VolumeExpansion {
   readonly size: Size;
 }
 
+/** The sizes that a volume can have. */
+export interface Capacity {
+  /** Of the claim template. A new volume starts with it, so settings that reserve space follow this size. */
+  readonly initial: Size;
+  /** What all volumes are expanded to. Checks and alerts follow this size. */
+  readonly declared: Size;
+  /** The limit of automatic growth. */
+  readonly maximum: Size;
+}
+
+export function capacityOf({ size, expansion }: { readonly size: Size; readonly expansion?: VolumeExpansion }): Capacity {
+  const declared = expansion?.size ?? size;
+  return { initial: size, declared, maximum: expansion?.maxSize ?? declared };
+}
+
 /** Checks the optional prop `prop`. `initial`: the size of the claim template, which has been checked. */
 export function resolveExpansion(check: Check, prop: string, given: VolumeExpansion | undefined, initial: Size):
 ResolvedExpansion | undefined {

@@ -2,6 +2,7 @@ import { Duration } from 'cdk8s';
 import { longestInterval } from '../../backup';
 import { ServerSeries, serverAlerts, serverPanels } from '../../engines/postgresql';
 import type { Alert, Panel } from '../../workload';
+import { capacityOf } from '../../pod/storage';
 import type { Settings } from './settings';
 
 const MAXIMUM_LAG_SECONDS = 120;
@@ -45,7 +46,7 @@ export function alerts(settings: Settings): Alert[] {
   };
   // a standby has no primary, and takes no backups
   const ofPrimary = settings.restoreFrom?.facts.standby ? [] : [...REPLICATION, ...backupAlerts(settings)];
-  return [missing, ...ofPrimary, ...serverAlerts(SERIES, settings.storage.claim.size)];
+  return [missing, ...ofPrimary, ...serverAlerts(SERIES, capacityOf(settings.storage.claim).declared)];
 }
 
 const REPLICATION: Alert[] = [

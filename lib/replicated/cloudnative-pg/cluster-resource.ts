@@ -8,6 +8,7 @@ import { NOT_DELETED } from '../../core/manifest';
 import { Durability } from '../../engines';
 import { HostSpread, defaultGroups, unlessEmpty } from '../../pod';
 import { ResolvedAccount, quorum } from '../../workload';
+import { capacityOf } from '../../pod/storage';
 import { backupStoreName, storesOf } from './backups';
 import { CNPG } from './cloudnative-pg';
 import { isKept } from './kept-objects';
@@ -54,7 +55,7 @@ export function emitCluster(scope: Construct, settings: Settings, instances: Lab
       // the budget of a single instance would block every drain
       enablePDB: members > 1,
       storage: {
-        size: sizeQuantity(claim.expansion?.size ?? claim.size),
+        size: sizeQuantity(capacityOf(claim).declared),
         storageClass: claim.storageClassName, pvcTemplate: volumeAttributesClassName && { volumeAttributesClassName },
       },
       postgresql: {

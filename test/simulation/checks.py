@@ -1,36 +1,27 @@
-"""The checks of CI: the fixed seeds pass, a seed replays exactly, and each mutation is convicted. Each runs in its own process."""
+"""The checks of CI: seeds and scripts pass, a seed replays exactly, and each mutation is convicted. Each runs in its own process."""
 from __future__ import annotations
 
 import json
 import os
-import runpy
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from typing import Iterator
 
-from simulation.loader import Mutation
+from simulation import tables
+from simulation.loader import ROOT
 from simulation.variants import HERE
 
 ENGINES = sorted(file.parent.name for file in HERE.glob('models/*/__init__.py'))
 SEEDS = 500
-HIBERNATED = '0:25'
+ORDINARY = '0:100'
+MIXED = '0:25'
 REPLAYED = '0:10'
 # The most histories for a mutation. If a change of the model needs more, search with --seeds, and record the seed in the mutation.
 SEARCHED = 300
+DOCS = ROOT / 'docs' / 'explanation'
 
-
-def mutations(engine: str) -> list[Mutation]:
-    """Not imported: the package of a model imports the programs, which a mutation has to precede."""
-    return runpy.run_path(str(HERE / 'models' / engine / 'mutations.py'))['MUTATIONS']
-
-
-def seeds(engine: str) -> int:
-    return runpy.run_path(str(HERE / 'models' / engine / 'mutations.py')).get('SEEDS', SEEDS)
-
-
-def regressions(engine: str) -> tuple[int, ...]:
-    return runpy.run_path(str(HERE / 'models' / engine / 'mutations.py')).get('REGRESSIONS', ())
+Result = tuple[bool, str]
 
 
 def summary(*arguments: str, hash_seed: str = 'random') -> dict:
@@ -39,34 +30,63 @@ def summary(*arguments: str, hash_seed: str = 'random') -> dict:
     return json.loads(done.stdout) if done.stdout else {'failures': done.stderr, 'failed': 1}
 
 
-def results(engine: str) -> Iterator[tuple[bool, str]]:
-    fixed = summary(engine, '--seeds', '0:%d' % seeds(engine))
-    yield not fixed['failed'], '%d seeds: %s' % (seeds(engine), fixed['failures'] or fixed['coverage']['outcome'])
-    for seed in regressions(engine):
-        one = summary(engine, '--seeds', '%d:%d' % (seed, seed + 1))
-        yield not one['failed'], 'the seed %d: %s' % (seed, one['failures'] or one['coverage']['outcome'])
+def passes(title: str, found: dict) -> Result:
+    counts = {section: numbers for section, numbers in found.get('coverage', {}).items() if section in ('outcome', 'manual', 'forgiven')}
+    return not found['failed'], '%s: %s' % (title, found['failures'] or counts)
+
+
+def random_histories(engine: str) -> Iterator[Result]:
+    table = tables.read(engine, 'mutations.py')
+    seeds = table.get('SEEDS', SEEDS)
+    fixed = summary(engine, '--seeds', '0:%d' % seeds)
+    yield passes('%d seeds' % seeds, fixed)
+    yield from allowances(engine, fixed.get('coverage', {}).get('forgiven', {}), seeds)
+    for seed in table.get('REGRESSIONS', ()):
+        yield passes('the seed %d' % seed, summary(engine, '--seeds', '%d:%d' % (seed, seed + 1)))
     if '_' not in engine:
-        alone, mixed = (summary(engine, '--seeds', HIBERNATED, '--faults', 'hibernate', *more) for more in ((), ('random',)))
-        # without synchronous replication, a stop can cause a failover, after which a member is reinitialised
-        manual = alone['failures'] or [step for step in alone['coverage'].get('manual', {}) if step != 'confirmation']
-        yield not manual, 'hibernation needs no manual step: %s' % (manual or alone['coverage']['outcome'])
-        yield not mixed['failed'], 'hibernation with other faults: %s' % (mixed['failures'] or mixed['coverage']['outcome'])
+        yield passes('only applies, drains and hibernation', summary(engine, '--seeds', ORDINARY, '--ordinary'))
+        for fault in ('hibernate', 'kubelet_stop'):
+            yield passes(fault + ' with other faults', summary(engine, '--seeds', MIXED, '--faults', fault, 'random'))
     digests = [summary(engine, '--seeds', REPLAYED, '--traces', hash_seed=seed).get('digest') for seed in ('1', '2')]
     yield digests[0] is not None and digests[0] == digests[1], 'the same traces with another PYTHONHASHSEED'
-    for mutation in mutations(engine):
-        found = summary(engine, '--mutation', mutation.name)
+
+
+def allowances(engine: str, used: dict[str, int], histories: int) -> Iterator[Result]:
+    for name, allowance in tables.allowances(engine).items():
+        count, bound = used.get(name, 0), int(allowance.max_share * histories)
+        pages = {'durability.md': allowance.documented, 'simulation.md': name}
+        missing = ''.join('; %s lacks %r' % (page, words) for page, words in pages.items() if words not in (DOCS / page).read_text())
+        yield count <= bound and not missing, 'forgiven in %d of %d histories, at most %d: %s%s' % (count, histories, bound, name, missing)
+
+
+def scripts(engine: str) -> Iterator[Result]:
+    named = {mutation.script for mutation in tables.mutations(engine).values()}
+    for name in tables.scripts(engine):
+        title = 'the script ' + name
+        yield passes(title, summary(engine, '--script', name)) if name in named else (False, title + ': no mutation shows that it can fail')
+
+
+def mutations(engine: str) -> Iterator[Result]:
+    for name, mutation in tables.mutations(engine).items():
+        found = summary(engine, '--mutation', name)
         conviction = found.get('conviction')
-        # a history that fails with the rule too says nothing about it
-        convicted = conviction and not summary(engine, '--mutation', mutation.name, '--keep-rule',
-                                               '--seeds', '%d:%d' % (conviction['seed'], conviction['seed'] + 1))['failed']
-        yield bool(convicted), 'the mutation %r: %s' % (mutation.name, conviction or found['failures'] or 'no history fails')
+        is_convicted = bool(conviction)
+        # A history that fails with the rule too says nothing about it. Scripts have run with it already.
+        if conviction and not mutation.script:
+            seeds = '%d:%d' % (conviction['seed'], conviction['seed'] + 1)
+            is_convicted = not summary(engine, '--mutation', name, '--keep-rule', '--seeds', seeds)['failed']
+        yield is_convicted, 'the mutation %r: %s' % (name, conviction or found['failures'] or 'no history fails')
+
+
+def results(engine: str) -> list[Result]:
+    return [*random_histories(engine), *scripts(engine), *mutations(engine)]
 
 
 def run(engines: list[str]) -> bool:
     """The last line is `N passed, N failed`."""
     passed = failed = 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for engine, found in zip(engines, pool.map(lambda one: list(results(one)), engines)):
+        for engine, found in zip(engines, pool.map(results, engines)):
             for is_ok, text in found:
                 print('%-7s %s, %s' % ('ok' if is_ok else 'FAILED', engine, text), flush=True)
                 passed, failed = passed + is_ok, failed + (not is_ok)

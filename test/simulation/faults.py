@@ -27,6 +27,8 @@ class Faults:
         self.rate = 0.0
         self.repairs: list[tuple[float, Callable[[], object]]] = []
         self.controller_down = 0
+        # the victim that a script has named
+        self.chosen: str | None = None
         # the number of faults and repairs so far
         self.changes = 0
         # when the Deployment replaces the controller after an apply
@@ -38,24 +40,35 @@ class Faults:
         while self.rate and self.world.chance(self.rate * min(self.world.model.TICK_SECONDS / 3, 1)):
             self.cause(self.random.choice(self.names))
 
-    def cause(self, name: str) -> None:
+    def cause(self, name: str) -> bool:
+        """Returns whether the fault applies."""
+        key, was_counted = 'fault ' + name, 'fault ' + name in self.world.counted
+        # a fault excuses the losses that it causes at once
+        self.world.counted.add(key)
         description = getattr(self.world.model if name in self.world.model.FAULTS else self, 'fault_' + name)()
         if description is not None:
-            self.changes += 1
-            self.world.count('fault ' + name)
-            self.world.note('FAULT %s: %s' % (name, description))
+            self.record(name, description)
+        elif not was_counted:
+            self.world.counted.remove(key)
+        return description is not None
+
+    def record(self, name: str, description: str) -> None:
+        self.changes += 1
+        self.world.count('fault ' + name)
+        self.world.note('FAULT %s: %s' % (name, description))
 
     def lasting(self, description: str, undo: Callable[[], object]) -> str:
         def repair() -> None:
             self.world.note('REPAIRED ' + description)
             undo()
-        self.repairs.append((self.world.now + self.random.choice(SECONDS), repair))
+        seconds = float('inf') if self.world.script else self.random.choice(SECONDS)
+        self.repairs.append((self.world.now + seconds, repair))
         return description
 
     def after(self, seconds: float, fault: Callable[[], str | None]) -> None:
         """The second part of a fault, unless the time for new faults is over by then."""
         def cause() -> None:
-            if self.rate:
+            if self.rate or self.world.script:
                 self.world.note('FAULT, continued: %s' % fault())
         self.repairs.append((self.world.now + seconds, cause))
 
@@ -71,6 +84,8 @@ class Faults:
 
     def victim(self) -> Pod | None:
         """The primary is chosen more often than the others."""
+        if self.chosen:
+            return self.cluster.pods.get(self.chosen)
         pods = [pod for pod in self.cluster.pods.values() if pod.node is not None]
         primary = self.world.model.primary()
         pods += [pod for pod in pods if pod.name == primary]
@@ -102,6 +117,10 @@ class Faults:
 
     def fault_delete_pod(self) -> str | None:
         return self.on_victim(self.cluster.terminate)
+
+    def fault_kubelet_stop(self) -> str | None:
+        """Only with `--faults`. As after a failed liveness probe, or in the shutdown of a node."""
+        return self.on_victim(self.cluster.restart)
 
     def fault_force_delete(self) -> str | None:
         return self.on_victim(lambda pod: self.cluster.terminate(pod, force=True))

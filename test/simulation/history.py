@@ -11,6 +11,7 @@ import engine
 import generated_secrets
 from simulation.api_server import NAMESPACE, parse
 from simulation.faults import Faults
+from simulation.script import Script, Stage
 from simulation.world import API, CONTROLLER, Restart, World
 
 WHY = 'cdk8s-patterns/why'
@@ -49,6 +50,8 @@ class History:
     def run(self) -> str:
         """Returns the outcome, or raises Violation."""
         world, random = self.world, self.world.random
+        if world.script:
+            return self.play(world.script)
         world.note('props: %s; faults: %s' % (world.props, ', '.join(sorted(set(self.faults.names)))))
         if world.chance(0.85):
             self.loop()
@@ -67,6 +70,16 @@ class History:
         self.faults.end()
         return self.converge()
 
+    def play(self, script: Script) -> str:
+        self.world.note('props: %s; script: %s' % (self.world.props, script.name))
+        stage = Stage(self.world, script)
+        self.world.before_tick = stage.tick
+        while not stage.is_over:
+            self.loop()
+        self.world.note('THE FAULTS END')
+        self.faults.end()
+        return self.converge()
+
     def converge(self) -> str:
         world, interventions = self.world, 0
         until, why, since = world.now + world.model.CONVERGENCE_SECONDS, self.why(), world.now
@@ -78,11 +91,22 @@ class History:
             if why and is_due and interventions < MAX_INTERVENTIONS:
                 since = world.now
                 if self.intervene(why):
+                    self.check_manual_steps(why)
                     until, interventions = world.now + world.model.CONVERGENCE_SECONDS, interventions + 1
             if world.now >= until:
                 world.violate('convergence', '%s; why: %s' % (self.trouble or 'the controller isn\'t done', why))
             self.loop()
         return 'converged after a manual command' if interventions else 'converged'
+
+    def check_manual_steps(self, why: str) -> None:
+        """Ordinary actions need no manual step, except the confirmations that the user has asked for with `confirmDataDeletion`."""
+        world = self.world
+        if not (world.script or world.is_ordinary()):
+            return
+        expected = world.script.manual if world.script else ('confirmation',)
+        steps = [step for step in world.section('manual') or ['uncounted'] if step not in expected]
+        if steps:
+            world.violate('manual step', '%s; why: %s' % (steps[0], why))
 
     def is_applied(self) -> bool:
         return self.process is not None and self.process.applied.is_ready

@@ -3,6 +3,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from simulation.allowance import LAST_COPY
+
 if TYPE_CHECKING:
     from simulation.statefulset import Volume
     from simulation.world import World
@@ -26,10 +28,15 @@ class Ledger:
     def acknowledge(self, writes: int) -> None:
         self.acknowledged |= writes
 
-    def forgive(self, writes: int) -> None:
-        """Gives up writes whose loss the declared durability allows, or the user has chosen."""
+    def consumed(self, writes: int) -> None:
+        """A client has received and removed these messages, which is no loss."""
+        self.acknowledged &= ~writes
+
+    def forgive(self, writes: int, allowance: str = 'unnamed') -> None:
+        """Gives up writes whose loss the declared durability allows, or the user has chosen (allowance.py)."""
         if self.acknowledged & writes:
-            self.world.note('given up: %s' % listed(self.acknowledged & writes))
+            self.world.note('given up, because %s: %s' % (allowance, listed(self.acknowledged & writes)))
+            self.world.allow(allowance, bin(self.acknowledged & writes).count('1'))
             self.acknowledged &= ~writes
 
     def promoted(self, name: str, writes: int) -> None:
@@ -58,7 +65,7 @@ class Ledger:
         if volume.data is not None:
             self.destructions += 1
             self.endangered |= self.world.model.writes_on(volume)
-            self.forgive(~self.stored(without=volume))
+            self.forgive(~self.stored(without=volume), LAST_COPY.name)
 
     def check(self) -> None:
         lost = self.acknowledged & ~self.stored()

@@ -27,6 +27,8 @@ class Mutation(NamedTuple):
     # The faults and the initial props of the searched histories, which makes the search short. By default they are random.
     faults: tuple[str, ...] = ()
     props: dict[str, Any] | None = None
+    # In place of the seed, the faults and the props: the name of the script that has to fail.
+    script: str | None = None
 
 
 class Programs:

@@ -1,6 +1,6 @@
 """What the simulation needs to know about an engine. `models/<engine>/__init__.py` has a subclass called `Model`.
 
-Beside it, `variants.ts` has the props (render.ts), and `mutations.py` the list `MUTATIONS` (loader.py), which imports no program.
+Beside it, `variants.ts` has the props (render.ts). `mutations.py`, `scripted.py` and `allowances.py` are tables that import no program (tables.py).
 A folder `<engine>_<topic>` has another model for the programs of an engine.
 """
 from __future__ import annotations
@@ -21,6 +21,8 @@ class Model:
     FAULTS: dict[str, float] = {}
     # Other weights for the faults of all engines (faults.py); 0 turns one off.
     WEIGHTS: dict[str, float] = {}
+    # Those of its own faults that are only applies.
+    ORDINARY: tuple[str, ...] = ()
     # The props in variants.ts that no fault changes.
     FIXED: tuple[str, ...] = ()
     # After the faults have ended.
@@ -86,5 +88,5 @@ class Model:
     def resolve(self, why: str) -> bool:
         """Called if the cluster doesn't converge. If data is really at stake and `why` has the documented command, runs it and returns True.
 
-        The cluster then has to converge. If there is nothing to run, `world.end(outcome)` ends the history."""
+        The cluster then has to converge. If there is nothing to run, `world.end(allowance)` ends the history."""
         return False

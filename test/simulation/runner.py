@@ -2,6 +2,8 @@
 
     python3 test/simulation postgresql --seeds 0:1000     the seeds from 0 to 999
     python3 test/simulation postgresql --replay 17        the trace of one history
+    python3 test/simulation postgresql --ordinary         only applies, drains and hibernation; with --seeds or --replay
+    python3 test/simulation postgresql --script NAME      a scripted fault; also with --replay
     python3 test/simulation postgresql --mutation NAME    without a safety rule, until a history fails; also with --replay
     python3 test/simulation                               the checks of CI, for all engines; `--checks` for one
 """
@@ -13,22 +15,26 @@ import gc
 import hashlib
 import importlib
 import json
+import os
 import sys
 import time
 import traceback
 from typing import Any, Counter
 
-from simulation import checks, seams
+from simulation import checks, seams, tables
 from simulation.variants import Variants
-from simulation.world import End, Violation, World
+from simulation.world import ORDINARY, End, Violation, World
 
 MAX_LISTED_FAILURES = 20
 
 
 class Runner:
-    def __init__(self, engine: str, mutation: str | None, keeps_rule: bool = False, faults: tuple[str, ...] = ()) -> None:
+    def __init__(self, engine: str, mutation: str | None, keeps_rule: bool = False, faults: tuple[str, ...] = (), script: str | None = None) -> None:
         self.engine, self.variants = engine, Variants(engine)
-        self.mutation = {one.name: one for one in checks.mutations(engine)}[mutation] if mutation else None
+        self.mutation = tables.mutations(engine)[mutation] if mutation else None
+        script = self.mutation.script if self.mutation else script
+        self.script = tables.scripts(engine)[script] if script else None
+        self.allowances = tables.allowances(engine)
         self.faults = self.mutation.faults if self.mutation else faults
         seams.install(engine, None if keeps_rule else self.mutation)
         package = importlib.import_module('simulation.models.' + engine)
@@ -39,7 +45,8 @@ class Runner:
         self.coverage: Counter[str] = collections.Counter()
 
     def run(self, seed: int, traces: bool) -> tuple[World, Violation | None]:
-        world = World(seed, self.variants, self.model, self.coverage, traces, self.mutation.props if self.mutation else None)
+        props = self.mutation.props if self.mutation else None
+        world = World(seed, self.variants, self.model, self.coverage, traces, props, self.allowances, self.script)
         try:
             outcome = self.history(world, self.faults).run()
         except End as end:
@@ -61,8 +68,15 @@ class Runner:
         return violation is None
 
     def convicts(self, violation: Violation) -> bool:
-        """An exception shows a faulty mutation, not a missing rule."""
-        return self.mutation is not None and violation.invariant != 'exception' and self.mutation.invariant in (None, violation.invariant)
+        """An exception shows a faulty mutation, and a script that doesn't reach its state shows nothing."""
+        if self.mutation is None or violation.invariant in ('exception', 'script'):
+            return False
+        return self.mutation.invariant in (None, violation.invariant)
+
+    def default_seeds(self) -> range:
+        if self.script:
+            return range(self.script.seeds)
+        return range(self.mutation.seed, self.mutation.seed + checks.SEARCHED) if self.mutation else range(checks.SEEDS)
 
     def summary(self, seeds: range, traces: bool) -> dict[str, Any]:
         started, failures, digest, histories, conviction = time.process_time(), [], hashlib.sha256(), 0, None
@@ -93,6 +107,8 @@ def main() -> bool:
     parser.add_argument('--mutation', metavar='NAME')
     parser.add_argument('--keep-rule', action='store_true', help='the faults and props of the mutation, with the real source')
     parser.add_argument('--faults', nargs='+', default=[], metavar='NAME', help='only these; `random` adds those of the seed')
+    parser.add_argument('--ordinary', dest='faults', action='store_const', const=ORDINARY)
+    parser.add_argument('--script', metavar='NAME')
     parser.add_argument('--traces', action='store_true', help='the digest covers the traces too')
     parser.add_argument('--checks', action='store_true')
     options = parser.parse_args()
@@ -100,12 +116,13 @@ def main() -> bool:
         return checks.run([options.engine] if options.engine else checks.ENGINES)
     # with the default, a quarter of the time goes to collections
     gc.set_threshold(100_000)
-    runner = Runner(options.engine, options.mutation, options.keep_rule, tuple(options.faults))
+    if sys.platform == 'linux':
+        # a woken thread (process.py) would preempt the one that still has the interpreter's lock
+        os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
+    runner = Runner(options.engine, options.mutation, options.keep_rule, tuple(options.faults), options.script)
     if options.replay is not None:
         return runner.replay(options.replay)
-    first = runner.mutation.seed if runner.mutation else 0
-    default = range(first, first + (checks.SEARCHED if runner.mutation else checks.SEEDS))
-    summary = runner.summary(default if options.seeds is None else options.seeds, options.traces)
+    summary = runner.summary(runner.default_seeds() if options.seeds is None else options.seeds, options.traces)
     print(json.dumps(summary, indent=1))
     return not summary['failed']
 

@@ -38,6 +38,8 @@ class Pod:
     ready: bool = False
     unschedulable: bool = False
     leaving: bool = False
+    # the kubelet stops the container, although the pod isn't deleted
+    restarting: bool = False
     # when a terminating container is killed, and the earliest start of the next one
     deadline: float = 0
     start_at: float = 0
@@ -49,6 +51,10 @@ class Pod:
     @property
     def props(self) -> dict[str, Any]:
         return self.variant.props
+
+    @property
+    def grace_seconds(self) -> float:
+        return self.variant.statefulset['spec']['template']['spec']['terminationGracePeriodSeconds']
 
 
 class Cluster:
@@ -90,7 +96,8 @@ class Cluster:
     def trouble(self) -> str | None:
         if self.observed != self.generation or sorted(self.pods) != self.world.want['members']:
             return 'the pods are ' + ', '.join(sorted(self.pods))
-        names = ['%s (%s)' % (name, pod.uid) for name, pod in self.pods.items() if pod.leaving or not pod.ready or pod.revision != self.revision]
+        names = ['%s (%s)' % (name, pod.uid) for name, pod in self.pods.items()
+                 if pod.leaving or pod.restarting or not pod.ready or pod.revision != self.revision]
         return 'not ready or outdated: ' + ', '.join(names) if names else None
 
     def tick(self) -> None:
@@ -146,6 +153,8 @@ class Cluster:
                 self.stop(pod, clean=world.now < pod.deadline)
             if self.running.get(pod.name) is not pod and self.pods.get(pod.name) is pod and world.connected('api', 'api'):
                 del self.pods[pod.name]
+        elif pod.restarting and (world.now >= pod.deadline or world.model.pre_stop(pod)):
+            self.stop(pod, clean=world.now < pod.deadline)
         elif runs:
             pod.ready = world.model.ready(pod)
         elif pod.node is not None and world.now >= pod.start_at and pod.name not in self.running:
@@ -161,12 +170,19 @@ class Cluster:
             del self.running[pod.name]
             pod.server, pod.start_at = None, self.world.now + back_off
             pod.ready = pod.ready and pod.node in self.down
+            pod.restarting = False
+
+    def restart(self, pod: Pod) -> bool:
+        """The kubelet runs the preStop hook, stops the container, and starts it again. The API shows no deletion."""
+        if pod.leaving or pod.restarting or self.running.get(pod.name) is not pod:
+            return False
+        pod.restarting, pod.deadline = True, self.world.now + pod.grace_seconds
+        return True
 
     def terminate(self, pod: Pod, force: bool = False) -> None:
         if not pod.leaving:
             self.world.note('%s is terminating' % pod.name)
-            grace = pod.variant.statefulset['spec']['template']['spec']['terminationGracePeriodSeconds']
-            pod.leaving, pod.deadline = True, self.world.now + grace
+            pod.leaving, pod.deadline = True, self.world.now + pod.grace_seconds
         if force:
             pod.deadline = min(pod.deadline, self.world.now + self.world.random.choice((2, 6, 30)))
             del self.pods[pod.name]

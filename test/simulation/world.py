@@ -5,9 +5,11 @@ import contextlib
 import random
 from typing import TYPE_CHECKING, Any, Callable, Counter, Iterator, NoReturn, TypeVar
 
+from simulation.allowance import Allowance
 from simulation.api_server import ApiServer
 from simulation.ledger import Ledger
 from simulation.model import Model
+from simulation.script import Script
 from simulation.statefulset import Cluster
 from simulation.variants import Variant, Variants
 
@@ -18,6 +20,8 @@ CONTROLLER, API = 'controller', 'api'
 EPOCH = 1_700_000_000.0
 # What happens to a single call of the controller. `late` and `stale` let time pass before and after it is applied.
 GLITCHES = ('failed', 'failed but applied', 'late', 'stale', 'stale', 'restart before', 'restart after')
+# What operators do on a normal day. It must need no manual step.
+ORDINARY = ('drain', 'new_revision', 'changed_props', 'hibernate')
 
 T = TypeVar('T')
 
@@ -43,10 +47,13 @@ class World:
     faults: Faults
 
     def __init__(self, seed: int, variants: Variants, model: type[Model], coverage: Counter[str], traces: bool,
-                 props: dict[str, Any] | None = None) -> None:
+                 props: dict[str, Any] | None, allowances: dict[str, Allowance], script: Script | None) -> None:
         World.active = self
         self.random = random.Random(seed)
         self.variants, self.coverage = variants, coverage
+        self.allowances, self.script = allowances, script
+        # the keys of the coverage that this history has counted
+        self.counted: set[str] = set()
         self.trace: list[str] | None = [] if traces else None
         self.now = self.next_tick = 0.0
         self.is_ticking = False
@@ -63,6 +70,8 @@ class World:
         self.before_tick: Callable[[], None] = lambda: None
         # the first value of each prop is the most frequent
         chosen = {name: self.random.choice([values[0], *values]) for name, values in variants.axes.items()}
+        if script:
+            chosen = {**{name: values[0] for name, values in variants.axes.items()}, **script.props}
         self.variant: Variant = variants.with_props({**chosen, **(props or {})})
         self.api, self.ledger = ApiServer(self), Ledger(self)
         self.cluster = Cluster(self)
@@ -84,12 +93,36 @@ class World:
     def count(self, key: str) -> None:
         """Adds to the coverage in the summary. The first word of the key is its section."""
         self.coverage[key] += 1
+        self.counted.add(key)
+
+    def section(self, name: str) -> list[str]:
+        """What this history has counted in a section of the coverage."""
+        return sorted(key.partition(' ')[2] for key in self.counted if key.startswith(name + ' '))
+
+    def is_ordinary(self) -> bool:
+        """Whether only applies, drains and hibernation have happened. Glitches of single calls are ordinary too."""
+        return all(name in ORDINARY + self.model.ORDINARY for name in self.section('fault'))
+
+    def allow(self, name: str, writes: int = 0) -> None:
+        """Checks the bounds of an allowance, and counts the histories that use it."""
+        if 'forgiven ' + name not in self.counted:
+            self.count('forgiven ' + name)
+        allowance = self.allowances.get(name)
+        if allowance is None:
+            return
+        if allowance.max_writes is not None and writes > allowance.max_writes:
+            self.violate('allowance', '%s: %d writes are lost, of at most %d' % (name, writes, allowance.max_writes))
+        is_expected = name in self.script.allowances if self.script else allowance.is_ordinary or not self.is_ordinary()
+        if not is_expected:
+            self.violate('allowance', '%s, which the faults of this history do not excuse' % name)
 
     def violate(self, invariant: str, text: str) -> NoReturn:
         raise Violation(invariant, text)
 
-    def end(self, outcome: str) -> NoReturn:
-        raise End(outcome)
+    def end(self, allowance: str) -> NoReturn:
+        """Ends a history that can't converge (allowance.py)."""
+        self.allow(allowance)
+        raise End(allowance)
 
     def chance(self, probability: float) -> bool:
         return self.random.random() < probability

@@ -11,7 +11,7 @@ MUTATIONS = [
     Mutation('a restart waits for every member', 'healing.py',
              "unresponsive = sorted(name for name, status in statuses.items() if status is None)",
              "statuses, unresponsive, marker = {name: one for name, one in statuses.items() if one}, [], None",
-             invariant='rollback'),
+             script='restart_without_the_newest_members', invariant='rollback'),
     Mutation('a lost volume needs a decision', 'healing.py', 'lost = missing(statuses, marker)', 'lost = []',
              seed=66, invariant='rollback'),
     Mutation('removed members may have data', 'peers.py', 'if find(path + str(number))]', 'if False]',

@@ -3,7 +3,7 @@ import type { Check } from '../core';
 import { ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
 import type { Connection } from '../pod/network';
-import { Metrics, Permission, Right, ToolsImage, permission } from '../workload';
+import { ClaimRetention, Metrics, Permission, Right, ToolsImage, permission } from '../workload';
 import type { Login } from './login';
 import type { ResolvedPooler } from './pooler';
 import type { ClusterSnapshots } from './snapshots';
@@ -65,4 +65,9 @@ export function permissionsOf(check: Check, prop: string, rights: Right[] = []):
   const permissions: Permission[] = [];
   check.list(`${prop}: rights`, rights, (item, right) => permissions.push(permission(check, item, right)));
   return permissions;
+}
+
+/** Whether the controller applies `whenScaled: DELETE`. Kubernetes would delete a claim even if no remaining member has its data. */
+export function deletesRemovedClaims({ spec, storage }: Cluster): boolean {
+  return spec.controller !== undefined && storage.retention.whenScaled === ClaimRetention.DELETE;
 }

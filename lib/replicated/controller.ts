@@ -12,7 +12,7 @@ import {
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { BackupMonitor } from './backup-monitor';
-import { Cluster, permissionsOf, toolPodOptions } from './cluster';
+import { Cluster, deletesRemovedClaims, permissionsOf, toolPodOptions } from './cluster';
 import { addExporter, exporterPrograms } from './exporter';
 import { Login, inObjectName, isAdditionalUser } from './login';
 import type { Members } from './members';
@@ -175,6 +175,7 @@ export class Controller extends Construct {
     const generated = this.secrets.map(({ name }) => name);
     const existing = logins.filter((login) => !login.generated).map(({ secretName }) => secretName);
     const pods = memberNames(cluster.name, cluster.members);
+    const removedClaims = deletesRemovedClaims(cluster) ? claimNames(cluster.name, MOST_MEMBERS).slice(cluster.members) : [];
     return [
       ...annotatesStatefulSet(cluster.name),
       // creates the same report as an Event, and reads why the StatefulSet can't create pods
@@ -192,6 +193,7 @@ export class Controller extends Construct {
       // moves a member off the node that the volume of another member is bound to
       { apiGroup: '', resource: 'pods', verbs: ['delete'], names: pods },
       { apiGroup: '', resource: 'persistentvolumeclaims', verbs: volumeAttributesClassName === undefined ? ['delete'] : ['delete', 'patch'], names: claimNames(cluster.name, cluster.members) },
+      ...(removedClaims.length > 0 ? [{ apiGroup: '', resource: 'persistentvolumeclaims', verbs: ['delete'], names: removedClaims }] : []),
       // whether a scaled-down member may have data
       { apiGroup: '', resource: 'persistentvolumeclaims', verbs: ['get'], names: claimNames(cluster.name, MOST_MEMBERS) },
       ...permissions.filter((permission) => !reads(permission)),

@@ -1,4 +1,5 @@
 import type { Construct } from 'constructs';
+import { WHEN_SCALED } from '../analysis/updates';
 import { Configuration } from '../pod/config';
 import { CONTENT, Check, Defaults, digest, sizeQuantity } from '../core';
 import { Names } from '../core/manifest';
@@ -8,12 +9,14 @@ import {
 } from '../pod';
 import { ResolvedAccount, StatefulWorkload, disruptionsOf } from '../workload';
 import { accountWith, connectStores, storesOf } from './backup-config';
-import { Cluster, permissionsOf } from './cluster';
+import { Cluster, deletesRemovedClaims, permissionsOf } from './cluster';
 import { MemberFiles } from './member-files';
 
 const TMP = '/tmp';
 /** An annotation of the StatefulSet, so that a change restarts no pod. The controller and the members read it (approval.py). */
 const CONFIRM_DATA_DELETION = 'cdk8s-patterns/confirm-data-deletion';
+/** The preStop hook tells its own pod from a replacement by it (peers.py). */
+const POD_UID = { name: 'POD_UID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } };
 
 /** The StatefulSet of a cluster, with the containers, files and volumes that its engine specifies. */
 export class Members {
@@ -76,8 +79,14 @@ export class Members {
     const { readiness, liveness, startup = liveness?._withDefaultTiming() } = probes;
     return {
       name: engine.product, image, command, args, ports, startup, readiness, liveness, resources, writableRoot,
-      env: this.configuration.env, preStop: preStop && { command: preStop },
+      env: this.serverEnv(), preStop: preStop && { command: preStop },
     };
+  }
+
+  private serverEnv(): ContainerOptions['env'] {
+    const { configuration: { env }, cluster: { spec: { folder } } } = this;
+    const needsUid = folder?.files['peers.py'] !== undefined && !env.some(({ name }) => name === POD_UID.name);
+    return needsUid ? [...env, POD_UID] : env;
   }
 
   private helperContainers(): ResolvedHelper[] {
@@ -101,7 +110,7 @@ export class Members {
       helpers: this.helpers.map(({ options }) => options),
       ownTmp: this.mounts.some(({ path }) => path === TMP),
       claims: storage.isEphemeral ? [] : [{ ...storage.claim, path: spec.dataPath }],
-      retention: storage.retention,
+      retention: deletesRemovedClaims(this.cluster) ? { whenDeleted: storage.retention.whenDeleted } : storage.retention,
       isHibernated: this.cluster.isHibernated,
       restoreFrom: this.cluster.snapshots.restoreFrom,
       hostSpread: HostSpread.REQUIRED,
@@ -115,6 +124,9 @@ export class Members {
     });
     if (this.cluster.confirmDataDeletion) {
       workload.statefulSet.metadata.addAnnotation(CONFIRM_DATA_DELETION, 'true');
+    }
+    if (deletesRemovedClaims(this.cluster)) {
+      workload.statefulSet.metadata.addAnnotation(WHEN_SCALED, 'Delete');
     }
     return workload;
   }

@@ -50,7 +50,8 @@ export interface MemberStorage {
   readonly whenDeleted?: ClaimRetention;
 
   /**
-   * Whether the PersistentVolumeClaims of removed members are kept after a scale-down.
+   * Whether the PersistentVolumeClaims of removed members are kept after a scale-down. With `DELETE`, the controller deletes them
+   * once the remaining members are healthy and have their data.
    *
    * @default ClaimRetention.RETAIN
    */

@@ -129,11 +129,12 @@ class ObserveCluster(unittest.TestCase):
         runs = controller.Controller('want.json', 'ns', sample)
         runs.pods, runs.secrets = mock.Mock(statefulset={'metadata': {}}), mock.Mock()
         runs.pods.observe.return_value = {'settled': True, 'pods': {'orders-0': {}}, 'refused': {}}
+        runs.removed_claims = mock.Mock(observe=lambda want: {'orders-1': 'uid'})
         runs.secrets.missing.return_value = {}
         sample.observe.side_effect = lambda want, pods: {'members': dict.fromkeys(pods), 'leader': None}
         sample.provisioned = 'abc'
         self.assertEqual({'settled': True, 'pods': {'orders-0': {}}, 'refused': {}, 'members': {'orders-0': None}, 'leader': None, 'gone': {},
-                          'provisioned': 'abc'}, runs.observe(ReconcileLoop.WANT))
+                          'provisioned': 'abc', 'removed_claims': {'orders-1': 'uid'}}, runs.observe(ReconcileLoop.WANT))
 
 
 class CompleteLoop(unittest.TestCase):

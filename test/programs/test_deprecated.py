@@ -56,7 +56,8 @@ class DeprecatedNames(unittest.TestCase):
                 return verbs.Look(leaving.before_stopping(self.name, status, {'a-0': True, 'a-1': False}, (None, None), None))
 
         with mock.patch.dict(sys.modules, member=mock.Mock(Member=Member)), mock.patch.dict(os.environ, HOSTNAME='a-0'), \
-                mock.patch('sys.argv', ['hand_over.py', '480']), mock.patch.object(peers, 'declared_members', return_value=2):
+                mock.patch('sys.argv', ['hand_over.py', '480']), \
+                mock.patch.object(peers, 'find_statefulset', return_value={'metadata': {}, 'spec': {'replicas': 2}}):
             runpy.run_path(hand_over.__file__, run_name='__main__')
         Member.pass_on.assert_called_once_with(('hand over',), away=False)
 

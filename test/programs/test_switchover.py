@@ -157,6 +157,7 @@ class StopRemovedMember(unittest.TestCase):
 
 
 @mock.patch.dict(sys.modules, member=member)
+@mock.patch.object(peers, 'unfinished_scale_down', lambda name: None)
 class DeclaredMemberRequests(unittest.TestCase):
     """How often the number of declared members is requested, with a member that follows the given steps."""
 
@@ -175,7 +176,7 @@ class DeclaredMemberRequests(unittest.TestCase):
         self.assertEqual([], steps)
         return arguments, requests.call_count
 
-    def test_the_statefulset_request_is_sent_once_however_long_a_member_waits(self):
+    def test_the_statefulset_request_is_not_repeated_however_long_a_member_waits(self):
         self.assertEqual(([(3, False)] * 4, 1), self.requests('linger', 'linger', 'linger', None))
 
     def test_the_statefulset_request_is_sent_at_each_check_of_a_removed_member_because_it_may_be_declared_again(self):

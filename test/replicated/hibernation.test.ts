@@ -37,6 +37,13 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibe
     expect(rules(render({ hibernate: true, members: 5 }), awake)).toContain('error below-quorum');
   });
 
+  test('is an error for diff while the live cluster still has the pods of a scale-down', () => {
+    const live = (replicas: number) => awake.map((object) => object.kind === 'StatefulSet' ? { ...object, status: { replicas } } : object);
+
+    expect(rules(live(5), hibernated)).toContain('error below-quorum');
+    expect(rules(live(3), hibernated)).toEqual(['warning pods-stopped']);
+  });
+
   test('defers restarts and expansions in diff', () => {
     const larger = render({ hibernate: true, storage: { ...storage, expansion: { size: Size.gibibytes(80) } }, resources: { cpu: '1' } });
 

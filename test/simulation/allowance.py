@@ -19,4 +19,4 @@ class Allowance(NamedTuple):
     is_ordinary: bool = False
 
 
-LAST_COPY = Allowance('a fault destroys the last copy', 'Replication is no backup', max_share=0.35)
+LAST_COPY = Allowance('a fault destroys the last copy', 'A write is lost with the last volume that has it', max_share=0.35)

@@ -14,6 +14,8 @@ WEIGHTS: dict[str, float] = {
 }
 # Of a lasting fault. The last one lasts until the faults end.
 SECONDS = (6, 15, 30, 60, 1000, 1000)
+# Only the volumes of removed members may have the last writes then, and no pod starts for them. operations.md and `diff` name the order.
+EARLY_HIBERNATION = 'model hibernation in a scale-down without a remaining member'
 
 
 class Faults:
@@ -221,6 +223,8 @@ class Faults:
             self.apply(self.world.props)
         if self.cluster.is_hibernated:
             return None
+        if self.cluster.strands_removed_members():
+            self.world.count(EARLY_HIBERNATION)
         hibernate(True)
         return self.lasting('the cluster is hibernated', lambda: hibernate(False))
 

@@ -10,7 +10,7 @@ import controller
 import engine
 import generated_secrets
 from simulation.api_server import NAMESPACE, parse
-from simulation.faults import Faults
+from simulation.faults import EARLY_HIBERNATION, Faults
 from simulation.script import Script, Stage
 from simulation.world import API, CONTROLLER, Restart, World
 
@@ -104,6 +104,8 @@ class History:
         if not (world.script or world.is_ordinary()):
             return
         expected = world.script.manual if world.script else ('confirmation',)
+        if EARLY_HIBERNATION in world.counted:
+            expected += ('scale up',)
         steps = [step for step in world.section('manual') or ['uncounted'] if step not in expected]
         if steps:
             world.violate('manual step', '%s; why: %s' % (steps[0], why))

@@ -2,13 +2,14 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { App, Chart } from 'cdk8s';
+import { ClaimRetention } from '../../lib';
 
 /** Renders each combination of an engine's props for the simulation: `render.ts ENGINE FOLDER`. */
 type Props = Record<string, unknown>;
 interface Variants {
   /** The values of each prop that a history may have. */
   axes: Record<string, unknown[]>;
-  create(chart: Chart, props: Props): void;
+  create(chart: Chart, props: Props, whenScaled: unknown): void;
 }
 
 function combinations(axes: Variants['axes']): Props[] {
@@ -19,7 +20,8 @@ function combinations(axes: Variants['axes']): Props[] {
 function render({ create }: Variants, props: Props, wantFile: string): object {
   const app = new App();
   const chart = new Chart(app, 'shop', { namespace: 'shop' });
-  create(chart, props);
+  const { whenScaled, ...own } = props;
+  create(chart, own, whenScaled);
   const objects = chart.toJson();
   const all = (kind: string) => objects.filter((object) => object.kind === kind);
   const files = Object.assign({}, ...all('ConfigMap').map(({ data }) => data));
@@ -44,8 +46,11 @@ function render({ create }: Variants, props: Props, wantFile: string): object {
 async function main(engine: string, folder: string): Promise<void> {
   const variants: Variants = await import(`./models/${engine}/variants`);
   mkdirSync(folder, { recursive: true });
-  const rendered = combinations(variants.axes).map((props, index) => render(variants, props, join(folder, `want-${index}.json`)));
-  writeFileSync(join(folder, 'variants.json'), JSON.stringify({ axes: variants.axes, variants: rendered }));
+  // a model of one topic has no scale-downs to test
+  const whenScaled = engine.includes('_') ? [ClaimRetention.RETAIN] : [ClaimRetention.RETAIN, ClaimRetention.DELETE];
+  const rendered = combinations({ ...variants.axes, whenScaled })
+    .map((props, index) => render(variants, props, join(folder, `want-${index}.json`)));
+  writeFileSync(join(folder, 'variants.json'), JSON.stringify({ axes: variants.axes, whenScaled, variants: rendered }));
 }
 
 void main(process.argv[2], process.argv[3]);

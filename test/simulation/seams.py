@@ -29,6 +29,7 @@ def install(engine: str, mutation: Mutation | None) -> None:
     replace(secrets, token_hex=token, token_urlsafe=token, token_bytes=lambda size=32: token(size).encode()[:size])
     replace(os, environ={})
     replace(importlib.import_module('kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
+    replace(importlib.import_module('peers'), own_uid=own_uid)
     shortcuts.install()
     replace(importlib.import_module('observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
     vars(importlib.import_module('declaration')).update(open=lambda path: io.StringIO(content(path)))
@@ -48,6 +49,13 @@ def replace(target: Any, **attributes: Any) -> None:
 
 def call(method: str, path: str, body: Any = None, content_type: str = 'application/json', timeout: float = 5) -> Any:
     return World.active.api.call(method, path, body, content_type, timeout)
+
+
+def own_uid() -> str | None:
+    """A member knows it only if its rendered pod has the variable."""
+    pod = World.active.cluster.running[World.active.actor]
+    variables = pod.variant.statefulset['spec']['template']['spec']['containers'][0]['env']
+    return pod.uid if any(variable['name'] == 'POD_UID' for variable in variables) else None
 
 
 def token(size: int = 32) -> str:

@@ -82,6 +82,7 @@ class Cluster:
         self.generation += 1
         metadata, spec = variant.statefulset['metadata'], variant.statefulset['spec']
         ours = {key: value for key, value in metadata.get('annotations', {}).items() if key.startswith('cdk8s-patterns/')}
+        ours['cdk8s-patterns/hibernated'] = str(spec['replicas']) if self.is_hibernated else None
         self.world.api.patch('statefulsets', self.name, {
             'metadata': {'generation': self.generation, 'annotations': ours},
             'spec': {'replicas': 0 if self.is_hibernated else spec['replicas'], 'selector': spec['selector']}, 'status': {}})
@@ -100,6 +101,12 @@ class Cluster:
                  if pod.leaving or pod.restarting or not pod.ready or pod.revision != self.revision]
         return 'not ready or outdated: ' + ', '.join(names) if names else None
 
+    def strands_removed_members(self) -> bool:
+        """Whether a hibernation would now stop removed members while a remaining one isn't there to take over."""
+        members = self.world.want['members']
+        ready = [name for name, pod in self.pods.items() if name in members and pod.ready and not pod.leaving]
+        return len(ready) < len(members) and any(name not in members for name in self.pods)
+
     def tick(self) -> None:
         if self.world.connected('api', 'api'):
             self.reconcile()
@@ -115,6 +122,9 @@ class Cluster:
             self.observed, self.revision = self.generation, '%s-%s-%d' % (self.name, variant.template, self.edits)
             self.world.api.put('controllerrevisions', self.revision, {'data': self.revision})
             self.world.api.patch('statefulsets', self.name, {'status': {'observedGeneration': self.observed, 'updateRevision': self.revision}})
+        if variant.statefulset['spec']['persistentVolumeClaimRetentionPolicy']['whenScaled'] == 'Delete':
+            for name in self.volumes.keys() - {*self.world.want['members'], *self.pods}:
+                self.volumes[name].deleted = True
         for name in [name for name, volume in self.volumes.items() if volume.deleted]:
             if name not in self.running and (name not in self.pods or self.pods[name].node is None):
                 self.world.note('the volume of %s is deleted' % name)

@@ -5,6 +5,7 @@ import functools
 import runpy
 from typing import Any
 
+from simulation import shared_scripts
 from simulation.allowance import LAST_COPY, Allowance
 from simulation.loader import Mutation
 from simulation.script import Script
@@ -18,11 +19,13 @@ def read(engine: str, file: str) -> dict[str, Any]:
 
 
 def mutations(engine: str) -> dict[str, Mutation]:
-    return {one.name: one for one in read(engine, 'mutations.py')['MUTATIONS']}
+    shared = [] if '_' in engine else shared_scripts.MUTATIONS
+    return {one.name: one for one in (*shared, *read(engine, 'mutations.py')['MUTATIONS'])}
 
 
 def scripts(engine: str) -> dict[str, Script]:
-    return {one.name: one for one in read(engine, 'scripted.py').get('SCRIPTS', ())}
+    shared = [] if '_' in engine else shared_scripts.SCRIPTS
+    return {one.name: one for one in (*shared, *read(engine, 'scripted.py').get('SCRIPTS', ()))}
 
 
 def allowances(engine: str) -> dict[str, Allowance]:

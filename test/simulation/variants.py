@@ -36,9 +36,12 @@ class Variants:
         folder = render(engine)
         rendered = json.loads((folder / 'variants.json').read_text())
         self.axes: dict[str, list] = rendered['axes']
+        # an axis of all engines, which no fault changes
+        self.when_scaled: list[str] = rendered['whenScaled']
         self.all = [Variant(one, folder / ('want-%d.json' % index)) for index, one in enumerate(rendered['variants'])]
 
     def with_props(self, props: dict[str, Any]) -> Variant:
+        props = {'whenScaled': self.when_scaled[0], **props}
         return next(variant for variant in self.all if variant.props == props)
 
 

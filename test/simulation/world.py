@@ -70,6 +70,8 @@ class World:
         self.before_tick: Callable[[], None] = lambda: None
         # the first value of each prop is the most frequent
         chosen = {name: self.random.choice([values[0], *values]) for name, values in variants.axes.items()}
+        if props is None and seed % 4 == 3:
+            chosen['whenScaled'] = variants.when_scaled[-1]
         if script:
             chosen = {**{name: values[0] for name, values in variants.axes.items()}, **script.props}
         self.variant: Variant = variants.with_props({**chosen, **(props or {})})

@@ -7,6 +7,8 @@ export const EXPANSION = 'cdk8s-patterns/expansion';
 export const USAGE_SIDECAR = 'volume-usage';
 /** The annotation of a hibernated StatefulSet, with its number of members. */
 export const HIBERNATED = 'cdk8s-patterns/hibernated';
+/** The annotation of a StatefulSet whose controller deletes the claims of removed members, with the value `Delete`. */
+export const WHEN_SCALED = 'cdk8s-patterns/when-scaled';
 
 /** Returns the sizes to which the claims of a template are expanded. */
 export function expansionOf({ metadata }: KubeObject, template: string): { size: string; maxSize?: string } | undefined {

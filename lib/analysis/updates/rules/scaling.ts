@@ -1,7 +1,7 @@
 import { KubeObject, containersOf, selects } from '../../objects';
 import { claimNames, membersOf } from '../claims';
 import { Finding, finding, kubectl, listed } from '../finding';
-import { HIBERNATED, componentOf, hasController, isController } from '../library-objects';
+import { HIBERNATED, WHEN_SCALED, componentOf, hasController, isController } from '../library-objects';
 import { ObjectSet, idFor, idOf, namespaceOf } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
@@ -53,12 +53,16 @@ function hibernatesWithMembers(object: KubeObject, { before, after }: Update): b
 }
 
 /** All members stop and start together. Only running members can hand their data over to fewer members. */
-function* hibernation({ before, after }: Change): Iterable<Finding> {
+function* hibernation({ before, after, status }: Change): Iterable<Finding> {
   const [from, to] = [before, after].map((one) =>
     isHibernated(one) ? Number(one.metadata.annotations[HIBERNATED]) : one.spec.replicas);
   if (!isHibernated(before)) {
     yield finding('pods-stopped', after, 'hibernation stops all members, and keeps their volumes',
-      { field, solution: 'stop its clients first' });
+      { field, solution: 'stop its clients first, and let a scale-down finish' });
+    if (status?.replicas > from) {
+      yield finding('below-quorum', after, `it hibernates during its scale-down to ${from}, so it may wake only with the previous number of members`,
+        { field, solution: 'apply when the removed members have stopped', commands: [kubectl('get', after)] });
+    }
   } else if (after.spec.replicas > 0) {
     yield finding('scaled', after, `it wakes from hibernation with ${to} members`, { field });
   }
@@ -113,6 +117,9 @@ function* removedMembers({ before, after }: Pick<Change, 'before' | 'after'>, up
       solution: 'move their data first, or set whenScaled to Retain in the manifest and in the cluster',
       commands: [kubectl('patch', after, '-p', '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}')],
     });
+  } else if (claims.length > 0 && after.metadata.annotations?.[WHEN_SCALED] === 'Delete') {
+    yield finding('claims-deleted', after, `the controller deletes the claims ${listed(claims)} once the remaining members have their data`,
+      { severity: 'warning', solution: 'to keep them, set storage.whenScaled to RETAIN' });
   }
   const members = membersOf(before);
   const [remaining, majority] = [members.filter((member) => kept.has(member)).length, Math.floor(members.length / 2) + 1];

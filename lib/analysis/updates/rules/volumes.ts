@@ -3,7 +3,7 @@ import { claimNames, claimPairs, claimTemplatesOf, dataMounts, folderOf, growth,
 import { differs, valueAt } from '../differences';
 import { Finding, finding, kubectl, kubectlIn } from '../finding';
 import { rejectedFields } from '../immutable-fields';
-import { hasController } from '../library-objects';
+import { WHEN_SCALED, hasController } from '../library-objects';
 import { idFor } from '../object-set';
 import { productOf } from '../products';
 import type { Change, Update } from '../update';
@@ -26,6 +26,10 @@ export function* volumes(change: Change, update: Update): Iterable<Finding> {
   yield* type === 'PersistentVolumeClaim' ? resize(change, update) : [];
   yield* RETENTION.filter((field) => differs(before, after, field) && valueAt(after, field) === 'Delete').map((field) =>
     finding('retention-weakened', after, `${field} becomes Delete`, { field, solution: 'keep Retain, unless the data has a backup or can be rebuilt' }));
+  if (!before.metadata.annotations?.[WHEN_SCALED] && after.metadata.annotations?.[WHEN_SCALED] === 'Delete') {
+    yield finding('retention-weakened', after, 'the controller will delete the claims of removed members, also those of earlier scale-downs',
+      { solution: 'to keep them, set storage.whenScaled to RETAIN' });
+  }
 }
 
 /** A request may shrink after an expansion that has failed. */

@@ -26,6 +26,7 @@ from declaration import declared, is_valid_password
 from log_once import LogOnce
 from order import DELETES, decide, explain_failure
 from pods import Pods
+from removed_claims import RemovedClaims
 from secret_store import SecretStore
 from secret_uris import SecretUris
 from state import Seen, Want
@@ -50,7 +51,7 @@ FAILURES = (OSError, http.client.HTTPException, subprocess.SubprocessError, Valu
 # The steps of all engines, each with the start of the message for its failure.
 STEPS = {
     'evict': 'can\'t evict %s', 'free_node': 'can\'t move %s to another node', 'provision': 'can\'t provision databases and users',
-    'restore_secret': 'can\'t restore the Secret %s',
+    'restore_secret': 'can\'t restore the Secret %s', 'delete_claim': 'can\'t delete the claim of the removed member %s',
 }
 
 
@@ -69,6 +70,7 @@ class Controller:
         self.path, self.namespace, self.engine = path, namespace, engine
         self.steps = {**STEPS, **engine.STEPS}
         self.pods, self.volumes = Pods(namespace), Volumes(namespace)
+        self.removed_claims = RemovedClaims(self.pods)
         self.secrets = SecretStore(namespace, is_valid_password)
         self.uris, self.system_secret = SecretUris(self.secrets), SystemSecret(engine.MAX_PASSWORD_BYTES)
         self.applied = ApplyStatus(namespace, kube_api.call)
@@ -120,7 +122,7 @@ class Controller:
         seen = self.observe(want)
         problems = self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
-        problems += of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods'])
+        problems += of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods']) + self.removed_claims.problems
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return
@@ -214,8 +216,10 @@ class Controller:
     def observe(self, want: Want) -> Seen:
         pods = self.pods.observe(want)
         self.applied.observe(self.pods.statefulset)
+        claims = self.removed_claims.observe(want)
         members = self.engine.observe(want, pods['pods'])
-        return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned})
+        return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned,
+                           'removed_claims': claims})
 
     def provision_error(self, want: Want) -> Optional[str]:
         """Returns the message of a recent failure to provision the same declaration, or None."""
@@ -248,6 +252,8 @@ class Controller:
             self.pods.evict(argument)
         elif step == 'free_node':
             self.pods.free_node(argument)
+        elif step == 'delete_claim' and step not in self.engine.STEPS:
+            self.removed_claims.delete(argument['member'], argument['uid'])
         elif step == 'restore_secret':
             self.secrets.restore(next(spec for spec in want['secrets'] if spec['name'] == argument))
         elif step == 'provision':

@@ -13,7 +13,7 @@ from secret_store import KNOWN, LOST, REJECTED, RENEWABLE
 from state import Seen, Want
 
 # The steps of all engines that delete data, each with what it deletes.
-DELETES = {'free_node': 'the volume of %s, which has no data,'}
+DELETES = {'free_node': 'the volume of %s, which has no data,', 'delete_claim': 'the volume of the removed member %s'}
 
 Candidates = Iterator[Optional[Step]]
 
@@ -91,6 +91,7 @@ def while_available(engine: Engine, want: Want, seen: Seen, held: bool, provisio
     yield None if provision_failed and last and last[0] in engine.DELETES else last
     yield missing_secret(seen, REJECTED)
     yield wait('; '.join(want['unfit']))
+    yield delete_claim(engine, want, seen)
 
 
 def wait(reason: Optional[str]) -> Optional[Step]:
@@ -118,6 +119,18 @@ def missing_secret(seen: Seen, state: str) -> Optional[Step]:
 
 def provision(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
     return ('provision', want['digest']) if seen['provisioned'] != want['digest'] and engine.can_provision(seen) else None
+
+
+def delete_claim(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
+    """The last step: the removed members have no pods, and all others are ready and healthy."""
+    claims = seen.get('removed_claims')
+    if not claims:
+        return None
+    name = max(claims, key=ordinal)
+    reason = engine.needs_claim(name, want, seen)
+    if reason:
+        return 'wait', 'the claim of the removed member %s is kept: %s' % (name, reason)
+    return 'delete_claim', {'member': name, 'uid': claims[name]}
 
 
 def unsettled(want: Want, seen: Seen) -> Optional[str]:

@@ -114,6 +114,8 @@ class Observed(Workload):
     gone: Dict[str, Tuple[str, Optional[str]]]
     # the digest of the declaration that was provisioned
     provisioned: Optional[str]
+    # with `whenScaled: DELETE`, the UID of the claim of each removed member
+    removed_claims: Dict[str, str]
 
 
 class Seen(Observed):

@@ -1,14 +1,19 @@
 """Reads the StatefulSet of a member and its pods from the API server."""
 import collections
+import os
 import urllib.parse
+from typing import Optional
 
 import kube_api
 import role_label
 from objects import find
+from scale_down import is_scaled_down
 
 MOST_MEMBERS = 7
+# The number of members of a hibernated StatefulSet.
+HIBERNATED = 'cdk8s-patterns/hibernated'
 
-# Whether each pod is terminating, the IP address of each pod, and the other pod with the primary's role label, or None.
+# Whether each member is stopping, the IP address of each pod, and the other pod with the primary's role label, or None.
 Peers = collections.namedtuple('Peers', 'leaving addresses primary')
 
 
@@ -22,9 +27,27 @@ def find_statefulset(me):
 
 
 def declared_members(me):
-    """Returns `spec.replicas` of the StatefulSet, or None if it is deleted or terminating."""
+    """Returns `spec.replicas` of the StatefulSet, or None if it is deleted or terminating. A hibernation counts only after a scale-down."""
     found = find_statefulset(me)
-    return None if found is None or 'deletionTimestamp' in found['metadata'] else found['spec']['replicas']
+    if found is None or 'deletionTimestamp' in found['metadata']:
+        return None
+    return unfinished_scale_down(me, found) or found['spec']['replicas']
+
+
+def unfinished_scale_down(me: str, found: Optional[dict] = None) -> Optional[int]:
+    """Returns the number of members of a hibernated StatefulSet while both remaining and removed members have pods, and otherwise None.
+
+    The removed members don't start on waking, so the others have to take over from them first. `found` is the StatefulSet, if it was just read.
+    """
+    found = found or find_statefulset(me)
+    if found is None or found['spec']['replicas']:
+        return None
+    members = int((found['metadata'].get('annotations') or {}).get(HIBERNATED, 0))
+    return members if members and {is_scaled_down(name, members) for name in pods(me)} == {True, False} else None
+
+
+def own_uid() -> Optional[str]:
+    return os.environ.get('POD_UID')
 
 
 def pods(me: str) -> dict:
@@ -39,9 +62,21 @@ def see(me):
     """Returns the state of all pods of the StatefulSet."""
     found = pods(me)
     return Peers(
-        {name: 'deletionTimestamp' in pod['metadata'] for name, pod in found.items()},
+        stopping(me, found),
         {name: pod['status'].get('podIP', '') for name, pod in found.items()},
         next((name for name, pod in found.items() if role_label.is_on(pod) and name != me), None))
+
+
+def stopping(me: str, found: dict) -> dict:
+    """Returns whether each member is stopping, as the preStop hook of `me` sees it."""
+    leaving = {name: 'deletionTimestamp' in pod['metadata'] for name, pod in found.items()}
+    remaining = len(leaving) > 1 and all(leaving.values()) and unfinished_scale_down(me)
+    if remaining:
+        leaving = {name: name == me or is_scaled_down(name, remaining) for name in found}
+    # the kubelet also stops pods that aren't deleted, and a pod with another UID is the replacement
+    if me in found and own_uid():
+        leaving[me] = found[me]['metadata']['uid'] == own_uid()
+    return leaving
 
 
 def removed_claims(me: str, declared: int) -> list:

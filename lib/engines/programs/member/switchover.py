@@ -3,7 +3,8 @@
 If all members stop, the replicas stop after the primary. Otherwise the primary could remove them from its quorum, and no failover would be possible
 until it returns. A new primary stops only after it is recorded as such: by the previous record, the old primary could be promoted without it.
 
-A member that a scale-down removes waits until the remaining members no longer need it (scale_down.py).
+A member that a scale-down removes waits until the remaining members no longer need it (scale_down.py). If the cluster hibernates
+meanwhile, the remaining members wait for it in turn.
 
 Arguments: those of the engine's `Member`, and the longest wait of a removed member in seconds.
 """
@@ -54,6 +55,20 @@ def await_removal(member, seconds):
         time.sleep(PAUSE_SECONDS)
 
 
+def await_scale_down(name: str, seconds: float) -> None:
+    """Holds a remaining member of a hibernated cluster until the removed members have stopped."""
+    until = time.monotonic() + seconds
+    while time.monotonic() < until:
+        time.sleep(PAUSE_SECONDS)
+        try:
+            if not peers.unfinished_scale_down(name):
+                return
+        except ERRORS as error:
+            if getattr(error, 'code', None) == UNAUTHORIZED:
+                raise
+            print('trying again: %s' % error)
+
+
 def run(member, seconds):
     """The whole hook. A sidecar can call it for a container without Python."""
     member.await_start()
@@ -61,6 +76,9 @@ def run(member, seconds):
         declared = peers.declared_members(member.name)
         if is_scaled_down(member.name, declared):
             await_removal(member, seconds)
+            declared = peers.declared_members(member.name)
+        elif declared and peers.unfinished_scale_down(member.name):
+            await_scale_down(member.name, seconds)
             declared = peers.declared_members(member.name)
         stop_in_order(member, declared)
     except ERRORS as error:

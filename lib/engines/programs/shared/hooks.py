@@ -112,6 +112,10 @@ class Engine(Generic[Want, Seen]):
         """Returns a step or a reason to wait, when all pods are up to date and all members are healthy."""
         return None
 
+    def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
+        """Returns why the claim of a removed member is kept in spite of `whenScaled: DELETE`. Called when nothing else is left to do."""
+        return None
+
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """Whether tools may stop waiting for an apply. Called when no step is due. `why` is the reason to wait, or None."""
         return why is None

@@ -32,7 +32,7 @@ def before_stopping(me: str, status: dict, leaving: Dict[str, bool], primary: Pr
 
 
 def is_force_deleted(me: str, leaving: Dict[str, bool]) -> bool:
-    """Whether the pod of this stopping member no longer exists in the API, or has already been replaced."""
+    """Whether the pod of this stopping member no longer exists in the API, or has been replaced by one with another UID (peers.py)."""
     return not leaving.get(me)
 
 

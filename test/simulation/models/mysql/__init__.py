@@ -94,7 +94,7 @@ class Model(model.Model):
             ledger, received = self.world.ledger, data.writes
             data.replace(data.log[:data.applied])
             # The fault itself destroys the last copy if the primary's volume was lost before. The write stays `promised`.
-            ledger.forgive(received & ledger.endangered & ~ledger.stored())
+            ledger.forgive(received & ledger.endangered & ~ledger.stored(), 'a volume and the power are lost together')
 
     def ready(self, pod: Pod) -> bool:
         return pod.server.is_ready()
@@ -187,16 +187,17 @@ class Model(model.Model):
         accept, reinitialize = ACCEPT.search(why), REINITIALIZE.search(why)
         removed = [volume for name, volume in cluster.volumes.items() if name not in world.want['members']]
         intact = [volume for volume in cluster.volumes.values() if volume.data]
-        if removed and ('scale up again' in why or 'as many members as before' in why and world.chance(0.5)):
+        is_careful = world.script or world.is_ordinary()
+        if removed and ('scale up again' in why or 'as many members as before' in why and (is_careful or world.chance(0.5))):
             self.manual('scale up')
-            world.faults.apply({**world.props, 'members': 5 if len(cluster.volumes) > 3 else 3})
+            world.faults.apply({**world.props, 'members': 5 if {'orders-3', 'orders-4'} & set(cluster.volumes) else 3})
         elif accept:
             self.manual('accept a loss')
             kept = 0
             for name, volume in cluster.volumes.items():
                 kept |= volume.data.writes if volume.data and name in world.want['members'] else 0
             self.has_lost_data, self.promised = True, self.promised & kept
-            world.ledger.forgive(~kept)
+            world.ledger.forgive(~kept, 'the user accepts a loss')
             world.api.patch('configmaps', MARKER, {'data': {'accept-loss-of': accept[1]}})
         elif reinitialize and (self.has_lost_data or not any(map(self.has_data, intact))):
             self.manual('delete a claim')

@@ -29,7 +29,7 @@ def resolve(model: Model, why: str) -> str | None:
     scale_up, reinitialize = SCALE_UP.search(why), REINITIALIZE.search(why)
     if scale_up or 'scale up again' in why:
         world.faults.apply({**world.props, 'members': int(scale_up[1]) if scale_up else max(world.variants.axes['members'])})
-        return 'scale-up'
+        return 'scale up'
     if reinitialize and model.primary():
         world.cluster.running[reinitialize[1]].server.reinitialize()
         return 'patronictl reinit'

@@ -1,5 +1,5 @@
 import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, Durability, PostgresVersion, ReplicatedDatabase } from '../../../../lib';
+import { ClaimRetention, DatabaseEngine, Durability, PostgresVersion, ReplicatedDatabase } from '../../../../lib';
 
 export const axes = {
   members: [3, 1, 5],
@@ -16,10 +16,10 @@ interface Props {
   connections: number;
 }
 
-export function create(chart: Chart, { members, durability, confirmDataDeletion, connections }: Props): void {
+export function create(chart: Chart, { members, durability, confirmDataDeletion, connections }: Props, whenScaled: ClaimRetention): void {
   new ReplicatedDatabase(chart, 'orders', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18, parameters: { max_connections: String(connections) } }),
-    storage: { size: Size.gibibytes(10) },
+    storage: { size: Size.gibibytes(10), whenScaled },
     members,
     durability: members === 1 ? undefined : durability,
     confirmDataDeletion,

@@ -230,7 +230,7 @@ class Model(model.Model):
         if 'scale up again' not in why or (FORGET.search(why) and self.world.chance(0.5)):
             return False
         self.world.faults.apply({**self.world.props, 'members': max(self.world.variants.axes['members'])})
-        return self.manually('scale up again')
+        return self.manually('scale up')
 
     def forget(self, why: str) -> bool:
         command = FORGET.search(why)

@@ -1,5 +1,5 @@
 import { Chart, Size } from 'cdk8s';
-import { BrokerEngine, MessageBroker, RabbitmqQueueType, RabbitmqRemoval, RabbitmqVersion } from '../../../../lib';
+import { BrokerEngine, ClaimRetention, MessageBroker, RabbitmqQueueType, RabbitmqRemoval, RabbitmqVersion } from '../../../../lib';
 
 /** `old` is a queue that is declared or listed in `removed`. Another `memory` needs a rolling update. */
 export const axes = { members: [3, 1, 5], stream: [false, true], old: ['declared', 'removed'], memory: [1024, 2048] };
@@ -11,7 +11,7 @@ interface Props {
   memory: number;
 }
 
-export function create(chart: Chart, { members, stream, old, memory }: Props): void {
+export function create(chart: Chart, { members, stream, old, memory }: Props, whenScaled: ClaimRetention): void {
   const queues = [
     { name: 'work' },
     ...stream ? [{ name: 'log', queueType: RabbitmqQueueType.STREAM }] : [],
@@ -24,7 +24,7 @@ export function create(chart: Chart, { members, stream, old, memory }: Props): v
       removed: old === 'removed' ? [RabbitmqRemoval.queue('shop', 'old')] : [],
     }),
     accounts: [{ name: 'shop' }],
-    storage: { size: Size.gibibytes(10) },
+    storage: { size: Size.gibibytes(10), whenScaled },
     resources: { memory: Size.mebibytes(memory) },
     members,
   });

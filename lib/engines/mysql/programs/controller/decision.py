@@ -10,7 +10,7 @@ import healing
 import hooks
 import reports
 from bootstrap import rebootstrap, removed_claims
-from bootstrap_marker import SOURCE, UNPROVISIONED, shutdown_records
+from bootstrap_marker import SOURCE, UNPROVISIONED, data_holders, shutdown_records
 from diagnosis import listed, member_problem
 from member_status import Status
 from mysql_state import Member, Members, Seen, Want
@@ -63,6 +63,10 @@ class Decisions(hooks.Engine[Want, Seen]):
             return 'add_keys', seen['empty_keyless']
         why = read_only_primary(seen) or outdated_passwords(seen)
         return ('wait', why) if why else None
+
+    def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
+        """Until the primary has updated the marker, a restart of the group would wait for this member."""
+        return 'the bootstrap marker still lists it' if name in data_holders(seen['marker']) else None
 
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """A removed member that was killed counts for the majority until the group has expelled it."""

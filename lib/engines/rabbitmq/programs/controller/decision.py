@@ -80,6 +80,9 @@ class Decisions(hooks.Engine[Want, Seen]):
         return (enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
                 or wait(in_use(seen)))
 
+    def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
+        return 'it hasn\'t left the cluster' if name in seen['nodes'] else None
+
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """The consumers of a removed queue may be updated only after the broker is done."""
         return why is None or why == in_use(seen)

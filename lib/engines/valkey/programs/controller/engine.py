@@ -74,6 +74,10 @@ class Engine(hooks.Engine[Want, state.Seen]):
               for name in crashing),
             *changed_source(want, members.get(seen['leader'] or ''))]
 
+    def needs_claim(self, name: str, want: Want, seen: state.Seen) -> Optional[str]:
+        is_counted = any(seen['members'][member]['members'] > len(want['members']) for member in want['members'])
+        return 'the remaining members still count it for their majority' if is_counted else None
+
     def finish(self, want: Want, seen: state.Seen) -> Optional[hooks.Step]:
         members = seen['members']
         behind = [name for name in want['members'] if members[name]['revision'] != want['revision']]

@@ -74,6 +74,16 @@ class DamagedPath(HistoryTest):
         self.back_up(8, executed='')
         self.assertEqual((6, 10), self.restored())
 
+    def test_restores_a_sound_backup_whatever_else_is_missing_as_the_error_says(self):
+        name, own = self.repository.names('backups/')[-1][len('backups/'):], self.key('backup 6.gz')
+        self.delete('segment 4.gz')
+        self.assertRaisesRegex(OSError, 'restoreFrom.backup %s with the target time 1970-01-01T00:00:07Z' % name, self.restored)
+        self.assertRaisesRegex(OSError, 'hole', self.restored, time=7 * SECOND)
+        self.assertRaisesRegex(OSError, 'hole', self.restored, name, time=8 * SECOND)
+        for key in sorted(set(self.server.objects) - {own}):
+            del self.server.objects[key]
+            self.assertEqual((6, 6), self.restored(name, time=7 * SECOND), key)
+
     def test_uses_only_a_named_backup(self):
         older, newer = (name[len('backups/'):] for name in self.repository.names('backups/'))
         self.assertEqual((2, 10), self.restored(older))

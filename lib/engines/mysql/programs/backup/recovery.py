@@ -5,6 +5,7 @@ If a piece is damaged, it tries the next older backup. Every route has to reach 
 import contextlib
 import shutil
 import tarfile
+import time
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple, Optional
 
@@ -51,7 +52,18 @@ def candidates(repository: Repository, target: Target, named: Optional[str], opt
     if not usable:
         raise OSError('the target is before the %s backup (%s): choose a later target' % (
             'named' if named else 'oldest full', backups[-1]['name']))
-    return usable
+    # the user asks for this backup at its end, and so needs no archive
+    return [dict(one, suffices=True) if named and target.time == end_of(one) * 10**6 else one for one in usable]
+
+
+def end_of(backup: dict) -> int:
+    """Returns the first whole second after a backup."""
+    return time_of(backup['name']) + 1
+
+
+def without_archive(backup: dict) -> str:
+    return 'the full backup alone is restored by restoreFrom.backup %s with the target time %s' % (
+        backup['name'][len(BACKUPS):], time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(end_of(backup))))
 
 
 @contextlib.contextmanager
@@ -70,7 +82,7 @@ def recovered(repository: Repository, backups: list[dict], target: Target, data:
                 server = stack.enter_context(ScratchServer(data, backup['options']).running())
                 break
             except NoRoute as error:  # an older backup needs the same segments
-                raise failure(repository, [*reasons[:NAMED], str(error)]) from None
+                raise failure(repository, [*reasons[:NAMED], str(error), without_archive(backup)]) from None
             except (DoesNotStart, AfterTarget) as error:
                 reasons.append('%s: %s' % (backup['name'], error))
             except (*DAMAGE, tarfile.TarError) as error:
@@ -97,7 +109,11 @@ def download(repository: Repository, backup: dict, backups: list[dict], target: 
     if not target.follows(backup):
         raise AfterTarget('the target is before it')
     logs = RelayLogs(repository, backup, target, data)
-    logs.write()
+    try:
+        logs.write()
+    except NoRoute:
+        if not backup.get('suffices'):
+            raise
     newer = ends_before(repository, backups, logs) if target == Target() else None
     if newer:
         raise NoRoute('the archive doesn\'t reach the state of %s: only an earlier target can be restored' % newer)

@@ -94,7 +94,10 @@ class SwitchoverProgram(unittest.TestCase):
                 self.assertIn('switchover failed', printed)
 
     def test_the_hook_lets_the_pod_stop_if_the_other_members_cannot_be_observed(self):
-        self.assertIn('switchover failed', self.run_with(OSError('the API server is unavailable'))[1])
+        self.assertIn('switchover failed', self.run_with(*[OSError('the API server is unavailable')] * switchover.ATTEMPTS)[1])
+
+    def test_the_hook_switches_over_although_one_request_fails(self):
+        self.assertIn('stop', self.run_with(OSError('connection reset'), LEADER, LEADER)[0])
 
 
 class AwaitPatroni(unittest.TestCase):

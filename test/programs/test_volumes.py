@@ -92,7 +92,7 @@ class DeclaredVolumes(unittest.TestCase):
             return call.call_count, len(problems)
 
         self.assertEqual([(1, 0), (0, 0), (1, 0)], [loop('10Gi', sized()), loop('10Gi', None), loop('10Gi', sized(), 'second')])
-        self.assertEqual([(1, 0), (1, 1), (0, 1)], [loop('20Gi', OSError()), loop('20Gi', sized()), loop('20Gi', None, seconds=3)])
+        self.assertEqual([(1, 1), (1, 1), (0, 1)], [loop('20Gi', OSError()), loop('20Gi', sized()), loop('20Gi', None, seconds=3)])
         self.assertEqual([(1, 0), (0, 0)], [loop('20Gi', sized(capacity='20Gi')), loop('20Gi', None)])
 
     def test_all_spellings_of_a_quantity_have_the_same_amount(self):

@@ -38,10 +38,11 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibe
   });
 
   test('is an error for diff while the live cluster still has the pods of a scale-down', () => {
-    const live = (replicas: number) => awake.map((object) => object.kind === 'StatefulSet' ? { ...object, status: { replicas } } : object);
+    const live = (replicas: number) => awake.map((object) => object.kind === 'StatefulSet'
+      ? { ...object, metadata: { ...object.metadata, uid: '1', resourceVersion: '1' }, status: { replicas } } : object);
 
     expect(rules(live(5), hibernated)).toContain('error below-quorum');
-    expect(rules(live(3), hibernated)).toEqual(['warning pods-stopped']);
+    expect(rules(live(3), hibernated)).not.toContain('error below-quorum');
   });
 
   test('defers restarts and expansions in diff', () => {

@@ -16,6 +16,13 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('whenScal
     objectsOf(aCluster(engine, aChart(), { storage: { size: Size.gibibytes(50), whenScaled }, members }));
   const [retaining, deleting] = [render(ClaimRetention.RETAIN), render(ClaimRetention.DELETE)];
 
+  if (!deleting.some(({ kind }) => kind === 'Deployment')) {
+    test('is left to Kubernetes without a controller, which is an error of diff in a scale-down', () => {
+      expect(rules(render(ClaimRetention.DELETE, 5), deleting)).toContain('error claims-deleted');
+    });
+    return;
+  }
+
   test('is left to the controller, and restarts no member', () => {
     expect(statefulSetOf(deleting).spec).toEqual(statefulSetOf(retaining).spec);
     expect(statefulSetOf(deleting).metadata.annotations['cdk8s-patterns/when-scaled']).toBe('Delete');

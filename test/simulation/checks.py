@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -15,6 +16,9 @@ from simulation.variants import HERE
 ENGINES = sorted(file.parent.name for file in HERE.glob('models/*/__init__.py'))
 SEEDS = 500
 ORDINARY = '0:100'
+MANUAL = 'converged after a manual command'
+# How many of the ordinary histories may be one of the documented cases that need a manual step (history.py).
+MAX_MANUAL = 3
 MIXED = '0:25'
 REPLAYED = '0:10'
 # The most histories for a mutation. If a change of the model needs more, search with --seeds, and record the seed in the mutation.
@@ -44,7 +48,10 @@ def random_histories(engine: str) -> Iterator[Result]:
     for seed in table.get('REGRESSIONS', ()):
         yield passes('the seed %d' % seed, summary(engine, '--seeds', '%d:%d' % (seed, seed + 1)))
     if '_' not in engine:
-        yield passes('only applies, drains and hibernation', summary(engine, '--seeds', ORDINARY, '--ordinary'))
+        ordinary = summary(engine, '--seeds', ORDINARY, '--ordinary')
+        yield passes('only applies, drains and hibernation', ordinary)
+        manual = ordinary.get('manualSeeds', [])
+        yield len(manual) <= MAX_MANUAL, '%d of them need a documented manual step, at most %d: %s' % (len(manual), MAX_MANUAL, manual)
         for fault in ('hibernate', 'kubelet_stop'):
             yield passes(fault + ' with other faults', summary(engine, '--seeds', MIXED, '--faults', fault, 'random'))
     digests = [summary(engine, '--seeds', REPLAYED, '--traces', hash_seed=seed).get('digest') for seed in ('1', '2')]
@@ -78,8 +85,17 @@ def mutations(engine: str) -> Iterator[Result]:
         yield is_convicted, 'the mutation %r: %s' % (name, conviction or found['failures'] or 'no history fails')
 
 
+def deletions(engine: str) -> Iterator[Result]:
+    """Each row of data-deletion.md that users can confirm has a mutation."""
+    guarded = {name for mutation in tables.mutations(engine).values() for name in mutation.guards}
+    sections = [] if '_' in engine else (DOCS / 'data-deletion.md').read_text().split('\n### ')
+    rows = [row for section in sections if section.lower().startswith((engine, 'all engines')) for row in section.splitlines() if '| confirm' in row]
+    for names in filter(None, (re.findall(r'`([^`]+)`', row.split('|')[-2]) for row in rows)):
+        yield bool(guarded.intersection(names)), 'a mutation removes a guard of ' + ', '.join(names)
+
+
 def results(engine: str) -> list[Result]:
-    return [*random_histories(engine), *scripts(engine), *mutations(engine)]
+    return [*random_histories(engine), *scripts(engine), *mutations(engine), *deletions(engine)]
 
 
 def run(engines: list[str]) -> bool:

@@ -16,6 +16,7 @@ WEIGHTS: dict[str, float] = {
 SECONDS = (6, 15, 30, 60, 1000, 1000)
 # Only the volumes of removed members may have the last writes then, and no pod starts for them. operations.md and `diff` name the order.
 EARLY_HIBERNATION = 'model hibernation in a scale-down without a remaining member'
+EARLY_SCALE_DOWN = 'model scale-down before a majority is ready'
 
 
 class Faults:
@@ -156,9 +157,13 @@ class Faults:
                 self.world.cuts.remove(pair)
         return self.lasting('%s is cut off from %s' % (name, 'all' if name == API else ', '.join(others)), undo)
 
+    def refusable_calls(self) -> list[tuple[str, str]]:
+        """Without its own annotation and Events the controller can't say why."""
+        return [call for call in self.world.calls if not call[1].startswith(('patch statefulsets', 'create events'))]
+
     def fault_refused_calls(self) -> str | None:
-        """One kind of the controller's calls fails each time. Without its own annotation and Events it can't say why."""
-        calls = [call for call in self.world.calls if not call[1].startswith(('patch statefulsets', 'create events'))]
+        """One kind of the controller's calls fails each time."""
+        calls = self.refusable_calls()
         if not calls:
             return None
         call = self.random.choice(calls)
@@ -213,6 +218,9 @@ class Faults:
 
     def apply(self, props: dict) -> None:
         """The previous controller runs on for a moment."""
+        members = len(self.world.want['members'])
+        if props.get('members', members) < members and len(self.cluster.ready_members()) * 2 <= members:
+            self.world.count(EARLY_SCALE_DOWN)
         self.cluster.apply(self.world.variants.with_props(props))
         self.replace_controller_at = self.world.now + self.random.choice((0, 3, 9))
 

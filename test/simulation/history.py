@@ -9,9 +9,12 @@ import apply_status
 import controller
 import engine
 import generated_secrets
+import order
 from simulation.api_server import NAMESPACE, parse
-from simulation.faults import EARLY_HIBERNATION, Faults
+from simulation.deletions import Deletions
+from simulation.faults import EARLY_HIBERNATION, EARLY_SCALE_DOWN, Faults
 from simulation.script import Script, Stage
+from simulation.statefulset import SHARED_NODE
 from simulation.world import API, CONTROLLER, Restart, World
 
 WHY = 'cdk8s-patterns/why'
@@ -36,6 +39,7 @@ class History:
         names = [name for name in faults if name != RANDOM]
         self.faults.names = names + (self.faults.names if RANDOM in faults or not names else [])
         self.process: Any = None
+        self.deletions = Deletions(world)
         self.trouble: str | None = None
         # what the controller hasn't explained yet, since when, and for how many loops
         self.unexplained: tuple[Any, float, int] = (None, 0, 0)
@@ -96,16 +100,20 @@ class History:
             if world.now >= until:
                 world.violate('convergence', '%s; why: %s' % (self.trouble or 'the controller isn\'t done', why))
             self.loop()
+        if world.section('manual') == ['confirmation']:
+            return 'converged after a confirmation'
         return 'converged after a manual command' if interventions else 'converged'
 
     def check_manual_steps(self, why: str) -> None:
-        """Ordinary actions need no manual step, except the confirmations that the user has asked for with `confirmDataDeletion`."""
+        """Ordinary actions need no manual step, except the confirmations of `confirmDataDeletion`, and the cases in simulation.md."""
         world = self.world
         if not (world.script or world.is_ordinary()):
             return
         expected = world.script.manual if world.script else ('confirmation',)
-        if EARLY_HIBERNATION in world.counted:
+        if not world.script and world.counted & {EARLY_HIBERNATION, EARLY_SCALE_DOWN}:
             expected += ('scale up',)
+        if SHARED_NODE in world.counted:
+            expected += ('replacement of a claim', 'sharing of a node')
         steps = [step for step in world.section('manual') or ['uncounted'] if step not in expected]
         if steps:
             world.violate('manual step', '%s; why: %s' % (steps[0], why))
@@ -158,6 +166,8 @@ class History:
             self.process = self.process or self.start_controller()
             try:
                 world.count('loops all')
+                world.failed_calls.clear()
+                self.deletions = Deletions(world)
                 self.process.loop()
             except Restart:
                 self.process = None
@@ -192,8 +202,15 @@ class History:
         def counted(want: Any, step: str, argument: Any) -> None:
             self.step = step, argument
             world.count('step ' + step)
+            if step == 'done' and world.failed_calls:
+                world.violate('done', 'the controller is done, although %s refuses %s' % world.failed_calls[0])
             world.model.before_step(step, argument)
+            deletes = step in order.DELETES or step in process.engine.DELETES
+            if deletes:
+                self.deletions.before(step, argument)
             act(want, step, argument)
+            if deletes:
+                self.deletions.after(step)
         process.act = counted
         return process
 

@@ -29,6 +29,8 @@ class Mutation(NamedTuple):
     props: dict[str, Any] | None = None
     # In place of the seed, the faults and the props: the name of the script that has to fail.
     script: str | None = None
+    # The steps or programs in data-deletion.md that the rule guards.
+    guards: tuple[str, ...] = ()
 
 
 class Programs:

@@ -43,6 +43,7 @@ class Runner:
         # a program that is no controller has its own kind of history
         self.history = getattr(package, 'History', None) or importlib.import_module('simulation.history').History
         self.coverage: Counter[str] = collections.Counter()
+        self.manual_seeds: list[int] = []
 
     def run(self, seed: int, traces: bool) -> tuple[World, Violation | None]:
         props = self.mutation.props if self.mutation else None
@@ -59,6 +60,8 @@ class Runner:
         finally:
             world.model.close()
         world.count('outcome ' + outcome)
+        if outcome == checks.MANUAL:
+            self.manual_seeds.append(seed)
         world.note(outcome)
         return world, None
 
@@ -96,7 +99,7 @@ class Runner:
             coverage.setdefault(section, {})[name] = number
         return {'engine': self.engine, 'histories': histories, 'failed': len(failures), 'failures': failures[:MAX_LISTED_FAILURES],
                 **({'conviction': conviction} if self.mutation else {}), 'cpuSeconds': round(time.process_time() - started, 1),
-                'digest': digest.hexdigest()[:16], 'coverage': coverage}
+                'digest': digest.hexdigest()[:16], 'manualSeeds': self.manual_seeds[:MAX_LISTED_FAILURES], 'coverage': coverage}
 
 
 def main() -> bool:

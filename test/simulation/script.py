@@ -75,6 +75,14 @@ class Stage:
         self.cluster.stop(self.pod(ordinal), back_off=seconds)
         self.faults.record('crash', self.member(ordinal))
 
+    def move(self, ordinal: int, node: int | None) -> None:
+        """As if the pod and its volume had been placed on that node."""
+        pod = self.pod(ordinal)
+        pod.node = pod.volume.node = node
+
+    def annotate(self, key: str, value: str) -> None:
+        self.world.api.patch('statefulsets', self.cluster.name, {'metadata': {'annotations': {key: value}}})
+
     def repair(self) -> None:
         self.faults.end()
 

@@ -10,7 +10,7 @@ import secrets
 import sys
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 from simulation import shortcuts
 from simulation.api_server import NAMESPACE
@@ -30,6 +30,8 @@ def install(engine: str, mutation: Mutation | None) -> None:
     replace(os, environ={})
     replace(importlib.import_module('kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
     replace(importlib.import_module('peers'), own_uid=own_uid)
+    scale_down = importlib.import_module('scale_down')
+    replace(scale_down, is_force_deleted=functools.partial(check_force_deletion, scale_down.is_force_deleted))
     shortcuts.install()
     replace(importlib.import_module('observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
     vars(importlib.import_module('declaration')).update(open=lambda path: io.StringIO(content(path)))
@@ -56,6 +58,14 @@ def own_uid() -> str | None:
     pod = World.active.cluster.running[World.active.actor]
     variables = pod.variant.statefulset['spec']['template']['spec']['containers'][0]['env']
     return pod.uid if any(variable['name'] == 'POD_UID' for variable in variables) else None
+
+
+def check_force_deletion(is_force_deleted: Callable[..., bool], me: str, leaving: dict[str, bool]) -> bool:
+    """A hook that takes its pod for force-deleted skips what protects the clients."""
+    result = is_force_deleted(me, leaving)
+    if result and World.active.cluster.is_reachable(me):
+        World.active.violate('force deletion', '%s takes its pod for force-deleted' % me)
+    return result
 
 
 def token(size: int = 32) -> str:

@@ -1,6 +1,8 @@
 """The scripted faults that run with every engine, and the mutations of the shared programs that they convict."""
+from simulation.deletions import APPROVED
 from simulation.loader import Mutation
 from simulation.script import Script, Stage, Waits
+from simulation.statefulset import CONFIRMS
 
 DELETING = {'whenScaled': 'Delete'}
 
@@ -29,15 +31,65 @@ def scale_down_keeps_claims(stage: Stage) -> Waits:
     stage.expect(not stage.why(), stage.why())
 
 
+def each_call_is_refused(stage: Stage) -> Waits:
+    """One kind of the controller's calls after the other, on all members. A new controller has no results of earlier checks."""
+    yield 60
+    calls = stage.faults.refusable_calls()
+    for kind in dict.fromkeys(what for _, what in calls):
+        stage.world.refused = [call for call in calls if call[1] == kind]
+        stage.faults.record('refused_calls', kind)
+        stage.faults.replace_controller_at = stage.world.now
+        yield 45
+    stage.world.refused = []
+
+
+def deletions_wait_for_confirmations(stage: Stage) -> Waits:
+    stage.apply(members=1)
+    yield stage.is_healthy
+    stage.annotate(CONFIRMS, 'true')
+    stage.apply(**DELETING)
+    yield 90
+    stage.annotate(APPROVED, 'delete_claim.00000000')
+    yield 30
+    stage.expect(len(stage.cluster.volumes) == 3, 'the confirmation of another deletion was accepted')
+
+
+def member_with_data_occupies_a_node(stage: Stage) -> Waits:
+    """Its claim is newer than that of the member that needs the node."""
+    yield 30
+    stage.fault('lost_claim', on=2)
+    yield stage.is_healthy
+    yield 30
+    own_node = stage.pod(2).node
+    stage.move(2, stage.pod(1).node)
+    stage.fault('delete_pod', on=1)
+    yield lambda: any(pod.unschedulable for pod in stage.cluster.pods.values())
+    yield 30
+    stage.move(2, own_node)
+
+
 SCRIPTS = [
+    Script(deletions_wait_for_confirmations, manual=('confirmation',), seeds=1),
+    Script(member_with_data_occupies_a_node, seeds=2),
+    Script(each_call_is_refused, DELETING, seeds=1),
     Script(scale_down_to_a_stopped_member, DELETING, manual=('scale up',), seeds=2),
     Script(scale_down_deletes_claims, DELETING, seeds=2),
     Script(scale_down_keeps_claims, seeds=1),
 ]
 MUTATIONS = [
+    Mutation('no step needs a confirmation', 'order.py', 'if loss is None:', 'if True:',
+             script='deletions_wait_for_confirmations', invariant='confirmation'),
+    Mutation('any value confirms a deletion', 'approval.py', 'annotations.get(APPROVED) == value', 'annotations.get(APPROVED)',
+             script='deletions_wait_for_confirmations', invariant='expectation'),
+    Mutation('a confirmation is valid more than once', 'controller.py', 'self.pods.withdraw_approval()', 'pass',
+             script='deletions_wait_for_confirmations', invariant='confirmation'),
+    Mutation('a member with data is deleted for its node', 'placement.py', "bool(member['empty']) if member", 'True if member',
+             script='member_with_data_occupies_a_node', invariant='deletion', guards=('free_node',)),
+    Mutation('claims that cannot be read are not reported', 'controller.py', ', *self.removed_claims.problems', '',
+             script='each_call_is_refused', invariant='done'),
     Mutation('a claim is deleted with its pod', 'order.py', '    yield restore_secret(seen, KNOWN)\n',
              "    yield None if unsettled(want, seen) else delete_claim(Engine(''), want, seen)\n",
-             script='scale_down_to_a_stopped_member'),
+             script='scale_down_to_a_stopped_member', invariant='deletion', guards=('delete_claim',)),
     Mutation('the claims of removed members are never deleted', 'order.py', '    yield delete_claim(engine, want, seen)\n', '',
              script='scale_down_deletes_claims', invariant='expectation'),
     Mutation('claims are deleted without whenScaled', 'removed_claims.py', "self.pods.annotation(WHEN_SCALED) != 'Delete' or ", '',

@@ -12,6 +12,9 @@ if TYPE_CHECKING:
 
 # Until the pods of a node that is down are marked as not ready.
 NODE_GRACE_SECONDS = 40
+CONFIRMS = 'cdk8s-patterns/confirm-data-deletion'
+# The scheduler doesn't know the volumes of absent pods. If both may have data, only a user can give one up (data-deletion.md).
+SHARED_NODE = 'model two local volumes on one node'
 
 
 @dataclasses.dataclass(eq=False)
@@ -78,10 +81,12 @@ class Cluster:
         self.apply(world.variant)
 
     def apply(self, variant: Variant) -> None:
+        previous = self.world.variant.statefulset['metadata'].get('annotations', {})
         self.world.variant = variant
         self.generation += 1
         metadata, spec = variant.statefulset['metadata'], variant.statefulset['spec']
-        ours = {key: value for key, value in metadata.get('annotations', {}).items() if key.startswith('cdk8s-patterns/')}
+        annotations = {**dict.fromkeys(previous), **metadata.get('annotations', {})}
+        ours = {key: value for key, value in annotations.items() if key.startswith('cdk8s-patterns/')}
         ours['cdk8s-patterns/hibernated'] = str(spec['replicas']) if self.is_hibernated else None
         self.world.api.patch('statefulsets', self.name, {
             'metadata': {'generation': self.generation, 'annotations': ours},
@@ -101,11 +106,13 @@ class Cluster:
                  if pod.leaving or pod.restarting or not pod.ready or pod.revision != self.revision]
         return 'not ready or outdated: ' + ', '.join(names) if names else None
 
+    def ready_members(self) -> list[str]:
+        return [name for name, pod in self.pods.items() if name in self.world.want['members'] and pod.ready and not pod.leaving]
+
     def strands_removed_members(self) -> bool:
         """Whether a hibernation would now stop removed members while a remaining one isn't there to take over."""
         members = self.world.want['members']
-        ready = [name for name, pod in self.pods.items() if name in members and pod.ready and not pod.leaving]
-        return len(ready) < len(members) and any(name not in members for name in self.pods)
+        return len(self.ready_members()) < len(members) and any(name not in members for name in self.pods)
 
     def tick(self) -> None:
         if self.world.connected('api', 'api'):
@@ -153,6 +160,8 @@ class Cluster:
         if not pod.unschedulable:
             pod.node = volume.node = self.world.random.choice(free)
             pod.start_at = self.world.now + self.world.random.choice((0, 0, 0, 3, 9))
+            if sum(other.node == pod.node for other in self.volumes.values()) > 1:
+                self.world.count(SHARED_NODE)
 
     def run(self, pod: Pod) -> None:
         """One pass of the kubelet. A pod waits for the previous user of its volume (volume_lock.py)."""

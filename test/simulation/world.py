@@ -67,6 +67,8 @@ class World:
         # the controller's calls so far, and those that now fail each time: the target and `what`
         self.calls: dict[tuple[str, str], None] = {}
         self.refused: list[tuple[str, str]] = []
+        # the calls of the controller's current loop whose last attempt was refused
+        self.failed_calls: list[tuple[str, str]] = []
         self.before_tick: Callable[[], None] = lambda: None
         # the first value of each prop is the most frequent
         chosen = {name: self.random.choice([values[0], *values]) for name, values in variants.axes.items()}
@@ -164,6 +166,7 @@ class World:
             return self.deliver(target, perform, timeout)
         self.calls[target, what] = None
         if (target, what) in self.refused:
+            self.failed_calls.append((target, what))
             raise ConnectionResetError('connection reset by peer')
         if not (self.noise and self.random.random() < self.noise):
             return self.deliver(target, perform, timeout)

@@ -18,9 +18,10 @@ def seen(*answers, outdated=(), mark=MARK, names=NAMES, **changes):
     """A cluster whose members respond with `answers`, each with the UUID of its ordinal. Nothing is left to do except for `changes`."""
     members = {name: one and decision.as_member(dict(one, uuid='u%d' % i)) for i, (name, one) in enumerate(zip(names, answers))}
     pods = {name: pod(i in outdated, bool(one) and one['state'] == 'ONLINE') for i, (name, one) in enumerate(zip(names, answers))}
+    pods = {name: {**one, 'role': 'primary' if name == decision.leader(members) else 'replica'} for name, one in pods.items()}
     return {'statefulset': {'name': 'shop', 'namespace': 'ns'}, 'settled': True, 'provisioned': 'abc', 'pods': pods,
             'members': members, 'leader': decision.leader(members), 'declared': NAMES, 'marker': mark, 'rejecting': [], 'orphaned_marker': None,
-            'claims': {}, 'reports': {}, 'gone': {}, 'refused': {}, **changes}
+            'claims': {}, 'reports': {}, 'gone': {}, 'refused': {}, 'unchecked': {}, **changes}
 
 
 def decide(found, want=DECLARED):
@@ -33,6 +34,12 @@ HEALTHY = (PRIMARY, online(), online())
 class DecideStep(unittest.TestCase):
     def test_does_nothing_if_the_cluster_is_as_declared(self):
         self.assertEqual(('done', None), decide(seen(*HEALTHY)))
+
+    def test_names_the_replacement_of_a_crashing_member_only_while_a_group_has_the_data(self):
+        for answers, is_named in (((PRIMARY, online(), None), True), ((OUT, OUT, None), False)):
+            found = seen(*answers)
+            found['pods']['shop-2']['stuck'] = 'CrashLoopBackOff: back-off 10s'
+            self.assertEqual(is_named, 'delete pvc/data-shop-2' in str(engine.Engine('ns').problems(DECLARED, found)))
 
     def test_provisions_if_the_declared_databases_changed(self):
         self.assertEqual(('provision', 'abc'), decide(seen(*HEALTHY, provisioned=None)))

@@ -17,7 +17,7 @@ class TablesWithoutAKey(unittest.TestCase):
         hooks = engine.Engine('ns')
         hooks.want, hooks.leader, hooks.as_provisioner = {'addsKeys': adds_keys, 'bootstrapSettings': {}}, leader, server
         with mock.patch.object(engine, 'provisionable', return_value=[{'name': 'shop'}]):
-            seen = {'pods': {}, 'members': {}, 'leader': None, 'rejecting': [], **hooks.keyless_tables()}
+            seen = {'pods': {}, 'members': {}, 'leader': None, 'rejecting': [], **hooks.keyless_tables(), 'unchecked': hooks.unchecked}
         problems = hooks.problems(hooks.want, seen)
         return hooks.finish(hooks.want, seen), [(one.message.partition('add one to ')[2], one.holds_rollout) for one in problems]
 
@@ -25,8 +25,11 @@ class TablesWithoutAKey(unittest.TestCase):
         self.assertEqual((('add_keys', ['`shop`.`a``%s`']), [('`shop`.`filled`, `shop`.`partitioned`', False)]), self.observed())
 
     def test_are_unchanged_if_the_user_has_decided_or_no_primary_responds(self) -> None:
-        for state in ({'adds_keys': False}, {'leader': None}, {'server': mock.Mock(side_effect=OSError)}):
+        for state in ({'adds_keys': False}, {'leader': None}):
             self.assertEqual((None, []), self.observed(**state), state)
+
+    def test_are_a_reason_to_wait_if_the_search_fails(self) -> None:
+        self.assertEqual((('wait', 'can\'t check the primary keys: locked'), []), self.observed(server=mock.Mock(side_effect=OSError('locked'))))
 
     def test_get_one_although_another_table_is_locked(self) -> None:
         server = mock.Mock(side_effect=[OSError('ERROR 1205'), '1'])

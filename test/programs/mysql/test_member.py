@@ -47,16 +47,11 @@ class ShutdownStep(unittest.TestCase):
             with self.subTest(title):
                 self.assertEqual(step, self.step(me, mine, leaving, primary, answer))
 
-    def test_marks_the_shutdown_as_complete_if_all_other_members_stop_too(self):
-        for leaving, begun in [(stopping(*ALL), ['shop-1']), (stopping('shop-1', 'shop-2'), []), (stopping('shop-1'), [])]:
+    def test_keeps_the_sidecar_from_joining_again_whichever_members_stop_too(self):
+        for leaving in (stopping(*ALL), stopping('shop-1')):
             self.begun = []
             self.step('shop-1', FOLLOWER, leaving, 'shop-0', CLOSED)
-            self.assertEqual(begun, self.begun)
-
-    def test_does_not_mark_the_shutdown_of_the_only_member(self):
-        self.hosts = {'shop-0': None}
-        self.step('shop-0', LEADER, {'shop-0': True}, declared=1)
-        self.assertEqual([], self.begun)
+            self.assertEqual(['shop-1'], self.begun)
 
     def test_returns_the_step_of_a_member_that_is_scaled_down(self):
         follows = dict(FOLLOWER, primary='shop-2')
@@ -134,7 +129,8 @@ class Switchover(unittest.TestCase):
         self.assertEqual(['shop-1 primary', 'lead u1', 'shop-1 replica'], self.steps(stopping('shop-0'), failures=1, looks=[FOLLOWER, FOLLOWER]))
 
     def test_stops_accepting_writes_if_no_member_can_take_over(self):
-        self.assertEqual(['close'], self.steps(stopping(*ALL), looks=[LEADER]))
+        self.assertEqual(['close'], self.steps(stopping(*ALL), looks=[LEADER, LEADER, {**LEADER, 'group': {'shop-0': 'ONLINE'}}]))
+        self.assertEqual([member.DEPARTURE_PAUSE_SECONDS], self.slept)
         refused = self.steps(stopping('shop-0'), failures=member.TRIES, looks=[LEADER] * (member.TRIES + 1))
         self.assertEqual(['lead u1', 'close'], refused[-2:])
 

@@ -22,7 +22,7 @@ class StartServer(unittest.TestCase):
         entered(self, mock.patch.object(start.time_zones, 'read', dict))
         entered(self, mock.patch.object(start.volume_lock, 'hold'))
         entered(self, mock.patch.object(start.shutdown, 'remove_record', lambda name, data: self.done.append('take back')))
-        entered(self, mock.patch.object(start.shutdown, 'write_record', lambda name, had: self.done.append('%s had %s' % (name, had))))
+        entered(self, mock.patch.object(start.shutdown, 'write_record', lambda name, had, _: self.done.append('%s had %s' % (name, had))))
         entered(self, mock.patch.dict(os.environ, {'HOSTNAME': 'shop-2', 'DOMAIN': 'shop-headless.default.svc', **PASSWORDS}))
 
     def test_initializes_the_data_directory_once(self):
@@ -98,7 +98,7 @@ class StartServer(unittest.TestCase):
         self.assertIn("ALTER USER 'actor'@'%' IDENTIFIED BY 'b';", given[0])
         self.assertIn("ALTER USER 'actor'@'%' IDENTIFIED BY 'another';", given[1])
 
-    def steps(self, code, begun, had):
+    def steps(self, code, had):
         """What is done before and after a server that is stopped."""
         def supervised(*_, before_stop, ends):
             self.done.append('serve')
@@ -107,17 +107,23 @@ class StartServer(unittest.TestCase):
         os.makedirs(self.data, exist_ok=True)
         self.done.clear()
         with mock.patch.object(start.supervise, 'supervise', supervised), mock.patch.object(start.signals, 'catch'), \
-                mock.patch.object(start.shutdown, 'begun', lambda: begun), mock.patch.object(start.shutdown, 'leave', lambda: had), \
+                mock.patch.object(start.shutdown, 'prepare_record', lambda: had and start.shutdown.Record(had, False)), \
                 self.assertRaises(SystemExit):
             start.main()
         return self.done
 
-    def test_records_its_transactions_after_it_stopped_with_all_other_members(self):
-        self.assertEqual(['take back', 'serve', 'shop-2 had set:1-9'], self.steps(0, True, 'set:1-9'))
+    def test_records_its_transactions_after_it_stopped_cleanly(self):
+        self.assertEqual(['take back', 'serve', 'shop-2 had set:1-9'], self.steps(0, 'set:1-9'))
 
-    def test_records_nothing_if_the_transactions_are_unknown_or_the_member_returns(self):
-        for code, begun, had in [(0, True, None), (137, True, 'set:1-9'), (0, False, 'set:1-9')]:
-            self.assertEqual(['take back', 'serve'], self.steps(code, begun, had))
+    def test_records_nothing_if_the_transactions_are_unknown_or_the_server_is_killed(self):
+        for code, had in [(0, None), (137, 'set:1-9')]:
+            self.assertEqual(['take back', 'serve'], self.steps(code, had))
+
+    def test_previous_settings_do_not_use_more_memory_than_the_new_pod_has(self):
+        use_settings(self, declared='innodb_buffer_pool_size=89M\ntemptable_max_ram=1G\nloose_group_replication_message_cache_size=128M\n',
+                     accepted='innodb_buffer_pool_size=4G\ntemptable_max_ram=512M\nloose_group_replication_message_cache_size=512M\n')
+        declared, accepted = (start.command('shop-2', file) for file in (start.settings.DECLARED, start.settings.ACCEPTED))
+        self.assertEqual(['--loose-innodb_buffer_pool_size=89M', '--loose-group_replication_message_cache_size=128M'], accepted[len(declared):])
 
     def test_passwords_file_is_only_readable_by_its_owner(self):
         start.write_statements(self.config)

@@ -122,7 +122,8 @@ class Controller:
         seen = self.observe(want)
         problems = self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
-        problems += of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods']) + self.removed_claims.problems
+        problems += of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods'])
+        problems += [*self.volumes.rejections.values(), *self.removed_claims.problems]
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return

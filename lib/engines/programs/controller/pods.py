@@ -114,6 +114,7 @@ def pod_state(pod: dict, revision: Optional[str]) -> Pod:
         # for reports only: the wording depends on the version of the scheduler
         'unschedulable': scheduled.get('message', '') if scheduled.get('status') == 'False' else None,
         'pending': scheduled.get('status') == 'False' and scheduled.get('reason') == 'Unschedulable', 'own_node': needs_own_node(pod),
+        'role': metadata['labels'].get('role'),
         'claim': None, 'reported': (metadata.get('annotations') or {}).get('cdk8s-patterns/problem'),
     }
 

@@ -82,6 +82,8 @@ class Pod(TypedDict):
     # whether it is terminating
     leaving: bool
     finalizers: List[str]
+    # its label, by which Services select it
+    role: Optional[str]
     node: Optional[str]
     # whether it can't be scheduled, and whether it can't share a node with another member
     pending: bool

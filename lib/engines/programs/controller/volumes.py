@@ -14,6 +14,7 @@ from state import Pod, Want
 
 # While a claim differs from its template, or can't be read.
 RECHECK_SECONDS = 15
+UNREADABLE = 'ClaimsUnreadable'
 
 
 class Volumes:
@@ -23,6 +24,8 @@ class Volumes:
         self.namespace = namespace
         self.log = LogOnce()
         self.loops = 0
+        # by member, why its VolumeAttributesClass can't be set
+        self.rejections: Dict[str, Problem] = {}
         self.compared: object = None
         self.differences: List[Problem] = []
         self.recheck_at = float('inf')
@@ -38,7 +41,8 @@ class Volumes:
         try:
             claims = [find(self.path(member)) for member in state[1]]
         except OSError as error:
-            self.log('can\'t read the claims: %s' % error)
+            known = [one for one in self.differences if one.reason != UNREADABLE]
+            self.differences = [*known, Problem(UNREADABLE, 'can\'t read the claims: %s' % error)]
             return self.differences
         self.differences = list(differences(template['spec'], [claim for claim in claims if claim]))
         if not self.differences:
@@ -56,8 +60,10 @@ class Volumes:
         self.loops += 1
         try:
             self.report(member, self.change(member, declared))
+            self.rejections.pop(member, None)
         except OSError as error:
             self.report(member, 'isn\'t changed to %s: %s' % (declared, error))
+            self.rejections[member] = Problem('VolumeDiffers', 'the volume of %s isn\'t changed to %s: %s' % (member, declared, error))
 
     def change(self, member: str, declared: str) -> str:
         """Patches the claim of a member if necessary, and describes its state."""

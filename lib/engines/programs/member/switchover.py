@@ -13,6 +13,7 @@ import os
 import subprocess
 import sys
 import time
+from typing import Any, Callable
 
 import peers
 from scale_down import LINGER, SWITCHOVER, is_scaled_down
@@ -24,15 +25,28 @@ PAUSE_SECONDS = 1
 # The status for the token of a deleted pod, and how many such responses in a row prove the deletion.
 UNAUTHORIZED, MAX_REJECTIONS = 401, 3
 ERRORS = (OSError, http.client.HTTPException, subprocess.SubprocessError)
+# One failed request must not end the hook.
+ATTEMPTS, RETRY_SECONDS = 3, 0.2
+
+
+def retried(read: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
+    for _ in range(ATTEMPTS - 1):
+        try:
+            return read(*arguments, **options)
+        except ERRORS as error:
+            if getattr(error, 'code', None) == UNAUTHORIZED:
+                raise
+        time.sleep(RETRY_SECONDS)
+    return read(*arguments, **options)
 
 
 def stop_in_order(member, declared):
     """For a member that restarts, or stops together with all others. `declared` is read once, so a later scale-down changes nothing."""
     until = time.monotonic() + LINGER_SECONDS
-    seen = member.observe(declared, away=False)
+    seen = retried(member.observe, declared, away=False)
     while seen.step == LINGER and time.monotonic() < until:
         time.sleep(0.1)
-        seen = member.observe(declared, away=False)
+        seen = retried(member.observe, declared, away=False)
     if seen.step == SWITCHOVER:
         member.switchover(seen, away=False)
 
@@ -73,13 +87,13 @@ def run(member, seconds):
     """The whole hook. A sidecar can call it for a container without Python."""
     member.await_start()
     try:
-        declared = peers.declared_members(member.name)
+        declared = retried(peers.declared_members, member.name)
         if is_scaled_down(member.name, declared):
             await_removal(member, seconds)
-            declared = peers.declared_members(member.name)
-        elif declared and peers.unfinished_scale_down(member.name):
+            declared = retried(peers.declared_members, member.name)
+        elif declared and retried(peers.unfinished_scale_down, member.name):
             await_scale_down(member.name, seconds)
-            declared = peers.declared_members(member.name)
+            declared = retried(peers.declared_members, member.name)
         stop_in_order(member, declared)
     except ERRORS as error:
         # the server stops anyway, and a failover follows

@@ -48,6 +48,9 @@ class Model(model.Model):
         self.run_folders: dict[str, set[str]] = {}
         # by how many seconds the next start of a member is delayed
         self.late: dict[str, float] = {}
+        # for scripts: the seconds between SIGTERM and a member's departure, and the members whose servers don't start
+        self.slow_to_leave: dict[str, float] = {}
+        self.damaged: set[str] = set()
 
     @classmethod
     def install(cls) -> None:
@@ -193,12 +196,7 @@ class Model(model.Model):
             world.faults.apply({**world.props, 'members': 5 if {'orders-3', 'orders-4'} & set(cluster.volumes) else 3})
         elif accept:
             self.manual('accept a loss')
-            kept = 0
-            for name, volume in cluster.volumes.items():
-                kept |= volume.data.writes if volume.data and name in world.want['members'] else 0
-            self.has_lost_data, self.promised = True, self.promised & kept
-            world.ledger.forgive(~kept, 'the user accepts a loss')
-            world.api.patch('configmaps', MARKER, {'data': {'accept-loss-of': accept[1]}})
+            self.accept_loss(accept[1])
         elif reinitialize and (self.has_lost_data or not any(map(self.has_data, intact))):
             self.manual('delete a claim')
             cluster.volumes[reinitialize[1]].deleted = True
@@ -209,6 +207,15 @@ class Model(model.Model):
         else:
             return False
         return True
+
+    def accept_loss(self, members: str) -> None:
+        world = self.world
+        kept = 0
+        for name, volume in world.cluster.volumes.items():
+            kept |= volume.data.writes if volume.data and name in world.want['members'] else 0
+        self.has_lost_data, self.promised = True, self.promised & kept
+        world.ledger.forgive(~kept, 'the user accepts a loss')
+        world.api.patch('configmaps', MARKER, {'data': {'accept-loss-of': members}})
 
     def manual(self, command: str) -> None:
         self.world.note('MANUAL ' + command)

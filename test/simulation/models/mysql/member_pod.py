@@ -136,6 +136,8 @@ class MemberPod:
             seconds = self.model.duration(0, 0, 3, 12)
             if seconds:
                 process.pause(world.now + seconds)
+            while self.name in self.model.damaged:
+                process.pause(world.now + 1)
             server = self.server = Server(self.model, self.name, volume.data)
             self.model.changes += 1
             process.pause(float('inf'), ends)
@@ -143,9 +145,11 @@ class MemberPod:
                 break
             world.note('%s restarts its server' % self.name)
             server.exit()
-        gtid_set = shutdown.leave() if shutdown.begun() else None
+        if self.name in self.model.slow_to_leave:
+            process.pause(world.now + self.model.slow_to_leave.pop(self.name))
+        record = shutdown.prepare_record()
         server.depart()
         server.exit()
-        if gtid_set:
+        if record:
             world.count('model shutdown record')
-            shutdown.write_record(self.name, gtid_set)
+            shutdown.write_record(self.name, *record)

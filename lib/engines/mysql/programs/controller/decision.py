@@ -3,7 +3,7 @@
 Members bootstrap and recover the group themselves. The controller applies the same rules (healing.py) to report what they are waiting for.
 """
 import json
-from typing import Optional
+from typing import Any, Optional, cast
 
 import group
 import healing
@@ -14,7 +14,11 @@ from bootstrap_marker import SOURCE, UNPROVISIONED, data_holders, shutdown_recor
 from diagnosis import listed, member_problem
 from member_status import Status
 from mysql_state import Member, Members, Seen, Want
+from placement import delete_command
 from state import Marker
+
+# A client's lock can fail this check, so no apply waits for it.
+KEYS = 'primary keys'
 
 
 class Decisions(hooks.Engine[Want, Seen]):
@@ -61,7 +65,7 @@ class Decisions(hooks.Engine[Want, Seen]):
     def finish(self, want: Want, seen: Seen) -> Optional[hooks.Step]:
         if seen.get('empty_keyless'):
             return 'add_keys', seen['empty_keyless']
-        why = read_only_primary(seen) or outdated_passwords(seen)
+        why = read_only_primary(seen) or outdated_passwords(seen) or wrong_labels(seen) or '; '.join(seen['unchecked'].values())
         return ('wait', why) if why else None
 
     def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
@@ -71,14 +75,14 @@ class Decisions(hooks.Engine[Want, Seen]):
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """A removed member that was killed counts for the majority until the group has expelled it."""
         primary = seen['members'].get(seen['leader'] or '')
-        return why is None and primary is not None and set(primary['group']) == set(want['members'])
+        return why in (None, seen['unchecked'].get(KEYS)) and primary is not None and set(primary['group']) == set(want['members'])
 
     def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
         # an outdated pod reports on settings that are no longer declared
         reported = [hooks.Problem(reason, message, holds_rollout=reason == reports.SETTING_REJECTED)
                     for name, pod in sorted(seen['pods'].items()) if not pod['outdated']
                     for reason, message in seen['reports'].get(name, {}).items()]
-        return [*changed_bootstrap_settings(want, seen), *changed_restore_source(want, seen), *reported,
+        return [*changed_bootstrap_settings(want, seen), *changed_restore_source(want, seen), *reported, *crashing_members(seen),
                 *unwritable_tables(seen.get('other_keyless', []))]
 
     def why_primary_is_unknown(self, seen: Seen) -> Optional[str]:
@@ -159,6 +163,13 @@ def read_only_primary(seen: Seen) -> Optional[str]:
             'or super_read_only was set manually' % name)
 
 
+def wrong_labels(seen: Seen) -> Optional[str]:
+    names = [name for name, pod in sorted(seen['pods'].items()) if pod['role'] != ('primary' if name == seen['leader'] else 'replica')]
+    message = ('the label role of %s isn\'t current, so the Services lack an endpoint or have a wrong one: if that lasts, see the log of '
+               'the container actor, and check its access to the API server')
+    return message % listed(names) if names else None
+
+
 def outdated_passwords(seen: Seen) -> Optional[str]:
     names = seen['rejecting']
     return 'the passwords of the system Secret aren\'t applied on %s yet: see the log of the container actor' % listed(names) if names else None
@@ -178,6 +189,14 @@ def changed_restore_source(want: Want, seen: Seen) -> list[hooks.Problem]:
     import path_history  # only a cluster with restoreFrom has it
     message = path_history.changed_source((seen['marker'] or {}).get(SOURCE), want['restoreFrom'])
     return [hooks.Problem('RestoreSourceChanged', message)] if message else []
+
+
+def crashing_members(seen: Seen) -> list[hooks.Problem]:
+    """Only the server's log shows whether its data is damaged. The command is named only while a group has all data."""
+    names = [name for name, pod in sorted(seen['pods'].items())
+             if seen['leader'] and not seen['members'].get(name) and (pod['stuck'] or '').startswith('CrashLoopBackOff')]
+    message = 'if the log of %s shows damaged data, replace its volume, so that it clones the data of the group: %s'
+    return [hooks.Problem('MemberCrashing', message % (name, delete_command(name, cast(Any, seen)))) for name in names]
 
 
 def unwritable_tables(tables: list[str]) -> list[hooks.Problem]:

@@ -3,7 +3,7 @@ import contextlib
 import json
 import os
 import time
-from typing import Any, Optional
+from typing import Any, Iterator, Optional
 
 import decision
 import group
@@ -53,6 +53,8 @@ class Engine(decision.Decisions):
         # the UIDs of pods that haven't applied a changed password yet, and the names of those that rejected the last login
         self.unchanged: set[str] = set()
         self.denying: set[str] = set()
+        # the error of each check whose last attempt has failed
+        self.unchecked: dict[str, str] = {}
 
     def lacking_in_image(self, want: Want) -> list[str]:
         return requirements.lacking()
@@ -77,8 +79,17 @@ class Engine(decision.Decisions):
             'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': (marker or {}).get('data'),
             'orphaned_marker': orphaned, 'claims': claimed(self.namespace, want['claims']) if may_bootstrap else {},
             'rejecting': self.rejecting(pods, addresses), 'reports': reports.read(self.namespace, want['name']),
-            **self.keyless_tables(),
+            **self.keyless_tables(), 'unchecked': dict(self.unchecked),
         }
+
+    @contextlib.contextmanager
+    def checking(self, what: str) -> Iterator[None]:
+        """A failed check blocks no healing, but the controller isn't done until it succeeds."""
+        try:
+            yield
+            self.unchecked.pop(what, None)
+        except (OSError, ValueError) as error:
+            self.unchecked[what] = 'can\'t check the %s: %s' % (what, error)
 
     def provision(self, want: Want) -> None:
         host = self.primary_host(want)
@@ -99,7 +110,7 @@ class Engine(decision.Decisions):
     def keyless_tables(self) -> Keyless:
         if self.leader is None or not self.want.get('addsKeys'):
             return {}
-        with contextlib.suppress(OSError, ValueError):  # a later reconcile loop searches again
+        with self.checking(decision.KEYS):
             self.keyless.search(self.as_provisioner, [database['name'] for database in provisionable(self.want)])
         return {'empty_keyless': self.keyless.empty[:TABLES_PER_STEP], 'other_keyless': self.keyless.others}
 
@@ -131,19 +142,16 @@ class Engine(decision.Decisions):
 
     def check_databases(self, host: str) -> None:
         """Triggers provisioning if a declared database was dropped."""
-        try:
-            existing = json.loads(self.session(host).line(DATABASES, STATUS_SECONDS))
-        except (OSError, ValueError):
-            return  # the next reconcile loop checks again
-        if lacks_database(self.want, existing):
-            self.provisioned = None
+        with self.checking('databases'):
+            if lacks_database(self.want, json.loads(self.session(host).line(DATABASES, STATUS_SECONDS))):
+                self.provisioned = None
 
     def check_passwords(self) -> None:
         """Triggers provisioning if a declared user was dropped, or got another password."""
         if self.provisioned is None or self.provisioned != self.want.get('digest') or time.monotonic() < self.check_passwords_at:
             return
         self.check_passwords_at = time.monotonic() + PASSWORDS_SECONDS
-        with contextlib.suppress(OSError, ValueError):  # the next check follows
+        with self.checking('passwords'):
             if lacks_password(self.want, json.loads(self.as_provisioner(provisioning.FOUND))['verifiers'], matches_hex):
                 self.provisioned = None
 

@@ -39,16 +39,23 @@ class KeylessTables:
         self.empty: list[str] = []
         self.others: list[str] = []
         self.next_search = 0.0
+        self.error = ''
 
     def search(self, query: Query, databases: list[str]) -> None:
         began, self.empty = time.monotonic(), []
         if began < self.next_search or not databases:
+            if self.error and databases:
+                raise OSError(self.error)  # it stands until the next search
             return
+        self.error = ''
         try:
             found = json.loads(query(SEARCH.format(', '.join(map(quoted, databases)), COLUMN, QUIET_SECONDS)))
             tables = {'%s.%s' % (identifier(database), identifier(name)): suitable for database, name, suitable in found}
             self.empty = sorted(table for table in tables if tables[table] and query(NO_WAIT + 'select exists (table %s)' % table) == '0')
             self.others = sorted(tables.keys() - self.empty)
+        except OSError as error:
+            self.error = str(error)
+            raise
         finally:
             self.next_search = time.monotonic() + min(PAUSE_FACTOR * (time.monotonic() - began), MAX_PAUSE_SECONDS)
 

@@ -46,6 +46,8 @@ class Findings(Keyless):
     claims: dict[str, str]
     # The members that reject the password of the system Secret.
     rejecting: list[str]
+    # The error of each check that has failed.
+    unchecked: dict[str, str]
     # The problems that each pod reports, by reason (reports.py).
     reports: dict[str, dict[str, str]]
 

@@ -110,8 +110,9 @@ class Actor:
             marker = self.marker.read()
             # A scaled-down member may still be the primary: its preStop hook waits for a successor. And after a
             # scale-up, new members can be in the group before members.json and the marker have them.
-            others = {*data_holders(marker), *peers.see(self.me).leaving} - set(declared) if self.me in declared else ()
-            away = {name: '%s.%s' % (name, declared[self.me].partition('.')[2]) for name in sorted(others)}
+            others = {*data_holders(marker), *peers.see(self.me).leaving} - set(declared)
+            domain = min(declared.values()).partition('.')[2]
+            away = {name: '%s.%s' % (name, domain) for name in sorted(others)}
             hosts, statuses = {**declared, **away}, {**statuses, **self.statuses(away, mine)}
 
         def decide() -> healing.Step:
@@ -124,10 +125,15 @@ class Actor:
             statuses = self.statuses(hosts, mine)
             step = decide()
         # without the marker, only its claim shows that a removed member had data
-        if step.what == 'bootstrap' and marker is None and peers.removed_claims(self.me, len(declared)):
+        if step.what == 'bootstrap' and marker is None and self.has_unknown_claims(len(declared), statuses):
             step = healing.Step('wait', 'the claim of a removed member may have data')
         self.log(': '.join(step) if step.why else None)
         self.act(step, mine, statuses, hosts)
+
+    def has_unknown_claims(self, declared: int, statuses: Statuses) -> bool:
+        """Whether a removed member has a claim, and doesn't report that it is empty."""
+        removed = [statuses.get('%s-%d' % (self.cluster, number)) for number in peers.removed_claims(self.me, declared)]
+        return not all(status and healing.empty(status) for status in removed)
 
     def rest(self, seconds: float) -> None:
         """Waits for the next loop. It begins early if an online member is promoted or demoted, or its server ends."""

@@ -23,6 +23,8 @@ LABEL_SECONDS = 1
 BEFORE_SYNC_SECONDS = 0.6
 # Until that sync, writes to this member fail and clients retry. A server that is shutting down would accept connections and not respond.
 AFTER_SYNC_SECONDS = 1.2
+# For the hooks of the other stopping members, and their STOP GROUP_REPLICATION.
+DEPARTURE_SECONDS, DEPARTURE_PAUSE_SECONDS = 45, 0.5
 
 
 class Observation(NamedTuple):
@@ -42,9 +44,12 @@ class Member(hooks.Member):
         password_rotation.load(accounts.VARIABLES)
         terminating, _, primary = peers.see(self.name)
         mine = group.query_status()
-        if mine is None:
+        if mine is None and (not away or not declared or scale_down.is_force_deleted(self.name, terminating)):
             return Observation(None, mine, terminating)
         other = group.query_status('%s.%s' % (primary, self.domain)) if primary else None
+        if mine is None:
+            # its server is still starting, and without a group it may have the newest data
+            return Observation(None if group.is_primary(other) else scale_down.HOLD, mine, terminating)
         primary_status = scale_down_status(other) if other else None
         if away:
             leader, following = scale_down.primary_and_followers(self.name, scale_down_status(mine), (primary, primary_status))
@@ -54,9 +59,7 @@ class Member(hooks.Member):
             answering = {name for name, one in terminating.items() if one}
             step = scale_down.before_removal(self.name, declared, leader, following, answering, (declared or 0) // 2)
         else:
-            # the only member of a group needs no shutdown record
-            if all(terminating.values()) and len(group.declared()) > 1:
-                shutdown.begin()
+            shutdown.begin()
             step = scale_down.before_stopping(self.name, scale_down_status(mine), terminating, (primary, primary_status), None)
         # a primary that stops with all other members becomes read-only: its commits would wait for votes that never arrive
         stops_writes = not away and step is None and group.is_writable(mine)
@@ -76,6 +79,19 @@ class Member(hooks.Member):
                 time.sleep(AFTER_SYNC_SECONDS)
         if not away and group.is_primary(group.query_status()):
             group.set_read_only()
+            if not successors and not scale_down.is_force_deleted(self.name, seen.leaving):
+                self.await_departures(seen.leaving)
+
+    def await_departures(self, leaving: dict[str, bool]) -> None:
+        """A primary without a successor leaves last. Otherwise a stopping member would be elected, and accept writes that only it has."""
+        until = time.monotonic() + DEPARTURE_SECONDS
+        while time.monotonic() < until:
+            mine = group.query_status()
+            if mine is None or not group.is_primary(mine):
+                return
+            if not any(leaving.get(name) for name in mine['group'] if name != self.name):
+                return
+            time.sleep(DEPARTURE_PAUSE_SECONDS)
 
     def promote(self, successor: str, mine: Status) -> None:
         """Moves the primary label before the switchover, because kube-proxy needs about as long as the election. If the group may reject the
@@ -96,7 +112,8 @@ class Member(hooks.Member):
             if early:
                 label(successor, roles.REPLICA)
             early = False
-            if is_final or not group.is_primary(group.query_status()):
+            now = None if is_final else group.query_status()
+            if now is None or not group.is_primary(now) or successor not in now['group']:
                 return
             time.sleep(1)
 

@@ -56,8 +56,9 @@ class RolePublisher:
             number = peers.declared_members(self.me)
             hosts = {name: host for name, host in hosts.items() if not is_scaled_down(name, number)}
         changed = marker and needed_patch(marker, mine, hosts)
-        if changed:
-            self.marker.change(changed)
+        # a member may have left and written its shutdown record since `mine` was read
+        if changed and is_current(mine):
+            self.marker.change(changed, self.marker.version)
         for name in roles.stale_replicas(self.namespace, self.cluster, mine['group']):
             roles.put(self.namespace, name, None)
 
@@ -65,3 +66,8 @@ class RolePublisher:
     def may_take(mine: Status, view_id: str, host: Optional[str]) -> bool:
         return roles.may_take(mine['view'], view_id,
                               lambda: host is not None and group.is_primary(group.query_status(host)))
+
+
+def is_current(mine: Status) -> bool:
+    now = group.query_status()
+    return now is not None and now['view'] == mine['view']

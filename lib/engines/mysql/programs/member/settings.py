@@ -25,6 +25,9 @@ INIT_ERROR = "select data from performance_schema.error_log where error_code = '
 # Every error of a login or a query, except those of a server that is starting, stopping or busy.
 LASTING_ERROR = re.compile(r'ERROR (?!1040|1053|2002|2006|2013)')
 MAX_FAILED_CHECKS = 5
+# The options that are derived from the memory (tuning.ts).
+OF_MEMORY = ('innodb_buffer_pool_size', 'temptable_max_ram', 'max_allowed_packet', 'group_replication_message_cache_size',
+             'group_replication_transaction_size_limit')
 
 
 class Settings:
@@ -85,6 +88,18 @@ class Settings:
 
 def options(file: Path) -> dict[str, str]:
     return dict(re.findall(r'^(?:loose_)?(\w+)=(.*)', file.read_text('utf-8'), re.MULTILINE))
+
+
+def memory_limits(file: Path) -> list[str]:
+    """Returns the arguments that fit the last accepted file into this pod, which may have less memory than the one that accepted it."""
+    declared, used = options(DECLARED), options(file)
+    return ['--loose-%s=%s' % (name, declared[name]) for name in OF_MEMORY
+            if 0 < size_of(declared.get(name, '')) < size_of(used.get(name, ''))]
+
+
+def size_of(value: str) -> int:
+    found = re.fullmatch(r'(\d+)([KMGT]?)', value.upper())
+    return int(found[1]) * 1024 ** ('', 'K', 'M', 'G', 'T').index(found[2]) if found else 0
 
 
 def changed() -> str:

@@ -1,25 +1,34 @@
-"""The shutdown record: the transactions that a member had when it stopped together with all other members.
+"""The shutdown record: the transactions that a member had when it stopped.
 
-It lets the others restart the group without this member (healing.py). A record is valid only while its member is down, so it is written after the
-server has stopped, and removed before the server starts. A flag is written to the volume first, so that only a member that may have a record needs
+It lets the others restart the group without this member (healing.py), also after a scale-down.
+
+A record is valid only while its member is down, so it is written after the server
+has stopped, and removed before the server starts. A flag is written to the volume first, so that only a member that may have a record needs
 the API server to start. That includes an empty member, whose lost volume may have had the flag.
 """
+import contextlib
 import os
-from typing import Optional
+from typing import NamedTuple, Optional
 
 import group
 import gtids
 import kube_api
 import signals
-from bootstrap_marker import RECORD_PREFIX, Marker
+from bootstrap_marker import FINAL_PREFIX, RECORD_PREFIX, Marker
 from retries import retry
 
-# Flag for the other programs in the pod: all members are stopping, and this one must not join again.
+# Flag for the other programs in the pod: this member is stopping, and must not join again.
 BEGUN = '/run/mysqld/ending'
 # Flag for process 1: kill and restart the server.
 RESTART_REQUESTED = '/run/mysqld/again'
 RECORDED = '/data/ended'
 LEAVE_SECONDS, TRIES, PAUSE_SECONDS = 10, 5, 1
+
+
+class Record(NamedTuple):
+    gtid_set: str
+    # whether no other member was left in the group
+    is_last: bool
 
 
 def begin() -> None:
@@ -40,6 +49,15 @@ def restart_requested() -> bool:
     return os.path.exists(RESTART_REQUESTED)
 
 
+def prepare_record() -> Optional[Record]:
+    """Called at SIGTERM, whatever became of the preStop hook."""
+    begin()
+    mine = group.query_status()
+    is_last = mine is not None and group.is_primary(mine) and len(mine['group']) == 1
+    gtid_set = leave()
+    return Record(gtid_set, is_last) if gtid_set else None
+
+
 def leave() -> Optional[str]:
     """Leaves the group. Returns the member's final GTID set, or None if it may still change."""
     try:
@@ -53,13 +71,18 @@ def leave() -> Optional[str]:
     return gtids.union(mine['executed'], mine['received']) or None
 
 
-def write_record(name: str, gtid_set: str) -> None:
+def write_record(name: str, gtid_set: str, is_last: bool = False) -> None:
     """Writes the shutdown record. If the API server stays unavailable, there is none, and the other members wait for this one."""
     with open(RECORDED, 'w') as file:
         os.fsync(file.fileno())
     folder = os.open(os.path.dirname(RECORDED), os.O_RDONLY)
     os.fsync(folder)
     os.close(folder)
+    if is_last:
+        # only once: if the request was applied, a repetition could overwrite the claim of a restart
+        with contextlib.suppress(OSError):
+            marker_of(name).change({RECORD_PREFIX + name: gtid_set, 'restarts': FINAL_PREFIX + gtid_set})
+            return
     try:
         retry(lambda: marker_of(name).change({RECORD_PREFIX + name: gtid_set}), attempts=TRIES, seconds=PAUSE_SECONDS)
     except OSError as error:
@@ -68,6 +91,8 @@ def write_record(name: str, gtid_set: str) -> None:
 
 def remove_record(name: str, data: str) -> None:
     """Removes the shutdown record before the server starts. Waits for the API server if there may be a record."""
+    if begun():
+        os.remove(BEGUN)  # the kubelet has restarted the container in the same pod
     if os.path.isdir(data) and not os.path.exists(RECORDED):
         return
     marker = marker_of(name)

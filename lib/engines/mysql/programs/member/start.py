@@ -70,7 +70,7 @@ def command(name: str, config: Path) -> list[str]:
     host = '%s.%s' % (name, os.environ['DOMAIN'])
     return ['mysqld', '--defaults-file=%s' % config, '--datadir=' + DATA, '--init-file=' + STATEMENTS, NO_TIME_ZONE,
             '--server-id=%d' % (int(name.rsplit('-', 1)[1]) + 1), '--report-host=' + host, '--report-port=%d' % PORT,
-            '--loose-group-replication-local-address=%s:%d' % (host, PORT)]
+            '--loose-group-replication-local-address=%s:%d' % (host, PORT), *settings.memory_limits(config)]
 
 
 def main() -> None:
@@ -80,7 +80,7 @@ def main() -> None:
     password_rotation.reset(accounts.VARIABLES, VOLUME, group.MAX_PASSWORD_BYTES)
     shutdown.remove_record(name, DATA)
     code, disk, config = RESTART, DiskWatch(name, VOLUME), settings.Settings()
-    gtid_sets: list[Optional[str]] = []
+    records: list[Optional[shutdown.Record]] = []
     shutil.rmtree(TEMPORARY, ignore_errors=True)
     disk.wait()
     os.makedirs(TEMPORARY, exist_ok=True)
@@ -98,17 +98,17 @@ def main() -> None:
         password_rotation.load(accounts.VARIABLES)
         return shutdown.restart_requested() or disk.should_kill() or config.check()
 
-    # gtid_sets has an entry after SIGTERM
-    while code in (RESTART, supervise.ENDED) or not gtid_sets and config.falls_back(code):
+    # records has an entry after SIGTERM
+    while code in (RESTART, supervise.ENDED) or not records and config.falls_back(code):
         remove_stale_files()
         disk.wait()
         settings.reset_persisted(DATA)
         password_rotation.load(accounts.VARIABLES)
         write_statements(config.file)
         code = supervise.supervise(command(name, config.file), lambda: os.path.exists(PID), STOP_SECONDS, IDLE_SECONDS,
-                                   before_stop=lambda: gtid_sets.append(shutdown.leave() if shutdown.begun() else None), ends=should_restart)
-    if code == 0 and gtid_sets and gtid_sets[0]:
-        shutdown.write_record(name, gtid_sets[0])
+                                   before_stop=lambda: records.append(shutdown.prepare_record()), ends=should_restart)
+    if code == 0 and records and records[0]:
+        shutdown.write_record(name, *records[0])
     sys.exit(code)
 
 

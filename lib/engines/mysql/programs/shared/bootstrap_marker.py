@@ -9,6 +9,8 @@ from objects import find
 
 RECORD_PREFIX = 'ended-'
 GIVEN_UP = 'given-up'
+# Precedes the final GTID set of a group in the key `restarts`, which a claim overwrites and a primary removes, also in earlier releases.
+FINAL_PREFIX = 'after '
 # The keys for `restoreFrom` as it was at the bootstrap, and for restored data until the controller has provisioned it.
 SOURCE, UNPROVISIONED = 'restore-from', 'unprovisioned'
 
@@ -79,6 +81,11 @@ def given_up(marker: Optional[MarkerData]) -> set[str]:
 def shutdown_records(marker: Optional[MarkerData]) -> dict[str, str]:
     """Returns the GTID set of each member that has a shutdown record (shutdown.py)."""
     return {key[len(RECORD_PREFIX):]: gtid_set for key, gtid_set in (marker or {}).items() if key.startswith(RECORD_PREFIX)}
+
+
+def final_set(marker: Optional[MarkerData]) -> str:
+    """Returns all transactions of a group whose last member has stopped cleanly, until a member claims the restart. Otherwise it is empty."""
+    return (marker or {}).get('restarts', '').partition(FINAL_PREFIX)[2]
 
 
 def needed_patch(marker: MarkerData, status: Status, declared: Collection[str]) -> Optional[Patch]:

@@ -9,6 +9,11 @@ of the group, the remaining members have to leave too. Leaving takes half a minu
 If a majority responds, a shutdown record (shutdown.py) replaces the status of a member that is down. Members that check before and after that
 member starts may choose differently, so a member first claims the restart in the marker, which fails if the marker has changed.
 
+If a member has exactly the group's final GTID set, no other member can have more, so a damaged, empty or removed one blocks nothing.
+
+A removed member counts for as long as the marker lists it, by its status or its shutdown record. If only it has all transactions, it restarts the
+group, and its preStop hook then switches over.
+
 The bootstrap marker is the data of a ConfigMap, or None if that is missing:
 
     founder, name       the UUID of the server that bootstrapped the group, and the name of the group
@@ -16,13 +21,13 @@ The bootstrap marker is the data of a ConfigMap, or None if that is missing:
     accept-loss-of      set manually: the members whose data may be given up
     history             a new UUID after each accepted loss: the group may reuse the lost GTIDs, so its backups need another path
     given-up            the removed members among those: their volumes have other transactions under these GTIDs
-    restarts            the member that is about to restart the group
+    restarts            the member that is about to restart the group; before that, the final GTID set of a group that has stopped cleanly
 """
-from typing import Literal, Mapping, NamedTuple, Optional
+from typing import Iterable, Literal, Mapping, NamedTuple, Optional
 
 import gtids
 from approval import request
-from bootstrap_marker import MarkerData, data_holders, given_up, shutdown_records
+from bootstrap_marker import MarkerData, data_holders, final_set, given_up, shutdown_records
 from member_status import Holdings, Status, Statuses
 
 OUTSIDE = ('OFFLINE', 'ERROR')
@@ -40,14 +45,14 @@ def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_dow
 
     `statuses`: of all declared members. `scaled_down`: of other members that may be running.
     """
-    if me not in statuses:
+    all_members = {**scaled_down, **statuses}
+    if me not in statuses and (me not in data_holders(marker) or any_online(all_members)):
         return Step('wait', '%s isn\'t declared any more' % me)
-    mine = statuses[me]
+    mine = all_members.get(me)
     if mine is None:
         return Step('wait', '%s doesn\'t respond' % me)
     if is_online(mine) or mine['state'] == 'RECOVERING':
         return Step('none', '')
-    all_members = {**scaled_down, **statuses}
     if mine['state'] == 'ONLINE':
         return minority_step(me, statuses, all_members)
     online = online_members(all_members)
@@ -55,6 +60,8 @@ def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_dow
         return join_step(me, mine, online)
     unresponsive = sorted(name for name, status in statuses.items() if status is None)
     records = {name: recorded_status(gtid_set) for name, gtid_set in shutdown_records(marker).items() if name in unresponsive}
+    if has_final_set((status for name, status in statuses.items() if status and name not in given_up(marker)), marker):
+        records = {name: records.get(name) or recorded_status('') for name in unresponsive}
     unknown = [name for name in unresponsive if name not in records]
     if unknown or len(unresponsive) * 2 >= len(statuses):
         return Step('wait', 'no majority, and no response from ' + ' '.join(unknown or unresponsive))
@@ -64,7 +71,25 @@ def decide(me: str, statuses: Statuses, marker: Optional[MarkerData], scaled_dow
         return Step('wait', 'no majority, and %s is %s' % busy[0])
     holdings = {name: recorded_status('') if name in given_up(marker) else status or records[name]
                 for name, status in statuses.items()}
-    return restart_step(me, holdings, marker, unresponsive)
+    removed = removed_holdings(holdings, scaled_down, marker)
+    stopped = [name for name in removed if not scaled_down.get(name)]
+    return restart_step(me, {**holdings, **removed}, marker, unresponsive + stopped)
+
+
+def has_final_set(statuses: Iterable[Holdings], marker: Optional[MarkerData]) -> bool:
+    """Returns whether these members have the final GTID set of the group, and neither they nor a shutdown record have more."""
+    final, found = final_set(marker), gtids.union(*map(transactions, statuses))
+    return bool(final) and gtids.contains(found, final) and gtids.contains(final, gtids.union(found, *shutdown_records(marker).values()))
+
+
+def removed_holdings(declared: Mapping[str, Holdings], scaled_down: Statuses, marker: Optional[MarkerData]) -> dict[str, Holdings]:
+    """Returns the removed members whose data isn't lost: they respond, or another member has all that they have recorded."""
+    names = sorted(data_holders(marker) - set(declared) - given_up(marker))
+    running: dict[str, Holdings] = {name: status for name in names if (status := scaled_down.get(name)) and not empty(status)}
+    available = [transactions(status) for status in (*declared.values(), *running.values())]
+    recorded = {name: recorded_status(gtid_set) for name, gtid_set in shutdown_records(marker).items()
+                if name in names and any(gtids.contains(one, gtid_set) for one in available)}
+    return {**recorded, **running}
 
 
 def online_members(statuses: Statuses) -> dict[str, Status]:
@@ -154,7 +179,7 @@ def restart_step(me: str, statuses: Mapping[str, Holdings], marker: Optional[Mar
     with_data = sorted(name for name in statuses if not empty(statuses[name]))
     if not with_data:
         return bootstrap_step(me, statuses, marker)
-    lost = missing(statuses, marker)
+    lost = [] if has_final_set(statuses.values(), marker) else missing(statuses, marker)
     if lost and (marker or {}).get('accept-loss-of') != ' '.join(lost):
         return Step('alarm', 'no group, and %s continue without it, put accept-loss-of: "%s" into the ConfigMap %s-founded' % (
             describe_loss(lost, statuses), ' '.join(lost), me.rsplit('-', 1)[0]))

@@ -30,7 +30,7 @@ def of_members(engine: Engine, want: Want, seen: Seen, problems: Sequence[Proble
     failures = [Failure(one.reason, one.message, FAILING[one.reason]) for one in problems if one.reason in FAILING]
     holding = [one for one in problems if one.holds_rollout]
     # no client needs the deletion of a claim, which may wait for a confirmation
-    step, reason = decide(engine, want, {**seen, 'removed_claims': {}}, holding, provision_error)
+    step, reason = decide(engine, want, {**seen, 'deletable_claims': {}}, holding, provision_error)
     # with another reason to wait, that may be the cause
     if provision_error and reason == provision_error:
         failures.append(Failure('ProvisioningFailed', provision_error, RETRIED_SECONDS))

@@ -220,7 +220,7 @@ class Controller:
         claims = self.removed_claims.observe(want)
         members = self.engine.observe(want, pods['pods'])
         return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned,
-                           'removed_claims': claims})
+                           'deletable_claims': claims})
 
     def provision_error(self, want: Want) -> Optional[str]:
         """Returns the message of a recent failure to provision the same declaration, or None."""

@@ -123,7 +123,7 @@ def provision(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
 
 def delete_claim(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
     """The last step: the removed members have no pods, and all others are ready and healthy."""
-    claims = seen.get('removed_claims')
+    claims = seen.get('deletable_claims')
     if not claims:
         return None
     name = max(claims, key=ordinal)

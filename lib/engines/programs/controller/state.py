@@ -117,7 +117,7 @@ class Observed(Workload):
     # the digest of the declaration that was provisioned
     provisioned: Optional[str]
     # with `whenScaled: DELETE`, the UID of the claim of each removed member
-    removed_claims: Dict[str, str]
+    deletable_claims: Dict[str, str]
 
 
 class Seen(Observed):

@@ -1,4 +1,4 @@
-import { readdirSync } from 'fs';
+import { readFileSync, readdirSync } from 'fs';
 import { basename, join } from 'path';
 import { Size } from 'cdk8s';
 import { AppSecret, DatabaseEngine, MysqlEngineProps, MysqlVersion, ReplicatedDatabaseProps, ServerTls } from '../../../lib';
@@ -35,6 +35,27 @@ describe('settings derived from resources', () => {
   ])('a volume of $storage.amount has a redo log of $redo', ({ storage, redo, log }) => {
     const found = settings({ resources: { memory: Size.gibibytes(4) }, storage: { size: storage } });
     expect(found).toMatchObject({ innodb_redo_log_capacity: redo, max_binlog_size: log });
+  });
+
+  test('that grow with the memory are limited when a smaller member falls back to its previous settings', () => {
+    const [small, large] = [2, 64].map((size) => settings({ resources: { memory: Size.gibibytes(size) } }));
+    const derived = Object.keys(small).filter((name) => small[name] !== large[name]).map((name) => name.replace('loose_', ''));
+    const program = readFileSync(join(__dirname, '../../../lib/engines/mysql/programs/member/settings.py'), 'utf8');
+
+    // the server fits the chunks into the pool, and the redo log is on the volume
+    expect(derived.filter((name) => !program.includes(`'${name}'`))).toEqual(['innodb_buffer_pool_chunk_size', 'innodb_redo_log_capacity']);
+  });
+
+  test('stay the same during an expansion, in which volumes of both sizes exist', () => {
+    const size = Size.gibibytes(10);
+
+    expect(settings({ storage: { size, expansion: { size: Size.gibibytes(500) } } })).toEqual(settings({ storage: { size } }));
+  });
+
+  test('limit what the group keeps for a member that is away', () => {
+    expect(settings()).toMatchObject({
+      binlog_expire_logs_seconds: '86400', loose_group_replication_member_expel_timeout: '0', loose_group_replication_message_cache_size: '128M',
+    });
   });
 });
 

@@ -106,6 +106,7 @@ export const WARNING_IDS = [
   'unknown-prop',
   'upload-above-disk-limit',
   'user-id-not-assigned',
+  'valkey-volume-too-small',
   'variable-cycle',
   'windows-line-endings',
   'zero-replicas',
@@ -126,4 +127,5 @@ export const ADVISORY_IDS: WarningId[] = [
   'service-name-not-resolved',
   'suspicious-address',
   'upload-above-disk-limit',
+  'valkey-volume-too-small',
 ];

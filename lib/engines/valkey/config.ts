@@ -17,13 +17,15 @@ const MAXMEMORY = 0.45;
 const LARGEST_MAXMEMORY = 0.75;
 /** How long a primary without a replica accepts writes. It must end before Sentinel promotes a replica. */
 const MAX_LAG_SECONDS = 3;
+/** The server's defaults for the growth at which it rewrites the append-only file. */
+const REWRITE = { 'auto-aof-rewrite-percentage': '100', 'auto-aof-rewrite-min-size': '64mb' };
 const MEBIBYTE = 2 ** 20;
 
 /** Returns a size in bytes. */
 export const bytes = (size: Size): number => size.toKibibytes() * 1024;
 const shown = (amount: number): string => `${Math.ceil(amount / MEBIBYTE)} MiB`;
 
-/** Returns all parameters. At a limit of 1 GiB, the buffers for replicas have the server's default sizes. */
+/** Returns all parameters. At a limit of 1 GiB, the backlog and the hard limit for replicas have the server's default sizes. */
 export function parametersOf({ memory }: ClusterFacts, { isCache, parameters }: Settings): Parameters {
   const share = (factor: number) => Math.max(MEBIBYTE, Math.floor(bytes(memory) * factor));
   const { 'client-output-buffer-limit': buffers = '', maxmemory, ...others } = parameters;
@@ -31,8 +33,8 @@ export function parametersOf({ memory }: ClusterFacts, { isCache, parameters }: 
     'maxmemory': String(maxmemory === undefined ? share(MAXMEMORY) : bytesOf(maxmemory)),
     'maxmemory-policy': isCache ? 'allkeys-lru' : 'noeviction',
     'repl-backlog-size': String(share(1 / 100)),
-    // of two limits for a class, the later one applies
-    'client-output-buffer-limit': `replica ${share(1 / 4)} ${share(1 / 16)} 60 ${buffers}`.trim(),
+    // of two limits for a class, the later one applies. A soft limit would end each long full sync, although its buffer fits
+    'client-output-buffer-limit': `replica ${share(1 / 4)} 0 0 ${buffers}`.trim(),
     ...!isCache && { appendfsync: 'everysec' },
     ...Object.fromEntries(Object.entries(others).sort()),
   };
@@ -52,6 +54,26 @@ export function checkSizes(check: Check, cluster: ClusterFacts, settings: Settin
     `storage.size must be at least ${shown(2 * maxmemory)}, twice maxmemory, got ${declared.asString()}: `
     + 'a rewrite or a full sync needs room for a second copy, so raise it, or lower resources.memory. '
     + 'For existing volumes, raise storage.expansion.size');
+  if (cluster.hasClaims && !settings.isCache) {
+    checkRoomForRewrite(check, declared, parameters);
+  }
+}
+
+/** A rewrite needs room for the grown file, for the new base, and for the writes meanwhile. */
+function checkRoomForRewrite(check: Check, volume: Size, parameters: Parameters): void {
+  const { 'auto-aof-rewrite-percentage': percentage, 'auto-aof-rewrite-min-size': minimum } = { ...REWRITE, ...parameters };
+  if (percentage === '0') {
+    check.warn('valkey-volume-too-small', 'parameters: auto-aof-rewrite-percentage is \'0\', so the append-only file grows '
+      + 'until the volume is full, and writes fail: leave it out');
+    return;
+  }
+  const maxmemory = bytesOf(parameters.maxmemory);
+  const grown = Math.max(maxmemory * (1 + Number(percentage) / 100), bytesOf(minimum));
+  const needed = grown + 2 * maxmemory;
+  check.should(bytes(volume) >= needed, 'valkey-volume-too-small',
+    `storage.size should be at least ${shown(needed)}, got ${volume.asString()}: with a maxmemory of ${shown(maxmemory)}, `
+    + `the append-only file grows to ${shown(grown)}, and its rewrite needs room for a copy of the data and the writes `
+    + 'meanwhile, or writes fail. Raise it, or lower resources.memory. For existing volumes, raise storage.expansion.size');
 }
 
 /** Returns the content of `config.json`, which the sidecar reads while it runs. */

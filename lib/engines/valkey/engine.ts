@@ -89,7 +89,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
     const { tls } = this.props;
     const secret = cluster.passwords(SYSTEM_USERS.map((name) => `${name}-password`));
     const config = memberConfig(cluster, settings, secret.name);
-    const { revision, persistent, startupParameters } = config;
+    const { revision, persistent, memory, startupParameters } = config;
     const databases = Number(startupParameters.databases ?? DATABASES);
     const restore = restoreSupport(cluster);
     return {
@@ -120,7 +120,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
       backup: backupSpec(cluster, { image: this.image, secret, tls, databases }),
       controller: {
         programs: { ...programsOf('controller', __dirname), ...restore.controllerPrograms },
-        config: { revision, persistent, restoreFrom: cluster.restoreFrom },
+        config: { revision, persistent, memory, restoreFrom: cluster.restoreFrom },
       },
     };
   }

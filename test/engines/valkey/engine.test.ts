@@ -1,11 +1,11 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
-import { Duration, Size } from 'cdk8s';
+import { App, Duration, Size } from 'cdk8s';
 import {
   AppSecret, Durability, KeyValueStoreProps, Metrics, ServerTls, ValkeyEngineProps, ValkeyPurpose, ValkeyVersion,
 } from '../../../lib';
 import { aStore } from '../../backup/given';
-import { aChart, aKeyValueStore, aWebApp, filesOf, objectOf, valkey } from '../../given';
+import { aChart, aKeyValueStore, aWebApp, filesOf, objectOf, valkey, warningsOf } from '../../given';
 
 type Engine = Partial<ValkeyEngineProps>;
 type Props = Partial<KeyValueStoreProps>;
@@ -46,12 +46,28 @@ describe('the settings', () => {
 
   test('keep the limit for replicas beside that for another class', () => {
     expect(configOf({ parameters: { 'client-output-buffer-limit': 'pubsub 8mb 0 0' } }).parameters['client-output-buffer-limit'])
-      .toBe(`replica ${256 * MEBIBYTE} ${64 * MEBIBYTE} 60 pubsub 8mb 0 0`);
+      .toBe(`replica ${256 * MEBIBYTE} 0 0 pubsub 8mb 0 0`);
   });
 
   test('don\'t depend on the order of the parameters', () => {
     expect(JSON.stringify(configOf({ parameters: { hz: '20', timeout: '1' } })))
       .toBe(JSON.stringify(configOf({ parameters: { timeout: '1', hz: '20' } })));
+  });
+});
+
+describe('a volume without room for a rewrite causes a warning', () => {
+  const sizes = (memory: number, volume: number): Props =>
+    ({ resources: { memory: Size.mebibytes(memory) }, storage: { size: Size.mebibytes(volume) } });
+
+  test.each<[Engine, Props, string[]]>([
+    [{}, sizes(256, 256), ['storage.size should be at least 461 MiB, got 256Mi']],
+    [{}, sizes(256, 461), []],
+    [{ parameters: { 'auto-aof-rewrite-percentage': '300' } }, sizes(256, 512), ['at least 692 MiB']],
+    [{ parameters: { 'auto-aof-rewrite-min-size': '1gb' } }, sizes(256, 1024), ['at least 1255 MiB']],
+    [{ parameters: { 'auto-aof-rewrite-percentage': '0' } }, sizes(256, 9000), ['grows until the volume is full']],
+    [CACHE, sizes(256, 256), []],
+  ])('case %#', (engine, props, expected) => {
+    expect(warningsOf(() => App.of(build(engine, props)).synthYaml())).toEqual(expected.map((text) => expect.stringContaining(text)));
   });
 });
 
@@ -132,7 +148,7 @@ describe('an error has the solution for', () => {
   test.each<[Engine, Props, string]>([
     [{ purpose: undefined }, {}, 'KeyValueEngine.valkey(): purpose is missing: use ValkeyPurpose.DATA for queues and sessions, or ValkeyPurpose.CACHE'],
     [{}, { storage: undefined }, 'storage is missing, and ValkeyPurpose.DATA keeps its data on volumes: give it a size: { size: Size.gibibytes(5) }, or use ValkeyPurpose.CACHE'],
-    [{}, { storage: { size: Size.mebibytes(512) } }, 'storage.size must be at least 922 MiB, twice maxmemory, got 512Mi: a rewrite or a full sync needs room for a second copy, so raise it, or lower resources.memory'],
+    [{}, { storage: { size: Size.mebibytes(512) } }, 'storage.size must be at least 922 MiB, twice maxmemory, got 512Mi: a rewrite or a full sync needs room for a second copy, so raise it, or lower resources.memory. For existing volumes, raise storage.expansion.size'],
     [{}, { resources: { memory: Size.mebibytes(32) } }, 'resources.memory must be at least 64 MiB, got 32Mi: less than half of it is for data, so raise it'],
     [{}, { durability: Durability.ZERO_LOSS }, 'durability is \'zero-loss\', which valkey doesn\'t support: use best-effort'],
     [{}, { durability: Durability.AVAILABLE }, 'durability is \'available\', which valkey doesn\'t support: use best-effort'],

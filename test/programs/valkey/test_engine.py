@@ -2,12 +2,12 @@ import unittest
 from unittest import mock
 
 from programs import order
-from valkey import engine
+from valkey import engine, sync_loop
 from valkey.statuses import member, named
 
 NAMES = ['kv-0', 'kv-1', 'kv-2']
 WANT = {'name': 'kv', 'members': NAMES, 'hosts': [name + '.kv' for name in NAMES], 'revision': 'r',
-        'digest': 'd', 'unfit': []}
+        'digest': 'd', 'unfit': [], 'memory': 2**28, 'persistent': True}
 POD = {'uid': 'u', 'outdated': False, 'ready': True, 'leaving': False, 'pending': False, 'unschedulable': None,
        'stuck': None, 'last_exit': None, 'claim': None}
 PRIMARY = member('primary', names=2)
@@ -57,6 +57,29 @@ class Controller(unittest.TestCase):
             ((None, None, member('down', names=2)),
              {'ready': False, 'last_exit': 'Bad file format reading the append only file'},
              'delete pvc/data-kv-2 pod/kv-2'),
+            ((None, None, member('down', names=2, free_bytes=0)),
+             {'ready': False, 'last_exit': 'Error trying to write the temporary AOF manifest file: No space left on device'},
+             'data-kv-2, which has 0 MiB free: if it is full, set storage.expansion$'),
+            ((REPLICA, REPLICA, {**PRIMARY, 'memory_limit': 2**30, 'used_bytes': 2**28}), {'outdated': True},
+             '^the rolling update is paused; the data of kv-2 doesn.t fit into pods with 256 MiB'),
         ]:
             with self.subTest(reason):
                 self.assertRegex(step(members, **pod)[1], reason)
+
+
+class RepeatedSyncs(unittest.TestCase):
+    def report(self, *checks):
+        """Each check has the primary's number of full syncs, and the UID of the pod of kv-0 while that isn't in sync."""
+        loop = sync_loop.SyncLoop()
+        for syncs, uid in checks:
+            primary = {**PRIMARY, 'full_syncs': syncs, 'buffer_overflows': 7, 'replicas': ['kv-1'] if uid else ['kv-0', 'kv-1']}
+            members = named({**SYNCING, 'free_bytes': 3 * 2**20}, REPLICA, primary)
+            problems = loop.check(members['kv-2'], members, {'kv-0': {'uid': uid}}, persistent=True)
+        return ''.join(one.message for one in problems)
+
+    def test_name_the_volume_if_no_buffer_has_overflowed(self):
+        self.assertRegex(self.report((5, None), (8, 'a')), '^the full sync of kv-0 starts again.* data-kv-0, which has 3 MiB free$')
+
+    def test_are_not_those_that_have_ended_or_those_of_new_pods(self):
+        self.assertEqual('', self.report((5, None), (8, 'a'), (8, None), (10, 'a')))
+        self.assertEqual('', self.report((5, None), (6, 'a'), (7, 'b'), (8, 'c')))

@@ -1,17 +1,16 @@
 """Valkey with Sentinel. The real agents of all members, with their preStop hooks, run beside the real controller.
 
-Left out: keys, memory limits, parameters, TLS, backups, damaged files, and the delay of kube-proxy.
+Left out: keys, memory limits, parameters, TLS, backups, full volumes, and the delay of kube-proxy.
 """
 from __future__ import annotations
 
 import contextlib
 import copy
-import functools
 import re
 from typing import Iterator
 
 from simulation import model
-from simulation.models.valkey import sequences, surroundings
+from simulation.models.valkey import allowances, surroundings
 from simulation.models.valkey.daemon import digest
 from simulation.models.valkey.failover import TILT_SECONDS
 from simulation.models.valkey.member_pod import MemberPod
@@ -28,7 +27,7 @@ FORCE = re.compile(r'exec (\S+) -c agent -- touch (\S+?);?(?: |$)')
 class Model(model.Model):
     TICK_SECONDS = 1
     FAULTS = {'killed_server': 4, 'killed_sentinel': 1, 'killed_agent': 1.5, 'frozen_server': 1.5, 'stalled_sentinel': 1,
-              'old_snapshot': 1.5, **dict.fromkeys(sequences.NAMES, 0)}
+              'old_snapshot': 1.5}
     FIXED = ('purpose',)
     CONVERGENCE_SECONDS = 900
 
@@ -47,8 +46,8 @@ class Model(model.Model):
         self.ids = self.changes = 0
         self.version: object = None
         self.changed_at = self.active_at = 0.0
-        for name in sequences.NAMES:
-            setattr(self, 'fault_' + name, functools.partial(sequences.begin, self, name))
+        # a script's duration of the rewrite after a full sync
+        self.rewrite_seconds: float | None = None
 
     @classmethod
     def install(cls) -> None:
@@ -141,6 +140,7 @@ class Model(model.Model):
                 self.acting, world.actor = owner, owner.name
                 step(owner)
         self.write()
+        self.promises.note_informed()
 
     def run_daemons(self, members: list[MemberPod]) -> None:
         for server in self.servers():
@@ -219,7 +219,7 @@ class Model(model.Model):
             return self.manually('scale up')
         if force and world.ledger.destructions and force[1] in world.cluster.running:
             owner = world.cluster.running[force[1]].server
-            world.ledger.forgive(~owner.pod.volume.data.written)
+            world.ledger.forgive(~owner.pod.volume.data.written, allowances.ACCEPTED.name)
             owner.files[force[2]] = ''
             return self.manually('force a primary')
         return False

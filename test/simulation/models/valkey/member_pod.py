@@ -58,9 +58,12 @@ class MemberPod:
         self.model.changes += 1
         if container == 'agent':
             self.agent = agent.Agent(self.name)
-            self.due = {loop: 0 for loop in self.agent.loops() if loop not in (self.agent.local.watch, self.agent.before_stop)}
+            # the first two have their own turns, and there are no sizes to measure
+            others = self.agent.local.watch, self.agent.before_stop, self.agent.local.measure
+            self.due = {loop: 0 for loop in self.agent.loops() if loop not in others}
         else:
-            self.files.pop(files.RUN + container + '.next', None)
+            for path in (files.RUN + container + '.next', *((files.STOPPING, files.MAY_STOP) if container == 'server' else ())):
+                self.files.pop(path, None)
             self.files[files.RUN + container + '.waiting'] = ''
             self.waits_since = self.world.now if container == 'server' else self.waits_since
 
@@ -75,6 +78,8 @@ class MemberPod:
                 self.files[path + '.conf'] = self.files.pop(path + '.next')
                 self.daemons[kind] = daemon(self, self.files[path + '.conf'])
                 self.model.changes += 1
+                if kind == 'server' and self.pod.volume.data.is_damaged:
+                    self.end(kind, back_off=10)
         current = self.world.variant.files['config.json']
         if self.files[files.CONFIG] != current and self.world.connected(self.name, 'api'):
             self.updated_at = self.updated_at or now + self.world.random.choice((0, 10, 60))

@@ -4,6 +4,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from simulation.ledger import listed
+from simulation.models.valkey.allowances import CUT_OFF
 
 if TYPE_CHECKING:
     from simulation.models.valkey import Model
@@ -15,6 +16,8 @@ if TYPE_CHECKING:
 WINDOW = 6
 # A member of a cache that is unreachable for less than this keeps its keys.
 BRIEF_SECONDS = 10
+# Until a replica has learnt from another member that it lacks writes, and Sentinel has read its priority.
+NOTICE_SECONDS = 15
 
 
 class Promises:
@@ -25,6 +28,8 @@ class Promises:
         # for each planned stop of the primary of a healthy cluster, the number of faults before it
         self.planned: dict[MemberPod, tuple[int, Server]] = {}
         self.last_planned: int | None = None
+        # since when each replica that lacks writes has been able to know that
+        self.informed: dict[Server, float] = {}
 
     def write(self, server: Server) -> None:
         """A write is promised when its primary has accepted a whole window of later ones."""
@@ -36,13 +41,26 @@ class Promises:
             write = server.accepted.pop(0)
             self.ledger.acknowledge(write if server.is_persistent else 0)
 
+    def missed_by(self, server: Server) -> int:
+        return self.ledger.acknowledged & self.replicated & ~server.writes
+
+    def note_informed(self) -> None:
+        self.informed = {one: self.informed.get(one, self.world.now) for one in self.model.servers() if self.is_informed(one)}
+
+    def is_informed(self, server: Server) -> bool:
+        """Whether its agent reaches the agent of a member that has writes which it lacks."""
+        missed = self.missed_by(server)
+        if not missed or server.is_frozen or server.owner.agent is None:
+            return False
+        others = (self.model.reach(server.owner, address) for address in self.model.services)
+        return any(other and other.agent and other.pod.volume.data.written & missed for other in others)
+
     def promoted(self, server: Server) -> None:
         """With two faults, Sentinel may find only a replica that had been cut off while another one received writes."""
         self.world.count('model promotion')
-        lost = self.ledger.acknowledged & self.replicated & ~server.writes
-        if lost and server in self.model.were_in_sync:
-            self.world.count('model promotion of a replica that was cut off')
-            self.ledger.forgive(lost)
+        could_know = self.world.now - self.informed.get(server, self.world.now) > NOTICE_SECONDS
+        if server in self.model.were_in_sync and not could_know:
+            self.ledger.forgive(self.missed_by(server), CUT_OFF.name)
 
     def before_full_sync(self, replica: Server, source: Server) -> None:
         self.world.note('%s copies %s' % (replica.name, source.name))

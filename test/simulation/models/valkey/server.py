@@ -22,6 +22,8 @@ class Data:
     # the ledger's writes in the append-only file, and those that survive a power failure
     written: int = 0
     synced: int = 0
+    # the server ends while it loads the file
+    is_damaged: bool = False
 
 
 class Server(Daemon):
@@ -114,7 +116,7 @@ class Server(Daemon):
         elif now >= self.synced_at:
             self.model.promises.before_full_sync(self, source)
             self.synced_at, self.fork, self.replicas = None, ('', 0), {}
-            self.rewritten_at = now + self.model.duration(0, 1, 3, 10) if self.is_persistent else None
+            self.rewritten_at = now + (self.model.rewrite_seconds or self.model.duration(0, 1, 3, 10)) if self.is_persistent else None
             self.receive(source)
             self.model.changes += 1
 
@@ -191,8 +193,10 @@ class Server(Daemon):
     def info(self) -> dict[str, object]:
         fields: dict[str, object] = {
             'loading': int(self.is_loading), 'aof_rewrite_in_progress': int(self.rewritten_at is not None),
-            'aof_rewrite_scheduled': 0, 'aof_last_bgrewrite_status': 'ok', 'aof_last_write_status': 'ok',
+            'aof_enabled': int(self.is_persistent), 'aof_rewrite_scheduled': 0, 'aof_last_bgrewrite_status': 'ok', 'aof_last_write_status': 'ok',
             'role': 'slave' if self.upstream else 'master', 'master_replid': self.history, 'master_repl_offset': self.offset}
+        if self.writes:
+            fields['db0'] = 'keys=1'
         if self.upstream:
             fields.update(master_host=self.upstream, master_link_status='up' if self.is_linked else 'down',
                           slave_repl_offset=self.offset, slave_priority=self.config['replica-priority'])

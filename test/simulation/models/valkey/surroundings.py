@@ -11,6 +11,7 @@ import member_status
 import resp
 import sentinel
 import server
+import space
 from simulation.process import Process
 from simulation.seams import replace
 from simulation.shortcuts import SIZE
@@ -31,6 +32,7 @@ def install() -> None:
     replace(resp, Client=Client)
     replace(member_status, fetch=fetch)
     replace(aof, trim=lambda manifest: 0)
+    replace(space, remove_unfinished=lambda: None)
     replace(files, read=lambda path: pod().folder_of(path).get(path), exists=lambda path: path in pod().folder_of(path),
             write=write, remove=lambda path: pod().folder_of(path).pop(path, None))
     install_shortcuts()

@@ -2,6 +2,7 @@
 import re
 from typing import Any, Optional
 
+import capacity
 import declaration
 import diagnosis
 import hooks
@@ -9,6 +10,7 @@ import member_status
 import observation
 import state
 from member_status import DOWN, LOADING, PRIMARY, REPLICA, Status
+from sync_loop import SyncLoop
 
 # In the messages of a server that can't load its data.
 DAMAGE = 'reading the (append only file|RDB base file)|AOF manifest'
@@ -17,15 +19,20 @@ DAMAGE = 'reading the (append only file|RDB base file)|AOF manifest'
 class Want(state.Want):
     revision: str
     persistent: bool
+    memory: int
     restoreFrom: Optional[dict]
 
 
 class Engine(hooks.Engine[Want, state.Seen]):
+    def __init__(self, namespace: str) -> None:
+        super().__init__(namespace)
+        self.sync_loop = SyncLoop()
+
     def observe(self, want: Want, pods: dict[str, Any]) -> dict[str, Any]:
         statuses = observation.poll(lambda _, host: member_status.fetch(host), declaration.hosts(want, pods))
         primary = member_status.primary_of(statuses.values())
         # a member that is in sync has data before it has recorded a position
-        members = {name: status and {**status, 'empty': not (status['position'] or is_serving(status)),
+        members = {name: status and {**status, 'empty': not (status['position'] or status.get('may_have_keys') or is_serving(status)),
                                      'primary': primary and primary['name']}
                    for name, status in statuses.items()}
         return {'members': members, 'leader': primary and primary['name']}
@@ -62,17 +69,19 @@ class Engine(hooks.Engine[Want, state.Seen]):
         members = {name: member for name, member in sorted(seen['members'].items()) if member}
         rejected = sorted({(name, *one) for member in members.values() for name, one in member['rejected'].items()})
         crashing = [name for name in members if is_damaged(seen['pods'].get(name))]
+        primary = members.get(seen['leader'] or '')
         return [
             *(hooks.Problem('SettingRejected', 'the server rejects the parameter %s: %r (%s): correct it' % one)
               for one in rejected),
-            *(hooks.Problem('VolumeNotWritable', name + ' can\'t write: if its volume is full, set storage.expansion')
-              for name, member in members.items() if member['write_fails']),
+            *(problem for name, member in members.items() for problem in capacity.volume_problems(member, seen['pods'].get(name))),
+            *capacity.memory_problems(primary, want['memory'], want['persistent']),
+            *self.sync_loop.check(primary, members, seen['pods'], want['persistent']),
             *(hooks.Problem('DataDamaged', (
                 'the append-only file of %s is damaged. If another member has the data, replace it: kubectl '
                 '--namespace %s delete pvc/data-%s pod/%s --wait=false. Otherwise restore a backup'
             ) % (name, self.namespace, name, name))
               for name in crashing),
-            *changed_source(want, members.get(seen['leader'] or ''))]
+            *changed_source(want, primary)]
 
     def needs_claim(self, name: str, want: Want, seen: state.Seen) -> Optional[str]:
         is_counted = any(seen['members'][member]['members'] > len(want['members']) for member in want['members'])
@@ -110,4 +119,6 @@ def is_idle_replica(member: Optional[Status]) -> bool:
 
 def is_damaged(pod: Optional[state.Pod]) -> bool:
     """For reports only: the termination message is the server's last warning (run.sh)."""
+    if capacity.has_ended_without_space(pod):
+        return False
     return pod is not None and not pod['ready'] and bool(re.search(DAMAGE, pod['last_exit'] or ''))

@@ -40,7 +40,7 @@ class Agent:
 
     def loops(self) -> list[Loop]:
         """Each function runs one step, and returns the seconds until the next."""
-        return [self.local.watch, self.label.step, self.upkeep.step, self.refresh, self.before_stop]
+        return [self.local.watch, self.label.step, self.upkeep.step, self.refresh, self.local.measure, self.before_stop]
 
     def refresh(self) -> float:
         status = self.status()

@@ -6,7 +6,9 @@ from typing import Optional
 import files
 import member_status
 import observation
+import own_limit
 import server
+import space
 from desired import Desired
 from member_status import DOWN, PRIMARY, REPLICA, Status, View
 from record import Record
@@ -17,6 +19,8 @@ from start_rule import Group
 PASSWORD = files.RUN + 'agent-password'
 # Between two checks of the server: during a failover, and otherwise, when they are a large part of the idle CPU time.
 WATCH_SECONDS, IDLE_SECONDS = 0.1, 0.25
+MEASURE_SECONDS = 5
+MAX_FAILED_STARTS = 2
 
 
 class Local:
@@ -37,7 +41,13 @@ class Local:
         self.watched_at = time.monotonic()
         # the part of the status that the loops report
         self.report: dict = {'sentinel': False, 'accepts': None, 'uses': None, 'revision': None, 'needs_restart': False,
-                             'why': None, 'label': None}
+                             'why': None, 'label': None, 'free_bytes': None, 'used_bytes': 0, 'full_syncs': 0, 'buffer_overflows': 0}
+        self.memory_limit = own_limit.of_pod()
+        # the lowest `maxmemory` of the members with smaller pods
+        self.ceiling: Optional[int] = None
+        # since the server has last served
+        self.starts = 0
+        self.has_files = self.persistent and files.exists(files.MANIFEST)
         self.watch()
 
     def watch(self) -> float:
@@ -45,6 +55,12 @@ class Local:
         self.watched_at = time.monotonic()
         status = self.status()
         return IDLE_SECONDS if status['linked'] or status['replicas'] or status['members'] == 1 else WATCH_SECONDS
+
+    def measure(self) -> float:
+        self.report.update(self.server.usage(), free_bytes=space.free_bytes())
+        if self.memory_limit:
+            self.ceiling = own_limit.ceiling(self.memory_limit, self.group().responding)
+        return MEASURE_SECONDS
 
     def view(self) -> View:
         state, recorded = self.sentinel.state(), self.record.content['view']
@@ -63,12 +79,19 @@ class Local:
         (state, info, view), record, report = self.seen, self.record.content, self.report
         name_of, is_replica = self.desired.name_of, state == REPLICA
         online = [name_of(one['ip']) for one in server.replicas(info)] if state == PRIMARY else []
+        is_serving = state in (PRIMARY, REPLICA)
+        position = self.record.position(is_serving)
+        may_have_keys = bool(position) or (server.has_keys(info) if is_serving else self.has_files)
         return Status(
             name=self.name, state=state, upstream=name_of(info.get('master_host', '')), tls=self.tls,
             linked=is_replica and info['master_link_status'] == 'up', promotable=info.get('slave_priority', '0') != '0',
             replicas=sorted(filter(None, online)), view=max(view, record['view'], key=lambda one: one['epoch']),
-            position=record['position'], members=record['members'], origin=record['origin'], source=record['source'],
+            position=position, members=record['members'], origin=record['origin'], source=record['source'],
             write_fails=self.record.write_fails or info.get('aof_last_write_status') == 'err',
+            may_have_keys=self.persistent and may_have_keys, start_fails=self.starts > MAX_FAILED_STARTS and not is_serving,
+            rewrite_fails=info.get('aof_last_bgrewrite_status') == 'err', free_bytes=report['free_bytes'],
+            used_bytes=report['used_bytes'], full_syncs=report['full_syncs'], buffer_overflows=report['buffer_overflows'],
+            memory_limit=self.memory_limit, maxmemory=int(self.desired.config['parameters']['maxmemory']),
             sentinel=report['sentinel'], accepts=report['accepts'], uses=report['uses'], revision=report['revision'],
             counted=record['counted'], rejected=record['rejected'], needs_restart=report['needs_restart'],
             declared=self.desired.declared, why=report['why'] or report['label']), info

@@ -1,9 +1,10 @@
 """Keeps the parameters of a member within its own pod's memory. A raised limit reaches config.json at once, and the pods one at a time."""
 import json
 import os
-from typing import Any
+from typing import Any, Optional
 
 import files
+from member_status import Status
 
 LIMIT = 'VALKEY_MEMORY_LIMIT'
 FITTING = files.RUN + 'fitting.json'
@@ -24,3 +25,19 @@ def read_config() -> Any:
     if sizes != fitting:
         files.write(FITTING, json.dumps(sizes))
     return config
+
+
+def of_pod() -> int:
+    """Returns the memory limit, or 0 if it isn't known."""
+    return int(os.environ.get(LIMIT, 0))
+
+
+def ceiling(limit: int, members: list[Status]) -> Optional[int]:
+    """Returns the `maxmemory` of smaller pods. A replica ignores its own, and takes all that a larger primary has."""
+    return min((one['maxmemory'] for one in members if 0 < one.get('memory_limit', 0) < limit), default=None)
+
+
+def capped(parameters: dict[str, str], most: Optional[int]) -> dict[str, str]:
+    if most is None or int(parameters['maxmemory']) <= most:
+        return parameters
+    return {**parameters, 'maxmemory': str(most)}

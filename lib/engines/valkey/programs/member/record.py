@@ -1,5 +1,6 @@
 """What a member remembers on its volume. Sentinel's own file has passwords, and is therefore kept in memory."""
 import json
+import time
 from typing import Optional, TypedDict, cast
 
 import files
@@ -37,6 +38,22 @@ class Record:
         if not persistent or not files.exists(files.MANIFEST):
             self.content['position'] = None
         self.log, self.write_fails = LogOnce(), False
+        # the position of data that may be only in the memory of the server, and when it was current
+        self.unstored: Optional[tuple[Position, int]] = None
+
+    def position(self, is_serving: bool) -> Optional[Position]:
+        unstored = self.unstored
+        return unstored[0] if unstored and is_serving else self.content['position']
+
+    def advance(self, position: Position, is_stored: bool) -> None:
+        if is_stored:
+            self.store(position, int(time.time()))
+        else:
+            self.unstored = position, int(time.time())
+
+    def store(self, position: Position, current_at: int) -> None:
+        self.update(position=position, current_at=current_at)
+        self.unstored = None
 
     def update(self, **changes: object) -> None:
         """A full volume doesn't stop the member. Its position then remains the stored one, which replicas copy."""

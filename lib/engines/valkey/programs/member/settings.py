@@ -4,6 +4,7 @@ from typing import Optional
 
 import acl
 import files
+import own_limit
 import resp
 from local import Local
 
@@ -44,7 +45,7 @@ class Settings:
             for name, value in self.of_server().items():
                 server.set(name, value)
             server.load_users(self.server_users())
-            rejected, needs_restart = server.set_parameters(config['parameters'])
+            rejected, needs_restart = server.set_parameters(own_limit.capped(config['parameters'], local.ceiling))
             local.record.update(rejected=rejected)
             local.report.update(revision=config['revision'], needs_restart=needs_restart)
         local.report.update(accepts=self.logins['accepts'], uses=self.logins['uses'])

@@ -45,6 +45,11 @@ class Group(NamedTuple):
     def newer(self) -> list[str]:
         return [one['name'] for one in self.responding if is_newer(one['position'], self.me['position'])]
 
+    def present(self, name: str) -> Optional[Status]:
+        """A member whose server can't load its files counts as away."""
+        status = self.peers.get(name)
+        return None if status and status.get('start_fails') else status
+
     def is_majority(self, count: int) -> bool:
         return count > (len(self.peers) + 1) // 2
 
@@ -70,6 +75,9 @@ def decide_start(group: Group, waited: float, were_newer: Sequence[str] = ()) ->
     unknown = group.silent + [one['name'] for one in group.responding if one['state'] == DOWN]
     if not group.persistent and unknown and waited < CACHE_RETURN_SECONDS:
         return WAIT, 'waits up to %d s for %s, which may have the keys' % (CACHE_RETURN_SECONDS, ' and '.join(unknown))
+    with_keys = [one['name'] for one in group.responding[1:] if one.get('may_have_keys')]
+    if with_keys and not me['position']:
+        return WAIT, needs(group, with_keys)
     return RESUME if me['position'] else BOOTSTRAP, primary
 
 
@@ -96,7 +104,7 @@ def is_witness(status: Status) -> bool:
 def decide_promotion(group: Group, away: float) -> Verdict:
     """Returns VOLUNTEER or the reason to wait, for a replica whose primary hasn't responded for `away` seconds."""
     me, name = group.me, newest_view(group.responding)['primary']
-    primary = me if name == me['name'] else group.peers.get(name)
+    primary = me if name == me['name'] else group.present(name)
     if group.candidates or (primary and not has_lost_data(primary, group)):
         return WAIT, ''
     others = [one for one in group.responding if one['name'] != name]

@@ -85,7 +85,20 @@ class Upkeep:
         is_serving = status['state'] in (PRIMARY, REPLICA)
         why = self.keep_role(status, info) if is_serving else None
         self.settings.apply(is_serving)
+        if is_serving:
+            local.starts = 0
+            self.keep_volume(status, info)
         return why
+
+    def keep_volume(self, me: Status, info: dict[str, str]) -> None:
+        """Records data also if its link has ended, or the agent of its primary has never responded."""
+        if self.record.unstored and server.is_stored(info):
+            self.record.store(*self.record.unstored)
+        if me['may_have_keys'] and not self.record.position(is_serving=True):
+            position: Position = {**UNKNOWN, 'history': info['master_replid'], 'offset': int(info['master_repl_offset'])}
+            self.record.unstored = position, self.record.content['current_at']
+        if me['rewrite_fails'] and (me['free_bytes'] or 0) > me['used_bytes']:
+            self.server.retry_rewrite(info)
 
     def keep_sentinel(self) -> None:
         sentinel = self.local.sentinel
@@ -116,7 +129,8 @@ class Upkeep:
 
     def start(self, waited: float) -> Optional[str]:
         local = self.local
-        if not files.exists(files.MANIFEST):
+        local.has_files = files.exists(files.MANIFEST)
+        if not local.has_files:
             self.record.update(position=None)
         needs_claims = local.persistent and not self.record.content['members'] and self.desired.existing is None
         if needs_claims or self.desired.missing == UNREAD:
@@ -143,6 +157,8 @@ class Upkeep:
         print('starting as %s' % ('a replica of ' + primary if primary else 'the primary'), flush=True)
         self.epoch, self.was_in_sync, self.newer = self.record.content['view']['epoch'], False, []
         self.since.pop('starting', None)
+        self.record.unstored, self.local.has_files = None, True
+        self.local.starts += 1
         lines = self.server.lines(primary, self.settings.of_server(), [one['rejected'] for one in group.responding])
         self.server.start(lines, self.settings.server_users(), self.local.tls)
 
@@ -207,7 +223,7 @@ class Upkeep:
         if is_named and me['state'] == PRIMARY:
             self.epoch, self.was_in_sync = view['epoch'], False
             self.lead(me, info)
-            why = self.resize(me, info)
+            why = self.resize(me, info) or self.server.silence(info)
         elif follows and me['linked']:
             self.follow(me, info)
         elif view['epoch'] > self.epoch and not is_named and view['primary'] in self.desired.addresses:
@@ -229,11 +245,11 @@ class Upkeep:
         promotable = self.was_in_sync and not is_expired
         if me['state'] == REPLICA and not me['linked'] and not promotable:
             group = self.local.group()
-            away = self.lasts('away', not group.peers.get(newest_view(group.responding)['primary']))
+            away = self.lasts('away', not group.present(newest_view(group.responding)['primary']))
             step, why = start_rule.decide_promotion(group, away or 0)
             why = (step == start_rule.VOLUNTEER and self.compare_with_backups()) or why
             promotable = step == start_rule.VOLUNTEER and not why
-            if promotable and is_expired:
+            if promotable and is_expired and not self.record.unstored:
                 self.server.restart('it has the newest data, but Sentinel ignores it after so long without a primary')
                 return None
         elif me['linked'] or me['state'] == PRIMARY:
@@ -253,7 +269,10 @@ class Upkeep:
         if self.local.persistent:
             position = Position(epoch=me['view']['epoch'], beat=(me['position'] or UNKNOWN)['beat'] + 1,
                                 history=info['master_replid'], offset=int(info['master_repl_offset']), detached=False)
-            self.record.update(position=position, origin=self.origin(), current_at=int(time.time()))
+            # a later rewrite leaves the files complete
+            was_stored = (self.record.content['position'] or UNKNOWN)['history'] == position['history']
+            self.origin()
+            self.record.advance(position, was_stored or server.is_stored(info))
 
     def resize(self, me: Status, info: dict[str, str]) -> Optional[str]:
         """Records a new number of members on the primary, or returns what that waits for."""
@@ -276,6 +295,7 @@ class Upkeep:
     def follow(self, me: Status, info: dict[str, str]) -> None:
         primary = self.local.fetch(me['view']['primary'])
         self.copy_position(me, info, primary)
+        self.server.set('replica-serve-stale-data', 'yes')
         self.epoch = max(self.epoch, me['view']['epoch'])
         self.was_in_sync = self.record.content['counted'] or not self.local.persistent
         # Sentinel saves a new epoch of the same primary only with its next vote, when it would look like a failover
@@ -285,17 +305,13 @@ class Upkeep:
 
     def copy_position(self, me: Status, info: dict[str, str], primary: Optional[Status]) -> None:
         declared = self.desired.declared
-        # after a full sync, the volume has the previous data until the append-only file is rewritten
-        is_stored = (info.get('aof_rewrite_in_progress'), info.get('aof_rewrite_scheduled'),
-                     info.get('aof_last_bgrewrite_status'), info.get('aof_last_write_status')) == ('0', '0', 'ok', 'ok')
         away = self.lasts('detached', primary is None) or 0
         is_detached = away >= DETACHED_SECONDS and self.offset != info['slave_repl_offset']
         if not is_detached and (primary is None or primary['state'] != PRIMARY):
             return
         position = (primary or me)['position']
-        if position and position['history'] == info['master_replid'] and is_stored:
-            self.record.update(position={**position, 'offset': int(info['slave_repl_offset']), 'detached': is_detached},
-                               current_at=int(time.time()))
+        if position and position['history'] == info['master_replid']:
+            self.record.advance({**position, 'offset': int(info['slave_repl_offset']), 'detached': is_detached}, server.is_stored(info))
         if primary:
             self.record.update(origin=primary['origin'], source=primary['source'])
         # a removed member keeps the old quorum

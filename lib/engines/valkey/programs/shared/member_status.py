@@ -45,6 +45,10 @@ class Status(TypedDict):
     view: View
     # None without data, and in a cache
     position: Optional[Position]
+    # with a volume: whether it has a position or keys, or files that the server hasn't loaded yet
+    may_have_keys: bool
+    # whether the server has ended repeatedly before it has loaded its files
+    start_fails: bool
     # a random ID from the bootstrap, which owns the path of the backups
     origin: Optional[str]
     # `restoreFrom` at the bootstrap (path_history.py), or None without a store
@@ -60,6 +64,16 @@ class Status(TypedDict):
     tls: bool
     # whether the server or the agent can't write to the volume
     write_fails: bool
+    rewrite_fails: bool
+    # of the volume, or None until it is measured
+    free_bytes: Optional[int]
+    # the memory of its data, of its pod, and the `maxmemory` for that
+    used_bytes: int
+    memory_limit: int
+    maxmemory: int
+    # since the server has started: the full syncs that it has begun to send, and the clients dropped for their output buffer
+    full_syncs: int
+    buffer_overflows: int
     # the versions of the system Secret whose passwords it accepts, and logs in with
     accepts: Optional[str]
     uses: Optional[str]

@@ -25,6 +25,8 @@ export const STARTS_WITHIN_A_DAY = { period: Duration.seconds(5), failureThresho
 /** The base of the library's engines. Their props are checked in `bind()`, where errors can name the path of the cluster. */
 export abstract class BuiltInEngine<Props extends { readonly version: Release; readonly tls?: ServerTls }> extends Engine {
   public readonly props: Props;
+  /** The preStop hook of the controller: one of its programs, which gets the name of the cluster. */
+  public readonly controllerHook?: { readonly program: string; readonly timeout: Duration };
 
   public constructor(props: Props) {
     super();

@@ -73,12 +73,14 @@ export class Controller extends Construct {
   private createWorkload(awaits: AwaitedApply): StatelessWorkload {
     const { name, labels, spec, cluster, cluster: { tools } } = this;
     cluster.plain.variables('engine.controller.env', spec.env ?? {});
+    const hook = cluster.engine instanceof BuiltInEngine ? cluster.engine.controllerHook : undefined;
     return controllerWorkload(this, {
       name,
       labels,
       user: tools.user,
       isStopped: cluster.isHibernated,
       awaits,
+      terminationGrace: hook?.timeout,
       pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName },
       account: accountWith(cluster, this.permissions, storesOf(cluster, 'controllerUsesStore')),
       container: {
@@ -86,6 +88,7 @@ export class Controller extends Construct {
         image: tools.image,
         command: [...tools.interpreter, `${PATH}/controller.py`, `${PATH}/${CONFIG_FILE}`],
         env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
+        preStop: hook && { command: [...tools.interpreter, `${PATH}/${hook.program}`, cluster.name] },
         ports: this.backups?.ports,
         resources: cluster.controllerResources,
       },

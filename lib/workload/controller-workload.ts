@@ -11,6 +11,8 @@ export interface ControllerWorkloadProps extends Pick<ProgramPodProps, 'name' | 
   readonly isStopped?: boolean;
   /** Without it, the pod is ready after its first loop. */
   readonly awaits?: AwaitedApply;
+  /** For a container with a preStop hook. */
+  readonly terminationGrace?: Duration;
 }
 
 /** A busy node takes seconds to start an exec probe. */
@@ -37,7 +39,7 @@ export function controllerWorkload(scope: Construct, { isStopped, awaits, permis
     replicas: isStopped ? 0 : 1,
     singleton: true,
     pod: { ...props.pod, ...groups },
-    terminationGrace: Duration.seconds(5),
+    terminationGrace: props.terminationGrace ?? Duration.seconds(5),
     // recovery may depend on it, and a second pod would only repeat its steps
     lostNodeTimeout: Duration.seconds(30),
     rollout: awaits && WITHOUT_DEADLINE,

@@ -109,7 +109,7 @@ class History:
         world = self.world
         if not (world.script or world.is_ordinary()):
             return
-        expected = world.script.manual if world.script else ('confirmation',)
+        expected = world.script.manual if world.script else ('confirmation', *world.model.ORDINARY_STEPS)
         if not world.script and world.counted & {EARLY_HIBERNATION, EARLY_SCALE_DOWN}:
             expected += ('scale up',)
         if SHARED_NODE in world.counted:
@@ -160,7 +160,8 @@ class History:
 
     def loop(self) -> None:
         world, faults = self.world, self.faults
-        if faults.controller_down or (faults.replace_controller_at is not None and world.now >= faults.replace_controller_at):
+        is_replaced = faults.replace_controller_at is not None and world.now >= faults.replace_controller_at
+        if faults.controller_down or (is_replaced and not (self.process and world.model.holds_controller())):
             self.process = faults.replace_controller_at = None
         if not faults.controller_down and (self.process or not self.cluster.is_hibernated):
             self.process = self.process or self.start_controller()
@@ -219,7 +220,9 @@ class History:
         world, why = self.world, self.why()
         self.reported.update(event['message'] for event in world.api.events)
         world.api.events.clear()
-        if why in self.reported or not (self.trouble and self.process and world.connected(CONTROLLER, API)):
+        # the API doesn't show the preStop hook of a container that the kubelet restarts
+        is_hidden = any(pod.restarting and pod.ready for pod in self.cluster.pods.values()) and not world.model.trouble()
+        if is_hidden or why in self.reported or not (self.trouble and self.process and world.connected(CONTROLLER, API)):
             self.unexplained = (None, 0, 0)
             return
         state, (before, since, loops) = (self.trouble, world.glitches, self.process), self.unexplained

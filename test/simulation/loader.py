@@ -45,6 +45,9 @@ class Programs:
     def mutate(self, mutation: Mutation) -> None:
         """Applies to later imports."""
         name = Path(mutation.file).stem
+        if mutation.file.startswith('simulation/'):  # the model of a program that doesn't run here
+            name = mutation.file[:-len('.py')].replace('/', '.')
+            self.files[name] = ROOT / 'test' / mutation.file
         source = self.files[name].read_text()
         if source.count(mutation.old) != 1:
             sys.exit('the mutation %r matches %s %d times: update it' % (mutation.name, self.files[name], source.count(mutation.old)))

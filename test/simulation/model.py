@@ -23,6 +23,8 @@ class Model:
     WEIGHTS: dict[str, float] = {}
     # Those of its own faults that are only applies.
     ORDINARY: tuple[str, ...] = ()
+    # The manual steps that the manual describes for them. They are counted like all others.
+    ORDINARY_STEPS: tuple[str, ...] = ()
     # The props in variants.ts that no fault changes.
     FIXED: tuple[str, ...] = ()
     # After the faults have ended.
@@ -47,6 +49,10 @@ class Model:
 
     def stop(self, pod: Pod, clean: bool) -> None:
         """The container ends, after SIGTERM if `clean`. `pod.server` is then removed."""
+
+    def holds_controller(self) -> bool:
+        """One step of the preStop hook of the controller, which runs until this returns False."""
+        return False
 
     def ready(self, pod: Pod) -> bool:
         """The readiness probe of a running container."""

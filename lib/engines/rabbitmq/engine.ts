@@ -143,6 +143,7 @@ export interface RabbitmqEngineProps {
 /** @internal */
 export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
   public readonly product = PRODUCT;
+  public override readonly controllerHook = { program: 'hibernation.py', timeout: Duration.seconds(HOLD_SECONDS) };
 
   /** A majority of a quorum queue's members has a message on its disk before it is confirmed, and no setting changes that. */
   public override get durabilities(): Durability[] {

@@ -20,6 +20,7 @@ export interface MemberResources {
 const MEMORY = 0.6;
 /**
  * The write-ahead log that all quorum queues of a member share. Entries that aren't in segment files yet need up to three times their size in memory.
+ * A full log is copied to these files before it is deleted, so it is no larger than the disk space that is kept free.
  *
  * @see https://www.rabbitmq.com/docs/quorum-queues#resource-use
  */
@@ -43,10 +44,11 @@ const CONNECTIONS_PER_MIB = 2;
 export function tune({ memory: given, storage }: MemberResources): Settings {
   const memory = given.toMebibytes({ rounding: SizeRoundingBehavior.FLOOR });
   const disk = storage.toMebibytes({ rounding: SizeRoundingBehavior.FLOOR });
+  const free = Math.floor(Math.min(memory, disk * DISK));
   return {
     'vm_memory_high_watermark.absolute': `${Math.floor(memory * MEMORY)}MiB`,
-    'disk_free_limit.absolute': `${Math.floor(Math.min(memory, disk * DISK))}MiB`,
-    'raft.wal_max_size_bytes': String(Math.min(Math.max(Math.floor(memory * LOG.share), LOG.min), LOG.max) * 2 ** 20),
+    'disk_free_limit.absolute': `${free}MiB`,
+    'raft.wal_max_size_bytes': String(Math.min(Math.max(Math.floor(memory * LOG.share), LOG.min), LOG.max, free) * 2 ** 20),
     'heartbeat': String(HEARTBEAT),
     'consumer_timeout': String(CONSUMER_TIMEOUT),
     'channel_max': String(CHANNELS),

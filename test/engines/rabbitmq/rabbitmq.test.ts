@@ -17,6 +17,24 @@ describe('a RabbitMQ broker', () => {
     expect(text).toContain('default_queue_type = quorum\n');
   });
 
+  test('keeps its write-ahead log within the disk space that is kept free', () => {
+    const text = conf(aBroker({}, { resources: { memory: Size.gibibytes(4) }, storage: { size: Size.gibibytes(1) } }));
+    expect(text).toContain('disk_free_limit.absolute = 204MiB\n');
+    expect(text).toContain(`raft.wal_max_size_bytes = ${204 * 2 ** 20}\n`);
+  });
+
+  test('gives the settings for more memory only to new pods', () => {
+    const [small, large] = [1, 4].map((size) => aBroker({}, { resources: { memory: Size.gibibytes(size) } }));
+    const { name } = objectOf(large, 'ConfigMap', 'events-member').metadata;
+    expect([small, large].map((broker) => JSON.stringify(pod(broker)).includes(`"${name}"`))).toEqual([false, true]);
+  });
+
+  test('has a controller that can finish a scale-down before it stops', () => {
+    const { containers: [{ lifecycle }], terminationGracePeriodSeconds } = objectOf(aBroker(), 'Deployment', 'events-controller').spec.template.spec;
+    expect(lifecycle.preStop.exec.command.slice(-2)).toEqual(['/etc/controller/hibernation.py', 'events']);
+    expect(terminationGracePeriodSeconds).toBe(420);
+  });
+
   test('parameters override derived settings', () => {
     expect(conf(aBroker({ parameters: { heartbeat: '60' } }))).toContain('\nheartbeat = 60\n');
   });

@@ -15,6 +15,7 @@ def seen(declared, pods, queues=None, **nodes):
     states.update({'events-' + number[1:]: how for number, how in nodes.items()})
     return {
         'statefulset': {'name': 'events', 'namespace': 'shop'}, 'declared': declared, 'queues': queues, 'removals': [],
+        'failed_check': None,
         'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [], 'lagging': {}, 'orders': {},
         'just_deleted': [],
         'pods': {name: {'uid': 'u' + name[-1], 'leaving': how == 'stops'} for name, how in names.items() if how != 'away'},
@@ -28,6 +29,11 @@ def queue(members, kind='quorum', messages=1):
 
 
 ALL, STAYING = queue('01234'), queue('012')
+
+
+class FailedCheck(unittest.TestCase):
+    def test_is_a_reason_to_wait(self):
+        self.assertEqual(('wait', 'no response'), finish({**updated(), 'failed_check': 'no response'}))
 
 
 class PodOrders(unittest.TestCase):
@@ -95,13 +101,14 @@ class PodOrders(unittest.TestCase):
         for pods, held, orphan in (('stays stops away', 'u1', 'events-2'), ('stays away stops', 'u2', 'events-1')):
             for members in ('0', '01', '02', '012'):
                 found = seen(1, pods, [queue(members)], _1='drained', _2='drained')
-                self.assertEqual({held: 'hold'}, decision.orders(found))
+                self.assertEqual({held: 'hold', orphan: 'return'}, decision.orders(found))
                 self.assertEqual(('wait', orphan + ' still runs'), (reconcile(found)[0], reconcile(found)[1].partition(',')[0]))
 
     def test_end_the_hook_of_a_force_deleted_pod(self):
         for command in ('hold', 'drain', 'shed', 'return'):
             orders = {'u1': 'hold', 'u2': command, 'events-0': 'copy streams to events-1'}
-            self.assertEqual({'u1': 'hold', 'u2': 'return'}, decision.orders({**seen(1, 'stays stops away', [queue('012')]), 'orders': orders}))
+            self.assertEqual({'u1': 'hold', 'u2': 'return', 'events-2': 'return'},
+                             decision.orders({**seen(1, 'stays stops away', [queue('012')]), 'orders': orders}))
             self.assertEqual({'u1': 'hold'}, decision.orders({**seen(1, 'stays stops away', [queue('012')], _2='gone'), 'orders': orders}))
 
     def test_hold_a_member_that_has_the_only_replica_of_a_queue(self):

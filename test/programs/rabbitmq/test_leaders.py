@@ -43,6 +43,9 @@ class QueuesWithoutLeader(unittest.TestCase):
     def test_are_not_assumed_if_the_check_itself_fails(self):
         for start, error in enumerate((TimeoutError(), urllib.error.HTTPError('', 500, '', None, None))):
             self.assertFalse(any(self.observe(range(100 * start, 100 * start + 99, 3), error)))
+            self.assertIn('can\'t check the leaders', self.engine.leaders.error)
+        self.observe([210], error=None)
+        self.assertIsNone(self.engine.leaders.error)
 
     def test_are_not_checked_while_a_member_is_stopped_or_drained(self):
         self.observe([0], running=False)

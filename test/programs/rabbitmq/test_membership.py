@@ -47,7 +47,7 @@ class UnscheduledMembers(unittest.TestCase):
         self.assertEqual(START_BOTH, self.advice([], running='0'))
 
     def test_are_named_with_one_way_out_while_no_member_responds(self):
-        seen = {'members': {}, 'pods': pods(), 'removed_claims': [], 'leader': None, 'orders': None, 'gone': {}, 'settled': False}
+        seen = {'members': {}, 'pods': pods(), 'kept_claims': [], 'leader': None, 'orders': None, 'gone': {}, 'settled': False}
         self.assertEqual(('wait', 'the management API is unavailable: events-0, events-1 and events-2, which can\'t be scheduled '
                           '(no node), don\'t respond; ' + START_BOTH), order.decide(engine.Engine('shop'), {'members': NAMES}, seen))
 

@@ -20,18 +20,22 @@ def management(found):
     return api
 
 
+def observe(api, removed, removals=None):
+    return (removals or removal.Removals()).observe(api, removed, [api])
+
+
 def held(*checks, removals=None):
     """Why the queue is kept after the last check. Each check has a time in seconds and the statistics of the queue."""
     removals = removals or removal.Removals()
     for seconds, statistics in checks:
         with mock.patch.object(removal.time, 'monotonic', return_value=seconds):
-            found = removals.observe(management({'queues/shop/old': statistics}), [QUEUE])
+            found = observe(management({'queues/shop/old': statistics}), [QUEUE], removals)
     return found[0]['held'] if found else 'gone'
 
 
 def result(api, found):
     """Why another object is kept, or the paths that are deleted."""
-    (found,) = removal.Removals().observe(management(found), [api])
+    (found,) = observe(management(found), [api])
     return found['held'] or found['delete']
 
 
@@ -57,7 +61,19 @@ class RemoveQueue(unittest.TestCase):
         self.assertEqual('the queue old in shop is not deleted yet, because it reports no message count', held((0, without), (99, without)))
 
     def test_does_not_check_a_deleted_queue_again(self):
-        self.assertEqual('gone', held((0, None), (1, idle())))
+        removals = removal.Removals()
+        removals.deleted.add('the queue old in shop')
+        self.assertEqual('gone', held((0, None), (1, idle()), removals=removals))
+
+    def test_checks_a_queue_that_it_has_never_found_for_a_minute(self):
+        self.assertIn('was used less than', held((0, None), (59, None), (61, idle())))
+        self.assertEqual('gone', held((0, None), (60, None), (61, idle())))
+
+    def test_is_deleted_only_if_a_majority_responds_and_no_member_has_it(self):
+        without, has_it, failing = management({}), management({'queues/shop/old': idle()}), mock.Mock(**{'get.side_effect': OSError})
+        for others, is_deleted in (([without, None], True), ([without, has_it], False), ([None, None], False), ([without, failing], False)):
+            found = removal.Removals().observe(without, [QUEUE], [without, *others])
+            self.assertEqual([] if is_deleted else [[]], [one['delete'] for one in found if one['held']])
 
     def test_deletes_its_policy_too_and_uses_flags_where_the_server_supports_them(self):
         policy = ['policies', 'shop', 'queue old']
@@ -78,8 +94,8 @@ class RemoveOtherObjects(unittest.TestCase):
     def test_binding_with_the_same_key_and_without_arguments(self):
         bound = [{'routing_key': 'a.b', 'arguments': arguments, 'properties_key': key} for arguments, key in (({'x': 1}, '1'), ({}, 'a.b'))]
         self.assertEqual([['bindings', 'shop', 'e', 'orders', 'q', 'old', 'a.b']], result(BINDING, {'bindings/shop/e/orders/q/old': bound}))
-        self.assertEqual([], removal.Removals().observe(management({'bindings/shop/e/orders/q/old': bound[:1]}), [BINDING]))
-        self.assertEqual([], removal.Removals().observe(management({}), [BINDING]))
+        self.assertEqual([], observe(management({'bindings/shop/e/orders/q/old': bound[:1]}), [BINDING]))
+        self.assertEqual([], observe(management({}), [BINDING]))
 
     def test_virtual_host_without_queues(self):
         self.assertEqual('the virtual host shop is not deleted yet, because it has the queue old: remove it first',

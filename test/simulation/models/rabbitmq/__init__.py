@@ -5,23 +5,27 @@ and the stream coordinator's own Raft group. The members' shell scripts are mode
 """
 from __future__ import annotations
 
+import contextlib
 import functools
 import re
-from typing import Any, Callable, cast
+from typing import Any, Callable, Iterator, cast
 
 import declaration
+import hibernation
 import http_client
 import management
 from simulation import model, seams
+from simulation.api_server import NAMESPACE
+from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, Broker
 from simulation.models.rabbitmq.clients import Clients
 from simulation.models.rabbitmq.management_api import ManagementApi, parse
 from simulation.models.rabbitmq.scripts import Scripts
 from simulation.models.rabbitmq.servers import JOINING, Data, Server
 from simulation.statefulset import Pod, Volume
-from simulation.world import World, current
+from simulation.world import Restart, World, current
 
-# The kubelet updates a mounted ConfigMap within about a minute.
+# The kubelet updates a mounted ConfigMap within about a minute, at the latest after two, and never for a terminating pod.
 MOUNT_SECONDS = 60
 LONG_COPY_SECONDS = 150
 FORGET = re.compile(r'exec -n \S+ (\S+) -- rabbitmqctl forget_cluster_node rabbit@([\w-]+)')
@@ -43,6 +47,9 @@ def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
 
 class Model(model.Model):
     FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0, 'forced_scale_down': 0}
+    ORDINARY = ('scaling', 'removal')
+    # the controller never deletes messages that no client consumes
+    ORDINARY_STEPS = ('consume the messages',)
     WEIGHTS = {'system_password': 0}
     # a removed member is held for seven minutes
     CONVERGENCE_SECONDS = 1200
@@ -52,7 +59,8 @@ class Model(model.Model):
         self.broker = Broker(world)
         self.api, self.scripts, self.clients = ManagementApi(self.broker), Scripts(self.broker), Clients(self.broker)
         self.cuts: list[tuple[str, str]] = []
-        self.has_classic_queue = world.chance(0.25)
+        self.has_classic_queue = world.chance(0.25) and not world.script
+        self.controller_hook: Iterator[float] | None = None
         self.must_keep_majority = False
 
     @classmethod
@@ -82,14 +90,26 @@ class Model(model.Model):
             self.cuts = list(self.world.cuts)
             self.broker.refresh()
         for server in list(self.broker.servers.values()):
-            is_outdated = server.members != self.world.props['members']
-            if is_outdated and self.world.chance(2 * self.TICK_SECONDS / MOUNT_SECONDS):
-                server.members = self.world.props['members']
+            self.update_mount(server)
             self.scripts.step(server)
         self.broker.tick()
         self.clients.tick()
         if self.has_classic_queue and len(self.broker.running.servers) == self.world.props['members']:
             self.has_classic_queue = self.clients.declare_classic_queue() is None
+
+    def update_mount(self, server: Server) -> None:
+        members, now = self.world.props['members'], self.world.now
+        is_due = server.members == members or self.world.chance(2 * self.TICK_SECONDS / MOUNT_SECONDS)
+        if not server.pod.leaving and (is_due or now - server.mounted_at >= 2 * MOUNT_SECONDS):
+            server.members, server.mounted_at = members, now
+
+    def holds_controller(self) -> bool:
+        self.controller_hook = self.controller_hook or hibernation.pauses(NAMESPACE, self.world.cluster.name)
+        with contextlib.suppress(Restart):
+            if next(self.controller_hook, None):
+                return True
+        self.controller_hook = None
+        return False
 
     def writes_on(self, volume: Volume) -> int:
         writes = 0
@@ -164,7 +184,8 @@ class Model(model.Model):
         return self.clients.declare_classic_queue()
 
     def fault_scaling(self) -> str | None:
-        return self.change('members')
+        """The docs require the same members after a hibernation."""
+        return None if self.world.cluster.is_hibernated else self.change('members')
 
     def fault_removal(self) -> str | None:
         return self.change('old')
@@ -179,9 +200,9 @@ class Model(model.Model):
         if self.must_keep_majority and 'which has no majority now' in why:
             self.world.violate('vote', why)
         if self.has_lost_majority():
-            self.world.end('the volumes of a majority are lost')
+            self.world.end(allowances.LOST_MAJORITY.name)
         if self.has_lost_seed():
-            self.world.end('all volumes with data are lost while a member joins')
+            self.world.end(allowances.LOST_SEED.name)
         remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace, self.force_join
         return any(remedy(why) for remedy in remedies)
 
@@ -215,7 +236,7 @@ class Model(model.Model):
             return False
         for queue, _ in self.broker.records(server, QUORUM):
             if queue.group.leader is None and self.broker.delete(server, queue):
-                self.world.ledger.forgive(queue.published & self.world.ledger.endangered)
+                self.world.ledger.forgive(queue.published & self.world.ledger.endangered, allowances.ACCEPTED.name)
                 return self.manually('delete_queue')
         return False
 
@@ -229,7 +250,7 @@ class Model(model.Model):
     def scale_up(self, why: str) -> bool:
         if 'scale up again' not in why or (FORGET.search(why) and self.world.chance(0.5)):
             return False
-        self.world.faults.apply({**self.world.props, 'members': max(self.world.variants.axes['members'])})
+        self.world.faults.apply({**self.world.props, 'members': 5 if max(self.world.cluster.volumes) > 'orders-2' else 3})
         return self.manually('scale up')
 
     def forget(self, why: str) -> bool:
@@ -238,7 +259,7 @@ class Model(model.Model):
             return False
         server = self.broker.servers[command[1]]
         for queue, nodes in self.broker.records(server, CLASSIC):
-            self.world.ledger.forgive(queue.published if command[2] in nodes else 0)
+            self.world.ledger.forgive(queue.published if command[2] in nodes else 0, allowances.ACCEPTED.name)
         return self.manually('forget_cluster_node') and self.broker.forget(server, command[2])
 
     def replace(self, why: str) -> bool:
@@ -251,7 +272,7 @@ class Model(model.Model):
         if not held:
             return False
         held[0].is_forced = True
-        self.world.ledger.forgive(self.world.ledger.endangered)
+        self.world.ledger.forgive(self.world.ledger.endangered, allowances.ACCEPTED.name)
         return self.manually('force-join')
 
     def delete_claim(self, name: str) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.raft import Entry, Group, Replica
 from simulation.models.rabbitmq.servers import BOOTING, RUNNING, STOPPED, Nodes, Server
 
@@ -39,7 +40,7 @@ class Queue:
         """Raft can't keep a write of which a voter has lost its copy, unless that voter waits, as it does for quorum queues."""
         ledger = self.broker.world.ledger
         if self.kind != QUORUM:
-            ledger.forgive(self.published & ~messages & ledger.endangered)
+            ledger.forgive(self.published & ~messages & ledger.endangered, allowances.STREAM_REPLICA.name)
         ledger.promoted('%s of the queue %s' % (name, self.name), messages | ~self.published)
 
     def just_published(self) -> int:

@@ -44,7 +44,7 @@ class Clients:
         entry = queue.group.current()
         if entry is not None:
             queue.consumed |= entry.state
-            self.world.ledger.forgive(entry.state)
+            self.world.ledger.consumed(entry.state)
 
     def declare_classic_queue(self) -> str | None:
         server = self.connect()

@@ -8,6 +8,7 @@ import urllib.error
 import urllib.parse
 from typing import Any
 
+from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, Broker, Record
 from simulation.models.rabbitmq.servers import Server
 
@@ -127,5 +128,5 @@ class ManagementApi:
         self.world.count('model deleted queue')
         if queue.published & stored & ~queue.consumed & ~queue.just_published():
             self.world.violate('last copy', 'the queue %s was deleted with messages' % name)
-        self.world.ledger.forgive(queue.published)
+        self.world.ledger.forgive(queue.just_published(), allowances.LATE_MESSAGE.name)
         return True

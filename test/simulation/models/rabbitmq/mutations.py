@@ -2,21 +2,20 @@
 from simulation.loader import Mutation
 
 SEEDS = 200
-# They have failed: an outdated number of members, a queue without a leader (3), and an occupied node (4).
-REGRESSIONS = (1321, 893, 951, 1197, 653, 1247, 1355, 1620,
-               # empty replicas elect a leader (5), and a volume is lost in an interrupted scale-down (2)
-               5746, 7673, 9665, 16226, 17257, 1698, 4365)
+# The model of the shell scripts. Its mutations show that the cluster needs a rule, and test/programs that the scripts have it.
+SHELL = 'simulation/models/rabbitmq/scripts.py'
 
 MUTATIONS = [
     Mutation('a member leaves with the only replica of a queue', 'decision.py',
              'has_replicas(name, seen) or unreplicated_queues(name, seen) else', 'has_replicas(name, seen) else',
-             invariant='last copy', faults=('classic_queue', 'scaling'), props={'members': 5}),
+             invariant='last copy', faults=('classic_queue', 'scaling'), props={'members': 5}, guards=('order',)),
     # mostly harmless faults, so that a scale-down has time to finish
     Mutation('a member leaves with its streams', 'decision.py', '        return SHED\n', '        pass\n',
              faults=('scaling', *['client_password'] * 5), props={'members': 3, 'stream': True}),
     Mutation('a node is forgotten with the only replica of a queue', 'decision.py',
              'lost and not forget_blocker(seen)', 'lost',
-             seed=211, invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5}),
+             seed=211, invariant='last copy', faults=('classic_queue', 'scaling', 'crash'), props={'members': 5},
+             guards=('rabbitmq/maintenance.sh',)),
     Mutation('a node is forgotten while a queue has its replica', 'decision.py', ' or needed_vote(name, seen))', ')',
              seed=83, invariant='vote', faults=('scaling', 'crash', 'force_delete', 'slow_member'), props={'members': 5}),
     Mutation('a member leaves while another runs without a pod', 'membership.py',
@@ -27,7 +26,41 @@ MUTATIONS = [
     Mutation('a scale-down is taken for a restart', 'decision.py', "uid not in seen['just_deleted']", 'True',
              invariant='vote', faults=('forced_scale_down',), props={'members': 3}),
     Mutation('a removed queue is deleted with messages', 'removal.py', "statistics['messages'] > 0", 'False',
-             seed=35, invariant='last copy', faults=('removal',), props={'members': 1, 'old': 'declared'}),
+             seed=35, invariant='last copy', faults=('removal',), props={'members': 1, 'old': 'declared'}, guards=('remove',)),
     Mutation('an empty replica is not reported', 'decision.py', ' or lagging(seen)', '',
              invariant='why', faults=('long_copy',), props={'members': 3}),
+    Mutation('a member without a command assumes a restart', SHELL, 'if self.may_be_removed(server, seconds)', 'if False',
+             script='scale_down_without_controller', invariant='manual step'),
+    Mutation('a restarting member reads no later command', SHELL, 'if self.is_held(server, began)', 'if False',
+             script='scale_down_during_a_restart', invariant='expectation'),
+    Mutation('an empty member joins at once', SHELL, 'if server.is_forced or', 'if True or',
+             script='empty_member_beside_an_outdated_one', invariant='promotion'),
+    Mutation('an empty member ignores removed members', SHELL, 'return self.seed_beyond(server) if', 'return server.name if',
+             script='empty_member_beside_removed_ones', invariant='bootstrap'),
+    Mutation('a hibernation ends a scale-down', 'hibernation.py', 'if not removed or', 'if True or',
+             script='hibernation_during_a_scale_down', invariant='manual step'),
+    Mutation('a hibernation stops the controller at once', 'hibernation.py', 'if not is_needed', 'if True',
+             script='hibernation_during_a_scale_down'),
+    Mutation('one member decides that a definition is deleted', 'removal.py', ' and is_absent(members, removal)', '',
+             script='removal_with_an_outdated_member', invariant='why'),
+    Mutation('one check decides that a definition is deleted', 'removal.py', 'since >= ABSENT_SECONDS', 'since >= 0',
+             script='late_creation_of_a_removed_queue', invariant='why'),
+    Mutation('a removed queue is deleted while it is in use', 'removal.py', 'idle_seconds >= IDLE_SECONDS', 'True',
+             script='removal_of_a_busy_queue', invariant='expectation'),
+    Mutation('the controller depends on the first member', 'engine.py', 'except FAILURES as error', 'except () as error',
+             script='first_member_fails_requests', invariant='expectation'),
+    Mutation('a member leaves without a confirmation', 'decision.py', ' or not is_safe(seen) or unconfirmed(name, seen):', ' or not is_safe(seen):',
+             script='scale_down_waits_for_a_confirmation', invariant='expectation', guards=('order',)),
+    Mutation('a node is forgotten without a confirmation', 'decision.py', " or request(seen['statefulset'], loss, name, 'forget')", '',
+             script='lost_node_waits_for_a_confirmation', invariant='expectation', guards=('shrink', 'rabbitmq/maintenance.sh')),
+    Mutation('a queue without a leader is not reported', 'decision.py', ' *leader_problems(seen),', '',
+             script='queue_without_a_leader'),
+    Mutation('a force-deleted member is released only by its UID', 'decision.py', '[*uids, *orphans]', 'uids',
+             script='force_deletion_before_any_command', invariant='manual step'),
+    Mutation('no volume counts as replicated', 'membership.py', 'if queues is None or not', 'if True or not',
+             script='volume_on_a_lost_node', invariant='convergence'),
+    Mutation('a majority that needs removed members is not reported', 'decision.py', ' *membership.majority_problems(seen),', '',
+             script='volume_is_lost_in_an_interrupted_scale_down'),
+    Mutation('members that wait for removed ones name no way out', 'membership.py', "if not seen['kept_claims']", 'if True',
+             script='restart_after_an_interrupted_scale_down', invariant='convergence'),
 ]

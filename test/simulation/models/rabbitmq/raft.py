@@ -47,6 +47,8 @@ class Group:
         self.term = 0
         self.leader: str | None = None
         self.replicas: dict[str, Replica] = {}
+        # the members whose replica of this group receives nothing
+        self.stalled: set[str] = set()
 
     def start(self, names: list[str], state: Any) -> None:
         members = frozenset(names)
@@ -80,7 +82,7 @@ class Group:
         """The members to which the leader can append now."""
         peers, found = self.nodes.peers[self.leader], []
         for name, replica in self.replicas.items():
-            if name != self.leader and (name not in entry.members or name not in peers or self.nodes.lags(name)):
+            if name != self.leader and (name not in entry.members or name not in peers or self.nodes.lags(name) or name in self.stalled):
                 continue
             if not replica.entry.number and replica.copied_at is None:
                 replica.copied_at = self.nodes.world.now + self.nodes.random.choice(self.copy_seconds)

@@ -3,8 +3,9 @@ themselves don't run.
 """
 from __future__ import annotations
 
-from typing import Iterator
+from typing import Generator, Iterator
 
+from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, STREAM, Broker, Record
 from simulation.models.rabbitmq.servers import BOOTING, JOINING, RUNNING, SEEKING, STOPPED, Server
 from simulation.statefulset import Volume
@@ -12,6 +13,7 @@ from simulation.statefulset import Volume
 MOST_MEMBERS = 7
 MAINTENANCE_SECONDS = 5
 COMMAND_SECONDS, QUORUM_SECONDS, HOLD_SECONDS = 40, 75, 420
+ASK_SECONDS, MOUNT_SECONDS = 20, 130
 ORDERS = ('global-parameters', 'orders')
 
 
@@ -102,7 +104,7 @@ class Scripts:
             for volume in self.overlooked:
                 if volume.data and volume.data.khepri:
                     self.world.count('model volume that a bootstrap overlooks')
-                    self.world.ledger.forgive(self.world.model.writes_on(volume))
+                    self.world.ledger.forgive(self.world.model.writes_on(volume), allowances.OVERLOOKED.name)
         elif seed and seed.phase == RUNNING and self.world.connected(server.name, name):
             self.broker.join(server, seed)
 
@@ -124,24 +126,45 @@ class Scripts:
 
     def stop(self, server: Server) -> Iterator[None]:
         """Yields wherever the hook waits. CLI calls fail at once unless the server runs."""
-        began, limit, command = self.world.now, COMMAND_SECONDS, None
-        while self.world.now - began < limit:
-            if self.is_awaited(server):
-                return
-            command = self.command_for(server, server.pod.uid)
+        began = self.world.now
+        command = yield from self.await_command(server, began, COMMAND_SECONDS, ASK_SECONDS)
+        while command not in ('end', 'leave') and server.phase == RUNNING and not (yield from self.drain(server, began)):
+            command = yield from self.await_command(server, began, HOLD_SECONDS, HOLD_SECONDS)
+        if command == 'leave':
+            yield None  # the CLI starts
+            self.leave(server)
+
+    def await_command(self, server: Server, began: float, limit: float, ask_at: float) -> Generator[None, None, str | None]:
+        while (seconds := self.world.now - began) < limit:
+            command = 'end' if self.is_awaited(server) else self.command_for(server, server.pod.uid)
             if command not in (None, 'hold', 'drain', 'shed'):
-                break
-            limit = HOLD_SECONDS if command else limit
+                return command
             if command == 'drain' and server.phase == RUNNING:
                 self.broker.store(server, ('drained', server.name), True)
             if command == 'shed' and server.phase == RUNNING:
                 self.shed(server)
-            yield
-        if command == 'leave':
-            yield  # the CLI starts
-            self.leave(server)
-        elif command != 'end' and server.phase == RUNNING:
-            yield from self.drain(server)
+            if command:
+                limit = ask_at = HOLD_SECONDS
+            elif seconds >= ask_at:
+                limit, ask_at = (HOLD_SECONDS, seconds + ASK_SECONDS) if self.may_be_removed(server, seconds) else (COMMAND_SECONDS, HOLD_SECONDS)
+            yield None
+        return None
+
+    def may_be_removed(self, server: Server, seconds: float) -> bool:
+        ordinal = int(server.name.rpartition('-')[2])
+        if self.command_for(server, server.name) == 'return':
+            return False
+        if ordinal >= server.members:
+            return True
+        if ordinal == 0 or server.phase == SEEKING:
+            return False
+        first = next((other for other in self.others(server, range(1)) if other.phase != SEEKING), None)
+        if first is None:
+            return self.has_address(member(0))
+        return first.hook is None and (ordinal >= first.members or seconds < MOUNT_SECONDS)
+
+    def is_held(self, server: Server, began: float) -> bool:
+        return self.world.now - began < HOLD_SECONDS and self.command_for(server, server.pod.uid) in ('hold', 'drain', 'shed', 'leave')
 
     def is_awaited(self, server: Server) -> bool:
         successor = self.world.cluster.pods.get(server.name)
@@ -158,18 +181,23 @@ class Scripts:
             return
         classic = [queue for queue, nodes in self.broker.records(server, CLASSIC) if server.name in nodes]
         if self.broker.leave(server, server.name):
-            self.world.ledger.forgive(sum(queue.just_published() for queue in classic))
+            self.world.ledger.forgive(sum(queue.just_published() for queue in classic), allowances.LATE_MESSAGE.name)
             server.data.reset()
             server.data.left = True
             self.world.note('%s has left the cluster' % server.name)
             self.world.count('model member that left')
         self.broker.enter(server, STOPPED)
 
-    def drain(self, server: Server) -> Iterator[None]:
-        began = self.world.now
-        while self.world.now - began < QUORUM_SECONDS and not self.broker.has_spare_member(server):
+    def drain(self, server: Server, began: float) -> Generator[None, None, bool]:
+        """Returns whether the member can stop."""
+        until = self.world.now + QUORUM_SECONDS
+        while self.world.now < until and server.phase == RUNNING and not self.broker.has_spare_member(server):
             if self.is_awaited(server):
-                return
-            yield
-        self.broker.store(server, ('drained', server.name), True)
+                return True
+            yield None
+            if self.is_held(server, began):
+                return False
+        if server.phase == RUNNING:
+            self.broker.store(server, ('drained', server.name), True)
         server.suspended = True
+        return True

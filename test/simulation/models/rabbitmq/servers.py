@@ -31,7 +31,7 @@ class Server:
         # by `rabbitmq-upgrade drain`, which closes the listeners
         self.suspended = False
         # the mounted file, which the kubelet updates late
-        self.members = members
+        self.members, self.mounted_at = members, now
         self.next_maintenance = now
         self.hook: Any = None
         # by rejoin.sh, and its file `force-join`

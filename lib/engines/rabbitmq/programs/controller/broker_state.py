@@ -128,8 +128,10 @@ class Seen(state.Observed, Cluster, Settings):
     # the UIDs of the pods that weren't terminating in the previous loop
     just_deleted: List[str]
     # the kept claims of removed members; read only while no member responds
-    removed_claims: List[str]
+    kept_claims: List[str]
     # the members that can't be scheduled, and whose data the running members have too (placement.py)
     replicated_elsewhere: List[str]
     # the members with a replica that hasn't caught up, each with one such queue
     lagging: Dict[str, str]
+    # the error of a check that blocks no step
+    failed_check: Optional[str]

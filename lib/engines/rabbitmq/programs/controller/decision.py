@@ -8,6 +8,7 @@ The management API adds and deletes replicas of quorum queues. Streams need a CL
 """
 from typing import Dict, List, Optional
 
+import hibernation
 import hooks
 import membership
 import settings
@@ -38,7 +39,9 @@ class Decisions(hooks.Engine[Want, Seen]):
         return member is not None and member['serves']
 
     def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
-        commands, lost = orders(seen), membership.lost_majority(seen)
+        awake = hibernation.postponed(seen)
+        held = {seen['pods'][name]['uid']: HOLD for name in terminating(seen) if name in remaining(awake)}
+        commands, lost = {**orders(awake), **held}, membership.lost_majority(seen)
         if lost:
             return 'wait', lost
         return ('order', commands) if commands != seen['orders'] else None
@@ -50,6 +53,7 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the controller's next step of a scale-down, or None."""
+        seen = hibernation.postponed(seen)
         name, lost, blocker = next_to_leave(seen), node_to_forget(seen), forget_blocker(seen)
         if lost and needed_vote(lost, seen) and lost not in seen['shrunk'] and not shrink_blocker(lost, seen):
             return 'shrink', lost
@@ -78,7 +82,7 @@ class Decisions(hooks.Engine[Want, Seen]):
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
         return (enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
-                or wait(in_use(seen)))
+                or wait(seen['failed_check']) or wait(in_use(seen)))
 
     def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
         return 'it hasn\'t left the cluster' if name in seen['nodes'] else None
@@ -116,9 +120,14 @@ def stop_commands(seen: Seen) -> Dict[str, str]:
 
 
 def release_orphans(seen: Seen) -> Dict[str, str]:
-    """The hook of a force-deleted pod would wait as long as those that are held for it. Only its last command still has its UID."""
-    previous = (seen['orders'] or {}) if membership.orphans(seen) else {}
-    return {uid: RETURN for uid, command in previous.items() if command in (HOLD, DRAIN, SHED, RETURN)}
+    """The hook of a force-deleted pod would wait as long as those that are held for it. Only its last command still has its UID.
+
+    A hook that has never had a command looks under the name of its member.
+    """
+    orphans = membership.orphans(seen)
+    previous = (seen['orders'] or {}) if orphans else {}
+    uids = [uid for uid, command in previous.items() if command in (HOLD, DRAIN, SHED, RETURN)]
+    return dict.fromkeys([*uids, *orphans], RETURN)
 
 
 def command_for(name: str, seen: Seen) -> str:

@@ -27,8 +27,8 @@ PLUGINS = {'columns': 'name,running,enabled_plugins'}
 COLUMNS = {'columns': 'name,running,being_drained', 'disable_stats': 'true'}
 FEATURES = {'columns': 'name,state,stability'}
 VERSION = {'columns': 'rabbitmq_version', 'disable_stats': 'true'}
-# With disable_stats, streams wouldn't report their members.
 QUEUES = {'columns': 'name,vhost,type,members,node,messages'}
+REPLICAS = {'columns': 'name,vhost,members', 'disable_stats': 'true'}
 # Interval for listing all queues outside of a scale-down. There can be many.
 QUEUES_SECONDS = 60
 # Between the attempts to delete the replicas of a stopped node. Other steps run in the meantime.
@@ -60,6 +60,7 @@ class Engine(decision.Decisions):
         self.leaders, self.lag = Leaders(), ReplicaLag()
         self.plugins_enabled = False
         self.blocker: Optional[str] = None
+        self.member_error: Optional[str] = None
         self.ready_since: Dict[str, float] = {}
         self.queues: Optional[List[Queue]] = None
         self.queues_seen: Optional[float] = None
@@ -83,16 +84,25 @@ class Engine(decision.Decisions):
         return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
                 'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster), 'lagging': self.lagging(cluster),
                 'shrunk': [name for name, at in self.shrunk_at.items() if time.monotonic() - at < SHRINK_SECONDS],
-                'just_deleted': self.just_deleted(pods),
-                'outsiders': self.outsiders(pods, responding, cluster), 'removed_claims': [] if responding else self.removed_claims()}
+                'just_deleted': self.just_deleted(pods), 'failed_check': self.member_error or self.lag.error or self.leaders.error,
+                'outsiders': self.outsiders(pods, responding, cluster), 'kept_claims': [] if responding else self.kept_claims()}
 
     def observe_majority(self, responding: List[str], pods: Dict[str, Pod]) -> Cluster:
-        """Chooses the member for this loop. One that is cut off from the others responds, but can't write."""
+        """Chooses the member for this loop. One that is cut off from the others responds, but can't write. A damaged one can fail any request."""
+        found = self.member_error = None
         for name in responding:
             self.management = Management(self.hosts[name])
-            cluster = self.observe_cluster(pods)
+            try:
+                cluster = self.observe_cluster(pods)
+            except FAILURES as error:
+                self.member_error = 'the management API of %s fails: %s' % (name, error)
+                continue
+            found = self.management, cluster
             if membership.has_majority(cluster['nodes'], cluster):
                 break
+        if found is None:
+            raise OSError('no member reports the state of the cluster')
+        self.management, cluster = found
         return cluster
 
     def just_deleted(self, pods: Dict[str, Pod]) -> List[str]:
@@ -112,7 +122,7 @@ class Engine(decision.Decisions):
         self.outside_since = {pods[name]['uid']: self.outside_since.get(pods[name]['uid'], now) for name in names}
         return sorted(name for name in names if now - self.outside_since[pods[name]['uid']] >= membership.JOIN_SECONDS)
 
-    def removed_claims(self) -> List[str]:
+    def kept_claims(self) -> List[str]:
         declared = ['data-' + name for name in self.want['members']]
         return sorted(claimed(self.namespace, [claim for claim in self.want['claims'] if claim not in declared]))
 
@@ -132,9 +142,10 @@ class Engine(decision.Decisions):
         features = self.management.get('feature-flags', FEATURES)
         # only needed after an upgrade
         versions = {name: version(host) for name, host in self.hosts.items()} if decision.features_to_enable(features) else {}
+        members = [Management(self.hosts[name]) if node['running'] and name in self.hosts else None for name, node in nodes.items()]
         return {'nodes': nodes, 'queues': self.queues, 'orders': (orders and orders['value']) or {},
                 'lacks_leader': self.leaders.are_missing,
-                'features': features, 'versions': versions, 'removals': self.removals.observe(self.management, self.want['removed']),
+                'features': features, 'versions': versions, 'removals': self.removals.observe(self.management, self.want['removed'], members),
                 'plugins_enabled': self.has_plugins(), 'links': link.observe(self.management, self.want['virtualHosts']),
                 'streams': any(queue['type'] == 'stream' for virtual_host in self.want['virtualHosts'] for queue in virtual_host['queues'])}
 
@@ -183,9 +194,15 @@ class Engine(decision.Decisions):
             self.provisioned = None  # a declared queue may have been deleted for it
 
     def all_queues(self) -> List[Queue]:
+        """The statistics of a stream can be those of an earlier leader, so its members are from the metadata, if the server lists them."""
+        queues = self.management.get('queues', QUEUES)
+        if any(queue['type'] == 'stream' for queue in queues):
+            members = {(queue['vhost'], queue['name']): queue.get('members') for queue in self.management.get('queues', REPLICAS)}
+            for queue in queues:
+                queue['members'] = members.get((queue['vhost'], queue['name'])) or queue.get('members')
         return [{'name': queue['name'], 'vhost': queue['vhost'], 'type': queue['type'], 'messages': queue.get('messages'),
                  'members': [member(node) for node in queue.get('members') or [queue.get('node', '')]]}
-                for queue in self.management.get('queues', QUEUES)]
+                for queue in queues]
 
     def detect_missing(self, want: Want) -> None:
         """Triggers provisioning if a user or virtual host is missing, or a password differs.
@@ -222,6 +239,7 @@ class Engine(decision.Decisions):
         elif step == 'remove':
             for path in argument['paths']:
                 self.management.delete(*path)
+            self.removals.deleted.add(argument['what'])
         elif step == 'grow':
             self.management.post(('queues', 'quorum', 'replicas', 'on', self.node(argument), 'grow'),
                                  {'strategy': 'all', 'vhost_pattern': '.*', 'queue_pattern': '.*'})

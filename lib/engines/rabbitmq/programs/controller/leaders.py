@@ -22,12 +22,14 @@ class Leaders:
         self.checked_at: Optional[float] = None
         self.missing_since: Optional[float] = None
         self.are_missing = False
+        # of the last check
+        self.error: Optional[str] = None
 
     def has_paused(self) -> bool:
         return self.checked_at is None or time.monotonic() - self.checked_at >= PAUSE_SECONDS
 
     def needs_check(self) -> bool:
-        return self.missing_since is not None and self.has_paused()
+        return (self.missing_since is not None or self.error is not None) and self.has_paused()
 
     def check(self, queues: List[Queue], nodes: Dict[str, Node], hosts: Dict[str, str]) -> None:
         """Takes a list of queues that is new. A member knows only the leaders of queues of which it has a replica."""
@@ -36,20 +38,22 @@ class Leaders:
         # a member that was forgotten can still be a voter of a queue, and votes when it has joined again
         all_run = set(hosts) <= set(nodes) and all(node['running'] and not node['drained'] for node in nodes.values())
         if not (replicas and complete and all_run):
-            self.checked_at, self.missing_since, self.are_missing = None, None, False
+            self.checked_at, self.missing_since, self.are_missing, self.error = None, None, False, None
         elif self.has_paused():
-            is_missing, now = lacks_leader(hosts[complete[0]]), time.monotonic()
+            is_missing, now = self.lacks_leader(hosts[complete[0]]), time.monotonic()
             since = now if self.missing_since is None else self.missing_since
             self.checked_at, self.missing_since = now, since if is_missing else None
             self.are_missing = is_missing and now - since >= REPORT_SECONDS
 
-
-def lacks_leader(host: str) -> bool:
-    try:
-        Management(host).call('GET', CHECK, timeout=TIMEOUT_SECONDS)
+    def lacks_leader(self, host: str) -> bool:
+        self.error = None
+        try:
+            Management(host).call('GET', CHECK, timeout=TIMEOUT_SECONDS)
+        except OSError as error:
+            if getattr(error, 'code', None) == 503:
+                return True
+            self.error = 'can\'t check the leaders of the quorum queues: %s' % error
         return False
-    except OSError as error:
-        return getattr(error, 'code', None) == 503
 
 
 def leader_problems(seen: Seen) -> List[Problem]:

@@ -75,7 +75,7 @@ def replicated_elsewhere(pods: Dict[str, Pod], seen: Cluster) -> List[str]:
 
 def boot_advice(seen: Seen) -> str:
     """A member boots only with a majority, and until then it doesn't report which members it waits for."""
-    if not seen['removed_claims']:
+    if not seen['kept_claims']:
         return ''
     return '. If a scale-down was interrupted, they wait for the removed members: scale up again'
 

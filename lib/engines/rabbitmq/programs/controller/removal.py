@@ -12,6 +12,8 @@ from management import Management
 from provisioning import is_same_binding
 
 IDLE_SECONDS = 15
+# A definition that was never found can still appear: a request of the previous controller may be in progress.
+ABSENT_SECONDS = 60
 STATISTICS = {'columns': 'type,messages,consumers,message_stats'}
 COMPONENTS = {'upstream': 'federation-upstream', 'shovel': 'shovel'}
 NAMES = {'columns': 'name', 'disable_stats': 'true'}
@@ -22,16 +24,29 @@ class Removals:
 
     def __init__(self) -> None:
         self.gone: Set[str] = set()
+        self.absent_since: Dict[str, float] = {}
+        # the descriptions of the definitions that this process has deleted
+        self.deleted: Set[str] = set()
         self.idle: Dict[str, Tuple[dict, float]] = {}
 
-    def observe(self, management: Management, removed: List[dict]) -> List[Removal]:
-        """Returns for each definition that still exists the paths to delete, and the reason to keep it or None."""
+    def observe(self, management: Management, removed: List[dict], members: List[Optional[Management]]) -> List[Removal]:
+        """Returns for each definition that may still exist the paths to delete, and the reason to keep it or None.
+
+        `members` has the API of each member of the cluster, or None if it isn't running.
+        """
         found: List[Removal] = []
         for removal in removed:
             key = json.dumps(removal)
-            state = None if key in self.gone else find(management, removal)
+            if key in self.gone:
+                continue  # if a client creates it again, it is kept
+            state = find(management, removal)
+            if state is None and is_absent(members, removal):
+                self.note_absence(key, removal)
+                continue
+            self.absent_since.pop(key, None)
             if state is None:
-                self.gone.add(key)  # if a client creates it again, it is kept
+                doubt = '%s may still exist, because the members don\'t agree that it is deleted' % describe(removal)
+                found.append({'what': describe(removal), 'delete': [], 'held': doubt})
                 continue
             seconds = self.seconds(key, state, time.monotonic()) if removal['kind'] == 'queue' else 0
             held = blocker(removal, state, seconds)
@@ -39,11 +54,25 @@ class Removals:
                           'held': held and '%s is not deleted yet, because it %s' % (describe(removal), held)})
         return found
 
+    def note_absence(self, key: str, removal: dict) -> None:
+        since = self.absent_since.setdefault(key, time.monotonic())
+        if describe(removal) in self.deleted or time.monotonic() - since >= ABSENT_SECONDS:
+            self.gone.add(key)
+
     def seconds(self, key: str, statistics: dict, now: float) -> float:
         """Returns for how long the statistics of a queue haven't changed."""
         before, since = self.idle.get(key, (None, now))
         self.idle[key] = (statistics, since if before == statistics else now)
         return now - self.idle[key][1]
+
+
+def is_absent(members: List[Optional[Management]], removal: dict) -> bool:
+    """Whether a majority runs, and none of them has it. Each reads its own copy of the metadata, which can be old."""
+    running = list(filter(None, members))
+    try:
+        return 2 * len(running) > len(members) and all(find(member, removal) is None for member in running)
+    except (OSError, ValueError):
+        return False
 
 
 def find(management: Management, removal: dict) -> Any:

@@ -4,7 +4,7 @@ A member with a new volume is ready, and votes, before it has copied its queues.
 time, only one member has the messages, and the queue confirms none until the copy is complete.
 """
 import time
-from typing import Dict, List, Tuple
+from typing import Dict, List, Optional, Tuple
 
 from broker_state import Cluster, Queue
 from management import Management
@@ -19,11 +19,14 @@ class ReplicaLag:
     def __init__(self) -> None:
         self.checked: object = None
         self.due = 0.0
+        # of the last check
+        self.error: Optional[str] = None
         # by virtual host and name, the commit index when a replica was first behind
         self.targets: Dict[Tuple[str, str], int] = {}
 
     def check(self, management: Management, cluster: Cluster) -> Dict[str, str]:
         """Returns the nodes that lack entries which were committed at an earlier check, each with one such queue."""
+        self.error = None
         if not all(node['running'] and not node['drained'] for node in cluster['nodes'].values()):
             self.checked = None
             return {}
@@ -37,7 +40,8 @@ class ReplicaLag:
         try:
             return self.compare({key(queue): management.get('queues', 'quorum', *key(queue), 'status') or []
                                  for queue in queues[:MAX_QUEUES]})
-        except (OSError, ValueError):
+        except (OSError, ValueError) as error:
+            self.error = 'can\'t check the replicas of the quorum queues: %s' % error
             self.checked = None  # a report must not block the steps
             return {}
 

@@ -10,6 +10,11 @@ AWAITED=$DATA/awaited
 # shellcheck disable=SC2034
 SECRET=/etc/member-system
 PASSWORDS=/dev/shm/system-passwords
+# Exists from the start of the preStop hook.
+# shellcheck disable=SC2034
+STOPPING=$HOME/stopping
+# shellcheck disable=SC2034
+SERVER=25672
 EMPTY=4370
 export HOME
 
@@ -18,6 +23,8 @@ close_empty_port() { epmd -port $EMPTY -kill > /dev/null 2>&1 || true; }
 
 # The DNS name of a member.
 host() { echo "$1.$DOMAIN"; }
+is_listening() { timeout 2 bash -c "exec 3<>/dev/tcp/$(host "$1")/$2" 2>/dev/null; }
+has_address() { timeout 2 getent hosts "$(host "$1")" > /dev/null 2>&1; }
 
 # api_get HOST PATH prints the HTTP response of the management API. It uses only the shell, because each CLI call starts an Erlang VM.
 api_get() {

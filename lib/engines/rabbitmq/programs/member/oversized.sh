@@ -9,6 +9,7 @@ OVERSIZED_PAUSE_SECONDS=60
 next_oversized_check=0
 
 # No API has the size of an incomplete message. If a release stores it differently, the pattern doesn't match, and the connection stays open.
+# In 4.2, the state of a channel has one more element.
 CLOSE_OVERSIZED='
 {ok, MaxMessage} = application:get_env(rabbit, max_message_size),
 MaxTransaction = vm_memory_monitor:get_memory_limit() div 3,
@@ -16,7 +17,8 @@ Info = fun(Pid, Key) -> element(2, process_info(Pid, Key)) end,
 Close = fun(Connection, Format, Values) -> rabbit_networking:close_connection(Connection, lists:flatten(io_lib:format(Format, Values))) end,
 CheckMessages = fun(Connection) ->
   [Close(Connection, "message size ~b is larger than configured max size ~b", [Size, MaxMessage])
-   || {{channel, _}, {_, {content_body, _, Missing, {content, _, _, _, _, Received}}}} <- Info(Connection, dictionary),
+   || {{channel, _}, {_, State}} <- Info(Connection, dictionary), is_tuple(State),
+      [content_body, _, Missing, {content, _, _, _, _, Received} | _] <- [tuple_to_list(State)],
       Size <- [Missing + iolist_size(Received)], Size > MaxMessage]
 end,
 CheckTransaction = fun(Channel) ->

@@ -10,6 +10,8 @@ BOOT_FAILURES=$HOME/boot-failures
 FALLBACK=$HOME/conf.d/fallback.conf
 # One failure can have another cause, such as a missing majority.
 MAX_BOOT_FAILURES=2
+# These follow from the memory of this pod, which can be less than that of the accepted settings.
+SIZED='^(vm_memory_high_watermark\.absolute|[a-z_]+\.wal_max_size_bytes) '
 
 # Prints the names of the settings that differ from the accepted ones, separated by commas.
 changed_settings() {
@@ -30,6 +32,7 @@ choose_settings() {
   echo "the server doesn't boot after the change of $changed: using the last accepted settings"
   rm "$BOOT_FAILURES"
   echo "node_tags.rejected_settings = $changed" > "$FALLBACK"
+  grep -E "$SIZED" "$DECLARED/rabbitmq.conf" >> "$FALLBACK" || true
   export RABBITMQ_CONFIG_FILE=$ACCEPTED/rabbitmq.conf RABBITMQ_ENABLED_PLUGINS_FILE=$ACCEPTED/enabled_plugins
 }
 

@@ -12,7 +12,6 @@ set -eu
 # shellcheck source=lib/engines/rabbitmq/programs/member/rejoin.sh
 . /etc/member/rejoin.sh
 
-SERVER=25672
 BOOTED=15672
 MOST_MEMBERS=7
 POLL_SECONDS=1
@@ -23,10 +22,8 @@ PROGRAMS='rabbitmq-server rabbitmqctl rabbitmq-upgrade epmd base64 cmp find floc
 name=$HOSTNAME
 cluster=${name%-*}
 
-is_listening() { timeout 2 bash -c "exec 3<>/dev/tcp/$(host "$1")/$2" 2>/dev/null; }
 # The member that bootstraps keeps its spare epmd until it has booted (maintenance.sh).
 is_bootstrapping() { [ "$1" = "$cluster-0" ] && is_listening "$1" $SERVER && is_listening "$1" $EMPTY; }
-has_address() { timeout 2 getent hosts "$(host "$1")" > /dev/null 2>&1; }
 
 # Prints the member to join, this member's name if it has to bootstrap, or nothing while that is unknown. A member that hasn't booted
 # may be joining this one, and both would wait for each other. Only one that bootstraps is joined that early, so that a new cluster starts at once.
@@ -141,7 +138,7 @@ if ! flock -n 9; then
   touch $AWAITED
   until flock -n 9; do sleep $POLL_SECONDS; done
 fi
-rm -f $AWAITED
+rm -f $AWAITED $STOPPING
 
 # A member that was removed from the cluster starts empty when it is added again.
 if [ -e $DATA/left ]; then

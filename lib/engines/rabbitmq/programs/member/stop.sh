@@ -1,7 +1,8 @@
 #!/bin/bash
 # preStop hook: waits until the other members have a quorum without this member, and transfers the leadership of its queues.
 #
-# Only the controller knows whether this is a restart or a scale-down. The member serves until it gets a command, and assumes a restart without one.
+# The controller knows whether this is a restart or a scale-down, and the member reads its commands until it stops. Without a command, it
+# continues to serve as long as a scale-down may have removed it.
 set -u
 # shellcheck source=lib/engines/rabbitmq/programs/member/broker.sh
 . /etc/member/broker.sh
@@ -11,6 +12,9 @@ COMMAND_SECONDS=40
 QUORUM_SECONDS=75
 DRAIN_SECONDS=60
 SHED_SECONDS=60
+# Between two requests to member 0, and until a kubelet has updated a mounted ConfigMap.
+ASK_SECONDS=20
+MOUNT_SECONDS=130
 hold_seconds=$1
 
 # Deletes this member's stream replicas when all other replicas have the leader's offset of two seconds ago. Later confirmed messages are on a
@@ -28,44 +32,94 @@ case lists:all(fun({Q, Offset}) -> State = Replicas(Q), lists:all(fun(Node) -> H
   false -> behind
 end.'
 
-limit=$COMMAND_SECONDS
-while ((SECONDS < limit)) && [ ! -e $AWAITED ]; do
-  command=$(command_for "$POD_UID")
-  case $command in
-    hold) limit=$hold_seconds ;;
-    # a node that is marked as drained gets no new replicas. It isn't really drained, so its replicas still vote
-    drain)
-      limit=$hold_seconds
-      timeout $DRAIN_SECONDS rabbitmqctl eval 'rabbit_maintenance:mark_as_being_drained().'
-      ;;
-    shed)
-      limit=$hold_seconds
-      timeout $SHED_SECONDS rabbitmqctl eval "$SHED"
-      ;;
-    ?*) break ;;
+# The kubelet updates no ConfigMap of a terminating pod, so the number of members is that of member 0, which no scale-down removes.
+DECLARED='
+case filelib:is_file("'$STOPPING'") of
+  true -> stopping;
+  false -> {ok, Text} = file:read_file("/etc/member/members"), binary_to_integer(string:trim(Text))
+end.'
+
+may_be_removed() {
+  local ordinal=${HOSTNAME##*-} first=${HOSTNAME%-*}-0 declared
+  ((ordinal > 0)) || return 1
+  # its pod was force-deleted, and the others wait for it to stop
+  [ "$(command_for "$HOSTNAME")" != return ] || return 1
+  ((ordinal < $(</etc/member/members))) || return 0
+  # without a server, it has no vote
+  is_listening "$HOSTNAME" $SERVER || return 1
+  declared=$(timeout 30 rabbitmqctl --node "rabbit@$(host "$first")" eval "$DECLARED" 2> /dev/null | tail -n 1)
+  case $declared in
+    stopping) return 1 ;;
+    [1-9]) ((ordinal >= declared || SECONDS < MOUNT_SECONDS)) ;;
+    *) has_address "$first" ;;
   esac
-  sleep 1
-done
+}
 
-# the pod was force-deleted, and its replacement is waiting for the volume
-[ ! -e $AWAITED ] || exit 0
-
-case $command in
-  # all members stop, so leadership can't be transferred
-  end) ;;
-  leave)
-    # the other members have all its data: leave the cluster
-    if timeout 60 rabbitmqctl stop_app && timeout 60 rabbitmqctl reset; then
-      touch $DATA/left
-      flush $DATA/left
+# Follows the commands of a scale-down, until another command arrives or the time is over.
+await_command() {
+  while ((SECONDS < limit)) && [ ! -e $AWAITED ]; do
+    command=$(command_for "$POD_UID")
+    case $command in
+      hold) ;;
+      # a node that is marked as drained gets no new replicas. It isn't really drained, so its replicas still vote
+      drain) timeout $DRAIN_SECONDS rabbitmqctl eval 'rabbit_maintenance:mark_as_being_drained().' ;;
+      shed) timeout $SHED_SECONDS rabbitmqctl eval "$SHED" ;;
+      ?*) break ;;
+    esac
+    if [ -n "$command" ]; then
+      limit=$hold_seconds ask_at=$hold_seconds
+    elif ((SECONDS >= ask_at)); then
+      if may_be_removed; then limit=$hold_seconds ask_at=$((SECONDS + ASK_SECONDS)); else limit=$COMMAND_SECONDS ask_at=$hold_seconds; fi
     fi
-    ;;
-  *)
-    {
-      timeout $((QUORUM_SECONDS + 5)) rabbitmq-upgrade await_online_quorum_plus_one -t $QUORUM_SECONDS
-      timeout $DRAIN_SECONDS rabbitmq-upgrade drain
-    } &
-    while kill -0 $! 2> /dev/null && [ ! -e $AWAITED ]; do sleep 0.2; done
-    ;;
-esac
-exit 0
+    sleep 1
+  done
+}
+
+is_held() { ((SECONDS < hold_seconds)) && [[ $(command_for "$POD_UID") =~ ^(hold|drain|shed|leave)$ ]]; }
+
+# Both fail if a scale-down has removed this member meanwhile.
+await_quorum() {
+  timeout $((QUORUM_SECONDS + 5)) rabbitmq-upgrade await_online_quorum_plus_one -t $QUORUM_SECONDS &
+  while kill -0 $! 2> /dev/null && [ ! -e $AWAITED ]; do
+    if is_held; then
+      kill $!
+      return 1
+    fi
+    sleep 0.5
+  done
+}
+drain() {
+  [ ! -e $AWAITED ] || return 0
+  timeout $DRAIN_SECONDS rabbitmq-upgrade drain &
+  while kill -0 $! 2> /dev/null && [ ! -e $AWAITED ]; do sleep 0.2; done
+  if [ ! -e $AWAITED ] && is_held; then
+    timeout $DRAIN_SECONDS rabbitmq-upgrade revive
+    return 1
+  fi
+}
+
+touch $STOPPING
+command='' limit=$COMMAND_SECONDS ask_at=$ASK_SECONDS
+while :; do
+  await_command
+  # the pod was force-deleted, and its replacement is waiting for the volume
+  [ ! -e $AWAITED ] || exit 0
+  case $command in
+    # all members stop, so leadership can't be transferred
+    end) ;;
+    leave)
+      # the other members have all its data: leave the cluster
+      if timeout 60 rabbitmqctl stop_app && timeout 60 rabbitmqctl reset; then
+        touch $DATA/left
+        flush $DATA/left
+      fi
+      ;;
+    *)
+      if ! { await_quorum && drain; }; then
+        limit=$hold_seconds ask_at=$hold_seconds
+        continue
+      fi
+      ;;
+  esac
+  exit 0
+done

@@ -1,0 +1,177 @@
+"""Scripted faults of RabbitMQ."""
+from typing import Any
+
+from simulation.allowance import LAST_COPY
+from simulation.script import Script, Stage, Waits
+from simulation.statefulset import CONFIRMS
+
+
+def queue(stage: Stage, name: str) -> Any:
+    return next((one for one in stage.model.broker.queues if one.name == name), None)
+
+
+def scale_down_without_controller(stage: Stage) -> Waits:
+    stage.fault('controller_down')
+    yield 6
+    stage.apply(members=1)
+    yield 300
+
+
+def scale_down_during_a_restart(stage: Stage) -> Waits:
+    """Both members have got the command to restart, and wait for the quorum."""
+    stage.stop(1, 45)
+    stage.stop(2, 45)
+    stage.fault('delete_pod', on=3)
+    stage.fault('delete_pod', on=4)
+    yield 21
+    stage.apply(members=3)
+    yield lambda: len(stage.cluster.pods) == 3
+    stage.expect(all(stage.cluster.volumes[stage.member(ordinal)].data.left for ordinal in (3, 4)), 'a member has stopped without leaving')
+
+
+def hibernation_during_a_scale_down(stage: Stage) -> Waits:
+    stage.apply(members=1)
+    yield stage.world.random.choice((0, 6, 12))
+    stage.fault('hibernate')
+    yield 180
+    stage.expect(not stage.cluster.pods, 'the members still run')
+
+
+def removal_with_an_outdated_member(stage: Stage) -> Waits:
+    """The first member has never heard of the queue, and for a while the controller reaches no other."""
+    stage.model.clients.finish()
+    stage.cut(stage.member(0), stage.member(1), stage.member(2))
+    stage.apply(old='declared')
+    yield lambda: queue(stage, 'old')
+    stage.cut('controller', stage.member(1), stage.member(2))
+    stage.apply(old='removed')
+    yield 120
+
+
+def late_creation_of_a_removed_queue(stage: Stage) -> Waits:
+    """A request of the previous controller takes effect after the first check."""
+    stage.model.clients.finish()
+    stage.fault('controller_down')
+    yield 12
+    stage.repair()
+    yield 15
+    stage.model.broker.declare(stage.pod(0).server, 'old', 'quorum')
+
+
+def removal_of_a_busy_queue(stage: Stage) -> Waits:
+    """Its consumers keep it empty."""
+    stage.model.clients.finish()
+    stage.apply(old='removed')
+    for _ in range(30):
+        stage.expect(queue(stage, 'old'), 'a queue was deleted while it was in use')
+        stage.model.clients.publish(stage.pod(0).server, queue(stage, 'old'))
+        stage.model.clients.consume(queue(stage, 'old'))
+        yield 3
+
+
+def first_member_fails_requests(stage: Stage) -> Waits:
+    stage.world.refused.append((stage.member(0), 'GET queues'))
+    stage.apply(stream=True)
+    yield 60
+    stage.expect(queue(stage, 'log'), 'the sound members have not got the new stream')
+    stage.world.refused.clear()
+
+
+def empty_member_beside_an_outdated_one(stage: Stage) -> Waits:
+    """Together they would be a majority."""
+    group = queue(stage, 'work').group
+    group.stalled.add(stage.member(1))
+    yield 30
+    group.copy_seconds = (60,)
+    stage.fault('emptied_volume', on=2)
+    yield 21
+    stage.stop(0, 30)
+    yield 30
+    group.stalled.clear()
+
+
+def empty_member_beside_removed_ones(stage: Stage) -> Waits:
+    yield 15
+    stage.apply(members=1)
+    stage.fault('emptied_volume', on=0)
+
+
+def queue_without_a_leader(stage: Stage) -> Waits:
+    """The only volume with the queue is lost before new members have copied it."""
+    group = queue(stage, 'work').group
+    group.copy_seconds = (1000,)
+    stage.apply(members=3)
+    yield lambda: len(group.current().members) == 3
+    stage.fault('emptied_volume', on=0)
+
+
+def scale_down_waits_for_a_confirmation(stage: Stage) -> Waits:
+    stage.annotate(CONFIRMS, 'true')
+    stage.apply(members=1)
+    yield 90
+    stage.expect(len(queue(stage, 'log').group.current().members) == 3, 'a replica was deleted')
+
+
+def lost_node_waits_for_a_confirmation(stage: Stage) -> Waits:
+    stage.annotate(CONFIRMS, 'true')
+    stage.apply(members=3)
+    stage.stop(3, 0)
+    stage.stop(4, 0)
+    yield 90
+    stage.expect(len(stage.pod(0).server.metadata.members) == 5, 'a node was forgotten')
+
+
+def force_deletion_before_any_command(stage: Stage) -> Waits:
+    """The kubelet lets the hook finish."""
+    stage.fault('controller_down')
+    yield 6
+    stage.apply(members=1)
+    yield 6
+    del stage.cluster.pods[stage.member(2)]
+    yield 45
+
+
+def volume_on_a_lost_node(stage: Stage) -> Waits:
+    stage.cluster.spare_nodes = 3
+    node = stage.pod(2).node
+    assert node is not None
+    stage.stop(2, 0)
+    stage.cluster.down[node] = stage.world.now
+    stage.fault('force_delete', on=2)
+    yield 30
+
+
+def volume_is_lost_in_an_interrupted_scale_down(stage: Stage) -> Waits:
+    stage.apply(members=3)
+    stage.stop(3, 0)
+    stage.stop(4, 0)
+    stage.fault('emptied_volume', on=1)
+    yield 120
+
+
+def restart_after_an_interrupted_scale_down(stage: Stage) -> Waits:
+    stage.apply(members=1)
+    for ordinal in range(3):
+        stage.stop(ordinal, 0)
+    yield 60
+
+
+SCALE_UP = ('scale up',)
+SCRIPTS = [
+    Script(scale_down_without_controller, {'whenScaled': 'Delete'}),
+    Script(scale_down_during_a_restart, {'members': 5}),
+    Script(hibernation_during_a_scale_down, {'stream': True}),
+    Script(removal_with_an_outdated_member, {'old': 'removed'}),
+    Script(late_creation_of_a_removed_queue, {'old': 'removed'}),
+    Script(removal_of_a_busy_queue),
+    Script(first_member_fails_requests),
+    Script(empty_member_beside_an_outdated_one),
+    Script(empty_member_beside_removed_ones),
+    Script(queue_without_a_leader, {'members': 1}, manual=('delete_queue',), allowances=(LAST_COPY.name, 'the user accepts a loss')),
+    Script(scale_down_waits_for_a_confirmation, {'stream': True}, manual=('confirmation',)),
+    Script(lost_node_waits_for_a_confirmation, {'members': 5}, manual=('confirmation',)),
+    Script(force_deletion_before_any_command),
+    Script(volume_on_a_lost_node, manual=('replacement of a claim',)),
+    Script(volume_is_lost_in_an_interrupted_scale_down, {'members': 5}, manual=SCALE_UP),
+    Script(restart_after_an_interrupted_scale_down, manual=SCALE_UP),
+]

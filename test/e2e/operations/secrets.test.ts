@@ -2,11 +2,12 @@ import { Credentials, Database } from '../../../lib';
 import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch, remountSecrets } from '../accounts';
 import { NO_PAUSE } from '../time-budgets';
 import { apply, exec, find, get, kubectl, list, tryKubectl, waitFor } from '../cluster';
-import { engine, memberName, restore, rolled, rollout, settled } from '../engine';
+import { engine, restore, rolled, rollout, settled } from '../engine';
 import { deleteGracefully } from '../faults';
 import { CLIENT } from '../load';
 import { runOperation } from '../operation';
 import { scenariosWith } from '../scenario';
+import { restoreSystemSecret } from '../system-secret';
 import { underLoad } from '../under-load';
 import { waitForReason, waitForNoReason } from '../wait-reason';
 
@@ -22,14 +23,6 @@ const withDatabases = (databases: Database[]): Promise<string> => apply(lifecycl
 const opens = async (password: string): Promise<boolean> => canQuery(await ownerAccount(password), 'select 1');
 /** Retries the login, because a connection may time out on a busy machine. */
 const waitForLogin = (password: string): Promise<true> => waitFor('the app to be able to log in', LOGIN_SECONDS, () => opens(password));
-
-/** Restores the system Secret from a member, with the command of docs/how-to/passwords.md. */
-async function restoreSystemSecret(member: string): Promise<void> {
-  const script = `cd /dev/shm/system-passwords
-    printf "apiVersion: v1\\nkind: Secret\\nmetadata: {name: ${cluster}-system}\\ndata:\\n"
-    for key in *; do echo "  $key: $(base64 -w0 "$key")"; done`;
-  await kubectl(['create', '-f', '-'], { input: await exec(member, ['sh', '-c', script]) });
-}
 
 const waitForSecret = (name: string): Promise<true> =>
   waitFor(`${name} to be recreated`, RESTORED_SECONDS, async () => await find(name) !== undefined);
@@ -179,7 +172,7 @@ describe('deletion and changes of a database\'s Secrets under constant writes', 
       await kubectl(['delete', OWNER_SECRET, SYSTEM_SECRET]);
       await kubectl(['scale', `deployment/${cluster}-controller`, '--replicas=1']);
       const message = await waitForReason(`the Secret ${cluster}-system is missing`);
-      await restoreSystemSecret(memberName(0));
+      await restoreSystemSecret();
       expect(await entries(SYSTEM_SECRET)).toEqual(before);
       await waitForSecret(OWNER_SECRET);
       const { password } = await entries(OWNER_SECRET);

@@ -1,0 +1,22 @@
+import { SYSTEM_SECRET, entries } from './accounts';
+import { kubectl } from './cluster';
+import { withoutController } from './controller-outage';
+import { engine, settled } from './engine';
+import { print, scenarioIf } from './scenario';
+import { restoreCommand, restoreSystemSecret } from './system-secret';
+import { waitForNoReason, waitForReason } from './wait-reason';
+
+describe('a system Secret that is deleted while the controller is down', () => {
+  scenarioIf(restoreCommand !== undefined, 'the page has no command for the engine', 'is restored by the documented command', async () => {
+    await settled();
+    const before = await entries(SYSTEM_SECRET);
+    await withoutController(() => kubectl(['delete', SYSTEM_SECRET]));
+    await waitForReason(`the Secret ${engine.cluster}-system is missing`);
+
+    await restoreSystemSecret();
+
+    expect(await entries(SYSTEM_SECRET)).toEqual(before);
+    await waitForNoReason();
+    print(47, `restored the keys ${Object.keys(before).join(', ')}`);
+  });
+});

@@ -53,6 +53,10 @@ export interface PatroniConfigOptions {
 
 /** Time until a silent replication connection is closed: well above the round trip to any region. */
 const WAL_TIMEOUT = '5s';
+/** Patroni's default, in bytes: an asynchronous replica that lacks more WAL isn't promoted. */
+const ASYNCHRONOUS_LAG = 1048576;
+/** Patroni has no value that turns the check off. */
+const ANY_LAG = Number.MAX_SAFE_INTEGER;
 
 /**
  * Returns Patroni's dynamic configuration, which all members share. Patroni reads it from its file only at bootstrap. Afterwards
@@ -73,8 +77,7 @@ export function sharedConfig(options: PatroniConfigOptions): { [key: string]: an
     ...synchronous(options),
     failsafe_mode: true,
     check_timeline: true,
-    maximum_lag_on_failover: 1048576,
-    // how long the primary retains WAL for a removed or lost member
+    // how long the primary retains WAL for a member without a pod; programs/member/wal_limit.py limits the size
     member_slots_ttl: 1800,
     postgresql: {
       use_pg_rewind: !options.confirmDataDeletion,
@@ -102,6 +105,8 @@ function synchronous(options: PatroniConfigOptions): { [key: string]: any } {
     synchronous_mode_strict: durability === Durability.ZERO_LOSS,
     // with the primary, a majority has every acknowledged write
     synchronous_node_count: Math.max(1, Math.floor(members / 2)),
+    // the quorum has every acknowledged write, however much unconfirmed WAL the primary had
+    maximum_lag_on_failover: isSynchronous(options) ? ANY_LAG : ASYNCHRONOUS_LAG,
   };
 }
 
@@ -162,7 +167,7 @@ export function restartSettings(options: PatroniConfigOptions): object {
   return [{ scope: options.name, ...localConfig(options) }, sharedParameters(options)];
 }
 
-/** The settings that each member reads from its file whenever it starts. */
+/** The settings that each member reads from its file when its pod starts. programs/member/runtime_config.py adds the hooks. */
 function localConfig(options: PatroniConfigOptions): object {
   const { selector, programs, declared, isEncrypted, confirmDataDeletion } = options;
   const host = isEncrypted ? 'hostssl' : 'host';
@@ -188,8 +193,7 @@ function localConfig(options: PatroniConfigOptions): object {
       use_unix_socket: true,
       remove_data_directory_on_rewind_failure: !confirmDataDeletion,
       remove_data_directory_on_diverged_timelines: !confirmDataDeletion,
-      create_replica_methods: ['basebackup'],
-      // without a slot, a base backup confirms no writes, which would be lost if it didn't finish
+      // as in programs/member/base_backup.py, for `patronictl reinit --from-leader` and the pods of earlier releases
       basebackup: ['no-slot', { checkpoint: 'fast' }],
       // also without `standby`, so that a promotion restarts no member
       ...(options.restoreFrom && { restore_standby: { ...restoreMethod(programs, 'standby'), no_leader: true } }),

@@ -7,7 +7,7 @@ import {
 import { PodField, Variable } from '../../pod/config';
 import { Check } from '../../core';
 import { Probe, Volume } from '../../pod';
-import type { Right } from '../../workload';
+import { Right, controllerPrograms } from '../../workload';
 import { archiveParameters, checkBackups, readinessTag, withBackups } from './backup';
 import { clientSpec } from './clients';
 import {
@@ -250,7 +250,7 @@ function memberFolder(config: PatroniConfigOptions): MemberFolder {
   return {
     name: 'patroni',
     path: CONFIG_PATH,
-    files: { ...settings, ...SERVICE_FILES, ...memberPrograms(__dirname) },
+    files: { ...settings, ...SERVICE_FILES, ...memberPrograms(__dirname), 'quantities.py': controllerPrograms()['quantities.py'] },
     // shared settings change without a restart; `restartFor` covers the others
     reloadable: Object.keys(settings),
   };
@@ -290,7 +290,7 @@ function rights({ name, possibleMemberNames }: ClusterFacts, systemSecret: strin
     { resource: 'pods', verbs: ['patch'], names: possibleMemberNames },
     // a terminating member checks whether it is removed by a scale-down
     { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
-    // an empty member doesn't bootstrap while another claim may have data
+    // an empty member doesn't bootstrap while another claim may have data, and the own claim limits the retained WAL
     { resource: 'persistentvolumeclaims', verbs: ['get'], names: possibleMemberNames.map((one) => `data-${one}`) },
     // a member applies changed system passwords without a restart
     { resource: 'secrets', verbs: ['get'], names: [systemSecret] },

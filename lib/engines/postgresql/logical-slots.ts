@@ -1,4 +1,3 @@
-import { SizeRoundingBehavior } from 'cdk8s';
 import { ClusterFacts, Durability, Parameters } from '..';
 import { Check, checkUnique, quote } from '../../core';
 import { checkDeclaredDatabase, checkIdentifier, checkLibraryName } from './identifier';
@@ -47,9 +46,6 @@ const BUILT_IN_PLUGINS = ['pgoutput', 'test_decoding'];
 const LISTS_PLUGINS: { [major: string]: number } = { 16: 15, 17: 11, 18: 5 };
 /** Patroni's default of `max_replication_slots` and `max_wal_senders`, which is left to members and undeclared slots. */
 const DEFAULT_CAPACITY = 10;
-/** The share of the volume that slots may fill with WAL. Beyond it, the slot is invalidated instead of the server stopping. */
-const RETAINED_WAL = 0.5;
-const MAX_MEBIBYTES = 2147483647;
 
 /** Checks the slots and applies their defaults. */
 export function resolveSlots(check: Check, slots: PostgresLogicalSlot[], cluster: ClusterFacts, version: PostgresVersion): ResolvedSlot[] {
@@ -95,13 +91,11 @@ export function slotParameters(check: Check, slots: ResolvedSlot[], given: Param
   const listsPlugins = plugins.length > BUILT_IN_PLUGINS.length && Number(version.version.split('.')[1]) >= LISTS_PLUGINS[version.major];
   // in steps, because a change restarts the members
   const capacity = String(DEFAULT_CAPACITY * (1 + Math.ceil(count / DEFAULT_CAPACITY)));
-  const retained = Math.ceil(cluster.storage.toMebibytes({ rounding: SizeRoundingBehavior.NONE }) * RETAINED_WAL);
   return {
     ...required,
     ...(listsPlugins && { output_plugin_libraries: plugins.join(',') }),
     max_replication_slots: capacity,
     max_wal_senders: capacity,
-    max_slot_wal_keep_size: `${Math.min(retained, MAX_MEBIBYTES)}MB`,
   };
 }
 

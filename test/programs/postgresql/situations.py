@@ -44,11 +44,13 @@ def seen(pods, members, **changes):
     leader = next((name for name, member in members.items() if member and member['role'] == 'leader'), None)
     return dict({
         'statefulset': {'name': NAME, 'namespace': 'shop'}, 'settled': True, 'paused': False, 'provisioned': 'abc', 'config': CONFIG,
-        'pods': {member_name(i): state for i, state in pods.items()}, 'members': members, 'leader': leader,
+        'pods': {member_name(i): {**state, 'role': 'primary' if member_name(i) == leader else 'replica'} for i, state in pods.items()},
+        'members': members, 'leader': leader,
         'sync': {'leader': leader, 'standbys': sorted(name for name in members if name != leader), 'quorum': 1},
         'receivers': sorted(members), 'streaming': sorted(name for name in members if name != leader),
         'slots': [name.replace('-', '_') for name in members if name != leader], 'unrecoverable': {}, 'failing': {}, 'forked': [],
         'uncompared': None, 'overridden': [], 'advanced': [], 'copied': None, 'archive_backlogs': {}, 'replay_age': 0,
+        'announced': None, 'last_primary': None, 'retained': None, 'query_errors': {},
         'mark': None, 'claims': {}, 'gone': {}, 'refused': {}, 'sql_error': None, 'damaged': None,
         'databases': ['shop'], 'initdb': {}, 'missing_locale': False, 'wal_level': 'replica', 'logical': {}, 'slot_errors': {}, 'archive': None,
     }, **changes)

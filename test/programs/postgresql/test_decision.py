@@ -227,8 +227,14 @@ STEPS = {
         cluster(broken=[2], failing={'orders-2': 'damaged'}), want(),
         ('reinitialize', {'member': 'orders-2', 'because': 'damaged'})),
     'a changed shared parameter may be the cause of a failing member': (pending(0, broken=[2], failing={'orders-2': 'damaged'}), want(), BLOCKS_2),
-    'a removed primary waits for a member that cannot follow it': (
+    'the slots or the backlog of a replica cannot be read': (
+        cluster(query_errors={'orders-1': 'too many clients'}), want(),
+        ('wait', "orders-1 is running, but the controller can't query it: too many clients")),
+    'a member that cannot follow a removed primary is reinitialised': (
         cluster(leader=2, broken=[0], unrecoverable={'orders-0': 'forked'}), want(1),
+        ('reinitialize', {'member': 'orders-0', 'because': 'forked'})),
+    'without a majority, a removed primary waits for that member': (
+        cluster(leader=2, broken=[0, 1], unrecoverable={'orders-0': 'forked'}), want(1),
         ('wait', "orders-2 is the primary and is being removed: it switches over as soon as orders-0 follows it; "
                  "orders-0 can't replicate: forked; scale up again, so that it is reinitialised")),
     'a removed primary rejects the connection of its successor': (

@@ -11,7 +11,7 @@ BEST_EFFORT = {**CONFIG, 'synchronous_mode': 'off'}
 ALONE = {'leader': 'orders-0', 'standbys': [], 'quorum': 0}
 DELETED = {**ALONE, 'leader': 'nobody'}
 FIVE = ['orders-1', 'orders-2', 'orders-3', 'orders-4']
-NAMESPACE = {'statefulset': {'namespace': 'shop'}}
+COMMON = {'announced': None, 'last_primary': None, 'statefulset': {'namespace': 'shop'}}
 
 
 def give_up(lost, survivor):
@@ -267,7 +267,7 @@ class FailoverModel(unittest.TestCase):
         declared, config = want(size), CONFIG
         for fates, found, sync, confirmations in models(size):
             seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': config, 'paused': False, 'forked': [],
-                    'uncompared': None, **NAMESPACE,
+                    'uncompared': None, **COMMON,
                     'pods': {}, 'refused': {}, 'receivers': declared['members']}
             step, leader = failover.next_step(declared, seen)
             if step == 'failover' and not kept(fates, sync, confirmations, leader):
@@ -284,7 +284,7 @@ class FailoverModel(unittest.TestCase):
         for fates in itertools.product(FATES, repeat=3):
             found = dict(zip(want()['members'], (FATES[fate] for fate in fates)))
             seen = {'members': found, 'sync': DELETED, 'config': CONFIG, 'paused': False, 'forked': [],
-                    'uncompared': None, **NAMESPACE, 'pods': {}, 'refused': {},
+                    'uncompared': None, **COMMON, 'pods': {}, 'refused': {},
                     'receivers': want()['members']}
             step, leader = failover.next_step(want(), seen)
             if step == 'failover':
@@ -297,7 +297,7 @@ class FailoverModel(unittest.TestCase):
                 for fates, found, sync, confirmations in models(size, last):
                     # a removed member that doesn't respond is gone; the position of members that don't stand still is unknown
                     seen = {'members': {**found, member_name(last): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [],
-                            'uncompared': None, **NAMESPACE,
+                            'uncompared': None, **COMMON,
                             'receivers': want(size)['members'], 'pods': {}, 'refused': {}}
                     step, leader = failover.next_step(want(declared), seen)
                     if step == 'failover':
@@ -308,7 +308,7 @@ class FailoverModel(unittest.TestCase):
             for fates, found, sync, _ in models(size):
                 if set(fates.values()) <= {'full', 'behind', 'elected'}:
                     seen = {'members': {**found, member_name(0): None}, 'sync': sync, 'config': CONFIG, 'paused': False, 'forked': [],
-                    'uncompared': None, **NAMESPACE,
+                    'uncompared': None, **COMMON,
                     'pods': {}, 'refused': {},
                             'receivers': want(size)['members']}
                     self.assertEqual('failover', failover.next_step(want(size), seen)[0])
@@ -317,7 +317,7 @@ class FailoverModel(unittest.TestCase):
         for fates, found, sync, _ in models(3):
             steps = [failover.next_step(want(), {'members': {**found, member_name(0): state}, 'sync': sync, 'config': CONFIG, 'paused': False,
                                                 'pods': {}, 'refused': {}, 'forked': [],
-                                                'uncompared': None, **NAMESPACE, 'receivers': want()['members']})
+                                                'uncompared': None, **COMMON, 'receivers': want()['members']})
                      for state in (None, EMPTY, STARTING, STANDBY)]
             # except for the message on how to restore the last primary
             self.assertEqual(1, len({step if step[0] == 'failover' else 'wait' for step in steps}), (fates, sync))
@@ -325,7 +325,7 @@ class FailoverModel(unittest.TestCase):
     def test_no_member_is_promoted_while_there_is_or_may_be_a_primary(self):
         for fates in itertools.product(list(FATES.values()) + [LEADER, REPLICA, member(unlocked=False)], repeat=3):
             found = dict(zip(want()['members'], fates))
-            seen = {'members': found, 'sync': ALONE, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **NAMESPACE,
+            seen = {'members': found, 'sync': ALONE, 'config': CONFIG, 'paused': False, 'forked': [], 'uncompared': None, **COMMON,
                     'pods': {}, 'refused': {}, 'receivers': want()['members']}
             if any(state and not state['unlocked'] for state in fates):
                 self.assertEqual('wait', failover.next_step(want(), seen)[0])

@@ -47,6 +47,7 @@ class RecordedSyncState(unittest.TestCase):
 
 @mock.patch('kube_api.read', lambda name: 'ns')
 class RequiredConfirmations(unittest.TestCase):
+    @mock.patch.object(neighbours.peers, 'unfinished_scale_down', lambda _: None)
     def test_depend_on_the_synchronous_mode(self):
         for config, number in (({'synchronous_mode': 'quorum', 'synchronous_mode_strict': True}, 1), ({'synchronous_mode': 'quorum'}, 0),
                                ({'synchronous_mode': 'off', 'synchronous_mode_strict': True}, 0), ({}, 0)):

@@ -11,6 +11,9 @@ HERE = 5 * SEGMENT + 500
 class Servers:
     """Two servers and the results of their queries: the WAL of each from the beginning of the timeline."""
 
+    # where the member's timeline 4 began
+    fork = 3 * SEGMENT
+
     def __init__(self, mine=b'same', primary=b'same', position=HERE, oldest=3, waits_for='RecoveryRetrieveRetryInterval'):
         self.files, self.position, self.oldest, self.waits_for, self.read = {'a': primary, 'b': mine}, position, oldest, waits_for, []
 
@@ -21,6 +24,8 @@ class Servers:
             return self.waits_for
         if text == wal.SEGMENT:
             return SEGMENT
+        if '00000004.history' in text:
+            return '1\t0/%X\treason\n' % self.fork
         if 'history' in text:
             return '1\t0/3000000\tno recovery target\n# comment\n\n4\t0/%X\treason\n' % BEGIN
         self.read.append(text)
@@ -45,7 +50,9 @@ class UnableToFollow(unittest.TestCase):
         'its replay is paused': (Servers(position=HERE + 1000, waits_for='RecoveryPause'), {'position': HERE + 900}, None),
         'its replay waits for a query': (Servers(position=HERE + 1000, waits_for='RecoveryConflictSnapshot'), {'position': HERE + 900}, None),
         'its replay is busy': (Servers(position=HERE + 1000, waits_for=None), {'position': HERE + 900}, None),
-        'the WAL that it needs next was removed': (Servers(position=9 * SEGMENT, oldest=6), {}, 'the primary has removed the WAL that it needs next'),
+        'the WAL that it needs next was removed': (Servers(position=9 * SEGMENT, oldest=6), {}, wal.BEHIND),
+        'it ends where the primary left its timeline': (
+            Servers(position=9 * SEGMENT, oldest=6), {'timeline': 4, 'position': BEGIN, 'replayed': BEGIN}, wal.BEHIND),
         'the WAL that it needs next is the oldest that is kept': (Servers(position=9 * SEGMENT, oldest=5), {}, None),
         'an older timeline, and the WAL that it needs next was removed': (
             Servers(position=9 * SEGMENT, oldest=6), {'timeline': 4}, 'the primary has removed the WAL that it needs next'),
@@ -55,6 +62,11 @@ class UnableToFollow(unittest.TestCase):
         for title, (servers, changes, reason) in self.CASES.items():
             with self.subTest(title):
                 self.assertEqual(reason, why(servers, **changes))
+
+    def test_a_member_with_another_timeline_of_the_same_number_is_not_just_behind(self):
+        servers = Servers(position=9 * SEGMENT, oldest=6)
+        servers.fork += 1
+        self.assertEqual(wal.REMOVED, why(servers, timeline=4, position=BEGIN, replayed=BEGIN))
 
 
 class Diverged(unittest.TestCase):

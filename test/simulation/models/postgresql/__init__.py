@@ -8,12 +8,13 @@ import damage
 import other_volumes
 import password_hash
 import patroni_api
+import pre_promote
 import psql
 import requirements
 import state_restore
 from simulation import model, seams
 from simulation.api_server import NAMESPACE
-from simulation.models.postgresql import manual, pre_stop, queries, rest_api
+from simulation.models.postgresql import allowances, manual, pre_stop, queries, rest_api
 from simulation.models.postgresql.data_directory import SEGMENT_BYTES
 from simulation.models.postgresql.patroni import Patroni
 from simulation.models.postgresql.store import Store, is_synchronous
@@ -25,7 +26,7 @@ WRITES_PER_TICK = 0.7
 
 class Model(model.Model):
     FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3,
-              'unobserved_members': 0, 'forced_scale_down': 0}
+              'interrupted_promotion': 1, 'unconfirmed_bulk': 1, 'unobserved_members': 0, 'forced_scale_down': 0}
     PATIENCE_SECONDS = 30
 
     def __init__(self, world: World) -> None:
@@ -40,6 +41,7 @@ class Model(model.Model):
         # the origin of the pending failover request, and of the one that is being carried out
         self.requester: str | None = None
         self.requested: str | None = None
+        self.interrupts_promotion = False
 
     @classmethod
     def install(cls) -> None:
@@ -49,6 +51,7 @@ class Model(model.Model):
         seams.replace(requirements, lacking=lambda *_, **__: [])
         seams.replace(password_hash, verifier=lambda password, *_: verifier(password))
         seams.replace(state_restore, last_settings=lambda name: current().cluster.volumes[name].data.settings)
+        seams.replace(pre_promote, newest_timeline=lambda name: current().cluster.volumes[name].data.head.timeline)
         pre_stop.install()
 
     def patroni(self, name: str | None) -> Patroni | None:
@@ -109,7 +112,7 @@ class Model(model.Model):
         patronis: list[Patroni] = [pod.server for pod in pods if pod.server]
         primaries = [one.server for one in patronis if one.server.is_primary]
         for server in primaries:
-            if world.chance(WRITES_PER_TICK) and server.serves:
+            if world.chance(WRITES_PER_TICK):
                 server.commit()
         passwords = self.system_passwords()
         for one in patronis:
@@ -125,10 +128,12 @@ class Model(model.Model):
         """Asynchronous replication may lose writes in Patroni's own failover, and so may the user. The controller never may."""
         writes, requested, self.requested = patroni.data.head.writes, self.requested, None
         self.world.count('promotion by %s' % (requested if requested in (CONTROLLER, 'user') else 'hook' if requested else 'Patroni'))
-        if requested == 'user' or (requested != CONTROLLER and not is_synchronous(patroni.config)):
-            self.world.ledger.forgive(~writes)
+        if requested == 'user':
+            self.world.ledger.forgive(~writes, allowances.FORCED)
+        elif requested != CONTROLLER and not is_synchronous(patroni.config):
+            self.world.ledger.forgive(~writes, allowances.ASYNCHRONOUS)
         elif requested != CONTROLLER:
-            self.world.ledger.forgive(~writes & self.asynchronous)
+            self.world.ledger.forgive(~writes & self.asynchronous, allowances.ASYNCHRONOUS)
         self.world.ledger.promoted(patroni.name, writes)
 
     def writes_on(self, volume: Volume) -> int:
@@ -174,6 +179,23 @@ class Model(model.Model):
 
     def fault_server_crash(self) -> str | None:
         return self.world.faults.on_victim(lambda pod: bool(pod.server) and pod.server.server.stop(clean=False))
+
+    def fault_interrupted_promotion(self) -> str | None:
+        self.interrupts_promotion = True
+        return 'the next elected member stops between pre_promote and its promotion'
+
+    def end_faults(self) -> None:
+        self.interrupts_promotion = False
+
+    def fault_unconfirmed_bulk(self) -> str | None:
+        """The server of the primary crashes with WAL that Patroni has published, and that no standby has."""
+        primary = self.patroni(self.primary())
+        if primary is None or self.store.read('leader').get('leader') != primary.name:
+            return None
+        primary.server.append(SEGMENT_BYTES // 4)
+        primary.renew()
+        primary.server.stop(clean=False)
+        return primary.name
 
     def fault_standbys_then_primary(self) -> str | None:
         """Leaves a sync state that lists only the primary, from which Patroni elects no other member."""

@@ -11,6 +11,8 @@ if TYPE_CHECKING:
 
 def should_lead(me: Patroni) -> bool:
     store = me.store
+    if me.world.now < me.back_off_until:
+        return False
     if me.server.is_primary:
         return me.data.head.timeline >= store.timeline()
     sync, request = active_sync(me), store.read('failover')

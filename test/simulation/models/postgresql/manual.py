@@ -5,6 +5,7 @@ import re
 from typing import TYPE_CHECKING
 
 from patroni_state import UNKNOWN_PRIMARY
+from simulation.models.postgresql.allowances import ALL_DAMAGED
 
 if TYPE_CHECKING:
     from simulation.models.postgresql import Model
@@ -58,5 +59,5 @@ def resolve(model: Model, why: str) -> str | None:
         return 'patronictl failover'
     volumes = [world.cluster.volumes[name].data for name in world.want['members']]
     if any(volumes) and all(data is None or data.damage for data in volumes):
-        world.end('waits for a restore, because all copies are damaged')
+        world.end(ALL_DAMAGED)
     return None

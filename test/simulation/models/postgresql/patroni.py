@@ -4,6 +4,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Callable
 
+import post_bootstrap
+import pre_promote
 import role_label
 from simulation.models.postgresql import election, quorum
 from simulation.models.postgresql.data_directory import SEGMENT_BYTES, Data, Record
@@ -30,6 +32,8 @@ class Patroni:
         self.renewal: tuple[object, float] = (None, 0)
         self.failsafe: tuple[str | None, float] = (None, 0)
         self.store_seen = self.world.now
+        # after a failed `pre_promote`
+        self.back_off_until = 0.0
         # a long action: its end, and what happens then
         self.action: tuple[float, Callable[[], None]] | None = None
         # whether its own connections are older than a damage
@@ -115,6 +119,8 @@ class Patroni:
         self.model.records += 1
         first = Record(None, SEGMENT_BYTES + 1, 1, (), 0, ('postgres',), {}, self.model.records)
         self.pod.volume.data = Data('system-%d' % first.number, first, self.config)
+        with self.world.acting(self.name):
+            post_bootstrap.record(self.name)
         self.store.write('config', initialize=self.data.system, config=json.dumps(self.config))
         self.start_server()
         self.server.is_primary, self.leader = True, self.name
@@ -174,15 +180,29 @@ class Patroni:
             return
         self.clear_request()
         if not self.server.is_primary:
-            self.model.before_promotion(self)
-            quorum.before_promotion(self)
-            self.server.promote()
-            self.failsafe = (None, 0)
+            self.promote()
             return
-        if self.data.head.timeline > 1 and self.store.timeline() != self.data.head.timeline:
-            self.store.write('config', timeline=self.data.head.timeline)
-        self.server.serves = True
+        self.store.write_history(self.data.head.timeline, self.name)
         quorum.maintain(self)
+
+    def promote(self) -> None:
+        """After `Ha.enforce_primary_role`, with the real `pre_promote`. Clients can commit before the next loop."""
+        quorum.before_promotion(self)
+        self.failsafe = (None, 0)
+        try:
+            with self.world.acting(self.name):
+                pre_promote.record(self.name, self.name)
+        except (OSError, pre_promote.Refusal) as error:
+            self.world.note('pre_promote of %s fails: %s' % (self.name, error))
+            self.back_off_until = self.world.now + self.config['ttl']
+            self.release()
+            return
+        self.model.before_promotion(self)
+        if self.model.interrupts_promotion:
+            self.model.interrupts_promotion = False
+            self.world.cluster.stop(self.pod, clean=self.world.chance(0.7), back_off=2 * self.config['ttl'])
+        else:
+            self.server.promote()
 
     def renew(self) -> None:
         progress = self.progress() if self.server.is_primary else {}

@@ -39,7 +39,10 @@ class PreStop:
         self.world, self.pod, self.member = world, pod, member.Member(pod.name, 'bin', 'data', 'run')
         self.declared: int | None = None
         self.is_removed: bool | None = None
+        self.awaits_scale_down = False
         self.linger_until = self.await_until = 0.0
+        command = pod.variant.statefulset['spec']['template']['spec']['containers'][0]['lifecycle']['preStop']['exec']['command']
+        self.hold_until = world.now + int(command[-1])
 
     def step(self) -> bool:
         """Returns whether the hook has ended."""
@@ -48,7 +51,7 @@ class PreStop:
                 return self.proceed()
             except switchover.ERRORS as error:
                 self.world.note('the preStop hook of %s fails: %s' % (self.pod.name, error))
-                return not self.is_removed
+                return not (self.is_removed or self.awaits_scale_down) or self.world.now >= self.hold_until
 
     def proceed(self) -> bool:
         now = self.world.now
@@ -61,6 +64,14 @@ class PreStop:
         if self.is_removed is not False:
             self.declared = peers.declared_members(self.pod.name)
             self.is_removed = self.is_removed or scale_down.is_scaled_down(self.pod.name, self.declared)
+            self.awaits_scale_down = not self.is_removed and bool(peers.unfinished_scale_down(self.pod.name))
+            self.is_removed = self.is_removed and now < self.hold_until
+            self.linger_until = now + switchover.LINGER_SECONDS
+        if self.awaits_scale_down:
+            if now < self.hold_until and peers.unfinished_scale_down(self.pod.name):
+                return False
+            self.awaits_scale_down = False
+            self.declared = peers.declared_members(self.pod.name)
             self.linger_until = now + switchover.LINGER_SECONDS
         seen = self.member.observe(self.declared, self.is_removed)
         self.world.count('hook %s' % (seen.step or 'stop'))

@@ -62,9 +62,18 @@ def execute(server: Server, text: str, variables: dict[str, str]) -> str:
         server.append(verifiers={**head.verifiers, variables['USER_NAME']: variables['VERIFIER']})
     elif text == provisioning.DATABASE and variables['DATABASE'] not in head.databases:
         server.append(databases=(*head.databases, variables['DATABASE']))
-    if len(server.confirming()) < server.confirmations:
-        server.world.time_out(psql.TIMEOUT_SECONDS)
+    await_standbys(server)
     return ''
+
+
+def await_standbys(server: Server) -> None:
+    """A commit returns as soon as enough standbys stream."""
+    world = server.world
+    until = world.now + psql.TIMEOUT_SECONDS
+    while len(server.confirming()) < server.confirmations:
+        if world.now >= until or not server.is_primary:
+            world.time_out(max(until - world.now, 0))
+        world.sleep(server.model.TICK_SECONDS)
 
 
 def query(server: Server, text: str) -> Any:

@@ -27,8 +27,6 @@ class Server:
         self.waiting: list[tuple[int, int]] = []
         self.confirmed = 0
         self.connections = 0
-        # clients find a new primary after Patroni's next loop, which records its timeline
-        self.serves = True
         # the end of WAL that it has received, but can't replay
         self.mismatched = 0
 
@@ -57,7 +55,7 @@ class Server:
         head = self.data.head
         self.append(timeline=head.timeline + 1, history=(*head.history, (head.timeline, head.position)))
         self.is_primary, self.upstream, self.source, self.confirmed = True, None, None, head.position
-        self.mismatched, self.serves = 0, False
+        self.mismatched = 0
 
     def append(self, size: int = RECORD_BYTES, **changes: Any) -> Record:
         head = self.data.head
@@ -67,7 +65,7 @@ class Server:
 
     def commit(self) -> None:
         write = self.world.ledger.write()
-        if not self.model.store.sync().leader:
+        if not self.confirmations and not self.model.store.sync().leader:
             self.model.asynchronous |= write
         self.waiting.append((self.append(writes=self.data.head.writes | write).position, write))
 

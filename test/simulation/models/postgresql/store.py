@@ -40,8 +40,15 @@ class Store:
         return parsed(self.read('config').get('config', '{}'))
 
     def timeline(self) -> int:
-        """Stands for Patroni's `history`."""
-        return self.read('config').get('timeline', 0)
+        """After `Cluster.timeline`."""
+        history = parsed(self.read('config').get('history', '[]'))
+        return history[-1][0] + 1 if history else 0
+
+    def write_history(self, timeline: int, name: str) -> None:
+        """After `Ha.update_cluster_history`. Only the last line matters."""
+        history = '[[%d,0,"reason","time","%s"]]' % (timeline - 1, name) if timeline > 1 else None
+        if history != self.read('config').get('history'):
+            self.write('config', history=history)
 
     def listed(self, key: str) -> list[str]:
         """The members in `failsafe`, or the slots in `retain_slots`."""

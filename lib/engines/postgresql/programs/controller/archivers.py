@@ -1,5 +1,4 @@
 """Observes the WAL that each member hasn't archived yet. Replicas archive too, so each of them can fill its volume alone."""
-import contextlib
 import time
 from typing import Callable
 
@@ -18,6 +17,7 @@ class Archivers:
     def __init__(self, query: Callable[[str, str], dict]) -> None:
         self.query = query
         self.known: dict[str, dict] = {}
+        self.errors: dict[str, str] = {}
         self.next_query = 0.0
 
     def backlogs(self, members: Members) -> dict[str, dict]:
@@ -25,7 +25,10 @@ class Archivers:
         self.known = {name: backlog for name, backlog in self.known.items() if name in members}
         if time.monotonic() >= self.next_query:
             self.next_query = time.monotonic() + INTERVAL_SECONDS
+            self.errors = {}
             for name in (name for name, member in members.items() if member and member['state'] in ('running', 'streaming')):
-                with contextlib.suppress(OSError):
+                try:
                     self.known[name] = self.query(name, BACKLOG)
+                except OSError as error:
+                    self.errors[name] = str(error)
         return self.known

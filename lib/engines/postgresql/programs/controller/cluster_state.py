@@ -50,6 +50,10 @@ class Database(TypedDict):
     paused: bool
     sync: Sync
     receivers: list[str]
+    # the member and the timeline of an incomplete promotion
+    announced: Optional[tuple[str, int]]
+    # by the timeline history, which exists without a sync state too
+    last_primary: Optional[str]
     # the bootstrap marker, and the creation time of each claim, if no member has data
     mark: Optional[state.Marker]
     claims: dict[str, str]
@@ -64,6 +68,7 @@ class Database(TypedDict):
     wal_level: Optional[str]
     archive: Optional[dict]
     replay_age: float
+    retained: Optional[dict]
 
     # why the primary rejects connections, and why members can't replicate or start
     damaged: Optional[str]
@@ -80,6 +85,8 @@ class Database(TypedDict):
     copied: Optional[list[str]]
 
     archive_backlogs: dict[str, dict]
+    # of the members whose slots or backlog couldn't be read
+    query_errors: dict[str, str]
     missing_locale: bool
 
 

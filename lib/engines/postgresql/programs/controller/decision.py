@@ -4,15 +4,15 @@ from typing import Optional
 import failover
 import hooks
 import logical_slots
+import repair
+import retained_wal
 import settings
 from bootstrap import rebootstrap
 from cluster_state import Member, Members, Seen, Want, are_all_synchronous, responding
 from dynamic_config import CONTROLLER_KEY, difference, shared_config
 from hooks import Step
 from member_problem import describe
-from order import outdated_pods
 from patroni_state import is_healthy, is_strict
-from placement import delete_command
 
 
 class Decisions(hooks.Engine[Want, Seen]):
@@ -26,7 +26,8 @@ class Decisions(hooks.Engine[Want, Seen]):
         return describe(name, seen)
 
     def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
-        return [*settings.problems(want, seen), *logical_slots.problems(want, seen), *blocked_scale_down(want, seen)]
+        return [*settings.problems(want, seen), *logical_slots.problems(want, seen), *repair.blocked_scale_down(want, seen),
+                *retained_wal.problems(want, seen)]
 
     def heal(self, want: Want, seen: Seen) -> Step:
         return rebootstrap(want, seen['mark'], seen['claims']) if seen['mark'] else failover.next_step(want, seen)
@@ -53,7 +54,7 @@ class Decisions(hooks.Engine[Want, Seen]):
             return 'configure', changes
         if seen['paused']:
             return 'wait', 'Patroni is paused, and no pod is replaced meanwhile: patronictl resume'
-        return logical_slots.next_step(want, seen, self.can_provision(seen))
+        return logical_slots.next_step(want, seen, self.can_provision(seen)) or repair.while_pods_change(want, seen)
 
     def can_provision(self, seen: Seen) -> bool:
         """Whether a commit would return now, instead of waiting for a synchronous standby."""
@@ -67,20 +68,16 @@ class Decisions(hooks.Engine[Want, Seen]):
         return seen['leader'] is not None and seen['provisioned'] is None and not failing
 
     def reinitialize(self, want: Want, seen: Seen) -> Optional[Step]:
-        """Reinitialises a member that can't replicate any more, if a majority is healthy and so has its data."""
-        following = [name for name in want['members'] if is_healthy(seen['members'].get(name))]
-        unrecoverable = dict(failing(seen), **seen['unrecoverable'])
-        is_safe = len(following) > len(want['members']) // 2
-        if not unrecoverable:
-            return blocks_rollout(seen) if is_safe else None
-        name = min(unrecoverable)
-        if is_safe:
-            return 'reinitialize', {'member': name, 'because': unrecoverable[name]}
-        return 'wait', ('%s can\'t replicate: %s; too few members are healthy to delete its data: check that they have all of it, then run '
-                        'patronictl reinit' % (name, unrecoverable[name]))
+        return repair.next_step(want, seen)
 
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
-        return restart(seen['leader'], seen['members']) or sql_error(seen) or cascading(want, seen) or durability_pending(want, seen)
+        return (restart(seen['leader'], seen['members']) or sql_error(seen) or cascading(want, seen) or wrong_label(seen)
+                or durability_pending(want, seen))
+
+    def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
+        """A failover would wait for a member that the sync state names."""
+        is_named = name in (seen['sync']['leader'], *seen['sync']['standbys']) and 'standby_cluster' not in seen['config']
+        return 'Patroni still counts it for the quorum' if is_named else None
 
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """Patroni adds a replica to the sync state a few seconds after it streams, and promotes no other."""
@@ -91,33 +88,6 @@ class Decisions(hooks.Engine[Want, Seen]):
         return are_all_synchronous(want, seen['leader'], seen['members'], seen['sync'])
 
 
-def failing(seen: Seen) -> dict[str, str]:
-    """Returns the members with a failing server, each with the reason. During a rollout, the cause may be the change instead of the data."""
-    changing = outdated_pods(seen) or any(member and member['pending_restart'] for member in seen['members'].values())
-    return {} if changing else seen['failing']
-
-
-def blocked_scale_down(want: Want, seen: Seen) -> list[hooks.Problem]:
-    """A removed primary waits for a follower until its grace period ends, and no member is reinitialised during a scale-down."""
-    if seen['leader'] in (None, *want['members']):
-        return []
-    if seen['sql_error'] and not any(is_healthy(seen['members'].get(name)) for name in want['members']):
-        return [hooks.Problem('ScaleDownBlocked', 'no remaining member follows %s, which the controller can\'t query (%s): '
-                              'if that lasts, scale up again' % (seen['leader'], seen['sql_error']))]
-    reasons = {**seen['failing'], **seen['unrecoverable']}
-    return [hooks.Problem('ScaleDownBlocked', '%s can\'t replicate: %s; scale up again, so that it is reinitialised' % (name, reasons[name]))
-            for name in want['members'] if name in reasons]
-
-
-def blocks_rollout(seen: Seen) -> Optional[Step]:
-    """A failing member waits for the end of the rollout, and the rollout for that member. Only the user can tell the cause."""
-    name = min(set(seen['failing']) - {seen['leader']}, default=None)
-    if name is None:
-        return None
-    return 'wait', '%s blocks the rollout: %s; revert the change, or, if its data is damaged, replace its volume: %s' % (
-        name, seen['failing'][name], delete_command(name, seen))
-
-
 def restart(leader: Optional[str], members: Members) -> Optional[Step]:
     """Restarts members with a pending restart, the primary first: replicas can't lower a shared parameter before it has."""
     pending = sorted((name for name, member in members.items() if member and member['pending_restart']), key=lambda name: (name != leader, name))
@@ -125,8 +95,16 @@ def restart(leader: Optional[str], members: Members) -> Optional[Step]:
 
 
 def sql_error(seen: Seen) -> Optional[Step]:
-    """Reports a primary that rejects the controller's connection."""
-    return ('wait', '%s is running, but the controller can\'t query it: %s' % (seen['leader'], seen['sql_error'])) if seen['sql_error'] else None
+    """Reports a member that rejects the controller's connection, the primary first."""
+    errors = [(seen['leader'], seen['sql_error'])] if seen['sql_error'] else sorted(seen['query_errors'].items())
+    return ('wait', '%s is running, but the controller can\'t query it: %s' % errors[0]) if errors else None
+
+
+def wrong_label(seen: Seen) -> Optional[Step]:
+    """The Service for writes selects the primary by its label."""
+    name = min((name for name, pod in seen['pods'].items() if (pod['role'] == 'primary') != (name == seen['leader'])), default=None)
+    message = 'the label role of %s isn\'t current, so the Service for writes has no endpoint or a wrong one: check that it reaches the API server'
+    return ('wait', message % name) if name else None
 
 
 def cascading(want: Want, seen: Seen) -> Optional[Step]:

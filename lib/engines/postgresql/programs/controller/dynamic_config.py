@@ -11,8 +11,8 @@ from settings import wal_level
 
 # The controller's key in the configuration, which has the same lifetime as the bootstrap marker.
 CONTROLLER_KEY = 'cdk8s_patterns'
-# The settings that define how many replicas confirm a write.
-DURABILITY = ('synchronous_mode', 'synchronous_mode_strict', 'synchronous_node_count')
+# The settings that define how many replicas confirm a write, and which of them can be promoted.
+DURABILITY = ('synchronous_mode', 'synchronous_mode_strict', 'synchronous_node_count', 'maximum_lag_on_failover')
 # Without this entry in `ignore_slots`, Patroni drops the logical slots that users create.
 USER_SLOTS = {'type': 'logical'}
 STANDBY_SLOTS = 'synchronized_standby_slots'

@@ -71,6 +71,7 @@ class Engine(Decisions):
         self.reinitialized: set[str] = set()
         self.damaged: Twice[str] = Twice()
         self.slot_errors: dict[str, tuple[str, float]] = {}
+        self.unread_slots: dict[str, str] = {}
         self.next_advance: dict[str, float] = {}
         self.copied: list[str] = []
         self.copy_until = 0.0
@@ -84,14 +85,17 @@ class Engine(Decisions):
 
     def observe(self, want: Want, pods: dict[str, Pod]) -> Database:
         self.want, self.leaving = want, sorted(set(pods) - set(want['members']))
+        self.unread_slots = {}
         self.query_members()
-        config = self.store().config()
+        stored = self.store().annotations('config')
+        config = patroni_state.parse_config(stored)
         sync = self.store().sync()
         primary = self.recent.get(steady_state(want, self.leader, self.members, sync), self.primary_state)
         mark, (forked, uncompared) = self.blocking_marker(), self.forked()
         return {
             'members': self.members, 'leader': self.leader, 'config': config, 'paused': bool(config.get('pause')),
             'sync': sync, 'receivers': self.receivers(config, sync),
+            'announced': patroni_state.announced(stored), 'last_primary': patroni_state.last_primary(stored), 'retained': primary.get('retained'),
             'sql_error': primary.get('sql_error'), 'damaged': self.lost_files(primary.get('sql_error') is not None),
             'slots': primary['slots'], 'streaming': primary['streaming'], 'databases': primary.get('databases', []),
             'unrecoverable': self.unrecoverable(), 'failing': self.failing(), 'forked': forked, 'uncompared': uncompared,
@@ -101,6 +105,7 @@ class Engine(Decisions):
             'wal_level': primary.get('wal_level'), 'logical': self.logical() if settings.wal_level(config) == 'logical' else {},
             'archive': primary.get('archive'), 'replay_age': primary.get('replay_age', 0),
             'archive_backlogs': self.archivers.backlogs(self.members) if want.get('archives') else {},
+            'query_errors': {**self.archivers.errors, **self.unread_slots},
             'copied': self.copied if time.monotonic() < self.copy_until else None,
             'slot_errors': {name: error for name, (error, until) in self.slot_errors.items() if time.monotonic() < until},
         }
@@ -117,6 +122,7 @@ class Engine(Decisions):
             try:
                 found[name] = self.json(name, logical_slots.SLOTS)
             except OSError as error:
+                self.unread_slots[name] = str(error)
                 self.log('can\'t read the slots of %s: %s' % (name, error), name)
         return found
 

@@ -29,11 +29,35 @@ from scale_down import ordinal
 
 def next_step(want: Want, seen: Seen) -> Step:
     """Returns the next step for a cluster without a primary. A pure function."""
+    elected = interrupted_promotion(seen) or blocked_last_primary(seen)
+    if elected and not any(rule(want, seen) for rule in (no_primary, lock_expired, not_paused)):
+        return 'failover', elected
     for rule in RULES:
         reason = rule(want, seen)
         if reason:
             return 'wait', 'no primary: ' + reason + manual_failover(want, seen, rule)
     return 'failover', most_up_to_date(answers(want, seen))
+
+
+def interrupted_promotion(seen: Seen) -> Optional[str]:
+    """Returns the member that stopped between pre_promote.py and its promotion. It still has every acknowledged
+    write, but Patroni waits for a member with the announced timeline."""
+    if not seen['announced']:
+        return None
+    elected, timeline = seen['announced']
+    if seen['sync']['leader'] not in (None, elected) or names(seen, lambda member: (member['timeline'] or 0) >= timeline):
+        return None
+    return elected if elected in names(seen, lambda member: member['idle']) else None
+
+
+def blocked_last_primary(seen: Seen) -> Optional[str]:
+    """Without a sync state, returns the last primary if Patroni won't elect it, because a member has more WAL on an older timeline."""
+    members, name = responding(seen['members']), seen['last_primary']
+    if seen['sync']['leader'] or name not in members or not members[name]['idle']:
+        return None
+    timeline, position = members[name]['timeline'] or 0, members[name]['position'] or 0
+    has_newer = names(seen, lambda member: (member['timeline'] or 0, member['position'] or 0) > (timeline, position))
+    return name if not has_newer and names(seen, lambda member: (member['position'] or 0) > position) else None
 
 
 def no_primary(want: Want, seen: Seen) -> Optional[str]:
@@ -62,6 +86,9 @@ def synchronous(want: Want, seen: Seen) -> Optional[str]:
             member_problem(name, seen, describe) for name in want['members'])
     if seen['sync']['leader'] == UNKNOWN_PRIMARY:
         return None
+    if not last_leader(seen) and seen['last_primary'] not in (None, *want['members']):
+        removed = str(seen['last_primary'])
+        return '%s, the last primary, may have acknowledged writes alone, and must return%s' % (removed, scale_up_advice(want, [removed]))
     if len(want['members']) == 1 and last_leader(seen) in (None, want['members'][0]):
         return 'there is only one member, and ' + member_problem(want['members'][0], seen, describe)
     if not last_leader(seen):

@@ -1,5 +1,6 @@
 """The query of the primary in each loop. cluster_state.py has the types of its fields."""
 import settings
+from retained_wal import RETAINED
 
 # The consumer of a failover slot is no receiver if it is kept behind the standbys: it never has the only copy of a write.
 PRIMARY_STATE = """
@@ -14,4 +15,5 @@ PRIMARY_STATE = """
       'archive', (select json_build_object('at', extract(epoch from coalesce(min(modification), now())),
           'error', case when count(*) > 0 then nullif(pg_read_file('/tmp/archive-error', 0, 400, true), '') end)
         from pg_ls_archive_statusdir() where name ~ 'ready$' having current_setting('archive_mode') <> 'off'),
-      'wal_level', current_setting('wal_level'), 'initdb', (%s), 'overridden', %s)""" % (settings.INITDB, settings.OVERRIDDEN)
+      'wal_level', current_setting('wal_level'), 'initdb', (%s), 'overridden', %s,
+      'retained', (%s))""" % (settings.INITDB, settings.OVERRIDDEN, RETAINED)

@@ -12,6 +12,9 @@ from patroni_state import Status
 Query = Callable[[str, str], Any]
 
 MAX_COMPARED_BYTES = 1 << 20
+REMOVED = 'the primary has removed the WAL that it needs next'
+# The only reason for which the primary has all data of the member.
+BEHIND = REMOVED + ', and has all of its data'
 
 # The wait event of replay. If it waits for WAL although more was received, that WAL doesn't match. Queries, a pause or I/O have other events.
 WAITS_FOR = "select to_json((select wait_event from pg_stat_activity where backend_type = 'startup'))"
@@ -35,8 +38,17 @@ def unrecoverable(sql: Query, members: Mapping[str, Status], name: str, leader: 
     if replayed < min(position, primary['position']) and sql(name, WAITS_FOR) in WAL:
         return 'it can\'t replay the primary\'s WAL on top of its own'
     if replayed // primary['segment'] < segment_number(primary['oldest'], primary['segment']):
-        return 'the primary has removed the WAL that it needs next'
+        return BEHIND if is_ancestor(sql, members, name, leader) else REMOVED
     return None
+
+
+def is_ancestor(sql: Query, members: Mapping[str, Status], name: str, leader: str) -> bool:
+    """Whether the timeline history of the primary begins with that of a member, and includes its position."""
+    timeline, position, _ = place(members[name])
+    current, end, _ = place(members[leader])
+    lineage = [*history(sql, leader, current), (current, end)]
+    earlier = [line for line in lineage if line[0] < timeline]
+    return position <= dict(lineage).get(timeline, 0) and earlier == history(sql, name, timeline)
 
 
 def differ(sql: Query, members: Mapping[str, Status], name: str, other: str) -> bool:

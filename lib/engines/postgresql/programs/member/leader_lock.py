@@ -96,11 +96,13 @@ def await_pause_of_patroni() -> None:
 
 
 def disconnect_consumers(member, status):
-    """A clean shutdown waits until each logical consumer has confirmed all WAL, which some never do."""
-    if any(receiver.get('usename', 'replicator') != 'replicator' for receiver in status.get('replication', [])):
+    """A clean shutdown waits until each receiver has all WAL. Some logical consumers never confirm it, and a copy may be stalled."""
+    if any(receiver.get('usename', 'replicator') != 'replicator' or receiver.get('application_name') == 'pg_basebackup'
+           for receiver in status.get('replication', [])):
         try:
             system_passwords.local_sql(member.programs + '/psql', member.folder)(
-                "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_type = 'logical'")
+                "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_type = 'logical';"
+                "select pg_terminate_backend(pid) from pg_stat_replication where application_name = 'pg_basebackup'")
         except OSError as error:
             print('can\'t disconnect the logical consumers: %s' % error)
 

@@ -8,6 +8,7 @@ import neighbours
 import password_rotation
 import shutdown
 import system_passwords
+from scale_down import is_scaled_down
 
 # Time for the REST API of a member that has just started.
 START_SECONDS = 15
@@ -34,6 +35,8 @@ class Member(hooks.Member):
         (status, leaving, primary, recorded_sync, confirming), addresses = neighbours.observe(self.name)
         if away:
             step = shutdown.decide_leaving(self.name, declared, neighbours.confirmations(self.name), status, leaving, primary, confirming)
+        elif is_scaled_down(self.name, declared) and not shutdown.leads(status):
+            step = None  # if it waited for a stopping primary, it could be elected
         else:
             step = shutdown.decide(self.name, status, leaving, primary, recorded_sync, confirming)
         return Observation(step, declared, status, leaving, confirming, addresses)

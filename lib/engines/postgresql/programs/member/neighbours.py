@@ -10,8 +10,8 @@ import shutdown
 
 
 def confirmations(me: str) -> int:
-    """Returns the minimum number of standbys that a commit waits for."""
-    return 1 if patroni_state.is_strict(store(me).config()) else 0
+    """Returns the minimum number of standbys that a commit waits for. A hibernating cluster needs no more commits."""
+    return 1 if patroni_state.is_strict(store(me).config()) and not peers.unfinished_scale_down(me) else 0
 
 
 def observe(me: str) -> tuple[tuple, dict[str, str]]:

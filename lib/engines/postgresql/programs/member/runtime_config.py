@@ -9,6 +9,22 @@ import re
 FOLDER = '/dev/shm/patroni'
 
 
+def write_hooks(hooks: str, programs: str, data: str) -> None:
+    """Not in patroni.yml, which the pods of earlier releases read too. They don't have these programs."""
+    python = 'python3 -S ' + hooks
+    postgresql = {
+        'pre_promote': '%s/pre_promote.py %s' % (python, data),
+        'create_replica_methods': ['base_backup'],
+        'base_backup': {'command': '%s/base_backup.py %s' % (python, programs)},
+    }
+    write('0-hooks.yml', to_yaml({'postgresql': postgresql, 'bootstrap': {'post_bootstrap': python + '/post_bootstrap.py'}}))
+
+
+def has_settings() -> bool:
+    """Whether an earlier container of this pod has written them."""
+    return os.path.exists(os.path.join(FOLDER, '2-rejected.yml'))
+
+
 def write_settings(declared: str, replacements: dict, rejected: dict) -> None:
     """`declared` is the content of patroni.yml. The controller reads `rejected` from the tags in this member's status."""
     write('1-declared.yml', declared)

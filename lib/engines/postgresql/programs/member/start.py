@@ -42,6 +42,7 @@ from pruning import Protection, annotations_at
 from renewal import Renewal
 from retries import retry
 from server_exit import ServerExit
+from wal_limit import WalLimit
 
 DYNAMIC_CONFIG = 'patroni.dynamic.json'
 BEGUN = '.begun'  # suffix of a file beside the data directory: its initialisation started on an empty volume
@@ -128,6 +129,15 @@ def unlabel():
 
 def configure(programs: str, folder: str, config: str) -> None:
     """Writes Patroni's configuration, with the tested parameters and the passwords."""
+    # patroni.yml may be of a later revision by now, for more memory or other mounts than this pod has
+    if not (runtime_config.has_settings() and system_identifier(folder)):
+        write_settings(programs, folder, config)
+    runtime_config.write_hooks(os.path.dirname(config), programs, folder)
+    password_rotation.reset(system_passwords.VARIABLES, os.path.dirname(folder))
+    runtime_config.write_passwords(dict(os.environ))
+
+
+def write_settings(programs: str, folder: str, config: str) -> None:
     # the kubelet replaces the directory behind the link, so both files are of the same revision
     path = Path(config).resolve()
     declared, parameters = path.read_text(encoding='utf-8'), json.loads(path.with_name('parameters.json').read_bytes())
@@ -136,8 +146,6 @@ def configure(programs: str, folder: str, config: str) -> None:
     for name, rejection in rejected.items():
         print('the server rejects the parameter %s: %s' % (name, rejection['error']), flush=True)
     runtime_config.write_settings(declared, replacements, rejected)
-    password_rotation.reset(system_passwords.VARIABLES, os.path.dirname(folder))
-    runtime_config.write_passwords(dict(os.environ))
 
 
 def uses_store() -> bool:
@@ -154,6 +162,7 @@ def run_patroni(programs: str, folder: str) -> int:
     tasks = [ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
     store = Store(*cluster())
     tasks.append(service_label.ServiceLabel(store.namespace, os.environ['PATRONI_NAME']).poll)
+    tasks.append(WalLimit(store.namespace, os.environ['PATRONI_NAME'], folder, sql).poll)
     tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)
     tasks.append(PendingBootstrap(folder, lambda: annotations_at(store.path('config')).get('initialize')).poll)
     if os.environ.get('BACKUP_AGENT'):

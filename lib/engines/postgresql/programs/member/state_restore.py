@@ -3,11 +3,14 @@
 Without them, Patroni would promote the best of the members that happen to run, and lose writes that only the others have. A member with an empty
 volume would bootstrap a new database. So the bootstrap marker and this member's last settings are restored before Patroni starts, with an unknown
 last primary. No election succeeds then, and the controller requests a failover when all members respond (failover.py).
+
+The sync state alone is missing if the primary stopped just after the bootstrap, or after synchronous replication was
+turned on. The last primary is known then.
 """
 import json
 from typing import Optional
 
-from patroni_state import UNKNOWN_PRIMARY, Store, parse_config
+from patroni_state import UNKNOWN_PRIMARY, Store, last_primary, parse_config
 
 
 def missing_annotations(found: dict[str, dict], system: str, settings: Optional[dict]) -> dict[str, dict]:
@@ -20,7 +23,7 @@ def missing_annotations(found: dict[str, dict], system: str, settings: Optional[
             again['config']['config'] = json.dumps(settings)
     known = parse_config(config) or settings
     if (known is None or known.get('synchronous_mode', 'off') != 'off') and not found.get('sync', {}).get('leader'):
-        again['sync'] = {'leader': UNKNOWN_PRIMARY, 'quorum': '0'}
+        again['sync'] = {'leader': last_primary(config) or UNKNOWN_PRIMARY, 'quorum': '0'}
     return again
 
 

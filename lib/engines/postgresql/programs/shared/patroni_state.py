@@ -10,6 +10,10 @@ COPYING = ('creating replica', 'initializing new cluster', 'initdb failed', 'run
 PRIMARY = ('primary', 'master')  # the second before Patroni 4
 # The last primary in a restored sync state. No member has this name, and Patroni promotes no member without a response from it.
 UNKNOWN_PRIMARY = 'nobody'
+# The reason in the last line of the timeline history, from pre_promote.py until the first loop of the new primary.
+PROMOTING = 'promotion in progress'
+# An annotation beside the history: the member that was last bootstrapped or elected.
+LAST_PRIMARY = 'cdk8s-patterns/last-primary'
 
 
 class Sync(TypedDict):
@@ -91,6 +95,25 @@ class Store:
 def parse_config(annotations: dict) -> dict:
     """Returns the dynamic configuration."""
     return json.loads(annotations.get('config') or '{}')
+
+
+def parse_history(annotations: dict) -> list[list]:
+    """Returns a line for each timeline that has ended: its number, its end, the reason, the time and the next primary."""
+    return json.loads(annotations.get('history') or '[]')
+
+
+def last_primary(annotations: dict) -> Optional[str]:
+    """Patroni's own record comes first: the members of earlier releases write no other."""
+    history = parse_history(annotations)
+    if not history or PROMOTING in history[-1]:
+        return annotations.get(LAST_PRIMARY)
+    return history[-1][4] if len(history[-1]) > 4 else None
+
+
+def announced(annotations: dict) -> Optional[tuple[str, int]]:
+    """Returns the member and the timeline of a promotion that Patroni hasn't recorded as complete, or None."""
+    history, member = parse_history(annotations), last_primary(annotations)
+    return (member, history[-1][0] + 1) if member and history and PROMOTING in history[-1] else None
 
 
 def parse_sync(annotations: dict) -> Sync:

@@ -109,7 +109,7 @@ class History:
         world = self.world
         if not (world.script or world.is_ordinary()):
             return
-        expected = world.script.manual if world.script else ('confirmation', *world.model.ORDINARY_STEPS)
+        expected = world.script.manual if world.script else ('confirmation', *world.model.ordinary_steps())
         if not world.script and world.counted & {EARLY_HIBERNATION, EARLY_SCALE_DOWN}:
             expected += ('scale up',)
         if SHARED_NODE in world.counted:

@@ -23,8 +23,6 @@ class Model:
     WEIGHTS: dict[str, float] = {}
     # Those of its own faults that are only applies.
     ORDINARY: tuple[str, ...] = ()
-    # The manual steps that the manual describes for them. They are counted like all others.
-    ORDINARY_STEPS: tuple[str, ...] = ()
     # The props in variants.ts that no fault changes.
     FIXED: tuple[str, ...] = ()
     # After the faults have ended.
@@ -90,6 +88,10 @@ class Model:
 
     def close(self) -> None:
         """The history is over, whatever its outcome."""
+
+    def ordinary_steps(self) -> tuple[str, ...]:
+        """The manual steps that the engine's own cases in simulation.md allow in this history. They are counted like all others."""
+        return ()
 
     def resolve(self, why: str) -> bool:
         """Called if the cluster doesn't converge. If data is really at stake and `why` has the documented command, runs it and returns True.

@@ -48,8 +48,6 @@ def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
 class Model(model.Model):
     FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0, 'forced_scale_down': 0}
     ORDINARY = ('scaling', 'removal')
-    # the controller never deletes messages that no client consumes
-    ORDINARY_STEPS = ('consume the messages',)
     WEIGHTS = {'system_password': 0}
     # a removed member is held for seven minutes
     CONVERGENCE_SECONDS = 1200
@@ -195,6 +193,10 @@ class Model(model.Model):
         value = self.world.random.choice([value for value in self.world.variants.axes[prop] if value != before])
         self.world.faults.apply({**self.world.props, prop: value})
         return '%s from %s to %s' % (prop, before, value)
+
+    def ordinary_steps(self) -> tuple[str, ...]:
+        has_forgotten = 'model forgotten node' in self.world.counted
+        return 'consume the messages', *(['replacement of a claim'] if has_forgotten else [])
 
     def resolve(self, why: str) -> bool:
         if self.must_keep_majority and 'which has no majority now' in why:

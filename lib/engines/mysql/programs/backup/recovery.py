@@ -52,7 +52,7 @@ def candidates(repository: Repository, target: Target, named: Optional[str], opt
     if not usable:
         raise OSError('the target is before the %s backup (%s): choose a later target' % (
             'named' if named else 'oldest full', backups[-1]['name']))
-    # the user asks for this backup at its end, and so needs no archive
+    # the user has chosen this backup at its end, and so needs no archive
     return [dict(one, suffices=True) if named and target.time == end_of(one) * 10**6 else one for one in usable]
 
 

@@ -144,7 +144,7 @@ class Progress(unittest.TestCase):
 
     def test_mysql_waits_until_removed_members_have_left_the_group(self):
         for group, expected in ((['a-0', 'a-1'], False), (['a-0'], True)):
-            seen = {'leader': 'a-0', 'members': {'a-0': {'group': dict.fromkeys(group, 'ONLINE')}}}
+            seen = {'leader': 'a-0', 'members': {'a-0': {'group': dict.fromkeys(group, 'ONLINE')}}, 'unchecked': {}}
             self.assertEqual(expected, mysql.decision.Decisions('ns').is_apply_done(self.WANT, seen, None))
 
     def test_rabbitmq_does_not_wait_for_the_consumers_of_a_removed_queue(self):

@@ -32,7 +32,7 @@ class Ledger:
         """A client has received and removed these messages, which is no loss."""
         self.acknowledged &= ~writes
 
-    def forgive(self, writes: int, allowance: str = 'unnamed') -> None:
+    def forgive(self, writes: int, allowance: str) -> None:
         """Gives up writes whose loss the declared durability allows, or the user has chosen (allowance.py)."""
         if self.acknowledged & writes:
             self.world.note('given up, because %s: %s' % (allowance, listed(self.acknowledged & writes)))

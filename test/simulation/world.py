@@ -113,7 +113,7 @@ class World:
             self.count('forgiven ' + name)
         allowance = self.allowances.get(name)
         if allowance is None:
-            return
+            self.violate('exception', 'allowances.py lacks %r' % name)
         if allowance.max_writes is not None and writes > allowance.max_writes:
             self.violate('allowance', '%s: %d writes are lost, of at most %d' % (name, writes, allowance.max_writes))
         is_expected = name in self.script.allowances if self.script else allowance.is_ordinary or not self.is_ordinary()

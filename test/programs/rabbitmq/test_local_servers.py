@@ -74,7 +74,10 @@ class OnThreeServers(unittest.TestCase):
 
     def test_an_empty_member_joins_only_when_both_others_have_all_messages(self) -> None:
         def attempt() -> str:
-            return self.third.shell('. ./rejoin.sh; REJOIN_PAUSE_SECONDS=0; if may_join orders-0; then echo joins; fi')
+            output = self.third.shell('. ./rejoin.sh; REJOIN_PAUSE_SECONDS=0; if may_join orders-0; then echo joins; fi')
+            if 'no response' in output:
+                raise OSError(output)
+            return output
         self.declare('work')
         self.publish('work', 1)
         self.second.evaluate("sys:suspend('%2F_work')")
@@ -83,7 +86,7 @@ class OnThreeServers(unittest.TestCase):
         self.addCleanup(self.third.await_service)
         self.addCleanup(self.third.start)
         try:
-            self.assertIn("queue 'work'", attempt())
+            self.assertIn("queue 'work'", eventually(attempt))
         finally:
             self.second.evaluate("sys:resume('%2F_work')")
         eventually(lambda: attempt() == 'joins')
@@ -91,25 +94,25 @@ class OnThreeServers(unittest.TestCase):
 
         self.second.evaluate("ok = ra:stop_server(quorum_queues, {'%2F_work', node()})")
         try:
-            self.assertIn("queue 'work'", attempt())
+            self.assertIn("queue 'work'", eventually(attempt))
         finally:
             self.second.evaluate("ra:restart_server(quorum_queues, {'%2F_work', node()})")
         eventually(lambda: self.api.get('queues', '/', 'work').get('messages') == 7)
 
     def test_an_absent_member_holds_back_no_log_is_forgotten_on_command_and_falls_back_with_its_own_memory(self) -> None:
         def stored() -> int:
-            return sum(file.stat().st_size for file in self.first.volume.glob('server/*/quorum/*/*/*.segment'))
+            return sum(file.stat().st_size for file in self.first.volume.glob('server/*/quorum/**/*'))
         self.declare('busy')
         self.third.configure('large')
-        self.third.shell('. ./settings.sh; accept_settings')
+        eventually(lambda: self.third.shell('. ./settings.sh; accept_settings && echo accepted'))
         self.third.lose_volume()
         self.third.configure('small')
         try:
             for _ in range(12):
                 self.publish('busy', 512)
                 self.api.delete('queues', '/', 'busy', 'contents')
-            # of 384 MiB, at most one write-ahead log's worth remains
-            eventually(lambda: stored() <= 128 * MIB)
+            # of 384 MiB, at most the write-ahead log and the segments of the previous one remain
+            eventually(lambda: 0 < stored() <= 260 * MIB)
 
             loop = self.background(self.first, 'bash maintenance.sh none')
             self.order({'orders-0': 'forget orders-2'})
@@ -179,6 +182,27 @@ class OnThreeServers(unittest.TestCase):
         self.order({'orders-0': 'copy streams to orders-2'})
         self.background(self.first, 'bash maintenance.sh none')
         eventually(lambda: len(self.replicas('log')) == 3)
+
+    def test_streams_work_after_two_of_three_members_have_left(self) -> None:
+        self.declare('kept', 'stream')
+        self.publish('kept', 1)
+        # one leaves as a follower of the stream coordinator, and one as its leader
+        transfer = "ra:transfer_leadership({rabbit_stream_coordinator, '%s'}, {rabbit_stream_coordinator, node()})" % self.first.node
+        eventually(lambda: self.second.evaluate(transfer) == 'already_leader')
+        for member in (self.third, self.second):
+            self.order({'uid-' + member.name: 'shed'})
+            hook = self.background(member, 'bash stop.sh 420')
+            eventually(lambda node=member.node: node not in self.replicas('kept'))
+            self.order({'uid-' + member.name: 'leave'})
+            hook.wait(TIMEOUT_SECONDS)
+            self.assertTrue((member.volume / 'left').exists())
+            member.lose_volume()
+            self.addCleanup(member.await_service)
+            self.addCleanup(member.start)
+
+        coordinator = '{ok, Members, _} = ra:members({rabbit_stream_coordinator, node()}), length(Members)'
+        self.assertEqual('1', eventually(lambda: self.first.evaluate(coordinator)))
+        self.publish('kept', 1)
 
     def test_the_checks_of_the_controller_succeed(self) -> None:
         def is_sound() -> bool:

@@ -46,14 +46,17 @@ class WithoutCommand(unittest.TestCase):
 
 class LateCommand(unittest.TestCase):
     def test_is_followed_during_the_hold(self) -> None:
-        self.assertEqual('stop_app reset 300', run('command_for() { ((SECONDS < 300)) || echo leave; }', mounted=1))
+        self.assertEqual('eval reset 300', run('command_for() { ((SECONDS < 300)) || echo leave; }', mounted=1))
 
     def test_ends_the_wait_for_the_quorum(self) -> None:
-        self.assertEqual('stop_app reset 0', run('''quorum() { exec sleep 100; }
+        self.assertEqual('eval reset 0', run('''quorum() { exec sleep 100; }
             command_for() { if [ -e await_online_quorum_plus_one ]; then echo leave; else echo return; fi; }'''))
 
     def test_reverts_the_drain(self) -> None:
-        self.assertEqual('drain revive stop_app reset 0', run('command_for() { if [ -e drain ]; then echo leave; else echo return; fi; }'))
+        self.assertEqual('drain revive eval reset 0', run('command_for() { if [ -e drain ]; then echo leave; else echo return; fi; }'))
 
     def test_holds_no_member_beyond_the_limit(self) -> None:
         self.assertEqual('drain 420', run('command_for() { echo hold; }'))
+
+    def test_resets_no_member_that_the_stream_coordinator_still_counts(self) -> None:
+        self.assertEqual('drain 420', run('command_for() { echo leave; }; rabbitmqctl() { [ "$1" != eval ] && echo "$1"; }'))

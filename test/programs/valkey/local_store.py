@@ -82,9 +82,12 @@ class Member:
             raise OSError(self.name + ' doesn\'t respond')
         return status
 
+    def connect(self) -> contextlib.closing:
+        return contextlib.closing(resp.Client((self.address, self.store.ports[0]), 'orders', self.store.password, CALL_SECONDS))
+
     def call(self, *words: Any) -> Any:
         """Runs a command as a client."""
-        with contextlib.closing(resp.Client((self.address, self.store.ports[0]), 'orders', self.store.password, CALL_SECONDS)) as client:
+        with self.connect() as client:
             return client.call(*words)
 
     def admin(self, *words: Any) -> Any:
@@ -167,9 +170,11 @@ class StoreTest(unittest.TestCase):
         return {one.reason: one for one in self.controller.problems(rendered()['valkey'][size]['want'], self.observe())}
 
     def write(self, primary: Member, keys: int, size: int = 10) -> None:
+        """Waits for a replica, which could otherwise exceed its buffer on a busy machine."""
         value = secrets.token_urlsafe(size)[:size]
-        for number in range(keys):
-            self.eventually(lambda key=number: primary.call('SET', key, value))
+        with primary.connect() as client:
+            for number in range(keys):
+                self.eventually(lambda key=number: client.call('SET', key, value) and client.call('WAIT', 1, 10000))
 
     def start_with_keys(self, keys: int) -> list[Member]:
         members = self.start()

@@ -32,6 +32,23 @@ case lists:all(fun({Q, Offset}) -> State = Replicas(Q), lists:all(fun(Node) -> H
   false -> behind
 end.'
 
+# Stops the server, and leaves the Raft group that coordinates all streams, which `reset` doesn't. Of two voters, the remaining one can remove the
+# other only as the leader, so this fails until another member leads. The group adds each running node: a voter that has lost its volume is
+# replaced by its removal, and this member is removed only after its stop.
+LEAVE_COORDINATOR='
+Name = rabbit_stream_coordinator,
+Me = {Name, node()},
+case [{Name, N} || N <- rabbit_nodes:list_running(), is_pid(erpc:call(N, erlang, whereis, [Name], 5000))] of
+  [] -> rabbit:stop();
+  Servers ->
+    {ok, Members, Leader} = ra:members(Servers),
+    [{ok, _, _} = ra:remove_member(Leader, Id) || Id <- Members -- Servers],
+    Successor = lists:min([Id || Id <- Members -- [Me], lists:member(Id, Servers)]),
+    Leader =/= Me orelse error({transferring, ra:transfer_leadership(Me, Successor)}),
+    rabbit:stop(),
+    {removed, rpc:call(element(2, Leader), ra, remove_member, [Leader, Me], 10000)}
+end.'
+
 # The kubelet updates no ConfigMap of a terminating pod, so the number of members is that of member 0, which no scale-down removes.
 DECLARED='
 case filelib:is_file("'$STOPPING'") of
@@ -64,6 +81,7 @@ await_command() {
       # a node that is marked as drained gets no new replicas. It isn't really drained, so its replicas still vote
       drain) timeout $DRAIN_SECONDS rabbitmqctl eval 'rabbit_maintenance:mark_as_being_drained().' ;;
       shed) timeout $SHED_SECONDS rabbitmqctl eval "$SHED" ;;
+      leave) if timeout 60 rabbitmqctl eval "$LEAVE_COORDINATOR"; then break; else command=hold; fi ;;
       ?*) break ;;
     esac
     if [ -n "$command" ]; then
@@ -109,7 +127,7 @@ while :; do
     end) ;;
     leave)
       # the other members have all its data: leave the cluster
-      if timeout 60 rabbitmqctl stop_app && timeout 60 rabbitmqctl reset; then
+      if timeout 60 rabbitmqctl reset; then
         touch $DATA/left
         flush $DATA/left
       fi

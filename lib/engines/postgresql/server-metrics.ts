@@ -33,7 +33,7 @@ const LONG_SECONDS = Duration.hours(1).toSeconds();
 const FREEZE_OVERDUE = 1.5;
 /** Writes stop at 2.1 billion. @see https://www.postgresql.org/docs/current/routine-vacuuming.html#VACUUM-FOR-WRAPAROUND */
 const WRAPAROUND_AGE = 1_500_000_000;
-/** Share of the volume: half of what invalidates a declared slot (logical-slots.ts). */
+/** Share of the volume: half of the most that a slot may retain (wal_limit.py). */
 const SLOT_SHARE = 0.25;
 /** In ten minutes. Apps retry after an occasional one. */
 const DEADLOCKS = 5;

@@ -4,6 +4,7 @@ from programs import order
 
 NAME = 'orders'
 CONFIG = {'ttl': 20, 'member_slots_ttl': 1800, 'synchronous_mode': 'quorum', 'synchronous_mode_strict': True, 'synchronous_node_count': 1,
+          'maximum_lag_on_failover': 2 ** 53 - 1,
           'postgresql': {'use_slots': True, 'parameters': {'max_connections': '100', 'wal_level': 'replica'}},
           'cdk8s_patterns': {'managed': {'parameters': ['max_connections', 'wal_level'], 'slots': []}}}
 # The engine's part of the declaration, without optional features.

@@ -7,7 +7,7 @@ import { withOwnApp } from '../shared-app';
 import { startManifests } from '../start-app';
 import { transformManifests } from '../transform';
 import { waitForNoReason } from '../wait-reason';
-import { getApi, memberPods, withChannel } from './members';
+import { callApi, getApi, memberPods, withChannel } from './members';
 import { synthBroker } from './pipeline-under-test';
 
 const QUEUES = [{ name: 'work' }, { name: 'log', queueType: RabbitmqQueueType.STREAM }];
@@ -38,6 +38,9 @@ describe('a scale-down from 3 members to 1', () => {
     await resetNamespaces();
     await startManifests(broker({ members: 3 }));
     await publish();
+    // an empty classic queue holds no member
+    await callApi('events-2', 'PUT', 'queues/%2F/replies',
+      { durable: true, arguments: { 'x-queue-type': 'classic', 'x-queue-leader-locator': 'client-local' } });
   });
 
   scenario('waits for a controller that is down', async () => {

@@ -16,6 +16,7 @@ from rabbitmq.local_broker import PROGRAMS, Broker, Member
 
 MIB = 2**20
 FRAMES_IN_MIB = 16
+LOCAL = {'x-queue-leader-locator': 'client-local'}
 # Longer than the hook needs to stop a member that it doesn't hold, with the timeouts of local_broker.py.
 HELD_SECONDS = 10
 
@@ -44,7 +45,7 @@ class OnThreeServers(unittest.TestCase):
         eventually(lambda: self.api.put(('global-parameters', 'orders'), {'name': 'orders', 'value': commands}) is None)
 
     def declare(self, name: str, kind: str = 'quorum') -> None:
-        self.api.put(('queues', '/', name), {'durable': True, 'arguments': {'x-queue-type': kind, 'x-queue-leader-locator': 'client-local'}})
+        self.api.put(('queues', '/', name), {'durable': True, 'arguments': {'x-queue-type': kind, **LOCAL}})
         self.addCleanup(self.api.delete, 'queues', '/', name)
         eventually(lambda: len(self.replicas(name)) == 3)
 
@@ -186,6 +187,7 @@ class OnThreeServers(unittest.TestCase):
     def test_streams_work_after_two_of_three_members_have_left(self) -> None:
         self.declare('kept', 'stream')
         self.publish('kept', 1)
+        self.third.api.put(('queues', '/', 'empty'), {'durable': True, 'arguments': {'x-queue-type': 'classic', **LOCAL}})
         # one leaves as a follower of the stream coordinator, and one as its leader
         transfer = "ra:transfer_leadership({rabbit_stream_coordinator, '%s'}, {rabbit_stream_coordinator, node()})" % self.first.node
         eventually(lambda: self.second.evaluate(transfer) == 'already_leader')
@@ -203,6 +205,18 @@ class OnThreeServers(unittest.TestCase):
         coordinator = '{ok, Members, _} = ra:members({rabbit_stream_coordinator, node()}), length(Members)'
         self.assertEqual('1', eventually(lambda: self.first.evaluate(coordinator)))
         self.publish('kept', 1)
+
+    def test_a_member_does_not_leave_with_a_message_in_a_classic_queue(self) -> None:
+        self.third.api.put(('queues', '/', 'replies'), {'durable': True, 'arguments': {'x-queue-type': 'classic', **LOCAL}})
+        self.addCleanup(self.api.delete, 'queues', '/', 'replies')
+        eventually(lambda: self.api.get('queues', '/', 'replies'))
+        self.publish('replies', 1)
+        self.order({'uid-orders-2': 'leave'})
+        hook = self.background(self.third, 'bash stop.sh 420')
+        eventually(lambda: '[:has_messages]' in (self.third.folder / 'output').read_text())
+        self.order({'uid-orders-2': 'end'})
+        hook.wait(TIMEOUT_SECONDS)
+        self.assertIn(self.third.node, self.running())
 
     def test_the_checks_of_the_controller_succeed(self) -> None:
         def is_sound() -> bool:

@@ -28,6 +28,7 @@ from simulation.world import Restart, World, current
 # The kubelet updates a mounted ConfigMap within about a minute, at the latest after two, and never for a terminating pod.
 MOUNT_SECONDS = 60
 LONG_COPY_SECONDS = 150
+STRANDED_QUEUE = 'model classic queue on a stopped, removed member'
 FORGET = re.compile(r'exec -n \S+ (\S+) -- rabbitmqctl forget_cluster_node rabbit@([\w-]+)')
 REPLACE = re.compile(r'delete pvc/data-(\S+) pod/')
 
@@ -196,7 +197,8 @@ class Model(model.Model):
 
     def ordinary_steps(self) -> tuple[str, ...]:
         has_forgotten = 'model forgotten node' in self.world.counted
-        return 'consume the messages', *(['replacement of a claim'] if has_forgotten else [])
+        is_stranded = STRANDED_QUEUE in self.world.counted
+        return 'consume the messages', *(['replacement of a claim'] if has_forgotten else []), *(['scale up'] if is_stranded else [])
 
     def resolve(self, why: str) -> bool:
         if self.must_keep_majority and 'which has no majority now' in why:
@@ -250,7 +252,9 @@ class Model(model.Model):
         return self.manually('consume the messages')
 
     def scale_up(self, why: str) -> bool:
-        if 'scale up again' not in why or (FORGET.search(why) and self.world.chance(0.5)):
+        if FORGET.search(why):
+            self.world.count(STRANDED_QUEUE)
+        if 'scale up again' not in why or (FORGET.search(why) and not self.world.is_ordinary() and self.world.chance(0.5)):
             return False
         self.world.faults.apply({**self.world.props, 'members': 5 if max(self.world.cluster.volumes) > 'orders-2' else 3})
         return self.manually('scale up')

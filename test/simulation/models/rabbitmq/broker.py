@@ -18,8 +18,7 @@ COPY_SECONDS = (0, 0, 5, 20, 45)
 # Continuous membership reconciliation: its interval, and that after a change.
 RECONCILE_SECONDS, TRIGGERED_SECONDS = 60, 10
 STATISTICS_SECONDS = 5
-# The docs: a message that is published just before its queue is deleted, or before the member with its classic queue
-# leaves, is lost.
+# The docs: a message that is published just before its queue is deleted is lost.
 JUST_BEFORE_SECONDS = 15
 
 

@@ -6,9 +6,11 @@ SEEDS = 200
 SHELL = 'simulation/models/rabbitmq/scripts.py'
 
 MUTATIONS = [
-    Mutation('a member leaves with the only replica of a queue', 'decision.py',
+    Mutation('a member is told to leave with the only replica of a queue', 'decision.py',
              'has_replicas(name, seen) or unreplicated_queues(name, seen) else', 'has_replicas(name, seen) else',
-             invariant='last copy', faults=('classic_queue', 'scaling'), props={'members': 5}, guards=('order',)),
+             script='messages_in_a_classic_queue', invariant='expectation', guards=('order',)),
+    Mutation('a member leaves with a message that the statistics lack', SHELL, 'if self.has_classic_messages(server)', 'if False',
+             script='messages_in_a_classic_queue', invariant='last copy'),
     # mostly harmless faults, so that a scale-down has time to finish
     Mutation('a member leaves with its streams', 'decision.py', '        return SHED\n', '        pass\n',
              faults=('scaling', *['client_password'] * 5), props={'members': 3, 'stream': True}),

@@ -105,6 +105,27 @@ def queue_without_a_leader(stage: Stage) -> Waits:
     stage.fault('emptied_volume', on=0)
 
 
+def messages_in_a_classic_queue(stage: Stage) -> Waits:
+    """One is there before the scale-down, and one arrives after the command to leave."""
+    model, removed = stage.model, stage.pod(2)
+
+    def must_leave() -> bool:
+        return model.scripts.command_for(removed.server, removed.uid) == 'leave'
+    model.clients.publishes = model.clients.consumes = 0
+    while model.clients.declare_classic_queue() != 'replies on ' + removed.name:
+        model.broker.delete(removed.server, queue(stage, 'replies'))
+    model.clients.publish(removed.server, queue(stage, 'replies'))
+    stage.apply(members=1)
+    for _ in range(20):
+        yield 3
+        stage.expect(not must_leave(), 'the controller gives up a message')
+    model.clients.consume(queue(stage, 'replies'))
+    yield must_leave
+    model.clients.publish(removed.server, queue(stage, 'replies'))
+    yield 30
+    model.clients.finish()
+
+
 def scale_down_waits_for_a_confirmation(stage: Stage) -> Waits:
     stage.annotate(CONFIRMS, 'true')
     stage.apply(members=1)
@@ -170,6 +191,7 @@ SCRIPTS = [
     Script(queue_without_a_leader, {'members': 1}, manual=('delete_queue',), allowances=(LAST_COPY.name, 'the user accepts a loss')),
     Script(scale_down_waits_for_a_confirmation, {'stream': True}, manual=('confirmation',)),
     Script(lost_node_waits_for_a_confirmation, {'members': 5}, manual=('confirmation',)),
+    Script(messages_in_a_classic_queue),
     Script(force_deletion_before_any_command),
     Script(volume_on_a_lost_node, manual=('replacement of a claim',)),
     Script(volume_is_lost_in_an_interrupted_scale_down, {'members': 5}, manual=SCALE_UP),

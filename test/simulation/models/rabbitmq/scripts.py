@@ -131,12 +131,14 @@ class Scripts:
         while command not in ('end', 'leave') and server.phase == RUNNING and not (yield from self.drain(server, began)):
             command = yield from self.await_command(server, began, HOLD_SECONDS, HOLD_SECONDS)
         if command == 'leave':
-            yield None  # the CLI starts
             self.leave(server)
 
     def await_command(self, server: Server, began: float, limit: float, ask_at: float) -> Generator[None, None, str | None]:
         while (seconds := self.world.now - began) < limit:
             command = 'end' if self.is_awaited(server) else self.command_for(server, server.pod.uid)
+            if command == 'leave':
+                yield None  # the CLI starts
+                command = 'hold' if self.has_classic_messages(server) else command
             if command not in (None, 'hold', 'drain', 'shed'):
                 return command
             if command == 'drain' and server.phase == RUNNING:
@@ -175,13 +177,16 @@ class Scripts:
         if all(self.broker.are_current(queue, nodes - {server.name}) for queue, nodes in records):
             self.broker.delete_replicas(server, server.name, STREAM)
 
+    def has_classic_messages(self, server: Server) -> bool:
+        replicas = server.data.replicas
+        return any(replicas[queue.group].entry.state & ~queue.consumed
+                   for queue in self.broker.queues if queue.kind == CLASSIC and queue.group in replicas)
+
     def leave(self, server: Server) -> None:
-        """`stop_app` and `reset`, which needs Khepri's majority."""
+        """The stop, and `reset`, which needs Khepri's majority."""
         if server.phase != RUNNING:
             return
-        classic = [queue for queue, nodes in self.broker.records(server, CLASSIC) if server.name in nodes]
         if self.broker.leave(server, server.name):
-            self.world.ledger.forgive(sum(queue.just_published() for queue in classic), allowances.LATE_MESSAGE.name)
             server.data.reset()
             server.data.left = True
             self.world.note('%s has left the cluster' % server.name)

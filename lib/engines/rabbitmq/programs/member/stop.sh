@@ -35,17 +35,23 @@ end.'
 # Stops the server, and leaves the Raft group that coordinates all streams, which `reset` doesn't. Of two voters, the remaining one can remove the
 # other only as the leader, so this fails until another member leads. The group adds each running node: a voter that has lost its volume is
 # replaced by its removal, and this member is removed only after its stop.
-LEAVE_COORDINATOR='
+# It also fails if a classic queue has got a message that the controller's statistics don't show yet.
+LEAVE='
 Name = rabbit_stream_coordinator,
 Me = {Name, node()},
+Stop = fun() ->
+  Classic = [Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_classic_queue, node(amqqueue:get_pid(Q)) =:= node()],
+  [] = [has_messages || Q <- Classic, [{messages, Count}] <- [rabbit_amqqueue:info(Q, [messages])], Count =/= 0],
+  rabbit:stop()
+end,
 case [{Name, N} || N <- rabbit_nodes:list_running(), is_pid(erpc:call(N, erlang, whereis, [Name], 5000))] of
-  [] -> rabbit:stop();
+  [] -> Stop();
   Servers ->
     {ok, Members, Leader} = ra:members(Servers),
     [{ok, _, _} = ra:remove_member(Leader, Id) || Id <- Members -- Servers],
     Successor = lists:min([Id || Id <- Members -- [Me], lists:member(Id, Servers)]),
     Leader =/= Me orelse error({transferring, ra:transfer_leadership(Me, Successor)}),
-    rabbit:stop(),
+    Stop(),
     {removed, rpc:call(element(2, Leader), ra, remove_member, [Leader, Me], 10000)}
 end.'
 
@@ -81,7 +87,7 @@ await_command() {
       # a node that is marked as drained gets no new replicas. It isn't really drained, so its replicas still vote
       drain) timeout $DRAIN_SECONDS rabbitmqctl eval 'rabbit_maintenance:mark_as_being_drained().' ;;
       shed) timeout $SHED_SECONDS rabbitmqctl eval "$SHED" ;;
-      leave) if timeout 60 rabbitmqctl eval "$LEAVE_COORDINATOR"; then break; else command=hold; fi ;;
+      leave) if timeout 60 rabbitmqctl eval "$LEAVE"; then break; else command=hold; fi ;;
       ?*) break ;;
     esac
     if [ -n "$command" ]; then

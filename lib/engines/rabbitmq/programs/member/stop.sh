@@ -44,9 +44,10 @@ Stop = fun() ->
   [] = [has_messages || Q <- Classic, [{messages, Count}] <- [rabbit_amqqueue:info(Q, [messages])], Count =/= 0],
   rabbit:stop()
 end,
-case [{Name, N} || N <- rabbit_nodes:list_running(), is_pid(erpc:call(N, erlang, whereis, [Name], 5000))] of
-  [] -> Stop();
-  Servers ->
+case whereis(Name) of
+  undefined -> Stop();
+  _ ->
+    Servers = [{Name, N} || N <- rabbit_nodes:list_running(), is_pid(erpc:call(N, erlang, whereis, [Name], 5000))],
     {ok, Members, Leader} = ra:members(Servers),
     [{ok, _, _} = ra:remove_member(Leader, Id) || Id <- Members -- Servers],
     Successor = lists:min([Id || Id <- Members -- [Me], lists:member(Id, Servers)]),

@@ -122,7 +122,7 @@ def only_a_cut_off_replica_remains(stage: Stage) -> Waits:
 
 def update_beside_a_cut_off_replica(stage: Stage) -> Waits:
     yield 15
-    stage.cut(stage.member(0), stage.member(1))
+    stage.cut(stage.member(1), stage.member(0), stage.member(2))
     yield 9
     stage.fault('new_revision')
     last = stage.pod(2)

@@ -21,6 +21,7 @@ from simulation.world import World
 
 # To save time, the members skip ticks when nothing has changed for a while. No timeout is shorter than this while.
 BUSY_SECONDS, IDLE_SECONDS = 7, 3
+UNREACHABLE = 'model start beside a removed member without a Service'
 FORCE = re.compile(r'exec (\S+) -c agent -- touch (\S+?);?(?: |$)')
 
 
@@ -99,6 +100,8 @@ class Model(model.Model):
                 self.world.api.put('services', name, {'spec': {'clusterIP': address}})
 
     def start(self, pod: Pod) -> None:
+        if self.prunes and self.world.cluster.pods.keys() - set(self.world.want['members']):
+            self.world.count(UNREACHABLE)
         pod.server = MemberPod(self, pod)
         self.changes += 1
 
@@ -210,6 +213,9 @@ class Model(model.Model):
             if digest(self.world.api.secret(account['secretName']).get('password', '')) not in server.users.get(account['owner'], ()):
                 return 'clients can\'t log in to %s' % server.name
         return None
+
+    def ordinary_steps(self) -> tuple[str, ...]:
+        return ('scale up',) if UNREACHABLE in self.world.counted else ()
 
     def resolve(self, why: str) -> bool:
         world, force = self.world, FORCE.search(why)

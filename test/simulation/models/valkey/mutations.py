@@ -9,6 +9,8 @@ SWITCHOVER = '''local.server.call('CONFIG', 'SET', 'bind', '127.0.0.1')
 
 SEEDS = 60
 MUTATIONS = [
+    Mutation('a remaining member cannot be promoted in a hibernation', 'upkeep.py', ' and not self.local.awaits_scale_down', '',
+             script='hibernation_while_the_primary_is_removed', invariant='manual step'),
     Mutation('a primary starts at once, also if it is empty', 'start_rule.py',
              "    if primary != me['name']:\n        return FOLLOW, primary\n",
              "    if primary != me['name']:\n        return FOLLOW, primary\n    return RESUME, primary\n",

@@ -223,7 +223,18 @@ def rollback_with_stale_replica(stage: Stage) -> Waits:
 
 
 SCALE_UP = ('scale up',)
+def hibernation_while_the_primary_is_removed(stage: Stage) -> Waits:
+    stage.fault('drain', on=0)
+    yield stage.is_healthy
+    yield 15
+    stage.apply(members=1)
+    yield 1
+    stage.fault('hibernate')
+    yield lambda: not stage.cluster.pods
+
+
 SCRIPTS = [
+    Script(hibernation_while_the_primary_is_removed),
     Script(link_ends_before_the_rewrite, allowances=(LAST_COPY.name,)),
     Script(keys_without_a_record),
     Script(promotion_before_the_rewrite),

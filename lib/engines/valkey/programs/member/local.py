@@ -49,6 +49,8 @@ class Local:
         self.starts = 0
         self.has_files = self.persistent and files.exists(files.MANIFEST)
         self.watch()
+        # whether the preStop hook holds this member until it has taken over from the removed members
+        self.awaits_scale_down = False
 
     def watch(self) -> float:
         self.seen = (*self.server.observe(), self.view())

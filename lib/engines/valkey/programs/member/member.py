@@ -1,4 +1,5 @@
 """The preStop hook of a Valkey member (hooks.py). It runs in the agent, while stop.sh waits."""
+import contextlib
 import time
 from typing import Callable, NamedTuple, Optional
 
@@ -27,7 +28,14 @@ class Member(hooks.Member):
         super().__init__(local.name)
         self.local, self.sentinel = local, local.sentinel
 
+    def await_start(self) -> None:
+        """If a hibernation interrupts a scale-down, Sentinel has to be able to promote a remaining member, although that is terminating."""
+        with contextlib.suppress(OSError):
+            remaining = peers.unfinished_scale_down(self.name)
+            self.local.awaits_scale_down = bool(remaining) and not scale_down.is_scaled_down(self.name, remaining)
+
     def observe(self, declared: Optional[int], away: bool) -> Observation:
+        self.local.awaits_scale_down = False
         leaving, _, labelled = peers.see(self.name)
         group = self.local.group()
         me, primary = group.me, primary_of(group.responding)

@@ -254,7 +254,8 @@ class Upkeep:
                 return None
         elif me['linked'] or me['state'] == PRIMARY:
             self.lasts('away', False)
-        self.server.set('replica-priority', PROMOTABLE if promotable and not files.exists(files.STOPPING) else 0)
+        is_stopping = files.exists(files.STOPPING) and not self.local.awaits_scale_down
+        self.server.set('replica-priority', PROMOTABLE if promotable and not is_stopping else 0)
         return why or None
 
     def resolve_demotion(self) -> None:

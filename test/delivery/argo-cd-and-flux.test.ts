@@ -57,7 +57,10 @@ describe('the first sync of Argo CD', () => {
     const chart = aChart();
     PatternDefaults.of(chart).set({ ordering: Ordering.argoCd() });
     const [waves, existing] = [wavesOf(objectsOf(everything(chart))), [{ kind: 'Secret', metadata: { name: 'mail' } }]];
-    expect(obstacles('argoCd', waves.slice(0, -1), existing)).toEqual([]);
+    const status = { lastSuccessfulTime: '2026-01-01T00:00:00Z', lastScheduleTime: '2026-01-08T00:00:00Z' };
+    const afterFailedRuns = waves.map((wave) => wave.map((object) => ({ ...object, status })));
+    expect(obstacles('argoCd', afterFailedRuns.slice(0, -1), existing)).toEqual([]);
+    expect(obstacles('argoCd', afterFailedRuns, existing)).toContainEqual(expect.stringMatching(/-drill: its last run has failed/));
     // the template for the Jobs of restore drills
     expect(obstacles('argoCd', waves, existing)).toEqual(['CronJob/queue-verify: suspended']);
   });

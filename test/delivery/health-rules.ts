@@ -19,7 +19,8 @@ const podsStart: Rule = ({ spec }, applied) => spec.replicas === 0 ? [] : missin
 const podsStartUnlessOnDelete: Rule = (object, applied) => object.spec.updateStrategy?.type === 'OnDelete' ? [] : podsStart(object, applied);
 const hasTarget: Rule = ({ spec: { scaleTargetRef: { kind = 'Deployment', name } } }, applied) => missing([`${kind}/${name}`], applied);
 const hasBackends: Rule = ({ spec }, applied) => missing(spec.rules.flatMap(({ backendRefs = [] }) => backendRefs.map(({ name }) => `Service/${name}`)), applied);
-const isActive: Rule = ({ spec }) => unless(!spec.suspend, 'suspended');
+const isActive: Rule = ({ spec, status }) =>
+  [...unless(!spec.suspend, 'suspended'), ...unless(!(status?.lastSuccessfulTime < status?.lastScheduleTime), 'its last run has failed')];
 const isBound: Rule = (claim, applied) =>
   unless(applied.some(({ spec }) => spec?.template?.spec && spec.replicas !== 0 && needsOf(spec.template.spec).includes(idOf(claim))), 'no pod mounts it');
 /** A budget fails to sync if it selects pods of a Job, which has no scale. */

@@ -30,7 +30,8 @@ export class ArgoWaves implements OrderingStrategy {
     const ordered = [{ object: job, construct }, ...before, ...after];
     for (const workload of ordered) {
       const autoscalers = objectsOf(workload.construct).filter(({ kind }) => AUTOSCALERS.includes(kind));
-      [workload.object, ...autoscalers].forEach((object) => setWave(object, () => RolloutOrder.of(construct).level(workload.construct)));
+      const wave = () => workload.object.kind === 'CronJob' ? lastWave(construct.node.root) : RolloutOrder.of(construct).level(workload.construct);
+      [workload.object, ...autoscalers].forEach((object) => setWave(object, wave));
     }
     const isOrdered = (user: IConstruct) => ordered.some((workload) => user.node.scopes.includes(workload.construct));
     construct.node.root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && node._users.some(isOrdered))
@@ -65,7 +66,7 @@ function lateWave(object: ApiObject, manifest: any): number | undefined {
   if (object.kind === 'Service' && manifest.spec?.type === 'LoadBalancer') {
     return waveOfLoadBalancer(object, manifest.spec.selector) || undefined;
   }
-  return isIdle(object, manifest) ? lastWave(object.node.root) : undefined;
+  return mayStayUnhealthy(object) ? lastWave(object.node.root) : undefined;
 }
 
 function waveOfLoadBalancer(service: ApiObject, matchLabels: object): number {
@@ -76,12 +77,12 @@ function waveOfLoadBalancer(service: ApiObject, matchLabels: object): number {
   return Math.min(lastWave(service.node.root), ...backends.map((one) => RolloutOrder.of(service).levelOfOwner(one)));
 }
 
-/** Whether an object is a suspended CronJob, or a claim that no pod mounts yet. */
-function isIdle(object: ApiObject, manifest: any): boolean {
+/** Whether an object is a CronJob, which can be suspended or have a failed run, or a claim that no pod mounts yet. */
+function mayStayUnhealthy(object: ApiObject): boolean {
   const folder = object.node.scope;
   return folder instanceof PersistentFolder && folder.claim === object
     ? !folder._users.some(startsPods)
-    : object.kind === 'CronJob' && Boolean(manifest.spec?.suspend);
+    : object.kind === 'CronJob';
 }
 
 function waveOfClaim(folder: PersistentFolder): number {

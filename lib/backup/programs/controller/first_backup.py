@@ -30,7 +30,12 @@ class FirstBackup:
         if now < self.next_request:
             return
         self.first_request = self.first_request or now
-        cron_jobs = [kube_api.call('GET', status_path(name)) for name in (self.cron_job, self.on_demand['cronJob'])]
+        try:
+            cron_jobs = [kube_api.call('GET', status_path(name)) for name in (self.cron_job, self.on_demand['cronJob'])]
+        except OSError as error:
+            if getattr(error, 'code', None) == 404:
+                return  # Argo CD creates CronJobs in its last wave
+            raise
         statuses = [one.get('status', {}) for one in cron_jobs]
         if any(status.get('active') for status in statuses) or cron_jobs[0].get('spec', {}).get('suspend'):
             return

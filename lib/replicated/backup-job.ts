@@ -6,6 +6,7 @@ import { Configuration, emitVersionedFiles, referenceTo, splitPrograms } from '.
 import { Check, Labels, sizeQuantity } from '../core';
 import { BuiltInEngine } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
+import { capacityOf } from '../pod/storage';
 import { ContainerKind, PodTemplate, ResolvedResources, Volumes, defaultGroups, mountConfigurations, resolveHelpers, resolveResources } from '../pod';
 import { Account, JobWorkload, MIN_TOOL_MEMORY, commonPrograms } from '../workload';
 import { accountWith, connectStores, emitBackupConfig, isSuspended, reportsStatus } from './backup-config';
@@ -57,6 +58,21 @@ export function emitSnapshotBackup(scope: Construct, cluster: Cluster): { [suffi
   const onDemand = cluster.spec.controller !== undefined;
   const schedule = { ...backup, suspend: backup.suspend || cluster.isHibernated };
   return { backup: new SnapshotJob(scope, 'Snapshots', { ...props, backup: schedule, hasStatus, onDemand }).cronJob };
+}
+
+/** Returns the size of the Jobs' scratch volumes and the prop that sets it, if the members' volumes can outgrow them. */
+export function scratchLimit(cluster: Cluster): { size: string; prop: string } | undefined {
+  const { backup, spec, storage } = cluster;
+  const hasScratch = backup && (spec.backup!.backupJob?.scratch || (backup.drillSchedule && spec.backup!.drillJob?.scratch));
+  if (!hasScratch || capacityOf(storage.claim).maximum.toKibibytes() <= scratchSize(cluster).toKibibytes()) {
+    return undefined;
+  }
+  const prop = backup.props.scratchStorage?.size ? 'backup.scratchStorage.size' : 'storage.expansion.size';
+  return { size: String(sizeQuantity(scratchSize(cluster)).value), prop };
+}
+
+function scratchSize({ backup, storage }: Cluster): Size {
+  return backup!.props.scratchStorage?.size ?? capacityOf(storage.claim).declared;
 }
 
 /** The CronJob of one type of backup, or of the drill. */
@@ -142,10 +158,9 @@ class BackupJob extends Construct {
   }
 
   private mountScratch(pod: PodTemplate): void {
-    const { scratchClassName: storageClassName, props: { scratchStorage } } = this.cluster.backup!;
+    const { scratchClassName: storageClassName } = this.cluster.backup!;
     if (this.spec.scratch) {
-      const { size, expansion } = this.cluster.storage.claim;
-      const storage = sizeQuantity(scratchStorage?.size ?? expansion?.size ?? size);
+      const storage = sizeQuantity(scratchSize(this.cluster));
       const spec = { accessModes: ['ReadWriteOnce'], volumeMode: 'Filesystem', storageClassName, resources: { requests: { storage } } };
       const volumeClaimTemplate = { metadata: { labels: this.labels.selector }, spec };
       pod.addVolume({ name: 'scratch', ephemeral: { volumeClaimTemplate } }, { volume: 'scratch', path: SCRATCH });

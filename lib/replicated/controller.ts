@@ -11,6 +11,7 @@ import {
   memberHosts, memberNames,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
+import { scratchLimit } from './backup-job';
 import { BackupMonitor } from './backup-monitor';
 import { Cluster, deletesRemovedClaims, permissionsOf, toolPodOptions } from './cluster';
 import { addExporter, exporterPrograms } from './exporter';
@@ -129,7 +130,7 @@ export class Controller extends Construct {
       // a lost Secret of a client can get a new password, but the system passwords must match those that the members have
       secrets: this.secrets.map((secret) => ({ ...secret, renewable: secret.name !== systemSecret })),
       ...this.backups && { backupStatus: this.backups.config },
-      ...this.expansion && { volumeExpansion: this.expansion.config(this, true) },
+      ...this.expansion && { volumeExpansion: { ...this.expansion.config(this, true), scratch: scratchLimit(this.cluster) } },
     };
     const reserved = [...Object.keys(names), ...Object.keys(declared)];
     const taken = Object.keys(spec.config ?? {}).find((key) => reserved.includes(key));

@@ -19,6 +19,10 @@ def claim(requested, capacity=None, condition=None):
     return Claim('1', int(requested * GIB), int((capacity or requested) * GIB), condition)
 
 
+def failed(requested, capacity, is_infeasible=False):
+    return claim(requested, capacity, 'no')._replace(has_error=True, is_infeasible=is_infeasible)
+
+
 def limits(size, maximum=None):
     return Limits(size * GIB, maximum and maximum * GIB)
 
@@ -44,6 +48,13 @@ class Plan(unittest.TestCase):
             'a new replica': ((claim(10), limits(10, 99), None, 35 * GIB), 35),
             'a replica above the maximum': ((claim(10), limits(10, 99), None, 200 * GIB), 99),
             'a larger replica without a maximum': ((claim(10), limits(10), None, 35 * GIB), None),
+            'a corrected size': ((failed(9000, 50), limits(100), usage(49, 50), 0), 100),
+            'a corrected size with a maximum': ((failed(9000, 50), limits(50, 99), usage(49, 50), 0), 75),
+            'an infeasible size below the maximum': ((failed(90, 50, True), limits(50, 99), usage(49, 50), 0), 75),
+            'an infeasible size that is still declared': ((failed(90, 50, True), limits(90), None, 0), None),
+            'a temporary error': ((failed(90, 50), limits(50, 99), usage(49, 50), 0), None),
+            'a failed request with no need to grow': ((failed(9000, 50), limits(50), None, 0), None),
+            'a large request in progress': ((claim(9000, 50), limits(100), None, 0), None),
         }.items():
             with self.subTest(title):
                 self.assertEqual(expected and expected * GIB, expansion_plan.next_size(*state))
@@ -83,7 +94,9 @@ class Loop(unittest.TestCase):
         self.now, self.members, self.declared = 100, 2, {'data': {'size': '20Gi'}}
         self.claims = {'data-a-0': '10Gi', 'data-a-1': '10Gi'}
         self.phase, self.rejected, self.used, self.requests, self.annotations = 'Bound', {}, {}, [], {}
-        for patcher in (mock.patch.object(volume_expansion.kube_api, 'call', self.call),
+        self.of_claims = {}
+        for patcher in (mock.patch.object(volume_expansion.time, 'time', lambda: self.now),
+                        mock.patch.object(volume_expansion.kube_api, 'call', self.call),
                         mock.patch.object(volume_expansion.http_client, 'request', self.sidecar),
                         mock.patch.object(volume_expansion.time, 'monotonic', lambda: self.now)):
             patcher.start()
@@ -106,11 +119,16 @@ class Loop(unittest.TestCase):
             message = 'persistentvolumeclaims "%s" is forbidden: no' % name
             raise urllib.error.HTTPError(path, self.rejected[name], message, None, None)
         if method == 'PATCH':
-            self.assertEqual({'resourceVersion': self.claims[name]}, body['metadata'])
+            self.assertEqual(self.claims[name], body['metadata']['resourceVersion'])
+            self.of_claims.setdefault(name, {}).update(body['metadata'].get('annotations', {}))
             self.claims[name] = body['spec']['resources']['requests']['storage']
         size = {'storage': self.claims[name]}
-        return {'metadata': {'resourceVersion': self.claims[name]}, 'spec': {'resources': {'requests': size}},
-                'status': {'phase': self.phase, 'capacity': size}}
+        refusal = {'capacity': {'storage': '10Gi'}, 'allocatedResources': size,
+                   'allocatedResourceStatuses': {'storage': 'ControllerResizeInfeasible'},
+                   'conditions': [{'type': 'ControllerResizeError', 'message': 'too large'}]}
+        metadata = {'resourceVersion': self.claims[name], 'annotations': self.of_claims.get(name)}
+        return {'metadata': metadata, 'spec': {'resources': {'requests': size}},
+                'status': {'phase': self.phase, 'capacity': size, **(refusal if self.claims[name].endswith('Ti') else {})}}
 
     def sidecar(self, method, url, timeout):
         member = url[len('http://'):].partition('.')[0]
@@ -140,6 +158,39 @@ class Loop(unittest.TestCase):
         self.assertIsNone(self.loops(3))
         self.assertEqual({'data-a-0': '20Gi', 'data-a-1': '20Gi'}, self.claims)
         self.assertEqual(['GET', 'PATCH'] * 2, [method for method, _ in self.requests])
+
+    def test_a_refused_size_fails_the_apply_and_the_corrected_one_succeeds(self):
+        self.declared = {'data': {'size': '100Ti'}}
+        self.assertRegex(self.loops(3), 'lower expansion.size and maxSize to a size above 10Gi.*too large')
+        self.assertEqual(['VolumeNotExpanded'], [failure.reason for failure in self.controller.expansion.progress()[1]])
+        self.declared = {'data': {'size': '100Gi'}}
+        self.assertIsNone(self.loops(2))
+        self.assertEqual(({'100Gi'}, (True, [])), (set(self.claims.values()), self.controller.expansion.progress()))
+
+    def test_growth_speeds_up_within_a_day_and_slows_down_after_it(self):
+        self.members, self.claims, self.declared = 1, {'data-a-0': '5Gi'}, {'data': {'size': '5Gi', 'maxSize': '999Gi'}}
+        sizes = []
+        for hours in (1, 1, 1, 1, 25):
+            self.now += hours * 3600
+            self.used = {'a-0': {'data': {'total': expansion_plan.bytes_of(self.claims['data-a-0']), 'available': 0}}}
+            self.loops(3)
+            sizes.append(self.claims['data-a-0'])
+        self.assertEqual(['8Gi', '16Gi', '48Gi', '192Gi', '288Gi'], sizes)
+
+    def test_data_that_outgrows_the_scratch_volume_is_reported_before_it_fills_it(self):
+        self.declared, self.used = {'data': {'size': '10Gi', 'maxSize': '99Gi'}}, {'a-0': 6, 'a-1': 6}
+        self.controller.expansion.config['scratch'] = {'size': '10Gi', 'prop': 'storage.expansion.size'}
+        self.assertIsNone(self.loops(3))
+        self.used['a-1'] = 8
+        self.assertRegex(self.loops(3), 'data-a-1 is outgrowing the 10Gi .*: raise storage.expansion.size to 15Gi')
+        self.controller.expansion.config['scratch']['size'] = '15Gi'
+        self.assertIsNone(self.loops(1))
+
+    def test_an_annotation_that_the_api_server_drops_is_an_error(self):
+        statefulset = {'metadata': {'name': 'a', 'uid': 'u'}}
+        self.controller.status.call = lambda *_: statefulset
+        self.controller.status.waiting(statefulset, 'a reason')
+        self.assertRaisesRegex(OSError, 'dropped .* cdk8s-patterns/why', self.controller.status.waiting, statefulset, 'a reason')
 
     def test_a_replaced_claim_and_a_late_claim_are_expanded(self):
         del self.claims['data-a-1']

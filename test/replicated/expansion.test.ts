@@ -118,3 +118,22 @@ testRejected('an invalid expansion', [
     adopt: { podLabels: { app: 'queue' }, headlessService: 'queue', hasAddress: true },
   }), '[shop/queue] expansion.maxSize needs the DNS names of the members, and adopt.hasAddress is true: use only expansion.size'],
 ]);
+
+test.each([
+  [AUTOMATIC, {}, { size: '50Gi', prop: 'storage.expansion.size' }],
+  [{ ...AUTOMATIC, ...LARGER }, {}, { size: '80Gi', prop: 'storage.expansion.size' }],
+  [AUTOMATIC, { scratchStorage: { size: GiB(20) } }, { size: '20Gi', prop: 'backup.scratchStorage.size' }],
+  [AUTOMATIC, { scratchStorage: { size: GiB(500) } }, undefined],
+  [LARGER, {}, undefined],
+])('the controller knows a scratch volume that the members can outgrow (%#)', (expansion, backup, expected) => {
+  const objects = objectsOf(aDatabase(aChart(), { storage: storage(expansion), backup: { store: aStore(), path: 'orders', ...backup } }));
+  const config = objects.flatMap(({ data = {} }) => Object.values<string>(data)).find((text) => /^\{.*"volumeExpansion"/s.test(text));
+  expect(JSON.parse(config!).volumeExpansion.scratch).toEqual(expected);
+});
+
+test('the memory of Valkey can be raised after an expansion', () => {
+  const valkey = ENGINES.find(({ what }) => /valkey/i.test(what))!;
+  const render = (expansion?: VolumeExpansion) => aCluster(valkey, aChart(), { storage: storage(expansion, 1), resources: { memory: GiB(8) } });
+  expect(() => render()).toThrow(/raise storage.expansion.size/);
+  expect(statefulSetOf(objectsOf(render(LARGER))).spec.volumeClaimTemplates[0].spec.resources.requests.storage).toBe('1Gi');
+});

@@ -16,8 +16,8 @@ export interface VolumeExpansion {
   readonly size?: Size;
 
   /**
-   * The limit of automatic growth (storage autoscaling): a volume grows by half when 70 % of it are used. The members
-   * get a sidecar that measures their volumes, so adding or removing this prop restarts them.
+   * The limit of automatic growth (storage autoscaling): a volume grows by half when 70 % of it are used, and by more if it has grown
+   * within the last day. The members get a sidecar that measures their volumes, so adding or removing this prop restarts them.
    *
    * @default - volumes don't grow automatically
    */

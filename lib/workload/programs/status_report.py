@@ -98,7 +98,10 @@ def annotate(namespace: str, statefulset: str, key: str, value: Optional[str], c
     With the permission to patch the StatefulSet itself, the controller could mount any Secret in the members.
     """
     path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (namespace, statefulset)
-    call('PATCH', path, {'metadata': {'annotations': {key: value}}}, kube_api.MERGE_PATCH)
+    stored = call('PATCH', path, {'metadata': {'annotations': {key: value}}}, kube_api.MERGE_PATCH)
+    # the subresources of newer kinds drop metadata without an error, and so can a mutating webhook
+    if stored and (stored['metadata'].get('annotations') or {}).get(key) != value:
+        raise OSError('the API server has dropped the change of the annotation %s of statefulsets/status' % key)
 
 
 def timestamp(seconds: float) -> str:

@@ -27,7 +27,7 @@ export function* expansion({ type, before, after }: Change, update: Update): Ite
     } else if (previous !== undefined && growth(from, to) < 0) {
       yield finding('change-ignored', after,
         `the claims of ${name} don't shrink from ${from}, and new claims get only ${to}`,
-        { solution: `keep expansion.size at ${from}, unless that expansion has failed` });
+        { solution: `keep expansion.size at ${from}, unless the driver has refused that size: Kubernetes 1.34 and newer then retry with ${to}` });
     }
     const limit = declared?.maxSize ?? to;
     if (previous?.maxSize !== undefined && growth(previous.maxSize, limit) < 0) {

@@ -12,7 +12,7 @@ from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tu
 import http_client
 import kube_api
 from apply_status import Failure
-from expansion_plan import Claim, Limits, Usage, claim_of, limits_of, next_size, obstacle, quantity
+from expansion_plan import GROWN_AT, Claim, Limits, Usage, claim_of, limits_of, next_size, obstacle, quantity, scratch_problem
 from status_report import StatusReport
 
 ANNOTATION = 'cdk8s-patterns/expansion'
@@ -47,7 +47,7 @@ class Volume(NamedTuple):
 
 class VolumeExpansion:
     def __init__(self, namespace: str, name: str, config: dict, status: StatusReport) -> None:
-        """`config` has whether the members are `replicas`, and with a sidecar their `domain` and its `port`."""
+        """`config` has whether the members are `replicas`, and with a sidecar their `domain` and its `port`, and the `scratch` of Jobs."""
         self.namespace, self.name, self.config, self.status = namespace, name, config, status
         self.statefulset: dict = {}
         self.limits: Dict[str, Limits] = {}
@@ -77,7 +77,8 @@ class VolumeExpansion:
     def progress(self) -> Tuple[bool, List[Failure]]:
         """Returns whether all claims have the declared size, and why they won't. Automatic growth is no part of an apply."""
         small = [volume for volume, claim in self.claims.items() if claim is None or claim.capacity < self.limits[volume.template].size]
-        rejected = grouped((self.problem(volume), volume.name) for volume in small if volume in self.failures)
+        infeasible = [volume for volume, claim in self.claims.items() if claim and claim.is_infeasible]
+        rejected = grouped((self.problem(volume), volume.name) for volume in small if volume in self.failures or volume in infeasible)
         return not small, [Failure(problem.reason, problem.message) for problem in rejected]
 
     def measure(self, members: List[str]) -> None:
@@ -118,18 +119,20 @@ class VolumeExpansion:
         self.read_at[volume] = time.monotonic()
         self.failures.pop(volume, None)
         try:
-            claim = self.claims[volume] = claim_of(kube_api.call('GET', path))
+            claim = self.claims[volume] = claim_of(kube_api.call('GET', path), time.time())
             size = self.next_size(volume)
             if claim is None or size is None:
                 return
             # Kubernetes would accept a request that is lower than one that a user has made meanwhile
-            metadata = {'resourceVersion': claim.version}
+            metadata: dict = {'resourceVersion': claim.version}
+            if size > max(claim.requested, self.limits[volume.template].size):
+                metadata['annotations'] = {GROWN_AT: ' '.join('%d' % one for one in (*claim.grown_at, time.time()))}
             patch = {'metadata': metadata, 'spec': {'resources': {'requests': {'storage': quantity(size)}}}}
-            self.claims[volume] = claim_of(kube_api.call('PATCH', path, patch, kube_api.MERGE_PATCH))
+            self.claims[volume] = claim_of(kube_api.call('PATCH', path, patch, kube_api.MERGE_PATCH), time.time())
         except OSError as error:
             self.failed(volume, error)
             return
-        message = 'requested the expansion of %s from %s to %s' % (volume.name, quantity(claim.size), quantity(size))
+        message = 'requested the expansion of %s from %s to %s' % (volume.name, quantity(claim.capacity), quantity(size))
         print(message, flush=True)
         with contextlib.suppress(OSError):
             self.status.event(self.statefulset, 'Normal', 'VolumeExpansionRequested', message)
@@ -154,6 +157,8 @@ class VolumeExpansion:
         since, _ = self.silent.get(volume.member, (time.monotonic(), 0))
         if claim and not found and limits.maximum and time.monotonic() - since >= SILENT_SECONDS:
             return 'VolumeUsageUnknown', 'no automatic expansion of %s: the sidecar volume-usage doesn\'t respond'
+        if claim and not found and 'scratch' in self.config:
+            return scratch_problem(claim, self.usage.get(volume), self.config['scratch'])
         return found
 
 

@@ -15,8 +15,8 @@ from simulation.world import CONTROLLER, World, current
 
 GIB = 1 << 30
 TEMPLATE, FIRST_DATA, MOST_DATA = 10 * GIB, GIB, 45 * GIB
-# What the docs promise: growth by half, to whole GiB, from this share.
-THRESHOLD, FACTOR = 0.7, 1.5
+# What the docs promise: growth by half, to whole GiB, from this share, and more for each further expansion of the day.
+THRESHOLD, FACTORS = 0.7, (1.5, 2, 3, 4)
 POLL = 'get usage'
 
 
@@ -27,6 +27,9 @@ class Disk:
     version: int = 0
     # when the driver has finished
     due: float = 0
+    annotations: dict = dataclasses.field(default_factory=dict)
+    # how often the controller has expanded it beyond the declared size
+    growths: int = 0
 
 
 class Model(postgresql.Model):
@@ -68,6 +71,9 @@ class Model(postgresql.Model):
             size = expansion_plan.bytes_of(body['spec']['resources']['requests']['storage'])
             self.check_request(request.name, disk, size)
             self.request(disk, size)
+            disk.annotations.update(body['metadata'].get('annotations', {}))
+            disk.growths += 'annotations' in body['metadata']
+        claim['metadata']['annotations'] = {**claim['metadata'].get('annotations', {}), **disk.annotations}
         claim['metadata']['resourceVersion'] = '%s-%d' % (volume.uid, disk.version)
         claim['spec']['resources'] = {'requests': {'storage': str(disk.requested)}}
         if volume.node is None:
@@ -83,7 +89,8 @@ class Model(postgresql.Model):
             self.world.violate('shrink', 'the request of %s is lowered to %d GiB' % (name, size // GIB))
         if size > self.allowed:
             self.world.violate('maximum', '%s grows to %d GiB' % (name, size // GIB))
-        if size > max(self.chosen, self.data / THRESHOLD * FACTOR + GIB):
+        needed = self.data / THRESHOLD * FACTORS[min(disk.growths, len(FACTORS) - 1)] + GIB
+        if size > max(self.chosen, needed, *(other.capacity for other in self.disks.values())):
             self.world.violate('waste', '%s grows to %d GiB for %d GiB' % (name, size // GIB, self.data // GIB))
 
     def record_props(self) -> None:

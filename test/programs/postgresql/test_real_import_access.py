@@ -78,15 +78,29 @@ class Databases(WithServers):
             create event trigger noop on ddl_command_end execute function noop();
             create function total() returns bigint security definer language sql as 'select count(*) from public.items'""", 'postgres')
         self.old("""create domain small int; create table keyless (id int not null unique, n small);
-            insert into keyless select n, n from generate_series(1, 5000) n;
+            create publication inserts for table keyless; insert into keyless select n, n from generate_series(1, 5000) n;
             alter table keyless add check (id > 1) not valid; alter domain small add check (value < 9) not valid;
             create materialized view slow as select pg_sleep(2)::text""")
         ready = self.until('ready', user='postgres')
         self.assertGreater(int(re.search(r'stops writes for about (\d+) s', ready.message)[1]), 2)
         self.assertIn('public.keyless REPLICA IDENTITY USING INDEX keyless_id_key', str(ready.last_seen['notes']))
+        self.old('drop publication inserts')
         self.finish(user='postgres')
         query = 'select total(), count(*), max(ctid) from keyless; select conname from pg_constraint where not convalidated order by 1'
         self.assertEqual(self.old(query), self.new(query))
+
+    def test_are_followed_by_a_unique_index_and_keep_their_identity(self):
+        self.old("""create table "Unique's" (a int not null, b text not null, n int, unique (a, b)); create table nullable (id int unique);
+            insert into "Unique's" select n, n, 0 from generate_series(1, 100) n""")
+        notes = str(self.until('ready').last_seen['notes'])
+        self.assertEqual((False, True), ('Unique' in notes, 'nullable' in notes))
+        # a changed schema ends the first attempt
+        self.old('create table later (id int primary key)')
+        self.until('ready')
+        self.old("""update "Unique's" set n = 1, a = -a where a < 9; delete from "Unique's" where a > 90""")
+        self.finish()
+        query = """select count(*), sum(n), min(a) from "Unique's"; select count(*) from pg_class where relreplident = 'i'"""
+        self.assertEqual([['90|8|-8', '0']] * 2, [self.old(query).split(), self.new(query).split()])
 
     def test_report_the_error_after_any_number_of_warnings(self):
         script = "set client_min_messages = warning; do $$ begin for i in 1..99 loop raise warning 'old'; end loop; raise 'broken'; end $$"

@@ -77,6 +77,9 @@ class Source:
         if claim['stopped_seconds'] is not None:
             self.unsealed(claim).update(stopped=None, fence=None)
 
+    def reset_keys(self) -> None:
+        """The model has no tables."""
+
     def unpublish(self) -> None:
         self.slots.clear()
 
@@ -141,6 +144,9 @@ class Transfer:
         if not self.offline:
             self.source.slots[attempt] = self.source.position
         return staging.data.schema, 1
+
+    def reset_keys(self, attempt: str) -> None:
+        self.target.find(attempt)
 
     def dump_schema(self) -> int:
         return self.source.data.schema

@@ -140,7 +140,9 @@ class DatabaseImport:
         """The slot is dropped first, so that a finished import leaves nothing that retains WAL."""
         self.target.unsubscribe(claim['attempt'])
         self.source.unpublish()
+        self.transfer.reset_keys(claim['attempt'])
         self.target.open(target['server'], claim['attempt'])
+        self.source.reset_keys()
 
     def close(self, **_: Any) -> None:
         self.target.close()

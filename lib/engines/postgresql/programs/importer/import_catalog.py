@@ -68,6 +68,14 @@ DATABASE = """
         'settings', array(select unnest(setconfig) from pg_db_role_setting where (setdatabase, setrole) = (d.oid, 0)))
       from pg_database d where datname = current_database()""" % (ROLES, LOCALE_OPTIONS, LOCALE_OPTIONS)
 LOCALE = "concat_ws(' ', pg_encoding_to_char(encoding), datcollate, to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale')"
+# The tables that a unique index would let the import follow, the largest first.
+USABLE_KEYS = """
+    select distinct on (relpages, name) t.oid, relreplident,
+        format('ALTER TABLE %s REPLICA IDENTITY USING INDEX %I', name, (select relname from pg_class i where i.oid = indexrelid)) as statement
+      from tables t join pg_index on indrelid = t.oid where not is_followed and not of_extension and relpersistence = 'p'
+        and indisunique and indisvalid and indimmediate and indpred is null and indexprs is null and not exists (select from pg_attribute a
+          where attrelid = t.oid and attnum = any (indkey) and (not attnotnull or to_jsonb(a) ->> 'attgenerated' <> ''))
+      order by relpages desc, name, indexrelid"""
 # The input of import_findings.py.
 FACTS = RELATIONS + """
     select json_build_object(
@@ -80,12 +88,7 @@ FACTS = RELATIONS + """
         'foreign_owners', array(select owner::regrole::text from (select relowner from relations where not of_extension union select datdba) o (owner)
           where not pg_has_role(owner, 'usage') order by 1),
         'superuser_owner', array(select rolname from pg_roles o where o.oid = datdba and o.rolsuper),
-        'usable_keys', array(select distinct on (relpages, name) format('ALTER TABLE %%s REPLICA IDENTITY USING INDEX %%I', name,
-            (select relname from pg_class i where i.oid = indexrelid))
-          from tables t join pg_index on indrelid = t.oid where not is_followed and not of_extension and relpersistence = 'p'
-            and indisunique and indisvalid and indimmediate and indpred is null and indexprs is null and not exists (select from pg_attribute a
-              where attrelid = t.oid and attnum = any (indkey) and (not attnotnull or to_jsonb(a) ->> 'attgenerated' <> ''))
-          order by relpages desc, name),
+        'usable_keys', array(select statement from (%s) k),
         'hidden_rows', array(select name from tables where relforcerowsecurity and row_security_active(oid) order by 1),
         'unfollowed', array(select name from tables where not is_followed and not of_extension and relpersistence = 'p' order by relpages desc, 1),
         'unlogged', array(select name from tables where relpersistence = 'u' order by 1),
@@ -105,4 +108,4 @@ FACTS = RELATIONS + """
             'confirmed', coalesce(confirmed_flush_lsn - '0/0', 0), 'retained', coalesce(pg_current_wal_lsn() - restart_lsn, 0))), '{}')
           from pg_replication_slots s where database = datname))
       from pg_database d, pg_roles where datname = current_database() and rolname = current_user;
-""" % (LOCALE, ROLES)
+""" % (LOCALE, USABLE_KEYS, ROLES)

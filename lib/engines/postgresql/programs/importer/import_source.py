@@ -4,7 +4,7 @@ import json
 from typing import Iterator, Optional
 
 import import_findings
-from import_catalog import DATABASE, FACTS, RELATIONS
+from import_catalog import DATABASE, FACTS, RELATIONS, USABLE_KEYS
 from import_decision import Claim, SourceState
 from import_session import NEWER_SETTINGS, PSQL, Session, require
 from import_target import Target
@@ -14,7 +14,7 @@ LOCK = "select pg_advisory_xact_lock(hashtext('cdk8s_import')) \\gset\n"
 # The claim is the comment of the schema. A table would break the subscribers of all tables, and the dumps of users that may not read it.
 CLAIM_VIEW = """
     create view cdk8s_import.claim as select c.* from pg_namespace n, json_to_record(obj_description(n.oid, 'pg_namespace')::json)
-        c (attempt text, name text, cluster text, stopped_at timestamptz, fence numeric, sealed boolean, was_read_only boolean)
+        c (attempt text, name text, cluster text, stopped_at timestamptz, fence numeric, sealed boolean, was_read_only boolean, keyed oid[])
       where nspname = 'cdk8s_import';
     grant usage on schema cdk8s_import to public;
     grant select on cdk8s_import.claim to public;
@@ -84,6 +84,17 @@ def with_claim(condition: str = 'true') -> str:
                                      'the state of the import has changed')
 
 
+# Runs each `statement` of a query in its own transaction. Clients queue behind one that waits for a lock, so it soon gives up.
+IF_UNLOCKED = r"""
+    select format('do %%L', format('begin set local lock_timeout = 200; for i in 1..%d loop
+        begin %%s; return; exception when lock_not_available then perform pg_sleep(0.2); end; end loop; end', statement)) from (%s) s \gexec
+"""
+# The claim lists the tables first. Another publication's subscribers may rely on the present identity.
+SET_KEYS = with_claim() + RELATIONS + update_claim("""'keyed', keyed || array(select oid from (%s) k where relreplident = 'd' and oid not in (
+    select format('%%I.%%I', schemaname, tablename)::regclass from pg_publication_tables))""" % USABLE_KEYS) + 'commit;' + RELATIONS + (
+    IF_UNLOCKED % (3, 'select statement from (%s) k join cdk8s_import.claim on oid = any (keyed)' % USABLE_KEYS))
+KEY_RESETS = """select format('alter table %s replica identity default', oid::regclass) as statement
+    from pg_class join cdk8s_import.claim on oid = any (keyed) where relreplident = 'i'"""
 PUBLISH = with_claim() + RELATIONS + r"""
     select 'create publication cdk8s_import' || coalesce(' for table ' || string_agg('only ' || name, ', '), '') from tables where is_followed \gexec
     commit;
@@ -139,6 +150,7 @@ class Source:
         """Yields a snapshot for pg_dump. With `slot`, it creates the publication, and the slot that has exactly the later changes."""
         session, command = self.session, "begin isolation level repeatable read; select '', '', pg_export_snapshot();"
         if slot:
+            session.sql(SET_KEYS, None, attempt=slot)
             session.sql(PUBLISH, attempt=slot)
             options = "(SNAPSHOT 'export', FAILOVER)" if self.synchronizes_slots() else 'EXPORT_SNAPSHOT'
             # it waits for the running transactions, and blocks none
@@ -151,6 +163,14 @@ class Source:
 
     def unpublish(self) -> None:
         self.session.sql(UNPUBLISH)
+
+    def key_resets(self) -> str:
+        """Returns the statements that undo the import's changes of replica identities."""
+        return self.session.sql("select statement || ';' from (%s) s" % KEY_RESETS)
+
+    def reset_keys(self) -> None:
+        """A table that is locked keeps its index as its identity, which has no effect without a publication."""
+        self.session.sql(IF_UNLOCKED % (1, KEY_RESETS), None)
 
     def stop_sessions(self, claim: Claim) -> None:
         self.session.sql(STOP_SESSIONS, attempt=claim['attempt'])
@@ -166,4 +186,5 @@ class Source:
             self.session.sql(RESUME, attempt=claim['attempt'])
 
     def release(self, claim: Claim) -> None:
+        self.reset_keys()
         self.session.sql(RELEASE, attempt=claim['attempt'])

@@ -175,6 +175,9 @@ class Transfer:
                 with self.source.session.process(*PSQL, stdout=psql.stdin) as reader:
                     reader.communicate((script + "select ':add_unvalidated commit;';").encode())
 
+    def reset_keys(self, attempt: str) -> None:
+        self.staging(attempt).sql('begin; %s commit;' % self.source.key_resets())
+
     def compare(self, attempt: str) -> list[str]:
         """Returns the first tables whose rows differ."""
         tables = [*self.source.session.json(import_catalog.TABLES), LARGE_OBJECTS]

@@ -1,6 +1,7 @@
 import type { Construct } from 'constructs';
 import { ClusterFacts, Durability } from './cluster-facts';
 import type { EngineSpec } from './engine-spec';
+import type { PostgresFeatures } from './postgres-features';
 
 /**
  * A database or broker that `ReplicatedDatabase` or `MessageBroker` can run. `DatabaseEngine` and `BrokerEngine` have the engines of the library.
@@ -53,6 +54,15 @@ export abstract class Engine {
   /** The durabilities that the engine supports, the strongest first. All others are refused. */
   public get durabilities(): Durability[] {
     return Object.values(Durability);
+  }
+
+  /**
+   * Defined if the engine supports the pooler and imports. Call it once its props have been checked.
+   *
+   * @internal
+   */
+  public get _postgres(): (() => PostgresFeatures) | undefined {
+    return undefined;
   }
 
   /**

@@ -8,6 +8,7 @@ export * from './engine-programs';
 export * from './engine-spec';
 export * from './interpreter';
 export * from './module-conflicts';
+export * from './postgres-features';
 export * from './releases';
 export * from './reserved-names';
 export * from './server-parameters';

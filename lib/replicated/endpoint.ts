@@ -110,6 +110,8 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
     networkPolicy,
     facts: {
       legacyFolder,
+      server: scope,
+      isPooled: server.isPooler,
       keyPrefixes: login?.keyPrefixes,
       requiredUsername: product === 'redis' && login?.username !== 'default' ? login?.username : undefined,
       poolsTransactions: server.poolsTransactions,

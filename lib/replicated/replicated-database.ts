@@ -8,6 +8,7 @@ import { DatabaseConnections, throughPooler, warnAboutDefaultDatabase } from './
 import type { IDatabase } from './database-interface';
 import { clientConnection } from './endpoint';
 import { Importer } from './import/importer';
+import { SOURCE_SERVER, declaredServer } from './import/source-server';
 import { PooledEndpoint, emitPooledEndpoint } from './pooled-endpoint';
 import type { CloudNativePgPooler } from './pooler';
 import { ReplicatedWorkload } from './replicated-workload';
@@ -64,6 +65,7 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
     this.poolerDeployment = pooler?.workload.deployment;
     this.poolerService = pooler?.service;
     this.poolerNetworkPolicy = pooler?.workload.networkPolicy;
+    offerAsSource(this);
     emitImport(this);
   }
 
@@ -117,6 +119,13 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
    */
   public pooledUser(name: string): Connection {
     return throughPooler(this, this.pooledEndpoint?.connections).user(name);
+  }
+}
+
+function offerAsSource(database: ReplicatedDatabase): void {
+  const cluster = database._cluster;
+  if (cluster.engine._postgres) {
+    SOURCE_SERVER.set(database, { ...declaredServer(cluster), cluster, direct: (name) => database.database(name) });
   }
 }
 

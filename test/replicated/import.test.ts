@@ -1,6 +1,6 @@
 import type { Chart } from 'cdk8s';
 import {
-  AppSecret, Connection, DataImport, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ReplicatedDatabaseProps,
+  AppSecret, Connection, DataImport, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ReplicatedDatabaseProps, ServerTls,
 } from '../../lib';
 import { analyzeUpdate } from '../../lib/analysis/updates';
 import { isolatedCopy } from '../../lib/cli/prove/isolated-copy';
@@ -35,6 +35,37 @@ describe('an import', () => {
     expect(JSON.parse(filesOf(anUpgrade({}), 'orders-controller', 'controller')['want.json']).imported).toEqual(['orders']);
   });
 
+  test.each<[RegExp, object, boolean]>([
+    [/runs PostgreSQL 18/, { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }) }, true],
+    [/owners lack REPLICATION/, {}, false],
+    [/has metrics/, { metrics: Metrics.prometheus() }, true],
+  ])('warns that a source with an operator %s', (warning, props, offline) => {
+    const chart = aChart();
+    const sources = { orders: anOperatorDatabase(chart, props, 'old') };
+    expect(warningsOf(() => objectsOf(anImport(chart, { sources, offline })))).toEqual([expect.stringMatching(warning)]);
+  });
+
+  test('bypasses the pooler of an operator', () => {
+    const chart = aChart();
+    anImport(chart, { sources: { orders: anOperatorDatabase(chart, { pooler: {} }, 'old').pooled('old') }, offline: true });
+    expect(objectsOf(chart).flatMap(({ data }) => data?.host ?? [])).toEqual([expect.stringMatching(/^old-rw\b/)]);
+  });
+
+  test('verifies both servers if their clients do', () => {
+    const chart = aChart();
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, parameters: LOGICAL, tls: ServerTls.certManager('ca') });
+    anImport(chart, { sources: { orders: anOld(chart, engine) } }, { engine });
+    const { volumes, containers: [{ command, volumeMounts }] } = podOf(chart);
+    const { target, databases: [{ source }] } = JSON.parse(command.at(-1));
+    for (const [name, { folder, parameters }] of Object.entries<any>({ 'orders-server-tls': target, 'old-server-tls': source })) {
+      const mount = volumeMounts.find(({ mountPath }: any) => mountPath === folder);
+      expect(parameters.sslmode).toBe('verify-full');
+      expect(objectOf(chart, 'Certificate', name).spec.dnsNames).toContain(parameters.host);
+      expect(volumes.find((one: any) => one.name === mount.name).projected.sources)
+        .toContainEqual({ secret: { name, items: [{ key: 'ca.crt', path: 'ca.crt' }] } });
+    }
+  });
+
   test.each<[string, object, object]>([
     ['backup', { backup: { store: aStore() } }, {}],
     ['metrics', { metrics: Metrics.prometheus() }, {}],
@@ -54,7 +85,8 @@ describe('an import', () => {
     const { containers: [{ command }], volumes } = podOf(anUpgrade({}));
 
     expect(JSON.parse(command.at(-1)).databases[0].source.parameters).toEqual({ host: 'old-primary', dbname: 'old', user: 'postgres' });
-    expect(volumes.flatMap(({ secret }: any) => secret?.secretName ?? []).sort()).toEqual(['old-system', 'orders-system']);
+    const sources = volumes.flatMap(({ projected }: any) => projected?.sources ?? []);
+    expect(sources.flatMap(({ secret }: any) => secret?.name ?? []).sort()).toEqual(['old-system', 'orders-system']);
   });
 
   test.each([['a Connection', () => rds(), 'rds'], ['CloudNativePG', (chart: Chart) => anOperatorDatabase(chart, {}, 'old'), 'old-app']])(

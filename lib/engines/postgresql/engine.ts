@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, ServerTls,
+  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, PostgresFeatures, ServerTls,
   checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, secretVariables,
 } from '..';
 import { PodField, Variable } from '../../pod/config';
@@ -16,6 +16,7 @@ import {
 } from './config';
 import { Declared, controllerSpec } from './controller';
 import { PostgresExtension, resolveExtensions, withExtensionParameters } from './extensions';
+import { featuresOf } from './features';
 import { INTERPRETER, PostgresImage } from './image';
 import { PostgresInitdb, checkInitdb, initdbOptions } from './initdb';
 import { PostgresLogicalSlot, resolveSlots, slotParameters } from './logical-slots';
@@ -125,6 +126,13 @@ const MIN_MEMORY = Size.mebibytes(256);
 /** @internal */
 export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
   public readonly product = PRODUCT;
+
+  /**
+   * @internal
+   */
+  public get _postgres(): () => PostgresFeatures {
+    return () => featuresOf(this.props);
+  }
 
   protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const check = new Check(scope);

@@ -2,7 +2,6 @@ export * from './clients';
 export * from './engine';
 export * from './extensions';
 export * from './image';
-export * from './import-spec';
 export * from './initdb';
 export * from './logical-slots';
 export * from './parameter-check';

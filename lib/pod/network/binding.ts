@@ -19,6 +19,10 @@ export interface BindingContent {
   readonly requiredUsername?: string;
   /** Whether a pooler shares each server connection between clients. Not an entry. */
   readonly poolsTransactions?: boolean;
+  /** Whether the pods are those of a pooler. Not an entry. */
+  readonly isPooled?: boolean;
+  /** The database, broker or store, if it is of this library. Not an entry. */
+  readonly server?: Construct;
   /** The entries that only repeat what others contain, and that earlier releases lack. */
   readonly impliedEntries?: string[];
   /** The directory of this binding in the first release. It is mounted there too. */

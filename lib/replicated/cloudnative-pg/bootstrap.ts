@@ -4,7 +4,7 @@ import type { OperatorPods } from '../operators';
 import { RecoveryTargetType } from '../../backup';
 import { Check } from '../../core';
 import type { Engine } from '../../engines';
-import { PostgresInitdb, PostgresqlEngine } from '../../engines/postgresql';
+import { PostgresInitdb } from '../../engines/postgresql';
 import { Peer } from '../../pod/network';
 import { ReplicatedDatabase, isAdditionalUser, warnAboutDefaultDatabase } from '..';
 import { backupStoreName, sourceStoreName } from './backups';
@@ -82,7 +82,7 @@ function checkImport(scope: Construct, { name, logins, restoreFrom, props, serve
   const check = new Check(scope);
   check.instance('importFrom', source, ReplicatedDatabase, 'new ReplicatedDatabase()');
   const { engine, logins: imported } = source._cluster;
-  check.that(engine instanceof PostgresqlEngine, `importFrom must run PostgreSQL, got ${engine.product}: leave it out`);
+  check.that(engine._postgres !== undefined, `importFrom must run PostgreSQL, got ${engine.product}: leave it out`);
   check.all(
     () => check.that(restoreFrom === undefined, 'importFrom and restoreFrom are both given, and a cluster has one source: leave one of them out'),
     () => check.that(source.name !== name, `importFrom has the same name '${name}', so both would have the same pods and Role: use another name`),
@@ -98,5 +98,5 @@ function checkImport(scope: Construct, { name, logins, restoreFrom, props, serve
 }
 
 function extensionsOf(engine: Engine): string[] {
-  return (engine as PostgresqlEngine).props.extensions?.map(({ name }) => name) ?? [];
+  return engine._postgres!().extensions;
 }

@@ -6,7 +6,7 @@ import { Check, Labels, checkScope } from '../../core';
 import { REQUESTED_CERTIFICATE } from '../../engines';
 import { clientSpec } from '../../engines/postgresql';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
-import { DatabaseConnections, IDatabase, emitServerCertificate, loginConnection, throughPooler } from '..';
+import { DatabaseConnections, IDatabase, SOURCE_SERVER, emitServerCertificate, loginConnection, throughPooler } from '..';
 import { PoolMode } from '../pooler';
 import { alerts, panels } from './alerts';
 import { emitBackups, storesOf } from './backups';
@@ -96,6 +96,14 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
     this.poolerNetworkPolicy = pooler?.pods.networkPolicy;
     this.direct = this.connectionsTo(`${name}-rw`, ofServices, networkPolicy, false);
     this.throughPooler = pooler && this.connectionsTo(pooler.resource.name, pooler.pods.labels, pooler.pods.networkPolicy, true);
+    SOURCE_SERVER.set(this, {
+      name,
+      engine: props.engine,
+      storage: settings.storage,
+      hasBackup: props.backup !== undefined,
+      hasMetrics: props.metrics !== undefined,
+      direct: (database) => this.database(database),
+    });
   }
 
   /** The connection to the only database, as its owner. With several databases, use `database(name)`. */
@@ -173,7 +181,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
     const { name, settings } = this;
     const { clientJdbc, clientEntries } = clientSpec(settings.server.tls);
     const server = {
-      name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, withoutUri: isPooler, clientJdbc, clientEntries,
+      name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, isPooler, withoutUri: isPooler, clientJdbc, clientEntries,
       // the operator's servers always offer TLS
       sslmode: 'require',
       poolsTransactions: isPooler && settings.props.pooler?.poolMode === PoolMode.TRANSACTION,

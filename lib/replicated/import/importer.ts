@@ -1,10 +1,10 @@
 import { Duration, Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { BACKUP_METRICS, backupPrograms } from '../../backup';
-import { Labels } from '../../core';
-import { ImportSpec, PostgresqlEngine, importSpec } from '../../engines/postgresql';
+import { Check, Labels } from '../../core';
+import type { ImportSpec } from '../../engines';
 import { ContainerKind, resolveResources } from '../../pod';
-import { NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
+import { CA_CERTIFICATE, Connection, NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
 import { Alert, StatelessWorkload, annotatesStatefulSet, controllerWorkload, commonPrograms, controllerPrograms } from '../../workload';
 import { Cluster, toolPodOptions } from '../cluster';
 import { addressOf, clientConnection } from '../endpoint';
@@ -27,13 +27,12 @@ export class Importer extends Construct {
   public constructor(scope: Construct, id: string, private readonly cluster: Cluster, ofMembers: NetworkPolicy) {
     super(scope, id);
     const { engine, isHibernated, metadata: { partOf, labels: extra } } = cluster;
-    this.spec = importSpec(engine as PostgresqlEngine);
+    this.spec = engine._postgres!().importSpec();
     const name = `${cluster.name}-import`;
     const labels = new Labels(this, { instance: cluster.name, component: 'import', product: engine.product, partOf, extra });
     const workload = this.createWorkload(name, labels);
     this.mountPrograms(workload);
-    workload.connectTo(clientConnection(scope, cluster, ofMembers, cluster.logins[0]), { networkOnly: true });
-    this.mountSuperuser(workload, TARGET, cluster);
+    this.connectAsSuperuser(workload, clientConnection(scope, cluster, ofMembers, cluster.logins[0]), TARGET, cluster);
     this.connectSources(workload);
     cluster.metrics?._emitFor(this, { name, labels, ports: [BACKUP_METRICS], networkPolicy: workload.networkPolicy, isHibernated }, [STALLED]);
   }
@@ -64,8 +63,9 @@ export class Importer extends Construct {
   private config(): object {
     const { spec, cluster, cluster: { logins, metrics } } = this;
     const { sources, cutOver, offline } = cluster.dataImport!;
+    const { parameters, localeProps } = cluster.engine._postgres!();
     const server = (folder: string, dbname: string, own?: Cluster) =>
-      ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { host: addressOf(own).service, user: spec.superuser } } });
+      ({ folder: `${SERVICE_BINDING_ROOT}/${folder}`, parameters: { dbname, ...own && { ...addressAndTls(own), user: spec.superuser } } });
     const usersOf = (name: string): string[] => logins.filter(({ database }) => database === name).map(({ username }) => username);
     return {
       name: cluster.name,
@@ -73,8 +73,8 @@ export class Importer extends Construct {
       offline,
       programs: spec.binaries,
       logins: logins.map(({ username }) => username),
-      parameters: spec.parameters,
-      declaresLocale: spec.declaresLocale,
+      parameters: Object.keys(parameters).map((name) => name.toLowerCase()).sort(),
+      declaresLocale: localeProps.length > 0,
       target: server(TARGET, 'postgres', cluster),
       databases: sources.map(({ name, owner, database, cluster: own }, i) =>
         ({ name, owner, logins: usersOf(name), source: server(sourceFolder(i), own ? database : name, own) })),
@@ -90,17 +90,30 @@ export class Importer extends Construct {
 
   private connectSources(workload: StatelessWorkload): void {
     this.cluster.dataImport!.sources.forEach(({ connection, cluster }, i) => {
-      workload.connectTo(connection, cluster ? { networkOnly: true } : { name: sourceFolder(i) });
       if (cluster) {
-        this.mountSuperuser(workload, sourceFolder(i), cluster);
+        this.connectAsSuperuser(workload, connection, sourceFolder(i), cluster);
+      } else {
+        workload.connectTo(connection, { name: sourceFolder(i) });
       }
     });
   }
 
-  private mountSuperuser({ pod }: StatelessWorkload, volume: string, { systemSecret }: Cluster): void {
-    const secret = { secretName: systemSecret, items: [{ key: this.spec.passwordKey, path: 'password' }], defaultMode: 0o440 };
-    pod.addVolume({ name: volume, secret }, { volume, path: `${SERVICE_BINDING_ROOT}/${volume}`, readOnly: true });
+  /** Mounts the password, and the CA if clients get one. */
+  private connectAsSuperuser(workload: StatelessWorkload, connection: Connection, volume: string, { systemSecret }: Cluster): void {
+    const file = (name: string, key: string, path: string) => ({ secret: { name, items: [{ key, path }] } });
+    const { mountedCa } = connection._resolve(new Check(this), this).facts!;
+    const sources = [file(systemSecret, this.spec.passwordKey, 'password'), ...mountedCa ? [file(mountedCa, CA_CERTIFICATE, CA_CERTIFICATE)] : []];
+    const mount = { volume: `${volume}-login`, path: `${SERVICE_BINDING_ROOT}/${volume}`, readOnly: true };
+    workload.connectTo(connection, { networkOnly: true });
+    workload.pod.addVolume({ name: mount.volume, projected: { sources, defaultMode: 0o440 } }, mount);
   }
+}
+
+/** Returns parameters of libpq that protect a connection as well as those of the cluster's clients. */
+function addressAndTls(cluster: Cluster): object {
+  const { clientUri, verifyingClientUri } = cluster.spec;
+  const [, query] = (verifyingClientUri ?? clientUri!).split('?');
+  return { host: addressOf(cluster).service, sslmode: new URLSearchParams(query).get('sslmode') ?? undefined };
 }
 
 function sourceFolder(index: number): string {

@@ -1,16 +1,12 @@
 import type { Construct } from 'constructs';
 import { Check, checkUnique, quote } from '../../core';
-import { PostgresqlEngine, isOn } from '../../engines/postgresql';
+import { isOn } from '../../engines/postgresql';
 import { Connection, IConnectable } from '../../pod/network';
 import type { Cluster, ImportSource, ResolvedImport } from '../cluster';
 import type { DataImport } from '../data-import';
 import { isAdditionalUser } from '../login';
 import { warnOfOmissions } from './omissions';
-
-interface OwnDatabase {
-  readonly _cluster: Cluster;
-  database(name: string): Connection;
-}
+import { SOURCE_SERVER, SourceServer, declaredServer } from './source-server';
 
 /** Returns the cluster with its import. Its controller doesn't create the imported databases, so no client finds them empty. */
 export function withImport(scope: Construct, cluster: Cluster, given?: DataImport): Cluster {
@@ -26,7 +22,7 @@ export function withImport(scope: Construct, cluster: Cluster, given?: DataImpor
 function resolveImport(scope: Construct, cluster: Cluster, given: DataImport): ResolvedImport {
   const check = new Check(scope);
   const { sources: declared, cutOver = false, offline = false } = check.props('dataImport', given, 'DataImport');
-  check.that(cluster.engine instanceof PostgresqlEngine,
+  check.that(cluster.engine._postgres !== undefined,
     `dataImport needs DatabaseEngine.postgresql(), got ${cluster.engine.product}: leave it out, and load a dump (docs/how-to/connect-dump-inspect.md)`);
   const [sources] = check.all(
     () => {
@@ -41,44 +37,56 @@ function resolveImport(scope: Construct, cluster: Cluster, given: DataImport): R
   );
   checkUnique(check, sources.map(({ address }) => address),
     (address) => `dataImport.sources has ${address} twice, and a cut-over moves it to one database: leave one of them out`);
-  const clusters = [...new Set(sources.flatMap((source) => source.cluster ?? []))];
+  const servers = [...new Set(sources.flatMap(({ server }) => server ?? []))];
   check.all(
-    () => check.each(clusters, (source) => checkVersion(check, cluster, source)),
-    () => offline || check.each(clusters, (source) => checkCanFollow(check, source)),
+    () => check.each(servers, (source) => checkServer(check, cluster, source, offline)),
     () => offline || checkWorkers(check, cluster, sources.length),
   );
-  clusters.forEach((source) => warnOfOmissions(check, cluster, source));
+  servers.forEach((source) => warnOfOmissions(check, declaredServer(cluster), source));
   return { sources, cutOver, offline };
 }
 
-function resolveSource(scope: Construct, { logins }: Cluster, name: string, target: IConnectable): ImportSource {
+function resolveSource(scope: Construct, { logins }: Cluster, name: string, target: IConnectable): ImportSource & { server?: SourceServer } {
   const [check, prop] = [new Check(scope), `dataImport.sources.${name}`];
   const owners = logins.filter((login) => !isAdditionalUser(login));
   const owner = owners.find((login) => login.name === name)?.username;
   check.that(owner !== undefined,
     () => `dataImport.sources has ${quote(name)}, which isn't a declared database: use one of ${owners.map((one) => one.name).join(', ')}, or add it to databases`);
   const connection = Connection._of(check, prop, target);
-  const { facts, targetSide } = connection._resolve(check, scope);
+  const { facts } = connection._resolve(check, scope);
   check.that(facts?.entries.type === 'postgresql',
     () => `${prop} must be PostgreSQL, got ${quote(facts?.entries.type ?? connection.name)}: use Connection.postgresql(), or a database of this library`);
   const { entries, entries: { host, port, database = name }, secrets } = facts!;
   const secretEntries = secrets.flatMap(({ keys }) => Object.keys(keys));
   const missing = ['host', 'username', 'password'].filter((entry) => !(entry in entries) && !secretEntries.includes(entry));
   check.that(missing.length === 0, `${prop} has no ${missing.join(' and no ')}: give the connection a secret with these keys`);
-  const own = (targetSide?.networkPolicy as Partial<Construct> | undefined)?.node?.scopes
-    .find((one) => (one as Partial<OwnDatabase>)._cluster?.engine instanceof PostgresqlEngine) as OwnDatabase | undefined;
-  // a pooler passes no replication connections
-  return { name, owner: owner!, database, address: `${host}:${port}/${database}`, connection: own?.database(database) ?? connection, cluster: own?._cluster };
+  const server = facts!.server && SOURCE_SERVER.get(facts!.server);
+  return {
+    name, database, server,
+    owner: owner!,
+    address: `${host}:${port}/${database}`,
+    connection: server && (server.cluster || facts!.isPooled) ? server.direct(database) : connection,
+    cluster: server?.cluster,
+  };
 }
 
-function checkVersion(check: Check, { engine: { version } }: Cluster, source: Cluster): void {
-  check.that(parseInt(source.engine.version) <= parseInt(version),
-    `dataImport: '${source.name}' runs PostgreSQL ${source.engine.version}, which pg_dump of ${version} can't read: use the same major version, or a newer one`);
+function checkServer(check: Check, { engine: { version } }: Cluster, source: SourceServer, offline: boolean): void {
+  const isReadable = parseInt(source.engine.version) <= parseInt(version);
+  const tooNew = `dataImport: '${source.name}' runs PostgreSQL ${source.engine.version}, which pg_dump of ${version} can't read: `
+    + 'use the same major version, or a newer one';
+  if (source.cluster !== undefined) {
+    check.all(() => check.that(isReadable, tooNew), () => offline || checkCanFollow(check, source));
+    return;
+  }
+  // releases have accepted any source with an operator
+  check.should(isReadable, 'import-will-block', tooNew);
+  check.should(offline, 'import-will-block',
+    `dataImport can't follow '${source.name}', whose owners lack REPLICATION: set offline for a copy with downtime`);
 }
 
 /** Without a limit, a slot fills the volumes of the source when the new cluster is down or deleted. */
-function checkCanFollow(check: Check, { name, engine }: Cluster): void {
-  const { parameters = {}, logicalSlots = [] } = (engine as PostgresqlEngine).props;
+function checkCanFollow(check: Check, { name, engine }: SourceServer): void {
+  const { parameters, logicalSlots } = engine._postgres!();
   const hasSlots = logicalSlots.length > 0;
   const isLogical = hasSlots || isOn(parameters.sync_replication_slots) || parameters.wal_level?.toLowerCase() === 'logical';
   const isLimited = parameters.max_slot_wal_keep_size === undefined ? hasSlots : parameters.max_slot_wal_keep_size !== '-1';
@@ -89,7 +97,7 @@ function checkCanFollow(check: Check, { name, engine }: Cluster): void {
 
 /** Each database needs a worker, and their launcher is one more process. */
 function checkWorkers(check: Check, { engine }: Cluster, count: number): void {
-  const { max_logical_replication_workers: workers = '4', max_worker_processes: processes = '8' } = (engine as PostgresqlEngine).props.parameters ?? {};
+  const { max_logical_replication_workers: workers = '4', max_worker_processes: processes = '8' } = engine._postgres!().parameters;
   check.that(Number(workers) >= count && Number(processes) > count,
     `dataImport follows ${count} databases, got max_logical_replication_workers ${workers} and max_worker_processes ${processes}: `
     + `set these parameters to at least ${count} and ${count + 1}`);

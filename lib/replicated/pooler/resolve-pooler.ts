@@ -2,7 +2,6 @@ import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, Defaults, quote } from '../../core';
 import { ClusterSettings, Engine, Parameters, ServerTls, checkParameterText } from '../../engines';
-import { PostgresqlEngine } from '../../engines/postgresql';
 import { ContainerKind, ResolvedResources, resolveResources } from '../../pod';
 import { checkPoolerParameters } from './parameters';
 import { PooledLogin, Pools, sizePools } from './pools';
@@ -34,7 +33,7 @@ const CONTAINER: ContainerKind = { kind: 'programs', cpu: '100m', cpuLimit: '1',
 
 /** Returns the name that the pooler of a cluster has or would have, if the engine supports one. */
 export function poolerName({ name, engine }: { readonly name: string; readonly engine: Engine }): string | undefined {
-  return engine instanceof PostgresqlEngine ? `${name}-pooler` : undefined;
+  return engine._postgres && `${name}-pooler`;
 }
 
 /** Checks the rules that hold with and without an operator. `checkNames` refuses the parameters that users can't set. */
@@ -74,6 +73,6 @@ export function resolvePooler(
     () => check.that(logins.every(({ database, username }) => ![database, username].includes('pgbouncer')),
       'pooler reserves the name \'pgbouncer\' for its console: rename that database or user'),
   );
-  const { parameters, tls } = (engine as PostgresqlEngine).props;
+  const { parameters, tls } = engine._postgres!();
   return { ...settings, name: name!, pools: sizePools(check, settings, logins, parameters), tls: tls?._forCluster(scope, cluster.name) };
 }

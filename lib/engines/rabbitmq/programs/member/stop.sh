@@ -44,8 +44,8 @@ Stop = fun() ->
   [] = [has_messages || Q <- Classic, [{messages, Count}] <- [rabbit_amqqueue:info(Q, [messages])], Count =/= 0],
   rabbit:stop()
 end,
-case whereis(Name) of
-  undefined -> Stop();
+case is_pid(whereis(Name)) of
+  false -> Stop();
   _ ->
     Servers = [{Name, N} || N <- rabbit_nodes:list_running(), is_pid(erpc:call(N, erlang, whereis, [Name], 5000))],
     {ok, Members, Leader} = ra:members(Servers),

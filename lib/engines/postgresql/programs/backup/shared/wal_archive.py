@@ -111,6 +111,8 @@ class Archive:
         if any(history.get(earlier) != end for earlier, end in self.history.items()) or timeline < self.timeline:
             return True
         if timeline == self.timeline:
-            return complete <= last
+            # without its history file, an earlier segment still shows that the timeline began with another promotion
+            first = min((number_of(name, self.size) for name in self.segments if timeline_of(name) == timeline), default=last)
+            return complete <= last or first < max(history.values(), default=0) // self.size
         promotion = history.get(self.timeline, -1) // self.size
         return promotion < last or complete < min(promotion, last + 1)

@@ -144,7 +144,7 @@ class Import(unittest.TestCase):
             return types.SimpleNamespace(step=import_decision.Step(phase, ''), message=phase, last_seen=source, has_ended=False)
         whole = importer.Importer('shop', 'new', {'a': one('done', None), 'b': one('waiting', {'notes': ['note'], 'slot': SLOT, 'position': 107})})
         whole.log = mock.Mock()
-        with mock.patch.object(importer.kube_api, 'call', return_value={'metadata': {}}) as call:
+        with mock.patch.object(importer.kube_api, 'call', side_effect=lambda _, path, body=None, *rest: body or {'metadata': {}}) as call:
             whole.report()
             whole.report()
         self.assertEqual([{importer.STATUS: 'a: done\nb: waiting\nb: note'}, {importer.PHASE: 'waiting'}],

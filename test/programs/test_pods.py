@@ -70,6 +70,7 @@ class PodRequests(unittest.TestCase):
                           ('DELETE', '/api/v1/namespaces/ns/pods/orders-1', {'preconditions': {'uid': 'p'}})], self.requests())
 
     def test_the_controller_removes_an_existing_confirmation(self):
+        self.kube.return_value = {'metadata': {}}
         self.pods.statefulset = {'metadata': {'name': 'orders', 'annotations': {'other': 'x'}}}
         self.pods.withdraw_approval()
         self.kube.assert_not_called()

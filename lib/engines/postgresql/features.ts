@@ -1,13 +1,24 @@
-import { PostgresFeatures, programsIn } from '..';
+import { Parameters, PostgresFeatures, ServerTls, programsIn } from '..';
 import { SUPERUSER } from './config';
-import type { PostgresqlEngineProps } from './engine';
 import { PostgresImage } from './image';
+import type { PostgresInitdb } from './initdb';
 import { passwordKeys } from './system-users';
+import type { PostgresVersion } from './version';
+
+/** A part of the engine's props. */
+interface CheckedProps {
+  readonly version: PostgresVersion;
+  readonly image?: PostgresImage;
+  readonly parameters?: Parameters;
+  readonly tls?: ServerTls;
+  readonly extensions?: { readonly name: string }[];
+  readonly logicalSlots?: { readonly name: string }[];
+  readonly initdb?: PostgresInitdb;
+}
 
 const LOCALE_PROPS = ['encoding', 'locale', 'icuLocale'] as const;
 
-/** `props` have been checked. */
-export function featuresOf(props: PostgresqlEngineProps): PostgresFeatures {
+export function featuresOf(props: CheckedProps): PostgresFeatures {
   const { version, image, parameters = {}, tls, extensions = [], logicalSlots = [], initdb } = props;
   return {
     parameters,

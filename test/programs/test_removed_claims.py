@@ -7,7 +7,8 @@ WANT = {'members': ['orders-0'], 'claims': ['data-orders-0', 'data-orders-1']}
 
 
 def statefulset(replicas=1, generation=4):
-    return {'metadata': {'name': 'orders', 'generation': generation, 'annotations': {removed_claims.WHEN_SCALED: 'Delete'}},
+    annotations = {removed_claims.WHEN_SCALED: 'Delete', removed_claims.COVERED: '3'}
+    return {'metadata': {'name': 'orders', 'generation': generation, 'annotations': annotations},
             'spec': {'replicas': replicas}, 'status': {'observedGeneration': generation}}
 
 
@@ -30,6 +31,19 @@ class ClaimsOfRemovedMembers(unittest.TestCase):
         for replicas in (0, 3):
             self.pods.statefulset = statefulset(replicas)
             self.assertEqual(({}, 0), self.observe())
+
+    def test_are_kept_if_their_members_were_removed_without_the_policy(self):
+        for steps, expected in (([(1, 'Delete')], []), ([(3, None), (1, None), (1, 'Delete')], []), ([(3, 'Delete'), (1, None), (1, 'Delete')], []),
+                                ([(3, 'Delete'), (0, 'Delete'), (1, 'Delete')], ['orders-1'])):
+            annotations = {}
+            self.pods.annotate = annotations.__setitem__
+            for replicas, policy in steps:
+                annotations[removed_claims.WHEN_SCALED] = policy
+                self.pods.statefulset = statefulset(replicas)
+                self.pods.statefulset['metadata']['annotations'] = annotations
+                self.claims = removed_claims.RemovedClaims(self.pods)
+                found, _ = self.observe()
+            self.assertEqual(expected, list(found), steps)
 
     def test_are_deleted_by_their_uid_and_only_if_the_statefulset_is_unchanged(self):
         deletion = mock.call('DELETE', '/api/v1/namespaces/ns/persistentvolumeclaims/data-orders-1', {'preconditions': {'uid': 'u1'}})

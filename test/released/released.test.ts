@@ -13,6 +13,8 @@ const INIT_MEMORY = /(Deployment|StatefulSet|CronJob) \w+: container (wait|folde
 /** The deliberate changes since each release. docs/reference/compatibility.md explains them. */
 const DELIBERATE: { [release: string]: RegExp[] } = {
   'd211080': [
+    // the controller deletes these claims instead, because Kubernetes could delete the last copy of a write
+    /StatefulSet orders: persistentVolumeClaimRetentionPolicy: whenScaled was "Delete", and is "Retain"$/,
     // a security fix: the host name of an external connection doesn't open private addresses
     /NetworkPolicy scaled: TCP 443 to "anywhere" is missing$/,
     // the two releases have different defaults, and the later one applies

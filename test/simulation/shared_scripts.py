@@ -92,6 +92,6 @@ MUTATIONS = [
              script='scale_down_to_a_stopped_member', invariant='deletion', guards=('delete_claim',)),
     Mutation('the claims of removed members are never deleted', 'order.py', '    yield delete_claim(engine, want, seen)\n', '',
              script='scale_down_deletes_claims', invariant='expectation'),
-    Mutation('claims are deleted without whenScaled', 'removed_claims.py', "self.pods.annotation(WHEN_SCALED) != 'Delete' or ", '',
+    Mutation('claims are deleted without whenScaled', 'removed_claims.py', "self.pods.annotation(WHEN_SCALED) == 'Delete'", 'True',
              script='scale_down_keeps_claims', invariant='expectation'),
 ]

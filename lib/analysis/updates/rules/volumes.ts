@@ -26,8 +26,9 @@ export function* volumes(change: Change, update: Update): Iterable<Finding> {
   yield* type === 'PersistentVolumeClaim' ? resize(change, update) : [];
   yield* RETENTION.filter((field) => differs(before, after, field) && valueAt(after, field) === 'Delete').map((field) =>
     finding('retention-weakened', after, `${field} becomes Delete`, { field, solution: 'keep Retain, unless the data has a backup or can be rebuilt' }));
-  if (!before.metadata.annotations?.[WHEN_SCALED] && after.metadata.annotations?.[WHEN_SCALED] === 'Delete') {
-    yield finding('retention-weakened', after, 'the controller will delete the claims of removed members, also those of earlier scale-downs',
+  const previous = before.metadata.annotations?.[WHEN_SCALED] ?? before.spec?.persistentVolumeClaimRetentionPolicy?.whenScaled;
+  if (previous !== 'Delete' && after.metadata.annotations?.[WHEN_SCALED] === 'Delete') {
+    yield finding('retention-weakened', after, 'the controller will delete the claims of members that are removed from now on',
       { solution: 'to keep them, set storage.whenScaled to RETAIN' });
   }
 }

@@ -11,6 +11,8 @@ from pods import Pods
 from state import Want
 
 WHEN_SCALED = 'cdk8s-patterns/when-scaled'
+# The most members that the StatefulSet has had under this policy. Claims beyond them were retained on purpose.
+COVERED = 'cdk8s-patterns/when-scaled-members'
 
 
 class RemovedClaims:
@@ -24,11 +26,12 @@ class RemovedClaims:
         """Returns the UID of the claim of each removed member. An outdated controller finds none."""
         self.problems = []
         statefulset, declared = self.pods.statefulset, len(want['members'])
-        if self.pods.annotation(WHEN_SCALED) != 'Delete' or statefulset['spec']['replicas'] != declared:
+        covered = self.covered_members()
+        if not covered or statefulset['spec']['replicas'] != declared:
             return {}
         if statefulset['metadata']['generation'] == self.clean_generation:
             return {}
-        members = [claim.partition('-')[2] for claim in want['claims'][declared:]]
+        members = [claim.partition('-')[2] for claim in want['claims'][declared:covered]]
         try:
             claims = {member: find(self.path(member)) for member in members}
         except OSError as error:
@@ -39,6 +42,19 @@ class RemovedClaims:
         if not found:
             self.clean_generation = statefulset['status'].get('observedGeneration')
         return found
+
+    def covered_members(self) -> int:
+        """Records and returns the number of members whose claims the policy applies to."""
+        statefulset, recorded = self.pods.statefulset, self.pods.annotation(COVERED) or ''
+        covered = 0
+        if self.pods.annotation(WHEN_SCALED) == 'Delete':
+            running = statefulset.get('status', {}).get('replicas', 0)
+            covered = max(int(recorded) if recorded.isdecimal() else 0, statefulset['spec']['replicas'], running)
+        try:
+            self.pods.annotate(COVERED, str(covered) if covered else None)
+        except OSError as error:
+            self.problems = [Problem('ClaimsUnreadable', 'can\'t record the members for storage.whenScaled: %s' % error)]
+        return covered
 
     def delete(self, member: str, uid: str) -> None:
         """The members may have taken long to respond, so the declaration is checked again."""

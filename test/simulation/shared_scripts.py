@@ -5,6 +5,8 @@ from simulation.script import Script, Stage, Waits
 from simulation.statefulset import CONFIRMS
 
 DELETING = {'whenScaled': 'Delete'}
+# The controller's record of an earlier, larger cluster under that policy.
+COVERED = 'cdk8s-patterns/when-scaled-members'
 
 
 def scale_down_to_a_stopped_member(stage: Stage) -> Waits:
@@ -31,8 +33,17 @@ def scale_down_keeps_claims(stage: Stage) -> Waits:
     stage.expect(not stage.why(), stage.why())
 
 
+def retained_claims_outlast_a_new_policy(stage: Stage) -> Waits:
+    yield from scale_down_keeps_claims(stage)
+    stage.apply(**DELETING)
+    yield 90
+    stage.expect(len(stage.cluster.volumes) == 3, 'a retained claim was deleted')
+
+
 def each_call_is_refused(stage: Stage) -> Waits:
     """One kind of the controller's calls after the other, on all members. A new controller has no results of earlier checks."""
+    stage.annotate(COVERED, '5')
+    stage.faults.replace_controller_at = stage.world.now
     yield 60
     calls = stage.faults.refusable_calls()
     for kind in dict.fromkeys(what for _, what in calls):
@@ -48,6 +59,7 @@ def deletions_wait_for_confirmations(stage: Stage) -> Waits:
     yield stage.is_healthy
     stage.annotate(CONFIRMS, 'true')
     stage.apply(**DELETING)
+    stage.annotate(COVERED, '3')
     yield 90
     stage.annotate(APPROVED, 'delete_claim.00000000')
     yield 30
@@ -75,6 +87,7 @@ SCRIPTS = [
     Script(scale_down_to_a_stopped_member, DELETING, manual=('scale up',), seeds=2),
     Script(scale_down_deletes_claims, DELETING, seeds=2),
     Script(scale_down_keeps_claims, seeds=1),
+    Script(retained_claims_outlast_a_new_policy, seeds=1),
 ]
 MUTATIONS = [
     Mutation('no step needs a confirmation', 'order.py', 'if loss is None:', 'if True:',
@@ -92,6 +105,8 @@ MUTATIONS = [
              script='scale_down_to_a_stopped_member', invariant='deletion', guards=('delete_claim',)),
     Mutation('the claims of removed members are never deleted', 'order.py', '    yield delete_claim(engine, want, seen)\n', '',
              script='scale_down_deletes_claims', invariant='expectation'),
+    Mutation('whenScaled applies to earlier scale-downs', 'removed_claims.py', '[declared:covered]', '[declared:]',
+             script='retained_claims_outlast_a_new_policy', invariant='expectation'),
     Mutation('claims are deleted without whenScaled', 'removed_claims.py', "self.pods.annotation(WHEN_SCALED) == 'Delete'", 'True',
              script='scale_down_keeps_claims', invariant='expectation'),
 ]

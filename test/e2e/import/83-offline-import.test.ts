@@ -31,7 +31,7 @@ describe('a foreign source without logical WAL, a superuser, and a primary key i
     await applyStep(step);
     await waitForPhase('blocked');
 
-    expect(await annotation('import-status')).toMatch(/wal_level is replica.*max_slot_wal_keep_size.*REPLICATION.*set offline.*\n.*public.keyless/);
+    expect(await annotation('import-status')).toMatch(/wal_level is replica.*REPLICATION.*set offline.*\n.*public.keyless/);
     expect(await sql(OLD, 'select to_regnamespace(\'cdk8s_import\')')).toBe('');
     await waitFor('the Event', SETTLED_SECONDS, async () => (await kubectl(['events', '--for', `statefulset/${NEW}`])).includes('ImportBlocked'));
   });

@@ -18,5 +18,6 @@ MUTATIONS = [
              invariant='loss', faults=('changed_props',), props=OFFLINE),
     Mutation('the last changes are not awaited', DECISION, "slot['confirmed'] < claim['fence']", 'False',
              invariant='convergence', faults=('lag',), props=FOLLOWING),
-    Mutation('the slot is left behind', STEPS, 'self.source.unpublish()\n        self.transfer.reset_keys', 'self.transfer.reset_keys', invariant='slot'),
+    Mutation('the slot is left behind', STEPS, 'self.source.unpublish()\n        self.transfer.reset_keys', 'self.transfer.reset_keys',
+             invariant='slot'),
 ]

@@ -18,6 +18,8 @@ class Result(unittest.TextTestResult):
 def main(folder: str, file: str) -> None:
     result = unittest.TextTestRunner(resultclass=Result).run(unittest.defaultTestLoader.discover(folder))
     assert isinstance(result, Result)
+    for test, trace in result.failures + result.errors:
+        print('--- failed: %s\n%s' % (test.id(), trace[:1000]), file=sys.stderr)
     pathlib.Path(file).write_text('%d %d\n' % (result.passed, len(result.failures) + len(result.errors)))
     sys.exit(0 if result.wasSuccessful() and result.passed else 1)
 

@@ -18,7 +18,8 @@ SMALL, LARGE = (int(0.45 * mebibytes * MIB) for mebibytes in (64, 256))
 
 
 def slow_down_syncs(primary: Member, seconds_for_each_key: int) -> None:
-    primary.admin('CONFIG', 'SET', 'rdb-key-save-delay', seconds_for_each_key * 10**6)
+    """The delay would also apply to a rewrite of the append-only file, and a sync can't start until that has ended."""
+    primary.admin('CONFIG', 'SET', 'auto-aof-rewrite-percentage', 0, 'rdb-key-save-delay', seconds_for_each_key * 10**6)
 
 
 class EmptyOrDamagedMember(StoreTest):

@@ -8,7 +8,7 @@ from postgresql import service_label
 
 def metadata(role, of_patroni):
     labels = {'role': role, service_label.PATRONI_LABEL: of_patroni}
-    return {'resourceVersion': '7', 'labels': {key: value for key, value in labels.items() if value}}
+    return {'uid': 'new', 'resourceVersion': '7', 'labels': {key: value for key, value in labels.items() if value}}
 
 
 class ServiceLabel(unittest.TestCase):
@@ -38,6 +38,11 @@ class ServiceLabel(unittest.TestCase):
             (None, None): [],
         }.items():
             self.assertEqual(expected, self.copy(state), state)
+
+    def test_a_force_deleted_pod_does_not_label_its_replacement(self):
+        for uid, expected in (('new', [(0, 'primary')]), ('old', [])):
+            with mock.patch.dict('os.environ', POD_UID=uid):
+                self.assertEqual(expected, self.copy((None, 'primary')))
 
     def test_a_conflict_does_not_prolong_the_delay(self):
         self.assertEqual([(1.5, None)] * 2, self.copy(('primary', None), ('primary', None), error=409))

@@ -13,6 +13,7 @@ import urllib.error
 from typing import Iterator, Optional
 
 import kube_api
+import peers
 import role_label
 from log_once import LogOnce
 from role_label import LABEL, PRIMARY
@@ -65,6 +66,8 @@ class ServiceLabel:
                 yield event['object']
 
     def copy(self, metadata: dict) -> None:
+        if peers.own_uid() not in (None, metadata.get('uid')):
+            return  # this pod was force-deleted, and its Patroni labels the replacement
         current = metadata['labels'].get(LABEL)
         wanted = metadata['labels'].get(PATRONI_LABEL)
         if current == PRIMARY and wanted is None:

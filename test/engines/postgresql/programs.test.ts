@@ -27,7 +27,7 @@ describe.each([['orders-controller', 'controller'], ['orders', 'patroni']])('the
   test('contain no unused module', () => {
     const all = programs.map(([, text]) => text).join('');
     // the last one is shared, for the members of other engines
-    const started = ['controller.py', 'start.py', 'switchover.py', 'on_role_change.py', 'pre_promote.py', 'post_bootstrap.py', 'base_backup.py', 'observation.py'];
+    const started = ['controller.py', 'start.py', 'switchover.py', 'on_role_change.py', 'post_bootstrap.py', 'base_backup.py', 'observation.py'];
     expect(programs.map(([file]) => file).filter((file) => !started.includes(file) && !new RegExp(`^ *(?:import|from) ${file.slice(0, -3)}\\b`, 'm').test(all))).toEqual([]);
   });
 

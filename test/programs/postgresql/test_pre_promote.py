@@ -68,6 +68,11 @@ class Record(unittest.TestCase):
         self.assertRaisesRegex(pre_promote.Refusal, 'lost the leader lock', promote, store)
         self.assertEqual([], store.versions)
 
+    def test_is_needed_for_the_hook_to_succeed(self):
+        for errors, expected in (([None], True), ([OSError(), None], True), (OSError(), False), ([pre_promote.Refusal(), None], False)):
+            with mock.patch.object(pre_promote, 'record', side_effect=errors), mock.patch('time.sleep'):
+                self.assertEqual(expected, pre_promote.succeeds('orders-1', '/data'))
+
     def test_of_patroni_has_precedence(self):
         for history, name in (([], 'orders-2'), ([FIRST], 'orders-0'), ([FIRST[:3]], None)):
             self.assertEqual(name, patroni_state.last_primary({'history': json.dumps(history), patroni_state.LAST_PRIMARY: 'orders-2'}))

@@ -36,6 +36,6 @@ class RestartedContainer(unittest.TestCase):
     def test_gets_the_hooks_of_its_own_programs(self):
         self.start('old', '')
         hooks = json.loads((self.folder / 'old' / '0-hooks.yml').read_text())
-        self.assertEqual('python3 -S %s/pre_promote.py /data' % self.folder, hooks['postgresql']['pre_promote'])
+        self.assertEqual('python3 -S %s/post_bootstrap.py' % self.folder, hooks['bootstrap']['post_bootstrap'])
         self.assertEqual(['base_backup'], hooks['postgresql']['create_replica_methods'])
         self.assertIn('post_bootstrap.py', hooks['bootstrap']['post_bootstrap'])

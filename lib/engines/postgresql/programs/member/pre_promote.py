@@ -4,11 +4,9 @@ Patroni writes the same records only in its next loop. If the new primary failed
 promoted without the new writes: alone, because the sync state names it, or with a vote, because Patroni compares
 positions and doesn't know the new timeline.
 
-If this program fails, Patroni releases the leader lock, and doesn't promote. Argument: the data directory.
+If this hook fails, Patroni releases the leader lock, and doesn't promote.
 """
 import json
-import os
-import sys
 import time
 from pathlib import Path
 
@@ -108,13 +106,10 @@ def ends_of_replay(hosts: dict[str, str]) -> dict[str, tuple]:
         time.sleep(REPLAY_SECONDS)
 
 
-def main() -> None:
-    me = os.environ['HOSTNAME']
+def succeeds(me: str, data: str) -> bool:
     try:
-        retry(lambda: record(me, sys.argv[1]), attempts=ATTEMPTS, seconds=RETRY_SECONDS)
+        retry(lambda: record(me, data), attempts=ATTEMPTS, seconds=RETRY_SECONDS)
     except (OSError, Refusal) as error:
-        sys.exit('%s isn\'t promoted: %s' % (me, error))
-
-
-if __name__ == '__main__':
-    main()
+        print('%s isn\'t promoted: %s' % (me, error), flush=True)
+        return False
+    return True

@@ -6,14 +6,17 @@ import json
 import os
 import re
 
+import pipe_hook
+
 FOLDER = '/dev/shm/patroni'
+PRE_PROMOTE = '/dev/shm/pre-promote'
 
 
-def write_hooks(hooks: str, programs: str, data: str) -> None:
+def write_hooks(hooks: str, programs: str) -> None:
     """Not in patroni.yml, which the pods of earlier releases read too. They don't have these programs."""
     python = 'python3 -S ' + hooks
     postgresql = {
-        'pre_promote': '%s/pre_promote.py %s' % (python, data),
+        'pre_promote': pipe_hook.command(PRE_PROMOTE),
         'create_replica_methods': ['base_backup'],
         'base_backup': {'command': '%s/base_backup.py %s' % (python, programs)},
     }

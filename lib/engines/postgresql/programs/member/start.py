@@ -25,6 +25,7 @@ import memory_limit
 import other_volumes
 import parameter_trial
 import password_rotation
+import pre_promote
 import requirements
 import role_label
 import runtime_config
@@ -38,6 +39,7 @@ import watchdog
 from control_file import system_identifier
 from patroni_state import Store
 from pending_bootstrap import PendingBootstrap
+from pipe_hook import PipeHook
 from pruning import Protection, annotations_at
 from renewal import Renewal
 from retries import retry
@@ -123,7 +125,7 @@ def restrict_permissions(folder):
 
 
 def unlabel():
-    """Removes the primary label after a container restart (role_label.py). A promotion sets it again."""
+    """Removes the primary label of an earlier container, or of the force-deleted pod that this one replaces. A promotion sets it again."""
     role_label.release(os.environ['PATRONI_KUBERNETES_NAMESPACE'], os.environ['PATRONI_NAME'], service_label.BOTH)
 
 
@@ -132,7 +134,7 @@ def configure(programs: str, folder: str, config: str) -> None:
     # patroni.yml may be of a later revision by now, for more memory or other mounts than this pod has
     if not (runtime_config.has_settings() and system_identifier(folder)):
         write_settings(programs, folder, config)
-    runtime_config.write_hooks(os.path.dirname(config), programs, folder)
+    runtime_config.write_hooks(os.path.dirname(config), programs)
     password_rotation.reset(system_passwords.VARIABLES, os.path.dirname(folder))
     runtime_config.write_passwords(dict(os.environ))
 
@@ -159,7 +161,8 @@ def run_patroni(programs: str, folder: str) -> int:
         os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, lambda _, new: system_passwords.rotate(sql, new),
         repair=system_passwords.Repair(sql))
     limit = int(os.environ['PROCESS_MEMORY_KIB']) * 1024
-    tasks = [ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
+    promotion = PipeHook(runtime_config.PRE_PROMOTE, lambda: pre_promote.succeeds(os.environ['PATRONI_NAME'], folder))
+    tasks = [promotion.poll, ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
     store = Store(*cluster())
     tasks.append(service_label.ServiceLabel(store.namespace, os.environ['PATRONI_NAME']).poll)
     tasks.append(WalLimit(store.namespace, os.environ['PATRONI_NAME'], folder, sql).poll)
@@ -191,8 +194,7 @@ def main():
         image_check.exit_if(requirements.lacking(programs, uses_backups=uses_store()))
     password_rotation.await_secret(os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, signals.pause)
     volume_lock.hold(folder + LOCK)
-    if os.path.exists(STARTED):
-        unlabel()
+    unlabel()
     prepare(folder)
     if os.environ.get('BACKUP_AGENT') and not os.path.exists(STARTED):
         import old_volume

@@ -183,9 +183,14 @@ class OldVolumes(HistoryTest):
         restore.check_volume(LAST_BACKUP - 60)
         self.assertRaisesRegex(OSError, 'older than the backups', restore.check_volume, LAST_BACKUP - 61)
 
-    def test_wait_for_the_store_only_where_the_cluster_has_never_been_ready(self):
+    def test_wait_for_the_store_unless_the_cluster_has_been_ready_with_their_claim(self):
+        self.enter(mock.patch.dict(os.environ, HOSTNAME='jobs-0'))
+        claims = {'/api/v1/namespaces/shop/persistentvolumeclaims/data-jobs-0': {'metadata': {'creationTimestamp': 'yesterday'}}}
+        self.enter(mock.patch.multiple(restore.kube_api, read=lambda _: 'shop', call=lambda _, path: claims[path]))
         with self.store_is_down():
             restore.check_volume(time.time())
+            self.assertRaisesRegex(OSError, 'may have newer data', restore.check_volume, 0)
+            self.status.read = lambda _: {'claims': {'data-jobs-0': 'before the snapshot'}}
             self.assertRaisesRegex(OSError, 'may have newer data', restore.check_volume, 0)
             self.status.read = lambda _: {'claims': {'data-jobs-0': 'yesterday'}}
             restore.check_volume(0)

@@ -1,9 +1,11 @@
 """The agent's part of backups. Each function raises OSError with the reason why the member must not serve yet."""
 import contextlib
 import json
+import os
 import time
 
 import backup_status
+import kube_api
 import path_history
 import rdb_backups
 from object_store import Store
@@ -57,9 +59,16 @@ def check_volume(current_at: float) -> None:
     try:
         newest = max(rdb_backups.dumps_in(store).times().values(), default=0)
     except OSError as error:
-        # where the cluster has been ready before, its volumes are almost always the latest
-        if backup_status.read(config['name']).get('claims'):
+        if has_original_claim(config['name']):
             return
         raise OSError(path_history.unreadable(store.name, str(error))) from None
     if newest > current_at + MARGIN_SECONDS:
         raise OSError(path_history.behind(store.name))
+
+
+def has_original_claim(cluster: str) -> bool:
+    """Whether the cluster has been ready with this member's claim. A claim that was restored from a snapshot is newer."""
+    name = 'data-' + os.environ['HOSTNAME']
+    recorded = (backup_status.read(cluster).get('claims') or {}).get(name)
+    claim = kube_api.call('GET', '/api/v1/namespaces/%s/persistentvolumeclaims/%s' % (kube_api.read('namespace'), name))
+    return recorded == claim['metadata']['creationTimestamp']

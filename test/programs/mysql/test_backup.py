@@ -83,6 +83,7 @@ class TerminatingMember(BackupTest):
             meanwhile()
             return True
         with mock.patch.multiple(archiver, read_config=lambda: {'name': 'shop', 'backup': {'location': {}}}, log_files=lambda: [file],
+                                 Marker=mock.DEFAULT, kube_api=mock.DEFAULT,
                                  configured=lambda *_, **__: self.store, write_heartbeat=mock.DEFAULT, backup_status=mock.DEFAULT), \
                 mock.patch.object(archiver.group, 'query_status', side_effect=[self.PRIMARY, status and {**self.PRIMARY, **status}]), \
                 mock.patch.object(repository.Repository, 'claim', side_effect=[None, second_claim]), contextlib.redirect_stdout(io.StringIO()):

@@ -16,7 +16,7 @@ class OwnPathTest(HistoryTest):
     def setUp(self):
         super().setUp()
         self.config = {'name': 'shop', 'backup': {'location': self.repository.store.config}}
-        self.marker = mock.Mock(data={'name': OTHER})
+        self.marker = mock.Mock(data={'name': OTHER}, is_copy=False)
         self.enter(mock.patch.object(own_path, 'read_config', lambda: self.config))
         self.enter(mock.patch.dict('sys.modules', own_path=own_path))
         self.enter(mock.patch.multiple(bootstrap_gate, CONFIG=Path(self.folder), RETRY_SECONDS=0))

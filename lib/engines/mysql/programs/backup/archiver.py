@@ -16,8 +16,10 @@ import backup_status
 import binlog
 import group
 import gtids
+import kube_api
 import password_rotation
 import sql
+from bootstrap_marker import Marker
 from byte_streams import MEBIBYTE
 from log_once import LogOnce
 from member_status import Status
@@ -147,6 +149,7 @@ class Archiver:
             # in another view, the server may have other files, or another history
             if not self.archive or self.valid_for != (location, status['view']):
                 self.as_primary = None
+                Marker(kube_api.read('namespace'), config['name']).seal()
                 repository = Repository(configured('backup', attempts=2))
                 repository.claim(config['name'])
                 self.archive, self.valid_for = Archive(repository), (location, status['view'])

@@ -1,10 +1,8 @@
 """What a path holds, and to which times it can be restored (backup_listing.py). It reads no whole backup."""
-import io
 import math
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-import binlog
 import gtids
 from backup_listing import timestamp
 from object_store import Store
@@ -56,15 +54,8 @@ def read_problem(repository: Repository, name: str) -> Optional[str]:
         return damage(name, error)
 
 
-def transactions(repository: Repository, name: str) -> list[binlog.Transaction]:
-    try:
-        return list(binlog.transactions(io.BytesIO(repository.open(name).read()), len(binlog.MAGIC)))
-    except DAMAGE:
-        return []
-
-
 def from_content(repository: Repository, name: str) -> Optional[dict]:
-    found = gtids.compact(*(transaction.gtid for transaction in transactions(repository, name)))
+    found = gtids.compact(*(transaction.gtid for transaction in repository.transactions(name)))
     return {'name': name, 'after': found} if found else None
 
 
@@ -84,7 +75,7 @@ def span(repository: Repository, backup: dict, chain: list[dict]) -> tuple[int, 
                 reached[source] = gtids.merged([*reached.get(source, []), *intervals])
             used.append(segment['name'])
         number = number_of(segment['name'])
-    last = next(filter(None, (transactions(repository, name) for name in reversed(used))), [])
+    last = next(filter(None, (repository.transactions(name) for name in reversed(used))), [])
     return math.ceil(backup['finished']), (max((one.time for one in last), default=0) - 1) // 10**6, hole
 
 

@@ -39,18 +39,20 @@ def begin_history(marker: Marker, config: Optional[dict] = None) -> None:
     marker.change({SOURCE: path_history.describe_source(config.get('restoreFrom'))})
 
 
-def before_restart(marker: Optional[MarkerData], executed: str) -> Optional[str]:
+def before_restart(marker: Optional[MarkerData], executed: str, is_copy: bool) -> Optional[str]:
     """Returns why the group must not restart with these transactions, or None.
 
-    With a marker, the volumes are almost always the latest, so the group doesn't wait for an unavailable store.
+    With the original marker, the volumes are almost always the latest, so the group doesn't wait for an unavailable store.
     """
     config = read_config()
     if not config.get('backup') or 'accept-loss-of' in (marker or {}):
         return None
+    marker = None if is_copy else marker
     store = store_of(config)
     try:
-        backed_up, archived = Repository(store).ends()
-        if gtids.contains(executed, archived if marker else gtids.union(backed_up, archived)):
+        repository = Repository(store)
+        backed_up, archived = repository.ends()
+        if gtids.contains(executed, archived if marker else gtids.union(backed_up, archived, repository.undescribed_end())):
             return None
         is_binding = not marker or is_own_history(marker, store.owner(), archived)
         return path_history.behind(store.name) if is_binding else None

@@ -15,6 +15,8 @@ import calendar
 import contextlib
 import gzip
 import hashlib
+import io
+import itertools
 import json
 import re
 import secrets
@@ -22,6 +24,7 @@ import time
 import zlib
 from typing import BinaryIO, Iterable, Iterator, Optional, cast
 
+import binlog
 import gtids
 import kube_api
 from bootstrap_marker import Marker
@@ -119,6 +122,18 @@ class Repository:
         recent = self.names(SEGMENTS, '%s%012d' % (SEGMENTS, backup.get('segment', 0)))
         segment = self.last_described(recent) or self.last_described(self.names(SEGMENTS)) or {}
         return backup.get('gtids', ''), segment.get('after', '')
+
+    def undescribed_end(self) -> str:
+        """Returns the GTIDs of the last segments that have no description. A restore applies them too."""
+        names = itertools.takewhile(lambda name: not self.describe(name), reversed(self.names(SEGMENTS)))
+        return gtids.compact(*(transaction.gtid for name in names for transaction in self.transactions(name)))
+
+    def transactions(self, segment: str) -> list[binlog.Transaction]:
+        """A damaged segment has none."""
+        try:
+            return list(binlog.transactions(io.BytesIO(self.open(segment).read()), len(binlog.MAGIC)))
+        except DAMAGE:
+            return []
 
     def add(self, name: str, content: Iterable[bytes], description: dict, size: int = 0,
             folder: Optional[str] = None) -> int:

@@ -52,7 +52,7 @@ class BootstrapGate:
             return True
         if not self.is_pausing():
             import own_path
-            self.waiting = own_path.before_restart(self.marker.data, transactions), time.monotonic()
+            self.waiting = own_path.before_restart(self.marker.data, transactions, self.marker.is_copy), time.monotonic()
         return self.waiting[0] is None
 
     def is_unprovisioned(self) -> bool:

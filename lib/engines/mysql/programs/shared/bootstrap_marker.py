@@ -13,6 +13,8 @@ GIVEN_UP = 'given-up'
 FINAL_PREFIX = 'after '
 # The keys for `restoreFrom` as it was at the bootstrap, and for restored data until the controller has provisioned it.
 SOURCE, UNPROVISIONED = 'restore-from', 'unprovisioned'
+# An annotation with the marker's UID. A copy that a tool such as Velero has restored has this annotation, but another UID.
+SEAL = 'cdk8s-patterns/uid'
 
 # The data of the ConfigMap (healing.py), and changes of it, in which None removes a key.
 MarkerData = dict[str, str]
@@ -25,6 +27,7 @@ class Marker:
         self.path = '/api/v1/namespaces/%s/configmaps/%s' % (namespace, self.name)
         self.version: Optional[str] = None
         self.data: Optional[MarkerData] = None
+        self.is_copy = False
 
     def object(self) -> Optional[dict]:
         return find(self.path)
@@ -33,7 +36,15 @@ class Marker:
         found = self.object()
         self.version = found['metadata']['resourceVersion'] if found else None
         self.data = found and found.get('data') or None
+        metadata = found['metadata'] if found else {}
+        self.is_copy = metadata.get('annotations', {}).get(SEAL) not in (None, metadata.get('uid'))
         return self.data
+
+    def seal(self) -> None:
+        """Records that the group has run with this object."""
+        found = self.object()
+        if found:
+            kube_api.call('PATCH', self.path, {'metadata': {'annotations': {SEAL: found['metadata']['uid']}}}, kube_api.MERGE_PATCH)
 
     def create(self, founder: str, member: str, name: Optional[str] = None) -> Optional[MarkerData]:
         """Creates the marker and returns it. If another member was faster, returns that member's marker."""

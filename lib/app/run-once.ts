@@ -1,6 +1,8 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Check } from '../core';
+import { hookOf } from '../analysis/updates';
+import { Check, tidy } from '../core';
+import { NOT_PRUNED, changeLate } from '../core/manifest';
 import type { ResolvedHealth } from '../pod';
 import { JobWorkload, ProgramPodProps, RepeatProps, RunProps } from '../workload';
 import { resolveJobPolicy } from './job-policy';
@@ -61,7 +63,17 @@ export function createJob(scope: Construct, { program, run }: ResolvedJob, { ada
   const pods = adapt(program.workload([], NO_PROBES));
   const workload = new JobWorkload(scope, 'Workload', { ...pods, run, keepsTemplate: program.keepsTemplate, ...cron });
   program.addTo(workload);
+  if (cron.repeat === undefined) {
+    changeLate(workload.job, excludeFromPruning);
+  }
   return workload;
+}
+
+/** A rollback would recreate a pruned Job, which would run again. It runs no hooks. */
+function excludeFromPruning(job: any): void {
+  if (job.metadata && !hookOf(job)) {
+    job.metadata = tidy({ ...job.metadata, annotations: { ...NOT_PRUNED, ...job.metadata.annotations } }, true);
+  }
 }
 
 /** The tools that recreate a deleted object, by the names of their orderings. */

@@ -9,6 +9,7 @@ import { configuration } from './rules/configuration';
 import { customResources } from './rules/custom-resources';
 import { ephemeralData } from './rules/ephemeral-data';
 import { duplicates, ignoredChanges } from './rules/ignored';
+import { irreversible } from './rules/irreversible';
 import { jobs } from './rules/jobs';
 import { openGates } from './rules/migrations';
 import { networkPolicies } from './rules/network-policies';
@@ -35,7 +36,7 @@ const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = 
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [
   removals, hooksWithData, configuration, routes, networkPolicies, jobs, openGates, disruptionBudgets, duplicates, cloudNativePgNames,
-  invalidObjects, repeatedKeys, unservedVersions, rejectedPods,
+  invalidObjects, repeatedKeys, unservedVersions, rejectedPods, irreversible,
 ];
 
 /** An object that an update adds, changes or removes. */

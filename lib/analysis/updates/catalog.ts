@@ -6,6 +6,7 @@ export type Severity = typeof SEVERITIES[number];
 export const EFFECTS = {
   'data-loss': 'Data at risk',
   'quorum-loss': 'Quorum at risk',
+  'irreversible': 'Can\'t be rolled back',
   'rejected': 'Rejected by Kubernetes',
   'disconnect': 'Clients cut off',
   'downtime': 'Downtime',
@@ -30,6 +31,7 @@ export const RULES = {
   'major-version': rule('data-loss', 'error', 'Another major version or another product gets the existing data'),
   'keys-lost': rule('data-loss', 'error', 'A key-value store no longer keeps or serves its keys'),
   'below-quorum': rule('quorum-loss', 'error', 'A scale-down leaves no majority of the members'),
+  'irreversible': rule('irreversible', 'warning', 'An apply of the previous manifests doesn\'t take the change back'),
   'immutable-field': rule('rejected', 'error', 'An immutable field changes'),
   'invalid-update': rule('rejected', 'error', 'A new object, or an object after the merge, is invalid'),
   'port-closed': rule('disconnect', 'error', 'A port of a Service or a listener of a Gateway is removed'),

@@ -1,4 +1,4 @@
-import { KubeObject, parseQuantity } from '../objects';
+import { KubeObject, containersOf, parseQuantity } from '../objects';
 import { ObjectSet, idFor, namespaceOf } from './object-set';
 
 /** The annotation of a StatefulSet with the `size` and the `maxSize` of the claims of each template, as JSON. */
@@ -9,6 +9,8 @@ export const USAGE_SIDECAR = 'volume-usage';
 export const HIBERNATED = 'cdk8s-patterns/hibernated';
 /** The annotation of a StatefulSet whose controller deletes the claims of removed members, with the value `Delete`. */
 export const WHEN_SCALED = 'cdk8s-patterns/when-scaled';
+/** The init container in which a `Migration` with `after` waits. */
+export const AWAIT_ROLLOUT = 'await-rollout';
 
 /** Returns the sizes to which the claims of a template are expanded. */
 export function expansionOf({ metadata }: KubeObject, template: string): { size: string; maxSize?: string } | undefined {
@@ -44,6 +46,16 @@ export function hasController(object: KubeObject, objects: ObjectSet): boolean {
 /** Whether a ConfigMap is named by its content, and remains for rollbacks. */
 export function isVersioned({ metadata }: KubeObject): boolean {
   return metadata.labels?.['cdk8s-patterns/versioned'] !== undefined;
+}
+
+/** Whether a ConfigMap has one version of the configuration of a controller. */
+export function isControllerConfig(object: KubeObject): boolean {
+  return isVersioned(object) && componentOf(object) === 'controller';
+}
+
+/** Whether a Job is a `Migration` that starts after a rollout. */
+export function followsRollout({ spec }: KubeObject): boolean {
+  return containersOf(spec.template?.spec).some(({ name }) => name === AWAIT_ROLLOUT);
 }
 
 /** Returns a pod template as the controller compares it. See `revisions.py`. */

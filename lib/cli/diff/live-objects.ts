@@ -1,5 +1,5 @@
 import { KubeObject, displayName, typeOf } from '../../analysis/objects';
-import { ObjectSet, idOf, inNamespace, isVersioned, listed, namespaceOf, wasApplied } from '../../analysis/updates';
+import { ObjectSet, idOf, inNamespace, isControllerConfig, isVersioned, listed, namespaceOf, wasApplied } from '../../analysis/updates';
 import { InputError } from '../command';
 import type { ClusterReader } from '../input/cluster';
 
@@ -27,13 +27,13 @@ export function liveObjects(cluster: ClusterReader, manifests: KubeObject[], sco
   const namespaces = new Set<string>(placed.length > 0 ? placed.flatMap(({ metadata }) => metadata.namespace ?? []) : [scope.namespace]);
   const declared = new Set(placed.map(idOf));
   const list = (selector?: string) => [...namespaces].flatMap((namespace) => listPermitted(cluster, RELATED, { ...scope, namespace, selector }))
-    .filter((object) => !declared.has(idOf(object)) && !isVersioned(object));
+    .filter((object) => !declared.has(idOf(object)) && (!isVersioned(object) || isControllerConfig(object)));
   const [found, rest] = [cluster.find(manifests, scope.namespace), list()];
   const removed = (scope.selector ? list(scope.selector) : ofSameApplication(rest, placed, found))
-    .filter((object) => object.metadata.namespace && wasApplied(object));
+    .filter((object) => object.metadata.namespace && wasApplied(object) && !isVersioned(object));
   const ids = new Set([...found, ...removed].map(idOf));
   // controllers may add keys to their Secrets in the same update
-  const others = rest.filter((object) => !ids.has(idOf(object)) && !['ConfigMap', 'Secret'].includes(object.kind));
+  const others = rest.filter((object) => !ids.has(idOf(object)) && (isVersioned(object) || !['ConfigMap', 'Secret'].includes(object.kind)));
   warnAboutData(scope.selector ? [] : others, placed.filter((object) => !ids.has(idOf(object))), scope);
   return { previous: [...found, ...removed], others };
 }

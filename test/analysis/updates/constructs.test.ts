@@ -43,6 +43,13 @@ describe('the errors and warnings for changed props', () => {
   });
 });
 
+test.each([[undefined, 1], [2, 1], [3, 0]])('a scale-down of a database from 5 to 3 with %s ready members has %i errors', (readyReplicas, count) => {
+  const live = shop({ database: { members: 5 } }).toJson().map((object) => object.kind !== 'StatefulSet' ? object
+    : { ...object, metadata: { ...object.metadata, uid: '1' }, status: { readyReplicas } });
+
+  expect(analyzeUpdate(live, shop().toJson()).findings.filter(({ severity }) => severity === 'error')).toHaveLength(count);
+});
+
 describe('the findings for a migration', () => {
   function migrating(host = '203.0.113.1', props = {}): any[] {
     const chart = aChart();
@@ -77,7 +84,7 @@ describe('the findings for the backups of an existing database', () => {
     ['a first source', {}, source(), ['change-ignored', 'restart']],
     ['no source any more', source(), {}, ['restart']],
     ['another path of a standby', source({ standby: true }), source({ standby: true, path: 'older' }), ['config-reloaded']],
-    ['a promotion', source({ standby: true }), source(), ['config-reloaded']],
+    ['a promotion', source({ standby: true }), source(), ['irreversible', 'config-reloaded']],
     ['autoRecover', { backup: { store } }, { backup: { store, autoRecover: true } }, ['config-reloaded']],
     ['a passphrase', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE } }, ['change-ignored', 'restart']],
     ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart']],

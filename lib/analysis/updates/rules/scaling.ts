@@ -37,7 +37,16 @@ export function* scaling(change: Change, update: Update): Iterable<Finding> {
       ? finding('pods-stopped', after, `it is scaled from ${from} to 0 pods`, { field, solution: 'keep at least one pod while it has clients' })
       : finding('scaled', after, `it is scaled from ${from} to ${to}`, { field });
   }
-  yield* type === 'StatefulSet' ? [...shiftedOrdinals(change), ...removedMembers(change, update)] : [];
+  yield* type === 'StatefulSet' ? [...shiftedOrdinals(change), ...unreadyScaleDown(change, update), ...removedMembers(change, update)] : [];
+}
+
+/** Only the cluster shows that the members which remain may lack the data. */
+function* unreadyScaleDown({ before, after, status }: Change, update: Update): Iterable<Finding> {
+  const [from, to, ready] = [before.spec.replicas, after.spec.replicas, status?.readyReplicas ?? 0];
+  if (status !== undefined && to < from && ready < to && hasController(after, update.after)) {
+    yield finding('below-quorum', after, `it is scaled to ${to} while ${ready} of ${from} members are ready, so the removed members may have the only data`,
+      { field, solution: 'apply when the members are ready', commands: [kubectl('get', after)] });
+  }
 }
 
 function isHibernated({ metadata, spec }: KubeObject): boolean {

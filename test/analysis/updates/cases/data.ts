@@ -33,6 +33,7 @@ export const DATA: UpdateCase[] = [
   ['a StatefulSet in another namespace', ...change(statefulSet, 'metadata.namespace', 'a', 'b'), ['error data-renamed']],
   ['a StatefulSet that becomes a Deployment', [statefulSet()], [deployment()], ['error data-renamed']],
   ['a removed StatefulSet', [statefulSet()], [], ['error data-removed']],
+  ['a promoted Cluster', ...change(cluster, 'spec.replica.enabled', true, false), ['warning irreversible']],
   ['a removed claim', [claim()], [], ['error data-removed']],
   ['a kept claim that its StatefulSet adopts', [statefulSet(), claim({ metadata: { name: 'data-my-app-0', annotations: { 'helm.sh/resource-policy': 'keep' } } })], [statefulSet()], []],
   ['a removed Namespace', [kind('v1', 'Namespace')()], [], ['error data-removed']],

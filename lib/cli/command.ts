@@ -30,6 +30,8 @@ export interface Terminal {
   readonly warn: (line: string) => void;
   /** Replaces the lines of its previous call on the screen. It is missing if standard error is no terminal. */
   readonly redraw?: (lines: string[]) => void;
+  /** Prompts for yes or no. It is missing if standard input or standard error is no terminal. */
+  readonly confirm?: (question: string, signal: AbortSignal) => Promise<boolean>;
 }
 
 /** One call of a command. */

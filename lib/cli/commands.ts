@@ -9,11 +9,13 @@ export interface CommandEntry {
 
 /** All subcommands, in the order of the help. */
 export const COMMANDS: CommandEntry[] = [
+  { name: 'deploy', summary: 'Checks and applies manifests, waits, and then prunes or rolls back', load: () => import('./deploy/command') },
   { name: 'status', summary: 'Shows whether an apply is done, and which prop to change if it has failed', load: () => import('./status/command') },
   { name: 'from-image', summary: 'Prints the construct for an image, with its user, port, probe and volumes', load: () => import('./from-image/command') },
   { name: 'diff', summary: 'Shows what an update restarts, loses or cuts off, and what Kubernetes rejects', load: () => import('./diff/command') },
   { name: 'picture', summary: 'Draw workloads, connections and data as Mermaid or SVG', load: () => import('./topology/picture') },
   { name: 'capacity', summary: 'Add up resources and costs, and simulate the loss of a node or zone', load: () => import('./topology/capacity') },
-  { name: 'backups', summary: 'List the backups of a database or broker, and the times it can be restored to', load: () => import('./backups/command') },
+  { name: 'shell', summary: 'Opens the client of a database, broker or key-value store in its primary', load: () => import('./shell/command') },
+  { name: 'backups', summary: 'List the backups of a database or broker, take one now, or test a restore', load: () => import('./backups/command') },
   { name: 'prove', summary: 'Test failover and durability of a database or broker on your cluster', load: () => import('./prove/command') },
 ];

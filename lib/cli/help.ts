@@ -16,7 +16,7 @@ export function overview(commands: CommandEntry[]): string {
 /** Returns the help of one command. */
 export function helpOf({ name, summary }: CommandEntry, { usage, options, details }: Command): string {
   return [
-    `Usage: ${usage.map((form) => `cdk8s-patterns ${name} ${form} [options]`).join('\n       ')}`,
+    `Usage: ${usage.map((form) => `cdk8s-patterns ${name} ${form}${form.includes('[options]') ? '' : ' [options]'}`).join('\n       ')}`,
     summary,
     `Options:\n${columns(Object.entries(options).map(optionRow))}`,
     ...details ? [details] : [],

@@ -1,4 +1,4 @@
-import type { CommandOption } from './command';
+import { CommandOption, InputError } from './command';
 import { outputOf } from './program';
 
 /** The options of commands that use a cluster. */
@@ -26,4 +26,14 @@ export class Kubectl {
   public defaultNamespace(): string {
     return this.run(['config', 'view', '--minify', '--output=jsonpath={.contexts[0].context.namespace}']).trim() || 'default';
   }
+}
+
+/** Returns the context that the options select, with its API server and its namespace. */
+export function currentContext(options: { readonly [name: string]: any }): { context: string; server: string; namespace: string } {
+  const config = new Kubectl(options).run(['config', 'view', '--minify', '--output=json'], '', /current-context must exist/);
+  if (config === '') {
+    throw new InputError('kubectl has no current context: select a cluster with --context, --kubeconfig or KUBECONFIG');
+  }
+  const { contexts: [{ name, context }], clusters } = JSON.parse(config);
+  return { context: name, server: clusters?.[0].cluster.server, namespace: context.namespace || 'default' };
 }

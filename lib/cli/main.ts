@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+import { isatty } from 'tty';
+import { confirm } from './confirm';
 import { forTerminal } from './escape';
 import { redrawOn } from './redraw';
 import { run } from './run';
@@ -14,6 +16,7 @@ void run(process.argv.slice(2), {
   print: (text) => process.stdout.write(`${text}\n`),
   warn: (line) => process.stderr.write(`${forTerminal(line)}\n`),
   redraw: process.stderr.isTTY && process.env.TERM !== 'dumb' ? redrawOn(process.stderr) : undefined,
+  confirm: isatty(0) && isatty(2) ? confirm : undefined,
 }).then((code) => {
   process.exitCode = code;
 });

@@ -27,7 +27,8 @@ async function dispatch([name, ...argv]: string[], terminal: Terminal, commands:
     throw new InputError(`unknown command '${name}': use one of ${commands.map((known) => known.name).join(', ')}`);
   }
   const { command } = await entry.load();
-  if (argv.some((word) => HELP.includes(word))) {
+  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  if (own.some((word) => HELP.includes(word))) {
     terminal.print(helpOf(entry, command));
     return ExitCode.OK;
   }

@@ -6,15 +6,15 @@ type Options = Invocation['options'];
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 const UNITS: { [unit: string]: number } = { s: 1, m: 60, h: 3600 };
-/** With the highest rate of `prove`, this bounds the size of its ledger. */
-const MAX_HOURS = 4;
+/** A restore can take days. The timers of Node.js end at 596 hours. */
+const MAX_HOURS = 500;
 
 /** Returns the value of an option such as `--timeout 10m`. */
-export function secondsOf(options: Options, name: string): number {
+export function secondsOf(options: Options, name: string, maxHours = MAX_HOURS): number {
   const [, amount, unit] = /^(\d+)([smh])$/.exec(options[name]) ?? [];
   const seconds = Number(amount) * UNITS[unit];
-  if (!(seconds > 0 && seconds <= MAX_HOURS * UNITS.h)) {
-    throw new InputError(`--${name} must be a time from 1s to ${MAX_HOURS}h, got '${options[name]}': use one such as 90s or 10m`);
+  if (!(seconds > 0 && seconds <= maxHours * UNITS.h)) {
+    throw new InputError(`--${name} must be a time from 1s to ${maxHours}h, got '${options[name]}': use one such as 90s or 10m`);
   }
   return seconds;
 }
@@ -40,9 +40,17 @@ export function connect(invocation: Invocation, namespace: string): KubectlCall 
 }
 
 /** Aborts the signal at the time limit, or at one of SIGNALS. */
-export async function untilStopped<T>({ options, warn }: Invocation, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export function untilStopped<T>(invocation: Invocation, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const { options } = invocation;
+  return untilInterrupted(invocation, (controller) => {
+    const timer = setTimeout(() => controller.abort(new Error(`stopped by --timeout after ${options.timeout}`)), secondsOf(options, 'timeout') * 1000);
+    return work(controller.signal).finally(() => clearTimeout(timer));
+  });
+}
+
+/** Aborts the controller at one of SIGNALS. */
+export async function untilInterrupted<T>({ warn }: Invocation, work: (controller: AbortController) => Promise<T>): Promise<T> {
   const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(new Error(`stopped by --timeout after ${options.timeout}`)), secondsOf(options, 'timeout') * 1000);
   const interrupt = (name: string) => {
     controller.abort(new Error(`stopped by ${name}`));
     warn(`${name}: the command ends after its clean-up`);
@@ -52,9 +60,8 @@ export async function untilStopped<T>({ options, warn }: Invocation, work: (sign
   process.stderr.on('error', ignore);
   SIGNALS.forEach((name) => process.on(name, interrupt));
   try {
-    return await work(controller.signal);
+    return await work(controller);
   } finally {
-    clearTimeout(timer);
     SIGNALS.forEach((name) => process.off(name, interrupt));
     process.stderr.off('error', ignore);
   }

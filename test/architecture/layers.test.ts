@@ -6,7 +6,7 @@ const LIB = join(__dirname, '..', '..', 'lib');
 /** The folders with an index. A folder may import only those before it. */
 const LAYERS = [
   'analysis/objects', 'analysis/reachability', 'analysis/updates', 'analysis/topology', 'analysis/capacity', 'analysis/diagram', 'analysis/status',
-  'core', 'analysis', 'core/manifest',
+  'analysis/deploy', 'core', 'analysis', 'core/manifest',
   'pod/config', 'pod/storage', 'pod/network', 'pod',
   'workload', 'backup',
   'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'engines/valkey',

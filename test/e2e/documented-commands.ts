@@ -6,10 +6,13 @@ import { NAMESPACE, run } from './cluster';
 
 const ROOT = join(__dirname, '../..');
 const SOURCES = `-r ${require.resolve('ts-node/register/transpile-only')} ${ROOT}/lib/cli/main.ts`;
-/** `npx --no-install cdk8s-patterns`, from the sources or E2E_CLI. `status` gets the namespace that a user has in the context. */
+/** `npx --no-install cdk8s-patterns`, from the sources or E2E_CLI. Commands get the namespace that a user has in the context. */
 const NPX = `npx() {
   shift 2
-  if [ "$1" = status ]; then set -- "$@" --namespace ${NAMESPACE}; fi
+  case "$*" in
+    *" -n "* | *--namespace*) ;;
+    status* | deploy* | shell* | *--now* | *--drill* | diff*--cluster*) set -- "$1" --namespace ${NAMESPACE} "\${@:2}" ;;
+  esac
   TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
 }`;
 

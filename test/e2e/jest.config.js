@@ -9,7 +9,7 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 
 // the scenarios in these folders deploy their own apps
 const OWN_APPS = [
-  'status',
+  'status', 'deploy',
   'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
   'pooler', 'import', 'cert-manager', 'monitoring', 'recipes', 'helm', 'pauses',
 ];
@@ -34,7 +34,7 @@ module.exports = {
   reporters: SUITE ? ['default', ['<rootDir>/suite-report.js', { file: process.env.E2E_RESULTS }]] : ['default'],
   // `npm run typecheck` checks the types
   transform: { '^.+\\.ts$': ['ts-jest', { tsconfig: { ...compilerOptions, isolatedModules: true } }] },
-  globalSetup: ['updates', 'status', 'readme', 'recipes'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/set-up.ts',
+  globalSetup: ['updates', 'status', 'deploy', 'readme', 'recipes'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/set-up.ts',
   globalTeardown: '<rootDir>/tear-down.ts',
   // the files share one app
   setupFilesAfterEnv: OWN_APPS.includes(APART) ? [] : ['<rootDir>/before-each-file.ts'],

@@ -1,6 +1,6 @@
-import { KubeObject, containersOf, podTemplateOf, selects, typeOf } from '../objects';
+import { KubeObject, podTemplateOf, selects, typeOf } from '../objects';
 import { NAMESPACE_NAME } from '../reachability';
-import { componentOf, isController, isOfMembers, namespaceOf } from '../updates';
+import { componentOf, followsRollout, isController, isOfMembers, namespaceOf } from '../updates';
 import { ClusterView, conditionOf, timeOf } from './cluster-view';
 import { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';
 
@@ -43,11 +43,8 @@ function isServing(view: ClusterView, server: KubeObject): boolean {
   return pending === undefined && wanted > 0;
 }
 
-function followsRollout({ spec }: KubeObject): boolean {
-  return containersOf(spec.template.spec).some(({ name }) => name === 'await-rollout');
-}
-
-function leadsTo(view: ClusterView, start: KubeObject, goal: KubeObject): boolean {
+/** Whether a workload connects to another, directly or through apps. */
+export function leadsTo(view: ClusterView, start: KubeObject, goal: KubeObject): boolean {
   const reached = new Set([start]);
   for (const object of reached) {
     const isStore = isOfMembers(object) || typeOf(object) === OPERATOR_CLUSTER;

@@ -3,4 +3,7 @@ export * from './diagnosis';
 export * from './pods/pod-state';
 export * from './solutions';
 export * from './status';
-export { DECLARED } from './progress';
+export { leadsTo } from './dependencies';
+export { gatesOf } from './pods/references';
+export { DECLARED, OPERATOR_CLUSTER, constructName, isRunningJob } from './progress';
+export { parsed } from './workloads';

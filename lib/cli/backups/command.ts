@@ -10,20 +10,24 @@ import { isSound, listingText, parseListing } from './listing';
 import { POLICIES, RUN, listingObjects } from './listing-pod';
 import { ListingRun } from './listing-run';
 import { Location, PROPS, findLocation, storeSources } from './location';
+import { runNow } from './manual-run';
 
+const LISTING_TIMEOUT = '5m';
 const RESOURCES = ['ConfigMap', 'CronJob.batch', 'Deployment.apps', 'StatefulSet.apps', ...Object.keys(POLICIES)];
 /** The folder of each prop's keys in the volume of the stores. */
 const FOLDERS: { [prop: string]: string } = { backup: 'store/', restoreFrom: 'source/' };
 
 export const command: Command = {
-  usage: ['[MANIFESTS...]', '--cluster'],
+  usage: ['[MANIFESTS...]', '--cluster', '--now', '--drill'],
   options: {
+    'now': { description: 'Take a full backup in the cluster, and wait for its result' },
+    'drill': { description: 'Test a restore in the cluster, and wait for its result' },
     'cluster': { description: 'Read the configuration from the cluster, instead of manifests' },
     'instance': { value: 'NAME', description: 'The database or broker, if there are several' },
     'of': { choices: PROPS, description: 'The prop whose path is listed, instead of the first that is set' },
     'namespace': { value: 'NAME', short: 'n', description: 'The namespace, instead of that of the manifests or the context' },
     'format': { choices: ['text', 'json'], default: 'text', description: 'The format of the listing' },
-    'timeout': { value: 'TIME', default: '5m', description: 'Stop and clean up after this time' },
+    'timeout': { value: 'TIME', description: `Stop after this time: by default ${LISTING_TIMEOUT} for a listing, and otherwise the Job's deadline` },
     'dry-run': { description: 'Print the objects as JSON, and create nothing' },
     ...KUBECTL_OPTIONS,
   },
@@ -33,7 +37,11 @@ export const command: Command = {
     'The check fails if the path has no backup, or a problem.',
   ].join('\n'),
 
-  async run(invocation) {
+  async run(given) {
+    if (given.options.now || given.options.drill) {
+      return runNow(taskOf(given), given);
+    }
+    const invocation: Invocation = { ...given, options: { ...given.options, timeout: given.options.timeout ?? LISTING_TIMEOUT } };
     const { options, print, warn } = invocation;
     const seconds = secondsOf(options, 'timeout');
     const location = findLocation(objectsOf(invocation), options.instance, options.of);
@@ -61,6 +69,14 @@ export const command: Command = {
     return isSound(listing) ? ExitCode.OK : ExitCode.FAILED;
   },
 };
+
+function taskOf({ args, options }: Invocation): 'backup' | 'drill' {
+  const surplus = [options.now && options.drill && '--drill', options.of && '--of', options.format === 'json' && '--format', args[0]].find(Boolean);
+  if (surplus) {
+    throw new InputError(`${options.now ? '--now' : '--drill'} runs one Job of the cluster, which --instance and --namespace select: leave out '${surplus}'`);
+  }
+  return options.now ? 'backup' : 'drill';
+}
 
 function objectsOf({ args, options, warn }: Invocation): KubeObject[] {
   if (!options.cluster) {

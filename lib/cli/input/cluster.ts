@@ -15,12 +15,16 @@ export function resourceOf(object: KubeObject): string {
 export class ClusterReader {
   /** The plural of each resource of the cluster, with its group. */
   private readonly plurals: Map<string, string>;
+  private readonly clusterWide = new Set<string>();
 
   constructor(private readonly kubectl: Kubectl) {
     const rows = kubectl.run(['api-resources', '--no-headers', TIMEOUT], '', PARTIAL_DISCOVERY)
       .trim().split('\n').map((row) => row.trim().split(/\s+/));
     this.plurals = new Map(rows.map((row) => {
-      const [apiVersion, , kind] = row.slice(-3);
+      const [apiVersion, namespaced, kind] = row.slice(-3);
+      if (namespaced === 'false') {
+        this.clusterWide.add(resourceOf({ apiVersion, kind, metadata: {} }));
+      }
       return [resourceOf({ apiVersion, kind, metadata: {} }), resourceOf({ apiVersion, kind: row[0], metadata: {} })];
     }));
   }
@@ -33,6 +37,11 @@ export class ClusterReader {
   /** Whether the cluster has a resource, such as `Cluster.postgresql.cnpg.io`. */
   public serves(resource: string): boolean {
     return this.plurals.has(resource);
+  }
+
+  /** Whether the objects of a resource have no namespace. */
+  public isClusterWide(resource: string): boolean {
+    return this.clusterWide.has(resource);
   }
 
   /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */

@@ -16,6 +16,8 @@ type Options = Invocation['options'];
 
 const [MIN_RATE, MAX_RATE] = [5, 200];
 const MAX_REPEATS = 100;
+/** With the highest rate, this bounds the size of the ledger. */
+const MAX_HOURS = 4;
 
 export const command: Command = {
   usage: ['--engine NAME', 'MANIFESTS'],
@@ -70,7 +72,7 @@ async function planOf({ args, options, warn }: Invocation): Promise<Plan> {
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace) || /^(default$|kube-)/.test(namespace)) {
     throw new InputError(`--namespace must be a DNS label other than default and kube-*, got '${namespace}': use a name such as prove`);
   }
-  const [perSecond, timeout] = [integerOf(options, 'rate', MIN_RATE, MAX_RATE), secondsOf(options, 'timeout')];
+  const [perSecond, timeout] = [integerOf(options, 'rate', MIN_RATE, MAX_RATE), secondsOf(options, 'timeout', MAX_HOURS)];
   const repeats = integerOf(options, 'repeat', 1, MAX_REPEATS);
   const limits = { maxRecoverySeconds: secondsOf(options, 'max-recovery'), maxPauseSeconds: options['max-pause'] && secondsOf(options, 'max-pause') };
   const manifests = engine ? (await import('./default-instance')).defaultInstance(engine, namespace) : readManifests(args[0], warn).objects;

@@ -23,6 +23,8 @@ export interface Scope {
   readonly namespaces: string[];
   readonly declared?: KubeObject[];
   readonly names?: string[];
+  /** Further resources for the snapshot. */
+  readonly resources?: string[];
   readonly withLogs: boolean;
 }
 
@@ -35,11 +37,9 @@ export interface Reading {
 /** Reads the objects and logs that a status needs. It never writes, and never reads a Secret. */
 export class StatusReader {
   private readonly resources: string[];
-  private readonly cluster: ClusterReader;
 
-  constructor(private readonly kubectl: Kubectl, private readonly scope: Scope) {
-    this.cluster = new ClusterReader(kubectl);
-    this.resources = [...new Set([...REQUIRED, ...OPTIONAL, ...scope.declared?.map(resourceOf) ?? []])]
+  constructor(private readonly kubectl: Kubectl, private readonly scope: Scope, private readonly cluster = new ClusterReader(kubectl)) {
+    this.resources = [...new Set([...REQUIRED, ...OPTIONAL, ...scope.declared?.map(resourceOf) ?? [], ...scope.resources ?? []])]
       .filter((resource) => resource !== 'Secret' && this.cluster.serves(resource));
   }
 

@@ -3,12 +3,14 @@ import { InputError, Terminal } from '../command';
 import type { Reading, StatusReader } from './reader';
 import { newsOf, reportOf, summaryOf } from './text';
 
-const POLL_MS = 2000;
+export const POLL_MS = 2000;
 /** An API server that restarts is back within this time. */
 const OUTAGE_MS = 60_000;
 
 /** Checks until all is done, something has failed, or the time is up, and shows the progress. Returns the last reading. */
-export async function waitForResult(reader: Pick<StatusReader, 'read'>, seconds: number, terminal: Terminal, pollMs = POLL_MS): Promise<Reading> {
+export async function waitForResult(
+  reader: Pick<StatusReader, 'read'>, seconds: number, terminal: Terminal, pollMs = POLL_MS, signal?: AbortSignal,
+): Promise<Reading> {
   const since = Date.now();
   const end = since + seconds * 1000;
   const show = progressOn(terminal, since);
@@ -19,9 +21,9 @@ export async function waitForResult(reader: Pick<StatusReader, 'read'>, seconds:
     while (reading.status.state !== 'done' && !failedIn(reading).some((name) => failedBefore.includes(name)) && Date.now() < end) {
       show(reading);
       // a slow cluster is read less often
-      await sleep(Math.min(Math.max(pollMs, Date.now() - reading.snapshot.now), 5 * pollMs, end - Date.now()));
+      await sleep(Math.min(Math.max(pollMs, Date.now() - reading.snapshot.now), 5 * pollMs, end - Date.now()), undefined, { signal });
       failedBefore = failedIn(reading);
-      reading = await readPatiently(() => reader.read(since), Math.min(end, Date.now() + OUTAGE_MS), pollMs);
+      reading = await readPatiently(() => reader.read(since), Math.min(end, Date.now() + OUTAGE_MS), pollMs, signal);
     }
     return reading;
   } finally {
@@ -33,7 +35,7 @@ function failedIn({ status }: Reading): string[] {
   return status.constructs.filter(({ state }) => state === 'failed').map(({ namespace, name }) => `${namespace}/${name}`);
 }
 
-async function readPatiently(read: () => Promise<Reading>, end: number, pollMs: number): Promise<Reading> {
+async function readPatiently(read: () => Promise<Reading>, end: number, pollMs: number, signal?: AbortSignal): Promise<Reading> {
   for (;;) {
     try {
       return await read();
@@ -41,7 +43,7 @@ async function readPatiently(read: () => Promise<Reading>, end: number, pollMs: 
       if (!(error instanceof InputError) || Date.now() >= end) {
         throw error;
       }
-      await sleep(pollMs);
+      await sleep(pollMs, undefined, { signal });
     }
   }
 }

@@ -50,7 +50,6 @@ export const MYSQL: Incidents = {
     await exec(primary, ['rmdir', UNREADABLE], { container: 'mysql' });
     await waitFor('the connection of administrators', 60, async () =>
       asSuperuser(primary, (await sessions(primary, 'do sleep(2000)')).map((id) => `kill ${id};`).join('')));
-    const [asRoot] = documentedCommands('how-to/connect-dump-inspect.md', 'MySQL');
-    return runDocumented([asRoot, `POD=${primary} SESSION=${await sessions(primary, 'do sleep(3000)')}`, MYSQL_COMMANDS]);
+    return runDocumented([`POD=${primary} SESSION=${await sessions(primary, 'do sleep(3000)')}`, MYSQL_COMMANDS]);
   },
 };

@@ -3,37 +3,21 @@ import { Snapshot, Status } from '../../../lib/analysis/status';
 import { Kubectl } from '../../../lib/cli/kubectl';
 import { StatusReader } from '../../../lib/cli/status/reader';
 import { reportOf } from '../../../lib/cli/status/text';
-import { FAULTS, PYTHON, REGISTRY_PORT, WAITS, manifestsOf } from '../../analysis/status/cases';
+import { FAULTS, WAITS, manifestsOf } from '../../analysis/status/cases';
 import { writeRecording } from '../../analysis/status/recording';
-import { NAMESPACE, OUTSIDE, apply, get, kubectl, sleep } from '../cluster';
+import { NAMESPACE, apply, kubectl, sleep } from '../cluster';
+import { startRegistry } from './registry';
 
 const AIM_SECONDS = 30;
 const TIMEOUT_SECONDS = 300;
 /** The reasons of the Events that are signs of a cause. Any start has others, such as a first probe that is too early. */
 const SIGNS: { [cause: string]: RegExp } = { 'evicted': /Evicted/, 'crash': /BackOff/, 'out-of-memory': /BackOff/, 'unschedulable': /FailedScheduling/ };
-const REGISTRY = `
-import http.server
-class Registry(http.server.BaseHTTPRequestHandler):
-    def handle(self):
-        if self.rfile.peek(1)[:1] == b'\\x16':  # a TLS handshake
-            self.wfile.write(b'HTTP/1.0 400 Bad Request\\r\\n\\r\\n')
-        else:
-            super().handle()
-    def do_GET(self):
-        self.send_response(401 if '/private/' in self.path else 404)
-        self.send_header('WWW-Authenticate', 'Basic realm="registry"')
-        self.end_headers()
-    do_HEAD = do_GET
-http.server.ThreadingHTTPServer(('127.0.0.1', ${REGISTRY_PORT}), Registry).serve_forever()`;
 
 let registryNode: string;
 
 beforeAll(async () => {
   jest.spyOn(console, 'warn').mockImplementation();
-  const spec = { hostNetwork: true, terminationGracePeriodSeconds: 1, containers: [{ name: 'registry', image: PYTHON, command: ['python3', '-c', REGISTRY] }] };
-  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'registry' }, spec }), '-n', OUTSIDE);
-  await kubectl(['wait', 'pod/registry', '--for=condition=Ready', '--timeout=100s', '-n', OUTSIDE]);
-  registryNode = (await get('pod/registry', '-n', OUTSIDE)).spec.nodeName;
+  registryNode = await startRegistry();
 });
 
 async function inNamespace(name: string, body: (namespace: string) => Promise<void>) {

@@ -1,0 +1,32 @@
+import { KubeObject, typeOf } from '../objects';
+import { ClusterView, OPERATOR_CLUSTER, constructName, leadsTo } from '../status';
+import { ObjectSet, componentOf, idOf, isOfMembers, lastApplied, namespaceOf } from '../updates';
+
+const CLIENTS = ['job', 'stateful', 'web', 'worker'];
+
+/** Identifies the construct that an object belongs to. */
+export const constructOf = (object: KubeObject): string => `${namespaceOf(object)}/${constructName(object)}`;
+
+/** Whether an object overrides `replicas` for as long as it exists. */
+export const isAutoscaler = (object: KubeObject): boolean => ['HorizontalPodAutoscaler', 'ScaledObject.keda.sh'].includes(typeOf(object));
+
+/** Returns the new apps that would crash without a database, a broker or a store, and the objects of these servers. */
+export function startOrder(manifests: KubeObject[], live: ObjectSet): { servers: KubeObject[]; clients: KubeObject[] } {
+  const view = new ClusterView({ now: 0, namespaces: [], live: manifests, unread: [], logs: {} });
+  const added = manifests.filter((object) => !live.get(idOf(object)));
+  const apps = added.filter((object) => object.spec?.template?.spec && CLIENTS.includes(componentOf(object)!));
+  const stores = [...view.live.ofType('StatefulSet').filter(isOfMembers), ...view.live.ofType(OPERATOR_CLUSTER)];
+  const needed = stores.filter((store) => apps.some((app) => leadsTo(view, app, store))).map(constructOf);
+  const waiting = apps.filter((app) => stores.some((store) => leadsTo(view, app, store)));
+  const autoscalers = added.filter((object) => isAutoscaler(object) && waiting.map(constructOf).includes(constructOf(object)));
+  const clients = [...waiting, ...autoscalers];
+  return { clients, servers: manifests.filter((object) => needed.includes(constructOf(object)) && !clients.includes(object)) };
+}
+
+/** Returns the previous manifests, without `replicas`, of the Deployments that leave this field to an autoscaler from now on. */
+export function releasedReplicas(manifests: KubeObject[], live: ObjectSet): KubeObject[] {
+  return manifests.filter((object) => typeOf(object) === 'Deployment' && componentOf(object) && object.spec.replicas === undefined)
+    .flatMap((object) => live.get(idOf(object)) ?? []).map(lastApplied)
+    .filter(({ metadata, spec }) => metadata.name && spec?.replicas > 1)
+    .map((object) => ({ ...object, spec: { ...object.spec, replicas: undefined } }));
+}

@@ -1,0 +1,61 @@
+import { allowanceProblem } from '../../analysis/updates';
+import { Command, ExitCode, InputError, Invocation } from '../command';
+import { SOURCES_HELP } from '../input/read';
+import { KUBECTL_OPTIONS } from '../kubectl';
+import { secondsOf, untilInterrupted } from '../session';
+import { Preparation } from './preparation';
+import { Conflict, LOCK_SECONDS } from './record-store';
+import { Rollout } from './rollout';
+import { Site } from './site';
+
+/** Several renewals may fail before the lock expires. */
+const RENEW_MS = LOCK_SECONDS * 1000 / 4;
+
+/** `cdk8s-patterns deploy`. */
+export const command: Command = {
+  usage: ['[SOURCE...]'],
+  details: `${SOURCES_HELP} The default is dist.\nIt never deletes data, and rolls back only changes that are known to be reversible.`,
+  options: {
+    'dry-run': { description: 'Shows the plan, lets the API server check it, and changes nothing' },
+    'yes': { short: 'y', description: 'Deletes without a confirmation, as it does without a terminal' },
+    'allow': { value: 'RULE[:KIND/NAME]', multiple: true, description: 'Accepts the errors of a rule of diff, for all objects or for one' },
+    'timeout': { value: 'TIME', default: '1h', description: 'The longest wait for each of the lock, the rollout and the rollback' },
+    'probe-timeout': { value: 'TIME', default: '25s', description: 'How long the probes of an updated app may fail once it has started' },
+    'no-rollback': { description: 'Leaves a failed rollout as it is' },
+    'take-over': { description: 'Accepts that workloads move from another chart, or that all of a chart are replaced' },
+    'namespace': { value: 'NAME', short: 'n', description: 'The namespace of objects without one, instead of the context\'s' },
+    'server-side': { description: 'Applies server-side' },
+    'no-logs': { description: 'Reads and shows no logs of containers' },
+    ...KUBECTL_OPTIONS,
+  },
+  run(invocation) {
+    ['timeout', 'probe-timeout'].forEach((name) => secondsOf(invocation.options, name));
+    const problem = invocation.options.allow.map(allowanceProblem).find(Boolean);
+    if (problem) {
+      throw new InputError(`--allow ${problem}`);
+    }
+    const site = new Site(invocation);
+    return untilInterrupted(invocation, (stop) => deploy(site, invocation, stop));
+  },
+};
+
+async function deploy(site: Site, invocation: Invocation, stop: AbortController): Promise<ExitCode> {
+  const { signal } = stop;
+  let renewal: NodeJS.Timeout | undefined;
+  try {
+    const approved = await new Preparation(site, invocation, signal).run();
+    if (typeof approved === 'number') {
+      return approved;
+    }
+    renewal = setInterval(() => site.store.save().catch((error) => error instanceof Conflict && stop.abort(error)), RENEW_MS);
+    return await new Rollout(site, approved, invocation, signal).run();
+  } catch (error) {
+    if (renewal !== undefined) {
+      invocation.warn('the objects that were applied remain: deploy again to finish');
+    }
+    throw signal.aborted ? new InputError(signal.reason.message) : error;
+  } finally {
+    clearInterval(renewal);
+    await site.store.release().catch((error) => error instanceof Conflict || invocation.warn(`warning: the lock remains until it expires: ${error.message}`));
+  }
+}

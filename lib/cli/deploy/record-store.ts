@@ -1,0 +1,108 @@
+import { randomBytes } from 'crypto';
+import { hostname } from 'os';
+import { gunzipSync, gzipSync } from 'zlib';
+import type { ChartRecord } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { InputError } from '../command';
+import type { ClusterWriter } from './writer';
+
+const NAME = 'cdk8s-patterns-deploy';
+const TYPE = 'cdk8s-patterns/deploy.v1';
+const HOLDER = 'cdk8s-patterns/locked-by';
+const RENEWED = 'cdk8s-patterns/lock-renewed';
+/** A lock has expired when a waiting run has seen no renewal for this time. So no clocks are compared. */
+export const LOCK_SECONDS = 30;
+/** A Secret holds 1 MiB. */
+const MAX_BYTES = 1_000_000;
+
+/** Another run has written a record since it was read. */
+export class Conflict extends InputError {}
+
+/** The Secret of each namespace that has the records of its charts. It is also the lock. */
+export class RecordStore {
+  public records: ChartRecord[] = [];
+  private readonly identity = `${hostname()}, process ${process.pid}, run ${randomBytes(3).toString('hex')}`;
+  private secrets = new Map<string, KubeObject>();
+  private queue: Promise<unknown> = Promise.resolve();
+  private seen = { renewals: '', at: 0 };
+
+  /** `namespaces` are sorted, so that one of two runs gets all locks. */
+  constructor(private readonly writer: Pick<ClusterWriter, 'send'>, private readonly namespaces: string[], private readonly now = Date.now) {}
+
+  /** Reads the records. Returns the run that holds a lock, if there is one. */
+  public async read(): Promise<string | undefined> {
+    const secrets = await this.get(this.namespaces);
+    this.secrets = new Map(secrets.map((secret) => [secret.metadata.namespace, secret]));
+    this.records = secrets.flatMap(decoded);
+    const locked = secrets.filter((secret) => ![undefined, this.identity].includes(holderOf(secret)));
+    const renewals = locked.map(({ metadata }) => metadata.resourceVersion).join();
+    this.seen = renewals === this.seen.renewals ? this.seen : { renewals, at: this.now() };
+    return this.now() - this.seen.at < LOCK_SECONDS * 1000 ? holderOf(locked[0]) : undefined;
+  }
+
+  /** Writes the records, and thereby takes or renews the lock. Throws a `Conflict` if another run has it. */
+  public save(records = this.records): Promise<void> {
+    this.records = records;
+    return this.inTurn(this.namespaces, true);
+  }
+
+  /** Writes the records, and releases the locks that this run holds. */
+  public release(): Promise<void> {
+    return this.inTurn(this.namespaces.filter((namespace) => holderOf(this.secrets.get(namespace)) === this.identity), false);
+  }
+
+  private inTurn(namespaces: string[], isLocked: boolean): Promise<void> {
+    const written = this.queue.then(async () => {
+      for (const namespace of namespaces) {
+        await this.write(namespace, isLocked);
+      }
+    });
+    this.queue = written.catch(() => {});
+    return written;
+  }
+
+  private async write(namespace: string, isLocked: boolean): Promise<void> {
+    const resourceVersion = this.secrets.get(namespace)?.metadata.resourceVersion;
+    const annotations = isLocked ? { [HOLDER]: this.identity, [RENEWED]: new Date(this.now()).toISOString() } : {};
+    const data = { charts: encoded(this.records.filter((record) => record.namespace === namespace && record.entries.length > 0)) };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace, resourceVersion, annotations }, type: TYPE, data };
+    try {
+      const [written] = await this.writer.send([resourceVersion ? 'replace' : 'create', '--validate=false'], [secret]);
+      this.secrets.set(namespace, written);
+    } catch (error: any) {
+      if (!/\((Conflict|AlreadyExists)\)/.test(error.message)) {
+        throw error;
+      }
+      const [current] = await this.get([namespace]);
+      if (holderOf(current) !== this.identity) {
+        throw new Conflict(`another deploy has taken the lock of the namespace ${namespace}: check its result with cdk8s-patterns status`);
+      }
+      // the response to an earlier write was lost
+      this.secrets.set(namespace, current);
+      await this.write(namespace, isLocked);
+    }
+  }
+
+  private get(namespaces: string[]): Promise<KubeObject[]> {
+    const secrets = namespaces.map((namespace) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace } }));
+    return this.writer.send(['get', '--ignore-not-found'], secrets);
+  }
+}
+
+const holderOf = (secret?: KubeObject): string | undefined => secret?.metadata.annotations?.[HOLDER];
+
+function encoded(records: ChartRecord[]): string {
+  const whole = gzipSync(JSON.stringify(records));
+  const short = records.map((record) => ({ ...record, previous: 'the previous manifests were too large for the record' }));
+  return (whole.length <= MAX_BYTES ? whole : gzipSync(JSON.stringify(short))).toString('base64');
+}
+
+function decoded({ metadata: { namespace }, data }: KubeObject): ChartRecord[] {
+  try {
+    const records: ChartRecord[] = JSON.parse(gunzipSync(Buffer.from(data.charts, 'base64')).toString());
+    // a copy of a namespace has the record of the original
+    return records.filter((record) => record.namespace === namespace);
+  } catch {
+    throw new InputError(`the Secret ${namespace}/${NAME} is no record of deploy: delete it, and the next deploy counts as the first`);
+  }
+}

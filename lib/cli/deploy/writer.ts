@@ -1,0 +1,69 @@
+import { releasedReplicas } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { ObjectSet, listed, withoutContent } from '../../analysis/updates';
+import { InputError } from '../command';
+import type { Kubectl } from '../kubectl';
+import { run } from '../prove/process';
+
+/** Enough for an apply of thousands of objects. Each request has a shorter limit. */
+const CALL_SECONDS = 1800;
+const MAX_MESSAGE = 500;
+/** Logs, and the lines in which kubectl repeats a patch, which may have the values of a Secret. */
+const NOISE = /^(Warning:|[EWI]\d{4} |\{"|to:$|Resource: |Name: |$)|error when (applying patch|retrieving current configuration of):$/;
+const NOISE_IN_LINE = /((from server )?for: |error when \w+ )"STDIN": |patch: Invalid value: "(\\.|[^"\\])*": /g;
+/** A dry run creates nothing, so it misses the namespace or the Role that the same apply creates. */
+const NOT_YET = /(namespaces|(cluster)?role(binding)?s\.rbac\S+) "[^"]+" not found$/;
+
+/** Changes objects in the cluster. kubectl does all merging. */
+export class ClusterWriter {
+  private readonly applying: string[];
+
+  constructor(private readonly kubectl: Kubectl, private readonly serverSide: boolean) {
+    this.applying = ['apply', ...serverSide ? ['--server-side'] : []];
+  }
+
+  /** Returns the objects as the API server would store them. Those in `dependent` are checked only as far as it can. */
+  public async dryRun(objects: KubeObject[], dependent: KubeObject[], pruned: KubeObject[]): Promise<ObjectSet> {
+    const [predicted] = await Promise.all([
+      this.send([...this.applying, '--dry-run=server'], objects),
+      this.call([...this.applying, '--dry-run=server'], dependent, NOT_YET),
+      this.call(['delete', '--dry-run=server', '--ignore-not-found'], pruned.map(withoutContent)),
+    ]);
+    return new ObjectSet(predicted);
+  }
+
+  /** Applies definitions before their objects, and keeps the number of pods when an autoscaler takes it over. */
+  public async apply(objects: KubeObject[], live: ObjectSet): Promise<ObjectSet> {
+    const definitions = objects.filter(({ kind }) => kind === 'CustomResourceDefinition');
+    await this.call(this.applying, definitions);
+    await this.call(['wait', '--for=condition=Established', '--timeout=60s'], definitions);
+    await this.call(['apply', 'set-last-applied'], this.serverSide ? [] : releasedReplicas(objects, live));
+    return new ObjectSet(await this.send(this.applying, objects));
+  }
+
+  /** Returns when the objects are gone. */
+  public async delete(objects: KubeObject[]): Promise<void> {
+    await this.call(['delete', '--ignore-not-found', '--timeout=10m'], objects.map(withoutContent));
+  }
+
+  /** Runs a command of kubectl for the objects, and returns the objects that it prints. */
+  public async send(args: string[], objects: KubeObject[]): Promise<KubeObject[]> {
+    const result = JSON.parse(await this.call([...args, '--output=json', '--show-managed-fields'], objects) || '{"items":[]}');
+    return result.items ?? [result];
+  }
+
+  /** Ctrl-C doesn't reach kubectl, so it doesn't stop between two objects. */
+  private async call(args: string[], objects: KubeObject[], harmless?: RegExp): Promise<string> {
+    if (objects.length === 0) {
+      return '';
+    }
+    const options = { input: objects.map((object) => JSON.stringify(object)).join('\n'), seconds: CALL_SECONDS, detached: process.platform !== 'win32' };
+    const { code, stdout, stderr } = await run(this.kubectl.program, [...this.kubectl.flags, ...args, '--filename=-', '--request-timeout=60s'], options);
+    const lines = stderr.split('\n').filter((line) => !NOISE.test(line));
+    const errors = lines.filter((line) => !harmless?.test(line)).map((line) => line.replace(NOISE_IN_LINE, '').slice(0, MAX_MESSAGE));
+    if (code !== 0 && (errors.length > 0 || lines.length === 0)) {
+      throw new InputError(`kubectl ${args[0]} failed: ${listed([...new Set(errors)]) || 'no response'}`);
+    }
+    return stdout.trim();
+  }
+}

@@ -1,0 +1,67 @@
+import { App, Chart } from 'cdk8s';
+import { ChartRecord, Inventory, recordAfter, recordApplied, recordBefore } from '../../../lib/analysis/deploy';
+import type { KubeObject } from '../../../lib/analysis/objects';
+import { LAST_APPLIED, ObjectSet, idOf, inNamespace } from '../../../lib/analysis/updates';
+import { aChart, warningsOf, withoutDigest } from '../../given';
+
+export type Build = (chart: Chart) => unknown;
+
+export const NOTHING = new ObjectSet([]);
+export const COMPLETE = { succeeded: 1, conditions: [{ type: 'Complete', status: 'True' }] };
+
+/** The manifests of a chart. */
+export function manifestsOf(build: Build, id = 'shop'): KubeObject[] {
+  const chart = aChart(id, new App());
+  let objects: KubeObject[] = [];
+  warningsOf(() => {
+    build(chart);
+    objects = chart.toJson().map((object) => inNamespace(object, 'shop'));
+  });
+  return objects;
+}
+
+/** The cluster after an apply of each list of manifests, in which all Jobs have succeeded. */
+export function clusterAfter(...applies: KubeObject[][]): ObjectSet {
+  const objects = applies.flat().map((manifest): KubeObject => {
+    const annotations = { ...manifest.metadata.annotations, [LAST_APPLIED]: JSON.stringify(manifest) };
+    const metadata = { ...manifest.metadata, annotations, uid: idOf(manifest) };
+    return JSON.parse(JSON.stringify({ ...manifest, metadata, status: manifest.kind === 'Job' ? COMPLETE : {} }));
+  });
+  return new ObjectSet([...new Map(objects.map((object) => [idOf(object), object])).values()]);
+}
+
+/** The record of a successful first deploy. */
+export function recordOf(manifests: KubeObject[], name = 'shop'): ChartRecord {
+  const record = recordAfter({ name, namespace: 'shop', entries: [], previous: '' }, manifests, clusterAfter(manifests), NOTHING);
+  return JSON.parse(JSON.stringify(record));
+}
+
+/** The state after a successful deploy, and the applies of further deploys. */
+export function deployed(...builds: Build[]): Inventory {
+  const versions = builds.map((build) => manifestsOf(build));
+  let record = recordOf(versions[0]);
+  for (let i = 1; i < versions.length; i += 1) {
+    const [before, after] = [i, i + 1].map((count) => clusterAfter(...versions.slice(0, count)));
+    record = recordApplied(recordBefore({ ...record, objects: versions[i] }, record, before, after), after);
+  }
+  return { manifests: versions.at(-1)!, own: [record], others: [], live: clusterAfter(...versions), unread: [] };
+}
+
+/** Adds objects to the cluster. */
+export function beside(inventory: Inventory, ...objects: KubeObject[]): Inventory {
+  return { ...inventory, live: new ObjectSet([...inventory.live.all, ...objects]) };
+}
+
+/** A pod of a workload, with the states of some containers. */
+export function podOf(owner: KubeObject, states: { [container: string]: object } = {}): KubeObject {
+  const { metadata, spec } = owner.spec.template;
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...metadata, name: 'pod', namespace: 'shop', uid: 'pod', ownerReferences: [{ uid: idOf(owner), kind: owner.kind }] },
+    spec,
+    status: { containerStatuses: Object.entries(states).map(([name, state]) => ({ name, state })) },
+  };
+}
+
+export const namesOf = (objects: KubeObject[]): string[] => objects.map(({ kind, metadata }) => `${kind} ${withoutDigest(metadata.name)}`).sort();

@@ -1,0 +1,105 @@
+import { ChildProcess, spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Chart, Duration } from 'cdk8s';
+import { Health, PatternApp, PatternDefaults, Rollout, Stage, StatelessWebApp, StatelessWebAppProps, Worker, WorkerProps } from '../../../lib';
+import { PYTHON } from '../../analysis/status/cases';
+import { warningsOf } from '../../given';
+import { NAMESPACE, kubectl, list, tryKubectl } from '../cluster';
+
+export type Build = (chart: Chart) => unknown;
+
+/** A run of the command. `output` has both streams. */
+export interface Running {
+  readonly child: ChildProcess;
+  output: string;
+  readonly ended: Promise<{ code: number | null; output: string }>;
+}
+
+const SERVER = `
+import http.server, os
+class App(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(int(os.environ.get('READY', 200)) if self.path == '/readyz' else 200)
+        self.end_headers()
+    def log_message(self, *_):
+        pass
+http.server.ThreadingHTTPServer(('', 8080), App).serve_forever()`;
+const QUICK = {
+  image: PYTHON,
+  resources: { cpu: '20m' },
+  rollout: Rollout.rolling({ minReady: Duration.seconds(1) }),
+  lifecycle: { preStopSleep: Duration.seconds(0), shutdownTimeout: Duration.seconds(1) },
+};
+/** A fault that shows at once. */
+export const NO_PROGRAM = { command: ['no-such-program'] };
+
+export const web = (chart: Chart, props: Partial<StatelessWebAppProps> = {}): StatelessWebApp => new StatelessWebApp(chart, 'web',
+  { ...QUICK, port: 8080, health: Health.http('/readyz', '/healthz'), command: ['python3', '-c', SERVER], ...props });
+
+export const worker = (chart: Chart, props: Partial<WorkerProps> = {}, id = 'worker'): Worker =>
+  new Worker(chart, id, { ...QUICK, command: ['sleep', '9999'], ...props });
+
+export const print = (text: string): boolean => process.stdout.write(`e2e deploy: ${text}\n`);
+
+/** A folder with manifests, for one namespace. */
+export class Project {
+  public readonly folder = mkdtempSync(join(tmpdir(), 'deploy-'));
+  public readonly dist = join(this.folder, 'dist');
+
+  constructor(public readonly namespace: string) {}
+
+  public synth(build: Build, id = 'shop'): this {
+    rmSync(this.dist, { recursive: true, force: true });
+    const app = new PatternApp({ outdir: this.dist });
+    PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
+    warningsOf(() => {
+      build(new Chart(app, id, { namespace: this.namespace }));
+      app.synth();
+    });
+    return this;
+  }
+
+  /** `wrapper`: a program that runs the command. */
+  public start(args: string[], env = {}, wrapper: string[] = []): Running {
+    const [program, ...rest] = [...wrapper, process.execPath, process.env.E2E_CLI!, ...args];
+    const child = spawn(program, rest, { cwd: this.folder, env: { ...process.env, ...env } });
+    const running: Running = { child, output: '', ended: new Promise((resolve) => child.on('close', (code) => resolve({ code, output: running.output }))) };
+    [child.stdout, child.stderr].forEach((stream) => stream.on('data', (text) => running.output += text));
+    return running;
+  }
+
+  /** Runs the command, and returns its output if it has the exit code and the message. */
+  public async expect(args: string[], code: number, message: string | RegExp, input = ''): Promise<string> {
+    const running = this.start(args);
+    running.child.stdin!.end(input);
+    const result = await running.ended;
+    if (process.env.E2E_VERBOSE) print(`${this.namespace}: ${args.join(' ')}\n${result.output}`);
+    expect(result.output).toMatch(message);
+    expect(result).toEqual({ ...result, code });
+    return result.output;
+  }
+
+  public succeeds = (...args: string[]): Promise<string> => this.expect(['deploy', '--timeout=5m', ...args], 0, /^(Deployed|Up to date)\.$/m);
+
+  public fails = (message: string | RegExp, ...args: string[]): Promise<string> => this.expect(['deploy', '--timeout=5m', ...args], 1, message);
+
+  public kubectl = (...args: string[]): Promise<string> => kubectl(['-n', this.namespace, ...args]);
+
+  public list = (kind: string, selector = ''): Promise<any[]> => list(kind, selector, '-n', this.namespace);
+
+  public names = async (kind: string): Promise<string[]> => (await this.list(kind)).map(({ metadata }) => metadata.name);
+
+  public async remove(): Promise<void> {
+    rmSync(this.folder, { recursive: true });
+    await tryKubectl(['-n', this.namespace, 'delete', 'cronjobs,deployments,statefulsets,jobs', '--all', '--wait=false']);
+    if (this.namespace !== NAMESPACE) await tryKubectl(['delete', 'namespace', this.namespace, '--wait=false']);
+  }
+}
+
+/** Runs a scenario in a namespace of its own, which `deploy` creates. */
+export async function inProject(name: string, body: (project: Project) => Promise<void>): Promise<void> {
+  const project = new Project(`${NAMESPACE}-${name}`);
+  await body(project).finally(() => project.remove());
+}

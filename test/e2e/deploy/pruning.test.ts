@@ -1,0 +1,80 @@
+import { join } from 'node:path';
+import { App, Chart } from 'cdk8s';
+import { Expose, FileSource, Peer } from '../../../lib';
+import { waitFor } from '../cluster';
+import { Build, NO_PROGRAM, inProject, print, web, worker } from './project';
+
+/** The default of `rollout.revisions`, the current version, and the one that the next deploy deletes. */
+const MAX_VERSIONS = 5 + 2;
+
+test.concurrent('twenty changes leave a bounded number of ConfigMaps, and each revision can start', () => inProject('twenty', async (project) => {
+  for (let version = 0; version <= 20; version += 1) {
+    await project.synth((chart) => worker(chart, { files: { '/etc/version': FileSource.text(`${version}`) } })).succeeds();
+  }
+
+  const versions = await project.list('configmaps', 'cdk8s-patterns/versioned');
+  print(`${versions.length} ConfigMaps remain after twenty changes`);
+  expect(versions.length).toBeLessThanOrEqual(MAX_VERSIONS);
+  await project.kubectl('delete', 'pods', '--all');
+  await project.succeeds();
+  for (const { metadata } of await project.list('replicasets')) {
+    await project.kubectl('rollout', 'undo', 'deployment/worker', `--to-revision=${metadata.annotations['deployment.kubernetes.io/revision']}`);
+    await project.kubectl('rollout', 'status', 'deployment/worker', '--timeout=100s');
+  }
+}));
+
+test.concurrent('an autoscaler takes over without a scale-down, returns in a rollback, and is pruned', () => inProject('scaler', async (project) => {
+  const scaled = { autoscaling: { minReplicas: 3, maxReplicas: 4 }, expose: Expose.nodePort({ peer: Peer.cidrs(['10.0.0.0/8']) }) };
+  await project.synth((chart) => web(chart, { replicas: 2 })).succeeds();
+  const pods = await project.names('pods');
+
+  await project.synth((chart) => web(chart, scaled)).succeeds();
+  await waitFor('three pods', 120, async () => (await project.list('deployments'))[0].status.availableReplicas >= 3);
+  expect(await project.names('pods')).toEqual(expect.arrayContaining(pods));
+
+  await project.synth((chart) => web(chart, { replicas: 2, expose: scaled.expose, ...NO_PROGRAM })).fails('Failed, and rolled back.');
+  expect(await project.names('hpa')).toEqual(['web']);
+
+  const refusal = await project.synth((chart) => web(chart, { replicas: 2 })).fails('Nothing was changed');
+  await project.succeeds(.../accept them with (.*)/.exec(refusal)![1].split(' '));
+  expect([await project.names('hpa'), await project.names('services')]).toEqual([[], ['web']]);
+}));
+
+test.concurrent('charts and apps prune only their own objects', () => inProject('charts', (project) => inProject('far', async (far) => {
+  const charts = (inFront: string[], inFar: string[], props = {}): Build => (chart) => {
+    const [front, other] = [project, far].map(({ namespace }, i) => new Chart(App.of(chart), ['front', 'far'][i], { namespace }));
+    worker(chart, props);
+    inFront.forEach((id) => worker(front, {}, id));
+    inFar.forEach((id) => worker(other, {}, id));
+  };
+  const running = async () => [await project.names('deployments'), await far.names('deployments')].join(' | ');
+  await project.synth(charts(['a', 'b'], ['c', 'd'])).succeeds();
+  await project.synth((chart) => worker(chart, {}, 'second')).expect(['deploy'], 2, 'give another app another chart id');
+  await project.synth(worker, 'second').expect(['deploy'], 2, 'was deployed with the chart shop');
+  await project.synth((chart) => worker(chart, {}, 'second'), 'second').succeeds();
+
+  await project.synth(charts(['a'], ['c'])).succeeds(join(project.dist, 'front.k8s.yaml'));
+  expect(await running()).toBe('a,second,worker | c,d');
+  await project.synth(charts(['a'], ['c', 'e'], NO_PROGRAM)).fails('Failed, and rolled back.');
+  expect(await running()).toBe('a,second,worker | c,d');
+  await project.synth(charts(['a'], ['c'])).succeeds();
+  expect(await running()).toBe('a,second,worker | c');
+
+  await project.synth(worker, 'renamed').succeeds('--take-over');
+  await project.succeeds();
+})));
+
+test.concurrent.each([[[]], [['--server-side']]])('a plain apply with %j works before and after, and is never rolled back', (flags) =>
+  inProject(`plain-${flags.length}`, async (project) => {
+    const version = (VERSION: string, props = {}): Build => (chart) => worker(chart, { env: { VERSION }, ...props });
+    await project.synth(version('0', NO_PROGRAM)).fails('no deploy of the chart shop has succeeded yet', ...flags);
+    await project.synth(version('1')).succeeds(...flags);
+    expect(await project.kubectl('diff', '-f', project.dist, ...flags)).toBe('');
+    await project.synth(version('2')).kubectl('apply', '-f', project.dist, ...flags);
+
+    await project.synth(version('3', NO_PROGRAM)).fails('was changed since the last successful deploy', ...flags);
+
+    await project.synth(version('4')).succeeds(...flags);
+    await project.kubectl('rollout', 'restart', 'deployment/worker');
+    await project.synth(version('5', NO_PROGRAM)).fails('Failed, and rolled back.', ...flags);
+  }));

@@ -1,5 +1,5 @@
-// `npm run test:outdated`: fails if the supported Kubernetes minors or the default versions of an engine need a review.
-import { existsSync, readFileSync, readdirSync } from 'fs';
+// `npm run test:outdated`: fails if the supported Kubernetes minors or a default image need a review.
+import { readFileSync } from 'fs';
 import { join } from 'path';
 
 const ROOT = join(__dirname, '..', '..');
@@ -8,16 +8,36 @@ const MAX_AGE_MONTHS = 4;
 
 export const NEWEST_KUBERNETES = { minor: 38, released: '2026-12-16' };
 
+/** The repositories whose tags follow from the versions of an engine. Its version.ts has the date of their review. */
+const ENGINES = {
+  mysql: ['docker.io/library/mysql'],
+  postgresql: ['docker.io/percona/percona-distribution-postgresql', 'ghcr.io/cloudnative-pg/postgresql'],
+  rabbitmq: ['docker.io/library/rabbitmq'],
+  valkey: ['docker.io/valkey/valkey'],
+};
+/** The other default images, with the date of their review. */
+const IMAGES = {
+  'docker.io/library/python:3.13.18-alpine3.24': '2026-12-28',
+  'ghcr.io/cloudnative-pg/pgbouncer:1.26.1': '2026-12-28',
+};
+/** Part of the pod template of each `Migration`, which would run again with another tag. */
+const FROZEN = ['docker.io/library/python:3.13.9-alpine3.22'];
+
 /** When each version was known to be the newest, and what to do when that is long ago. */
 export function reviews(): { date?: string; advice: string }[] {
-  const files = readdirSync(join(ROOT, 'lib/engines')).map((name) => `lib/engines/${name}/version.ts`).filter((file) => existsSync(join(ROOT, file)));
   return [
     { date: NEWEST_KUBERNETES.released, advice: `Kubernetes 1.${NEWEST_KUBERNETES.minor + 1} is due: add it with test/schemas/renew` },
-    ...files.map((file) => ({
-      date: readFileSync(join(ROOT, file), 'utf8').match(/newest releases on ([\d-]+)/)?.[1],
-      advice: `${file}: look for newer releases, and update the date`,
+    ...Object.entries(ENGINES).map(([engine, repositories]) => ({
+      date: readFileSync(join(ROOT, `lib/engines/${engine}/version.ts`), 'utf8').match(/newest releases on ([\d-]+)/)?.[1],
+      advice: `${repositories.join(', ')}: look for newer releases, and update the date in lib/engines/${engine}/version.ts`,
     })),
+    ...Object.entries(IMAGES).map(([image, date]) => ({ date, advice: `${image}: look for a newer tag, and update the date in test/support/outdated.ts` })),
   ];
+}
+
+/** Whether a default image is reviewed, or frozen on purpose. One whose tag is computed is given without it. */
+export function isWatched(image: string): boolean {
+  return [...Object.values(ENGINES).flat(), ...Object.keys(IMAGES), ...FROZEN].includes(image);
 }
 
 export function outdated(today: Date, all = reviews()): string[] {

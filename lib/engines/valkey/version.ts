@@ -2,18 +2,18 @@ import { Releases } from '..';
 
 /** A Valkey version, which selects the default image. */
 export class ValkeyVersion {
-  // newest releases on 2026-12-26: .ci/run warns when that is months ago
+  // newest releases on 2026-12-28: .ci/run warns when that is months ago
 
   /** Valkey 9.1. */
-  public static readonly V9_1 = ValkeyVersion.of('9.1.2');
+  public static readonly V9_1 = ValkeyVersion.of('9.1.4');
 
-  /** Another release of a supported series: `9.1.1`. */
+  /** Another release of a supported series: `9.1.3`. */
   public static of(version: string): ValkeyVersion {
     return new ValkeyVersion(version);
   }
 
   private constructor(
-    /** Series and release: `9.1.2`. */
+    /** Series and release: `9.1.4`. */
     public readonly version: string,
   ) {}
 

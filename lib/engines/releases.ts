@@ -13,7 +13,7 @@ export function isReleaseAtLeast({ version }: Release, first: string): boolean {
 /** The releases that an engine of the library supports. A version is a series and one more number: `17.12`, `9.7.4`. */
 export class Releases {
   /** `product`: the name in error messages. `example`: a constant of the version class, which shows the format. */
-  public constructor(private readonly product: string, private readonly supported: string[], private readonly example: Release) {}
+  public constructor(private readonly product: string, public readonly supported: string[], private readonly example: Release) {}
 
   /** Returns the series of a version: `17`, `9.7`. Invalid versions are refused later, by `checkVersion`. */
   public seriesOf({ version }: Release): string {

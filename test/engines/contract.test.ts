@@ -249,7 +249,7 @@ describe('connections that an engine declares', () => {
 describe('the engines of the library', () => {
   /** Internal helpers for checks, YAML and parts of a spec. They give an engine no ability that custom engines lack. */
   const HELPERS = [
-    'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'checkParameterText',
+    'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'ParameterChecker', 'ValueFormat',
     'backupPrograms', 'checkedInterpreter', 'checkReason', 'controllerPrograms', 'requireInImage',
     'checkReservedNames', 'checkServerTls', 'copyOf', 'memberPrograms', 'primaryAndReplicas', 'programsIn', 'programsOf', 'quote', 'checkUnique', 'script', 'secretVariables', 'writeYaml',
   ];

@@ -81,7 +81,7 @@ const INVALID: Row[] = [
   ['a standby with a generated password', restore({ standby: true }),
     'the password of \'orders\' is generated, and a standby has the passwords of its source: use Credentials.fromSecret() with a copy of the source\'s Secret'],
   ['a pooler without pods', cluster({ pooler: { replicas: 0 } }), 'pooler.replicas must be a whole number of at least 1, got 0'],
-  ['pool_mode as a parameter', cluster({ pooler: { parameters: { pool_mode: 'session' } } }), 'pooler.parameters: pool_mode belongs to CloudNativePG: use pooler.poolMode'],
+  ['pool_mode as a parameter', cluster({ pooler: { parameters: { pool_mode: 'session' } } }), 'pooler.parameters: pool_mode belongs to CloudNativePG, got \'session\': use pooler.poolMode'],
   ['pooled() without a pooler', (chart) => anOperatorDatabase(chart).pooled('orders'), 'it has no pooler: set pooler: {}, or use database() or user()'],
   ['an import from MySQL', imported({ engine: mysql() }), 'importFrom must run PostgreSQL, got mysql: leave it out'],
   ['an import with the same name', imported({ name: 'orders' }), 'importFrom has the same name \'orders\', so both would have the same pods and Role: use another name'],

@@ -1,11 +1,10 @@
 import { Size, SizeRoundingBehavior } from 'cdk8s';
-import { Parameters, checkParameterText } from '..';
+import { ParameterChecker, Parameters } from '..';
 import { Check, quote } from '../../core';
 import { checkCharacterSets } from './character-sets';
-import { KnownParameter, knownParameter } from './parameters';
-import { checkStringParameter } from './string-parameters';
+import { TABLE } from './parameters';
+import { FORMATS } from './string-parameters';
 
-const NAME = /^[a-z][a-z0-9_]*$/;
 /** Values are quoted with the kind of quotes that they don't contain. */
 const BOTH_QUOTES = /'.*"|".*'/;
 const MEBIBYTE = 2n ** 20n;
@@ -22,17 +21,14 @@ interface Server {
 
 /** Validates each `given` parameter, then checks that `all` parameters, including derived ones, fit into the memory and the volume. */
 export function checkParameters(check: Check, given: Parameters, all: Parameters, server: Server): void {
-  check.map('parameters', given);
-  check.each(Object.entries(given), ([name, value]) => {
-    check.that(NAME.test(name), `parameters: '${name}' isn't a valid parameter name: use lower-case letters, digits and '_'`);
-    const reason = whyReserved(name);
-    check.that(reason === undefined, `parameters: ${name} ${reason}, got ${quote(value)}: leave it out`);
-    // many older apps require an empty SQL mode
-    if (name !== 'sql_mode' || value !== '') {
-      checkParameterText(check, name, value);
-    }
-    check.that(!BOTH_QUOTES.test(value), `parameters: ${name} must not have both single and double quotes, got ${quote(value)}: use one kind`);
-    checkParameterValue(check, name, value, server.series);
+  MYSQL_PARAMETERS.check(check, given, {
+    series: server.series,
+    // members fall back to their last accepted settings
+    unknown: 'unknown-parameter',
+    checkFirst: (name, value) => {
+      check.that(!BOTH_QUOTES.test(value), `parameters: ${name} must not have both single and double quotes, got ${quote(value)}: use one kind`);
+      checkModes(check, name, value);
+    },
   });
   checkCharacterSets(check, given);
   checkMemory(check, all, server);
@@ -62,45 +58,8 @@ function mebibytesOf(value: string): number {
 /** @see https://dev.mysql.com/doc/refman/8.4/en/program-variables.html */
 const INTEGER = /^(-?\d+)([KMGTPE]?)$/i;
 const FRACTION = /^\d+(\.\d+)?$/;
-/** Parameters that accept decimal numbers. */
-const FRACTIONS = [
-  'innodb_max_dirty_pages_pct', 'innodb_max_dirty_pages_pct_lwm', 'innodb_segment_reserve_factor', 'long_query_time', 'secondary_engine_cost_threshold',
-];
 const UNITS = ['', 'K', 'M', 'G', 'T', 'P', 'E'];
 const UNIT_FACTOR = 1024n;
-
-/** Validates a value against the range or the enumeration of its parameter in a series such as `9.7`. */
-export function checkParameterValue(check: Check, name: string, value: string, series: string): void {
-  const { number, words } = ofSeries(check, name, series);
-  if (number !== undefined) {
-    check.that(isBetween(name, value, number.min, number.max),
-      `parameters: ${name} must be a number from ${number.min} to ${number.max}, got ${quote(value)}: use a number in this range, such as '64' or '64M'`);
-  }
-  check.that(words === undefined || words.includes(value.toLowerCase()),
-    `parameters: ${name} must be ${words?.join(' or ')}, got ${quote(value)}: use one of these`);
-  checkModes(check, name, value);
-  checkStringParameter(check, name, value);
-}
-
-/** A server doesn't start with a parameter that it doesn't know. */
-function ofSeries(check: Check, name: string, series: string): KnownParameter {
-  const known = knownParameter(name);
-  if (known === undefined) {
-    const current = name.replace('slave', 'replica').replace('master', 'source');
-    const hint = knownParameter(current) === undefined ? 'correct the name' : `use its current name ${current}`;
-    throw check.error(`parameters: MySQL has no parameter ${name} that can be set: ${hint}`);
-  }
-  check.that(known.since === undefined || known.since === series, `parameters: MySQL ${series} has no parameter ${name}, which requires ${known.since} or newer: leave it out`);
-  return known;
-}
-
-function isBetween(name: string, value: string, min: string, max: string): boolean {
-  if (FRACTIONS.includes(name)) {
-    return FRACTION.test(value) && Number(value) >= Number(min) && Number(value) <= Number(max);
-  }
-  const amount = amountOf(value);
-  return amount !== undefined && amount >= BigInt(min) && amount <= BigInt(max);
-}
 
 /** This mode changes how quoted system passwords are parsed. */
 function checkModes(check: Check, name: string, value: string): void {
@@ -114,31 +73,33 @@ export function amountOf(value: string): bigint | undefined {
   return number === undefined ? undefined : BigInt(number) * UNIT_FACTOR ** BigInt(UNITS.indexOf(unit.toUpperCase()));
 }
 
-/** Reserved parameters: the reason, and the names. A trailing '*' matches any suffix. */
+/** Reserved parameters: the reason, and the names without a prefix such as `skip_`. */
 const RESERVED: [string, string][] = [
   ['is determined by durability',
     'sync_binlog innodb_flush_log_at_trx_commit innodb_flush_log_at_timeout innodb_doublewrite innodb_log_checksums innodb_checksum_algorithm binlog_error_action sync_*'],
   ['is fixed, because Group Replication depends on it',
     'gtid_mode enforce_gtid_consistency log_bin binlog_format binlog_order_commits log_replica_updates log_slave_updates replica_preserve_commit_order '
-    + 'replica_parallel_type default_storage_engine disabled_storage_engines performance_schema plugin_load plugin_load_add binlog_gtid_simple_recovery '
+    + 'replica_parallel_type default_storage_engine disabled_storage_engines performance_schema plugin_load plugin_load_add early_plugin_load binlog_gtid_simple_recovery '
     + 'xa_detach_on_prepare replica_exec_mode replica_skip_errors replica_type_conversions relay_log_recovery relay_log_purge relay_log_space_limit '
     + 'replication_optimize_for_static_plugin_config replication_sender_observe_commit_only replica_allow_higher_version_source'],
   ['is set by the prop lowerCaseTableNames', 'lower_case_table_names'],
   ['is set by the prop innodbPageSize', 'innodb_page_size'],
-  ['is fixed, because it controls group membership and failover', 'group_replication_*'],
-  ['is managed by the sidecar of each member', 'read_only super_read_only offline_mode skip_replica_start init_replica init_file'],
+  ['is fixed, because it controls group membership and failover', 'group_replication*'],
+  ['is managed by the sidecar of each member', 'read_only super_read_only offline_mode replica_start init_replica init_file'],
   ['is fixed, because the sidecar and the controller depend on it', 'autocommit persisted_globals_load terminology_use_previous'],
   ['is part of the identity and the network setup of a member',
-    'server_id server_id_bits server_uuid report_* port bind_address admin_address admin_port create_admin_listener_thread socket skip_networking skip_name_resolve mysqlx mysqlx_*'],
+    'server_id server_id_bits server_uuid report_* port bind_address admin_address admin_port create_admin_listener_thread socket networking name_resolve mysqlx mysqlx_*'],
   ['is part of the file layout of a member',
     'datadir basedir tmpdir pid_file plugin_dir secure_file_priv log_bin_index relay_log relay_log_index replica_load_tmpdir general_log_file slow_query_log_file '
     + 'ft_stopword_file lc_messages_dir character_sets_dir innodb_data_file_path innodb_data_home_dir innodb_directories innodb_doublewrite_dir innodb_log_group_home_dir '
     + 'innodb_redo_log_archive_dirs innodb_temp_data_file_path innodb_temp_tablespaces_dir innodb_tmpdir innodb_undo_directory innodb_buffer_pool_filename chroot user'],
   ['would redirect the log of the container', 'log_error log_error_services console daemonize'],
-  ['would put passwords into logs', 'log_raw'],
+  ['would put passwords into logs', 'log_raw show_replica_auth_info'],
+  ['would leave writes out of the replication', 'binlog_do_db binlog_ignore_db replicate_* max_binlog_dump_events sporadic_binlog_dump_fail'],
+  ['makes the server exit instead of serving', 'help version initialize* validate_config'],
   ['is fixed, because authentication always uses caching_sha2_password',
     'authentication_policy default_authentication_plugin caching_sha2_* sha256_password_* mysql_native_password mysql_native_password_proxy_users '
-    + 'check_proxy_users skip_grant_tables partial_revokes'],
+    + 'check_proxy_users grant_tables partial_revokes'],
   ['is determined by withoutTls', 'require_secure_transport'],
   ['is determined by tls', 'ssl_* admin_ssl_* admin_tls_* auto_generate_certs tls_certificates_enforced_validation'],
   ['is determined by resources', 'innodb_dedicated_server container_aware server_memory large_pages super_large_pages'],
@@ -146,22 +107,18 @@ const RESERVED: [string, string][] = [
     'innodb_force_recovery innodb_force_load_corrupted innodb_read_only innodb_validate_tablespace_paths tc_heuristic_recover upgrade innodb_fast_shutdown'],
   ['needs a keyring, which members don\'t have',
     'binlog_encryption binlog_rotate_encryption_master_key_at_startup default_table_encryption innodb_redo_log_encrypt innodb_undo_log_encrypt keyring_*'],
-  ['is fixed, because it controls how members clone data', 'clone_valid_donor_list clone_ssl_* clone_block_ddl'],
+  ['is fixed, because it controls how members clone data', 'clone clone_valid_donor_list clone_ssl_* clone_block_ddl'],
 ];
 
-/** Exceptions from the reserved prefixes. */
-const ACCEPTED = [
-  'communication_max_message_size', 'components_stop_timeout', 'compression_threshold', 'flow_control_applier_threshold', 'flow_control_certifier_threshold',
-  'flow_control_hold_percent', 'flow_control_max_quota', 'flow_control_member_quota_percent', 'flow_control_min_quota', 'flow_control_min_recovery_quota',
-  'flow_control_mode', 'flow_control_period', 'flow_control_release_percent', 'message_cache_size', 'poll_spin_loops', 'preemptive_garbage_collection',
-  'preemptive_garbage_collection_rows_threshold', 'recovery_compression_algorithms', 'recovery_zstd_compression_level', 'transaction_size_limit',
-].map((name) => `group_replication_${name}`);
-
-/** Returns why a parameter is reserved, as the rest of a sentence that begins with its name, or undefined. */
-export function whyReserved(name: string): string | undefined {
-  if (ACCEPTED.includes(name)) {
-    return undefined;
-  }
-  const matches = (pattern: string) => pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
-  return RESERVED.find(([, names]) => names.split(' ').some(matches))?.[0];
-}
+export const MYSQL_PARAMETERS = new ParameterChecker({
+  product: 'MySQL',
+  table: TABLE,
+  reserved: RESERVED,
+  formats: FORMATS,
+  ignoresCase: true,
+  numbers: (unit) => unit === 'decimal'
+    ? { noun: 'a number', amountOf: (value) => FRACTION.test(value) ? Number(value) : undefined }
+    : { noun: 'a whole number', suffix: ', optionally with K, M or G', amountOf },
+  // @see https://dev.mysql.com/doc/refman/8.4/en/option-modifiers.html
+  currentName: (name) => name.replace(/^((loose|skip|disable|enable|maximum)_)+/, '').replace('slave', 'replica').replace('master', 'source'),
+});

@@ -1,11 +1,4 @@
-import { Check, quote } from '../../core';
-
-/** The syntax of a string parameter. */
-interface Syntax {
-  readonly expected: string;
-  readonly example: string;
-  readonly accepts: (value: string) => boolean;
-}
+import type { ValueFormat } from '..';
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
 
@@ -31,39 +24,36 @@ const LOCALES = words(`
   ro_RO ru_RU ru_UA sk_SK sl_SI sq_AL sr_RS sr_YU sv_FI sv_SE ta_IN te_IN th_TH tr_TR uk_UA ur_PK vi_VN zh_CN zh_HK zh_TW
 `);
 
-const LOCALE = matching('a locale of MySQL', 'en_US', LOCALES.join('|'));
-const SQL_MODE = listOf(SQL_MODES);
+const SQL_MODE = listOf(SQL_MODES).pattern;
 
-/** Values that can only be checked against a running server, such as the SQL of `init_connect`, have no entry. */
-const SYNTAXES: { [name: string]: Syntax } = {
-  block_encryption_mode: matching('an AES key length and mode', 'aes-256-cbc', 'aes-(128|192|256)-(ecb|cbc|cfb1|cfb8|cfb128|ofb)|\\d+'),
-  default_time_zone: { expected: 'SYSTEM, an offset from -13:59 to +14:00, or an IANA time zone', example: 'Europe/Berlin', accepts: isTimeZone },
-  default_tmp_storage_engine: matching('an enabled storage engine', 'InnoDB', 'innodb|innobase|memory|heap|csv|merge|mrg_myisam'),
-  group_replication_recovery_compression_algorithms: listOf(['zstd', 'zlib', 'uncompressed']),
-  lc_messages: LOCALE,
-  lc_time_names: LOCALE,
-  log_output: listOf(['FILE', 'TABLE', 'NONE']),
-  myisam_recover_options: listOf(['OFF', 'DEFAULT', 'BACKUP', 'FORCE', 'QUICK']),
-  optimizer_switch: matching('a list of optimizer flags', 'index_merge=off,mrr=on', `((default|(${OPTIMIZER_FLAGS.join('|')})=(on|off|default))(,(?!$)|$))+`),
-  sql_mode: { ...SQL_MODE, expected: 'a list of current SQL modes, separated by commas without spaces', accepts: (value) => value === '' || SQL_MODE.accepts(value) },
-  tls_version: listOf(['TLSv1.3', 'TLSv1.2']),
-  transaction_read_only: matching('off, because Group Replication doesn\'t load otherwise', 'OFF', 'off|false|0'),
+/** The formats of the table. Values that only a running server can check, such as the SQL of `init_connect`, have none. */
+export const FORMATS: { [name: string]: ValueFormat } = {
+  // the server treats any other value as OFF, and only logs that
+  boolean: { rule: 'on or off or true or false or 1 or 0', pattern: /^(on|off|true|false|1|0)$/i },
+  cipher: matching('an AES key length and mode', 'aes-256-cbc', 'aes-(128|192|256)-(ecb|cbc|cfb1|cfb8|cfb128|ofb)|\\d+'),
+  compressions: listOf(['zstd', 'zlib', 'uncompressed']),
+  engine: matching('an enabled storage engine', 'InnoDB', 'innodb|innobase|memory|heap|csv|merge|mrg_myisam'),
+  flags: matching('a list of optimizer flags', 'index_merge=off,mrr=on', `((default|(${OPTIMIZER_FLAGS.join('|')})=(on|off|default))(,(?!$)|$))+`),
+  locale: matching('a locale of MySQL', 'en_US', LOCALES.join('|')),
+  modes: {
+    rule: 'a list of current SQL modes, separated by commas without spaces',
+    example: SQL_MODES[0],
+    // many older apps require an empty SQL mode
+    pattern: { test: (value) => value === '' || SQL_MODE.test(value) },
+  },
+  off: matching('off, because Group Replication doesn\'t load otherwise', 'OFF', 'off|false|0'),
+  outputs: listOf(['FILE', 'TABLE', 'NONE']),
+  protocols: listOf(['TLSv1.3', 'TLSv1.2']),
+  repairs: listOf(['OFF', 'DEFAULT', 'BACKUP', 'FORCE', 'QUICK']),
+  zone: { rule: 'SYSTEM, an offset from -13:59 to +14:00, or an IANA time zone', example: 'Europe/Berlin', pattern: { test: isTimeZone } },
 };
 
-/** Validates the value of a string parameter. The server wouldn't start with an invalid one, or would ignore it. */
-export function checkStringParameter(check: Check, name: string, value: string): void {
-  if (name in SYNTAXES) {
-    const { expected, example, accepts } = SYNTAXES[name];
-    check.that(accepts(value), `parameters: ${name} must be ${expected}, got ${quote(value)}: use a value such as '${example}'`);
-  }
-}
-
-function matching(expected: string, example: string, pattern: string): Syntax {
-  return { expected, example, accepts: (value) => new RegExp(`^(${pattern})$`, 'i').test(value) };
+function matching(rule: string, example: string, pattern: string): ValueFormat {
+  return { rule, example, pattern: new RegExp(`^(${pattern})$`, 'i') };
 }
 
 /** The server also accepts a set as a number, with one bit for each name. */
-function listOf(names: string[]): Syntax {
+function listOf(names: string[]): ValueFormat {
   return matching(`a list of ${names.join(', ')}`, names[0], `((${names.join('|').replace(/\./g, '\\.')})(,(?!$)|$))+|\\d+`);
 }
 

@@ -1,35 +1,42 @@
 import { Size, SizeRoundingBehavior } from 'cdk8s';
-import { Parameters, checkParameterText } from '..';
+import { ParameterChecker, Parameters } from '..';
 import { Check, MAX_INT32, quote } from '../../core';
 import { RESERVED_CONNECTIONS } from './config';
-import { KnownParameter, knownParameter } from './parameters';
+import { TABLE } from './parameters';
 
 /** Patroni sets these itself. @see https://patroni.readthedocs.io/en/latest/patroni_configuration.html#important-rules */
-const PATRONI = [
-  'archive_cleanup_command', 'cluster_name', 'config_file', 'data_directory', 'external_pid_file', 'hba_file', 'hot_standby', 'ident_file',
-  'listen_addresses', 'port', 'primary_conninfo', 'primary_slot_name', 'promote_trigger_file', 'recovery_end_command', 'recovery_min_apply_delay',
-  'recovery_target', 'recovery_target_action', 'recovery_target_inclusive', 'recovery_target_lsn', 'recovery_target_name', 'recovery_target_time',
-  'recovery_target_timeline', 'recovery_target_xid', 'restore_command', 'synchronous_standby_names', 'wal_log_hints',
-];
+const PATRONI = `archive_cleanup_command cluster_name config_file data_directory external_pid_file hba_file hot_standby ident_file
+  listen_addresses port primary_conninfo primary_slot_name promote_trigger_file recovery_end_command recovery_min_apply_delay
+  recovery_target recovery_target_action recovery_target_inclusive recovery_target_lsn recovery_target_name recovery_target_time
+  recovery_target_timeline recovery_target_xid restore_command synchronous_standby_names wal_log_hints`;
 
 /** Read-only parameters, each with the option of initdb that determines it. */
-const INITDB = { data_checksums: 'dataChecksums', lc_collate: 'locale', lc_ctype: 'locale', server_encoding: 'encoding', wal_segment_size: 'walSegmentSize' };
+const INITDB = new Map(Object.entries({
+  data_checksums: 'dataChecksums', lc_collate: 'locale', lc_ctype: 'locale', server_encoding: 'encoding', wal_segment_size: 'walSegmentSize',
+}));
 
 const TLS = ['ssl', 'ssl_ca_file', 'ssl_cert_file', 'ssl_key_file'];
 
-/** Parameters that the library's guarantees depend on, each with the reason why it can't be set. */
-const LIBRARY = new Map([
-  ...Object.entries(INITDB).map(([name, option]): [string, string] => [name, `is set at bootstrap by initdb.${option}`]),
-  ['fsync', 'is decided by durability'],
-  ['full_page_writes', 'is decided by durability'],
-  ['logging_collector', 'would divert the server log from the container log'],
-  ['password_encryption', 'is always scram-sha-256'],
-  ...TLS.map((name): [string, string] => [name, 'follows from tls']),
-  ['synchronous_commit', 'is decided by durability'],
-  ['unix_socket_directories', 'is where Patroni finds the server'],
-  ['wal_receiver_timeout', 'determines the failover time'],
-  ['wal_sender_timeout', 'determines the failover time'],
-]);
+export const POSTGRESQL_PARAMETERS = new ParameterChecker({
+  product: 'PostgreSQL',
+  table: TABLE,
+  reserved: [
+    ['belongs to Patroni', PATRONI],
+    ['is decided by durability', 'fsync full_page_writes synchronous_commit'],
+    ['would divert the server log from the container log', 'logging_collector'],
+    ['is always scram-sha-256', 'password_encryption'],
+    ['is where Patroni finds the server', 'unix_socket_directories'],
+    ['determines the failover time', 'wal_receiver_timeout wal_sender_timeout'],
+  ],
+  names: { rule: 'lower-case letters, digits and \'_\'', pattern: /^[a-z_][a-z0-9_]*(\.[a-z_][a-z0-9_]*)?$/ },
+  formats: { boolean: { rule: 'on or off', pattern: /^(on|true|yes|1|t|y|off|false|no|0|f|n)$/i } },
+  ignoresCase: true,
+  numbers: (unit = '') => ({
+    noun: 'a number',
+    suffix: unit && ` in ${unit}`,
+    amountOf: (value) => /^0[0-7]+$/.test(value) ? Number.parseInt(value, 8) : amountOf(value, unit),
+  }),
+});
 
 /** PostgreSQL's MAX_BACKENDS: 2^18 - 1. */
 const MAX_PROCESSES = 262143;
@@ -61,26 +68,22 @@ const MIN_KEPT_MEBIBYTES = 16;
 const MAX_MEBIBYTES = 2147483647;
 
 /**
- * Ranges of the numeric parameters that all members share. Patroni silently replaces a lower or non-numeric value with its default.
+ * The parameters that all members share. Patroni silently replaces a lower or non-numeric value with its default.
  *
  * @see https://github.com/patroni/patroni/blob/master/patroni/postgresql/config.py (CMDLINE_OPTIONS)
  */
-const NUMBERS = new Map([
-  ['max_connections', [25, MAX_PROCESSES]],
-  ['max_locks_per_transaction', [32, MAX_INT32]],
-  ['max_prepared_transactions', [0, MAX_PROCESSES]],
-  ['max_replication_slots', [4, MAX_PROCESSES]],
-  ['max_wal_senders', [3, MAX_PROCESSES]],
-  ['max_worker_processes', [2, MAX_PROCESSES]],
-]);
-
-/** Values of the enum parameters that all members share. */
-const ENUMS = new Map([
-  ['track_commit_timestamp', ['on', 'off']],
-  ['wal_level', ['replica', 'logical']],
-]);
-
-const NAME = /^[a-z_][a-z0-9_]*(\.[a-z_][a-z0-9_]*)?$/;
+const SHARED = new ParameterChecker({
+  product: 'Patroni',
+  table: `
+25..${MAX_PROCESSES}: max_connections
+32..${MAX_INT32}: max_locks_per_transaction
+0..${MAX_PROCESSES}: max_prepared_transactions
+4..${MAX_PROCESSES}: max_replication_slots
+3..${MAX_PROCESSES}: max_wal_senders
+2..${MAX_PROCESSES}: max_worker_processes
+on|off: track_commit_timestamp
+replica|logical: wal_level`,
+});
 
 /** The facts that parameters are checked against. */
 interface Server {
@@ -100,29 +103,17 @@ type Report = (holds: boolean, message: string) => void;
 
 /** Checks each value for the version, and then against the other values, the number of members and their memory. */
 export function checkParameters(check: Check, parameters: Parameters, server: Server): void {
-  check.map('parameters', parameters);
   // an error only if the server wouldn't run
-  const report: Report = (holds, message) =>
-    server.hasFallback ? check.should(holds, 'postgresql-invalid-parameter', message) : check.that(holds, message);
-  const valid = { ...parameters };
-  for (const [name, value] of Object.entries(parameters)) {
-    check.that(NAME.test(name), `parameters: '${name}' isn't a valid parameter name: use lower-case letters, digits and '_'`);
-    check.that(!PATRONI.includes(name), `parameters: ${name} belongs to Patroni, got ${quote(value)}: leave it out`);
-    const reserved = `parameters: ${name} ${LIBRARY.get(name)}, got ${quote(value)}: leave it out`;
-    // the first release had neither `initdb` nor `tls`, and accepted these
-    if (Object.keys(INITDB).includes(name) || (TLS.includes(name) && !server.hasTls)) {
-      report(false, reserved);
-    } else {
-      check.that(!LIBRARY.has(name), reserved);
-    }
-    checkParameterText(check, name, value);
-    checkShared(check, report, name, value);
-    const problem = problemWithValue(name, value, server.major);
-    if (problem !== undefined) {
-      report(false, `parameters: ${problem}`);
-      delete valid[name];
-    }
-  }
+  const id = server.hasFallback ? 'postgresql-invalid-parameter' : undefined;
+  const report: Report = (holds, message) => id === undefined ? check.that(holds, message) : check.should(holds, id, message);
+  const accepted = POSTGRESQL_PARAMETERS.check(check, parameters, {
+    series: server.major,
+    unknown: id,
+    invalid: id,
+    isCheckedElsewhere: (name) => name.includes('.') || INITDB.has(name),
+    checkFirst: (name, value) => checkParameter(check, report, name, value, server),
+  });
+  const valid = Object.fromEntries(Object.entries(accepted).filter(([, value]) => !OCTAL.test(value)));
   const numberOf = (name: string) => Number(valid[name] ?? DEFAULTS[name]);
   checkReserved(check, numberOf);
   checkProcesses(check, numberOf, server);
@@ -130,12 +121,17 @@ export function checkParameters(check: Check, parameters: Parameters, server: Se
   checkBuffers(report, valid, server);
 }
 
-function checkShared(check: Check, report: Report, name: string, value: string): void {
-  const [min, max] = NUMBERS.get(name) ?? [];
-  check.that(min === undefined || (/^(0|[1-9]\d*)$/.test(value) && Number(value) >= min && Number(value) <= max),
-    `parameters: ${name} must be a whole number from ${min} to ${max}, got ${quote(value)}`);
-  const values = ENUMS.get(name);
-  check.that(values === undefined || values.includes(value), `parameters: ${name} must be ${values?.join(' or ')}, got ${quote(value)}`);
+function checkParameter(check: Check, report: Report, name: string, value: string, { hasTls }: Server): void {
+  const refusal = (reason: string): string => `parameters: ${name} ${reason}, got ${quote(value)}: leave it out`;
+  check.that(!(hasTls && TLS.includes(name)), refusal('follows from tls'));
+  // the first release had neither `tls` nor `initdb`, and accepted these
+  report(!TLS.includes(name), refusal('follows from tls'));
+  report(!INITDB.has(name), refusal(`is set at bootstrap by initdb.${INITDB.get(name)}`));
+  if (SHARED.has(name)) {
+    SHARED.check(check, { [name]: value });
+  }
+  report(!OCTAL.test(value) || MODES.includes(name) || name.includes('.'),
+    `parameters: ${name} begins with a zero, so that PostgreSQL takes it for octal, got ${quote(value)}: leave the zero out`);
   if (name === 'wal_keep_size') {
     const kept = amountOf(value, 'MB') ?? -1;
     report(kept >= MIN_KEPT_MEBIBYTES && kept <= MAX_MEBIBYTES,
@@ -189,7 +185,6 @@ const SIZES: { [unit: string]: number } = { 'B': 1, 'kB': 2 ** 10, 'MB': 2 ** 20
 const TIMES: { [unit: string]: number } = { us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
 const NUMBER = /^([-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?)\s*([A-Za-z]*)$/;
 const ON = ['on', 'true', 'yes', '1', 't', 'y'];
-const ON_OR_OFF = [...ON, 'off', 'false', 'no', '0', 'f', 'n'];
 /** A number that begins with a zero is octal to PostgreSQL. */
 const OCTAL = /^[-+]?0\d+\s*[A-Za-z]*$/;
 /** File modes, for which octal is intended. */
@@ -198,45 +193,6 @@ const MODES = ['log_file_mode', 'unix_socket_permissions'];
 /** Whether the value of a boolean parameter is true. */
 export function isOn(value = 'off'): boolean {
   return ON.includes(value.toLowerCase());
-}
-
-/** Compares a value with the parameter's definition in a major version. */
-function problemWithValue(name: string, value: string, major: string): string | undefined {
-  if (name.includes('.')) {
-    // a parameter of an extension: only the server can check it
-    return undefined;
-  }
-  const known = knownParameter(name);
-  const own = known.find(({ majors: [first, last] }) => Number(major) >= first && Number(major) <= last);
-  if (own === undefined) {
-    return problemWithName(name, major, known);
-  }
-  const { number, values } = own;
-  const got = `got ${quote(value)}`;
-  if (!MODES.includes(name) && OCTAL.test(value)) {
-    return `${name} begins with a zero, so that PostgreSQL takes it for octal, ${got}: leave the zero out`;
-  }
-  if (number !== undefined) {
-    const amount = amountOf(value, number.unit);
-    if (amount === undefined || amount < number.min || amount > number.max) {
-      const unit = number.unit === '-' ? '' : ` in ${number.unit}`;
-      return `${name} must be a number from ${number.min} to ${number.max}${unit}, ${got}: use a number in this range`;
-    }
-  }
-  const words = values && [...values, ...(values.includes('on') ? ON_OR_OFF : [])];
-  return words === undefined || words.some((word) => word.toLowerCase() === value.toLowerCase())
-    ? undefined : `${name} must be ${values!.join(' or ')}, ${got}: use one of these`;
-}
-
-/** For a parameter that a major version lacks. `known`: its definitions in other versions. */
-function problemWithName(name: string, major: string, known: KnownParameter[]): string {
-  if (known.length === 0) {
-    return `PostgreSQL has no parameter ${name}: correct the name; those of extensions have a dot, `
-      + 'as in \'pg_stat_statements.max\'';
-  }
-  const [first, last] = known[0].majors;
-  const majors = first > Number(major) ? `${first} and newer` : `${last} and older`;
-  return `PostgreSQL ${major} has no parameter ${name}, which is of ${majors}: leave it out`;
 }
 
 /** Converts a value to a unit as PostgreSQL does. Returns undefined if it isn't a number, or has an incompatible unit. */

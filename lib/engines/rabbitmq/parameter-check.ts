@@ -1,19 +1,27 @@
 import { SizeRoundingBehavior } from 'cdk8s';
+import { ParameterChecker } from '..';
 import { Check, quote } from '../../core';
 import { PERMIT, checkDeprecatedFeature } from './deprecated-features';
-import { BOOLEAN, EARLIER_NAMES, KNOWN, Kind, MISSING, REFUSED, earlierName } from './parameters';
-import { PLUGIN_PARAMETERS } from './plugin-parameters';
+import { EARLIER_NAMES, REFUSED, TABLE } from './parameters';
 import { REQUIRED, isBundled } from './plugins';
 import { WRITABLE } from './protocol';
 import { MemberResources, Settings, tune } from './tuning';
 import type { RabbitmqVersion } from './version';
 
 const SIZE = /^(\d+)(MiB|GiB)$/;
-const FORMATS = {
-  size: { pattern: SIZE, rule: 'a size', example: '\'600MiB\' or \'2GiB\'' },
-  name: { pattern: WRITABLE, rule: 'words of letters, digits, \'_\', \'/\', \'.\', \':\' and \'-\'', example: '\'amq.topic\'' },
-  path: { pattern: /^\/[\w/.-]*$/, rule: 'a path', example: '\'/ws\'' },
-};
+const WORDS = 'words of letters, digits, \'_\', \'/\', \'.\', \':\' and \'-\'';
+export const RABBITMQ_PARAMETERS = new ParameterChecker({
+  product: 'RabbitMQ',
+  table: TABLE,
+  reserved: REFUSED,
+  names: { rule: 'letters, digits, \'_\' and \'.\'', pattern: /^\w+(\.\w+)*$/ },
+  formats: {
+    size: { pattern: SIZE, rule: 'a size in MiB or GiB', example: '600MiB' },
+    name: { pattern: WRITABLE, rule: WORDS, example: 'amq.topic' },
+    path: { pattern: /^\/[\w/.-]*$/, rule: 'a path', example: '/ws' },
+  },
+  numbers: () => ({ noun: 'a whole number', amountOf: (value) => /^\d+$/.test(value) ? Number(value) : undefined }),
+});
 const WATERMARK = 'vm_memory_high_watermark.absolute';
 /** An idle server uses more than this, so the memory alarm would never clear. */
 const MIN_WATERMARK_MIB = 64;
@@ -32,60 +40,35 @@ interface Reader {
 
 /** Validates the user's parameters, and that the resulting limits fit the resources of a member. */
 export function checkParameters(check: Check, parameters: Settings, server: Reader, resources: MemberResources): void {
-  check.map('parameters', parameters);
-  check.all(...Object.entries(parameters).map(([name, value]) => () => checkParameter(check, name, value, server)));
+  RABBITMQ_PARAMETERS.check(check, parameters, {
+    series: server.version.series,
+    // members fall back to their last accepted settings
+    unknown: 'unknown-parameter',
+    isCheckedElsewhere: (name) => name.startsWith(PERMIT) || (server.plugins ?? []).some((plugin) => isOfCustomPlugin(name, plugin)),
+    checkFirst: (name, value) => checkParameter(check, name, value, server),
+  });
   Object.entries(EARLIER_NAMES).forEach(([name, earlier]) => check.that(!(name in parameters && earlier in parameters),
     `parameters: ${name} and ${earlier} are two names of one parameter: leave one of them out`));
   checkLimits(check, parameters, resources);
 }
 
-function checkParameter(check: Check, name: string, value: unknown, server: Reader): void {
-  const kind = kindOf(check, name, value, server);
-  check.that(typeof value === 'string', () => `parameters: ${name} must be a string, got ${quote(value)}: put it in quotes`);
-  checkValue(check, name, String(value), kind);
+function checkParameter(check: Check, name: string, value: string, { version, plugins }: Reader): void {
   if (name.startsWith(PERMIT)) {
-    checkDeprecatedFeature(check, name, value === 'true', server.version);
+    check.that(['true', 'false'].includes(value), `parameters: ${name} must be true or false, got ${quote(value)}: use one of these`);
+    checkDeprecatedFeature(check, name, value === 'true', version);
+  } else if (RABBITMQ_PARAMETERS.has(name)) {
+    const plugin = `rabbitmq_${name.split('.')[0]}`;
+    check.that(!isBundled(plugin) || plugins === undefined || [...REQUIRED, ...plugins].includes(plugin),
+      `parameters: ${name} has no effect without the plugin ${plugin}: add it to plugins, or leave the parameter out`);
+  } else {
+    check.that(WRITABLE.test(value), `parameters: ${name} must be ${WORDS}, got ${quote(value)}: leave other characters out`);
   }
-}
-
-/** Validates the name of a parameter, and returns its valid values. */
-function kindOf(check: Check, name: string, value: unknown, { version, plugins }: Reader): Kind {
-  const bundled = PLUGIN_PARAMETERS.get(name);
-  if (bundled !== undefined) {
-    check.that(plugins === undefined || [...REQUIRED, ...plugins].includes(bundled.plugin),
-      `parameters: ${name} has no effect without the plugin ${bundled.plugin}: add it to plugins, or leave the parameter out`);
-    return bundled.kind;
-  }
-  const matches = (pattern: string) => pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
-  const [reason] = REFUSED.find(([, names]) => names.split(' ').some(matches)) ?? [];
-  const hint = name === 'default_queue_type' ? 'set defaultQueueType of a virtual host' : 'leave it out';
-  check.that(reason === undefined, () => `parameters: ${name} ${reason}, got ${quote(value)}: ${hint}`);
-  if (plugins?.some((plugin) => isOfCustomPlugin(name, plugin))) {
-    return 'name';
-  }
-  const isFeature = name.startsWith(PERMIT);
-  check.that(isFeature || Object.keys(KNOWN).includes(earlierName(name)),
-    `parameters: RabbitMQ has no parameter ${quote(name)} that can be set here: correct the name`);
-  check.that(!MISSING[version.series]?.includes(name), `parameters: RabbitMQ ${version.series} has no parameter ${name}: leave it out, or use a newer version`);
-  return isFeature ? BOOLEAN : KNOWN[earlierName(name)];
 }
 
 /** The settings of a third-party plugin start with its name. Only the server can check them. */
 function isOfCustomPlugin(name: string, plugin: string): boolean {
   const [, prefix] = /^(\w+)(\.\w+)+$/.exec(name) ?? [];
   return prefix !== undefined && !isBundled(plugin) && [prefix, `rabbitmq_${prefix}`].includes(plugin);
-}
-
-function checkValue(check: Check, name: string, value: string, kind: Kind): void {
-  if (typeof kind === 'string') {
-    const { pattern, rule, example } = FORMATS[kind];
-    check.that(pattern.test(value), `parameters: ${name} must be ${rule}, got ${quote(value)}: write one such as ${example}`);
-    return;
-  }
-  const { min, max = Number.MAX_SAFE_INTEGER, words = [] } = kind;
-  const isNumber = min !== undefined && /^\d+$/.test(value) && Number(value) >= min && Number(value) <= max;
-  const valid = [...(min === undefined ? [] : [`a whole number from ${min} to ${max}`]), ...words].join(' or ');
-  check.that(isNumber || words.includes(value), `parameters: ${name} must be ${valid}, got ${quote(value)}: use one of these`);
 }
 
 function checkLimits(check: Check, parameters: Settings, resources: MemberResources): void {

@@ -6,7 +6,7 @@ import type { Parameters } from '../../engines';
 import { HostSpread, ResolvedResources } from '../../pod';
 import { ROLLING, disruptionsOf, emitDisruptionBudget, withinQuota } from '../../workload';
 import { CNPG, PORT, SCRATCH } from './cloudnative-pg';
-import { CloudNativePgPooler, PGBOUNCER_USER, RECONNECT, resolvePoolerSettings, sessionReset } from '../pooler';
+import { CloudNativePgPooler, OPERATOR_POOLER_PARAMETERS, PGBOUNCER_USER, RECONNECT, resolvePoolerSettings, sessionReset } from '../pooler';
 import { Settings, labelsFor } from './settings';
 
 export interface Pooler {
@@ -19,7 +19,7 @@ const METRICS = { name: 'metrics', port: 9127 };
 
 /** Creates the `Pooler` with its NetworkPolicy, PodDisruptionBudget and PodMonitor. */
 export function emitPooler(scope: Construct, settings: Settings, given: CloudNativePgPooler, primary: ServerPods): Pooler {
-  const { replicas, poolMode, image, resources, parameters: declared } = resolvePoolerSettings(scope, given, checkNames, SCRATCH);
+  const { replicas, poolMode, image, resources, parameters: declared } = resolvePoolerSettings(scope, given, checkParameters, SCRATCH);
   const parameters = { ...RECONNECT, ...sessionReset(poolMode, declared), ...settings.server.tls && { client_tls_sslmode: 'require' }, ...declared };
   const name = `${settings.name}-pooler-rw`;
   const labels = labelsFor(scope, settings, 'pooler', { 'cnpg.io/poolerName': name });
@@ -41,11 +41,9 @@ export function emitPooler(scope: Construct, settings: Settings, given: CloudNat
   return { pods, resource: CNPG.emit(pods, 'Resource', 'Pooler', { name, labels, spec }) };
 }
 
-function checkNames(check: Check, parameters: Parameters): void {
-  check.each(Object.keys(parameters), (name) => {
-    check.that(name !== 'pool_mode', 'pooler.parameters: pool_mode belongs to CloudNativePG: use pooler.poolMode');
-    check.that(name !== 'client_tls_sslmode', 'pooler.parameters: client_tls_sslmode follows from tls of the engine: leave it out');
-  });
+/** Only warns, because the operator's webhook has its own list of names. */
+function checkParameters(check: Check, parameters: Parameters): void {
+  OPERATOR_POOLER_PARAMETERS.check(check, parameters, { unknown: 'pooler-invalid-parameter', invalid: 'pooler-invalid-parameter' });
 }
 
 function templateOf(scope: Construct, settings: Settings, labels: Labels, options: { image: string; resources: ResolvedResources }): object {

@@ -1,3 +1,4 @@
+export * from './parameters';
 export * from './pooler';
 export * from './pools';
 export * from './props';

@@ -1,9 +1,9 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { Check, Defaults, quote } from '../../core';
-import { ClusterSettings, Engine, Parameters, ServerTls, checkParameterText } from '../../engines';
+import { Check, Defaults } from '../../core';
+import { ClusterSettings, Engine, Parameters, ServerTls } from '../../engines';
 import { ContainerKind, ResolvedResources, resolveResources } from '../../pod';
-import { checkPoolerParameters } from './parameters';
+import { POOLER_PARAMETERS } from './parameters';
 import { PooledLogin, Pools, sizePools } from './pools';
 import { CloudNativePgPooler, PoolMode } from './props';
 
@@ -36,23 +36,16 @@ export function poolerName({ name, engine }: { readonly name: string; readonly e
   return engine._postgres && `${name}-pooler`;
 }
 
-/** Checks the rules that hold with and without an operator. `checkNames` refuses the parameters that users can't set. */
+/** Checks the rules that hold with and without an operator. */
 export function resolvePoolerSettings(
-  scope: Construct, given: CloudNativePgPooler, checkNames: (check: Check, parameters: Parameters) => void, scratch?: Size,
+  scope: Construct, given: CloudNativePgPooler, checkParameters: (check: Check, parameters: Parameters) => void, scratch?: Size,
 ): PoolerSettings {
   const check = new Check(scope);
   const { poolMode = PoolMode.SESSION, image = IMAGE, parameters = {}, ...props } = check.props('pooler', given);
   const { replicas } = Defaults.of(scope).resolve('pooler.', { replicas: props.replicas }, { replicas: REPLICAS }, 'replicas');
   const [resources] = check.all(
     () => resolveResources(scope, props.resources, CONTAINER, { prop: 'pooler.resources', scratch }),
-    () => {
-      check.map('pooler.parameters', parameters);
-      check.each(Object.entries(parameters), ([name, value]) => {
-        check.that(/^[a-z][a-z0-9_]*$/.test(name), `pooler.parameters: ${quote(name)} isn't a valid name: use lower-case letters, digits and '_'`);
-        checkParameterText(check, `${name} of the pooler`, value);
-      });
-      checkNames(check, parameters);
-    },
+    () => checkParameters(check, parameters),
     () => check.integer('pooler.replicas', replicas, 1),
     () => check.oneOf('pooler.poolMode', poolMode, Object.values(PoolMode)),
     () => check.image('pooler.image', image),
@@ -67,7 +60,7 @@ export function resolvePooler(
   const [check, name, { engine, logins, restoreFrom }] = [new Check(scope), poolerName(cluster), cluster];
   check.that(name !== undefined, `pooler is PgBouncer, which works only with DatabaseEngine.postgresql(), got ${engine.product}: leave it out`);
   const [settings] = check.all(
-    () => resolvePoolerSettings(scope, given, checkPoolerParameters),
+    () => resolvePoolerSettings(scope, given, (_, declared) => POOLER_PARAMETERS.check(check, declared)),
     () => check.that(!restoreFrom?.facts.standby,
       'pooler needs a role, which can\'t be created while restoreFrom.standby is true: add it with the promotion'),
     () => check.that(logins.every(({ database, username }) => ![database, username].includes('pgbouncer')),

@@ -30,10 +30,11 @@ describe('a setting of a plugin', () => {
     ['mqtt.allow_anonymous', 'true', MQTT, 'mqtt.allow_anonymous is set by the library'],
     ['mqtt.exchange', '$(COOKIE)', MQTT, `mqtt.exchange ${WORDS}`],
     ['mqtt.max_packet_size_authenticated', '16777217', MQTT, 'is 16777217, above the max_message_size of 16777216: lower it, or raise that'],
-    ['web_mqtt.ws_path', 'mqtt', MQTT, 'web_mqtt.ws_path must be a path, got \'mqtt\': write one such as \'/ws\''],
-    ['acme.size', '1\ndefault_user = me', CUSTOM, `acme.size ${WORDS}`],
-    ['acme.size = 1\na', '1', CUSTOM, 'RabbitMQ has no parameter'],
-    ['shovel.size', '1', CUSTOM, 'RabbitMQ has no parameter \'shovel.size\''],
+    ['web_mqtt.ws_path', 'mqtt', MQTT, 'web_mqtt.ws_path must be a path, got \'mqtt\': use a value such as \'/ws\''],
+    ['acme.size', '1\ndefault_user = me', CUSTOM, 'acme.size must be a string on one line'],
+    ['acme.size', '$(COOKIE)', CUSTOM, `acme.size ${WORDS}`],
+    ['acme.size = 1\na', '1', CUSTOM, 'isn\'t a valid parameter name'],
+    ['shovel.size', '$(COOKIE)', CUSTOM, `shovel.size ${WORDS}`],
   ])('%j with %j is an error', (name, value, props, message) => {
     expect(() => conf(name, value, props)).toThrow(message);
   });

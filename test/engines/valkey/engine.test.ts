@@ -161,16 +161,16 @@ describe('an error has the solution for', () => {
     [{ tls: ServerTls.selfSigned() }, {}, 'tls is ServerTls.selfSigned(), and Valkey can\'t create certificates: use ServerTls.certManager() or fromSecret(), or leave it out'],
     [{ failoverAfter: Duration.seconds(2) }, {}, 'failoverAfter in seconds must be a whole number from 3 to 60, got 2'],
     [parameters('maxmemory', '1gb'), {}, 'parameters: maxmemory must be at most 768 MiB, three quarters of resources.memory, got \'1gb\': lower it, or raise resources.memory'],
-    [parameters('maxmemory', '0'), {}, 'parameters: maxmemory must be a size of at least 8mb, such as \'64mb\', got \'0\': use such a value'],
+    [parameters('maxmemory', '0'), {}, 'parameters: maxmemory must be a size of at least 8mb, got \'0\': use a value such as \'64mb\''],
     [parameters('repl-backlog-size', '400mb'), {}, 'parameters: repl-backlog-size (400 MiB) counts towards maxmemory (461 MiB), and must be at most half of it: lower it, or raise maxmemory'],
     [parameters('maxmemory-policy', 'volatile-lru'), {}, 'parameters: maxmemory-policy must be noeviction with ValkeyPurpose.DATA, got \'volatile-lru\', which evicts jobs and their locks: keep the cache in a second store with ValkeyPurpose.CACHE'],
     [{ ...CACHE, ...parameters('appendfsync', 'always') }, {}, 'parameters: appendfsync has no effect in a cache, which has no append-only file: leave it out, or use ValkeyPurpose.DATA'],
     [parameters('tls-protocols', 'TLSv1.3'), {}, 'parameters: tls-protocols has no effect without tls: set tls, or leave it out'],
-    [parameters('max-clients', '100'), {}, 'parameters: Valkey has no parameter \'max-clients\' that can be set here: did you mean \'maxclients\'?'],
-    [parameters('lua-time-limit', '1'), {}, 'parameters: Valkey has no parameter \'lua-time-limit\' that can be set here: did you mean \'busy-reply-threshold\'?'],
-    [parameters('appendonly', 'no'), {}, 'parameters: appendonly follows from the purpose: set purpose'],
-    [parameters('slaveof', 'a 1'), {}, 'parameters: slaveof is managed for the failover: leave it out'],
-    [parameters('loglevel', 'debug\nport 1'), {}, 'parameters: loglevel must be one of debug, verbose, notice, warning, nothing, got \'debug\\nport 1\': use such a value'],
+    [parameters('max-clients', '100'), {}, 'parameters: max-clients isn\'t among the known parameters of Valkey: did you mean \'maxclients\'?'],
+    [parameters('lua-time-limit', '1'), {}, 'parameters: lua-time-limit isn\'t among the known parameters of Valkey: did you mean \'busy-reply-threshold\'?'],
+    [parameters('appendonly', 'no'), {}, 'parameters: appendonly follows from the purpose, got \'no\': set purpose'],
+    [parameters('slaveof', 'a 1'), {}, 'parameters: slaveof is managed for the failover, got \'a 1\': leave it out'],
+    [parameters('loglevel', 'debug\nport 1'), {}, 'parameters: loglevel must be a string on one line, got \'debug\\nport 1\''],
   ])('%j with %j', (engine, props, message) => {
     expect(() => build(engine, props)).toThrow(new Error(`[shop/jobs] ${message}`));
   });

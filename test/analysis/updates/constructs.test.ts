@@ -1,5 +1,5 @@
 import { App, Chart, Size } from 'cdk8s';
-import { Connection, DatabaseEngine, FileSource, PostgresVersion, RecoveryTarget, RestoreSource, Volume } from '../../../lib';
+import { Connection, DatabaseEngine, FileSource, Peer, PostgresVersion, RecoveryTarget, RestoreSource, Volume } from '../../../lib';
 import { matchers } from '../../../lib/cli/jest';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { PASSPHRASE, aStore } from '../../backup/given';
@@ -90,6 +90,14 @@ describe('the findings for the backups of an existing database', () => {
     ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart']],
   ])('%s', (_, before, after, expected) => {
     expect(rulesOf(database(before), database(after))).toEqual(expected);
+  });
+
+  test.each(['backup', 'restoreFrom'])('the removal of %s with a store in the cluster is no error', (prop) => {
+    const inCluster = aStore({ endpoint: 'https://s3.storage.svc', cidrs: undefined, pods: Peer.pods({ app: 's3' }, 'storage'), podPort: 7070 });
+    const { findings } = analyzeUpdate(database({ [prop]: { store: inCluster, path: 'old' } }), database({}));
+
+    expect(findings).toContainEqual(expect.objectContaining({ rule: 'traffic-denied', severity: 'warning' }));
+    expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
   });
 
   test.each([[0, []], [3, ['change-ignored']]])('another target in a cluster with %i ready members', (readyReplicas, expected) => {

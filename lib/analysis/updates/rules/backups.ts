@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../objects';
 import { differences } from '../differences';
 import { Finding, finding } from '../finding';
-import { componentOf } from '../library-objects';
+import { componentOf, isOfMembers } from '../library-objects';
 import { ObjectSet, idFor, namespaceOf } from '../object-set';
 import type { Change, Update } from '../update';
 
@@ -30,6 +30,16 @@ export function* backups({ type, after, status }: Change, update: Update): Itera
 export function changesOnlyRestore({ before, after }: Change): boolean {
   const [{ restoreFrom: from, ...old }, { restoreFrom: to, ...next }] = [before, after].map(configIn);
   return isIgnored(from, to) && differences(old, next).length === 0;
+}
+
+/** Whether members or their controller stop using a location in an object store. */
+export function changesStore(workload: KubeObject, { before, after }: Update): boolean {
+  if (!isOfMembers(workload) && componentOf(workload) !== 'controller') {
+    return false;
+  }
+  const members = { ...workload, metadata: { ...workload.metadata, name: workload.metadata.labels['app.kubernetes.io/instance'] } };
+  const [old, next] = [before, after].map((objects) => configOf(members, objects));
+  return ['backup', 'restoreFrom'].some((prop) => old[prop] && differences(old[prop].location, next[prop]?.location).length > 0);
 }
 
 /** A standby reads its source until it is promoted. */

@@ -7,10 +7,12 @@ import { Finding, finding, kubectlIn } from '../finding';
 import { USAGE_SIDECAR, componentOf } from '../library-objects';
 import { namespaceOf } from '../object-set';
 import type { Update } from '../update';
+import { changesStore } from './backups';
 import { DeniedClient, deniedClients } from './denied-clients';
 
 /** The steps for manifests from other sources than this library. */
 const TWO_STEPS = 'first apply policies that allow both the old and the new pods and ports, then remove the old rules when the rollout has finished';
+const LAST_BACKUP = 'if this is the previous object store, and it should have the newest data, take a backup first';
 /** Two peers that only a rule for everything selects. */
 const ANY_PEERS: Endpoint[] = [{ id: 'anywhere' }, { id: 'any pod', namespace: '*', labels: {} }];
 const [ANY_PORT, DNS_PORT] = [{ port: ALL_PORTS }, 53];
@@ -36,10 +38,12 @@ export function* networkPolicies(update: Update): Iterable<Finding> {
     const target = `${nameOf(to)}${port.port === ALL_PORTS ? '' : ` on port ${port.port}/${port.protocol ?? 'TCP'}`}`;
     // the second step of removing a connection
     const isDeclared = cause === 'closed' && from.manifest && componentOf(from.manifest) && decide(after, 'egress', from, to, port) === 'denied';
+    // unlike a connection, a store can't be removed in two steps
+    const leavesStore = cause === 'old-client' && from.manifest && changesStore(from.manifest, update);
     const running = (side: string) => cause === side ? 'the running pods of ' : '';
     yield finding('traffic-denied', object, `${running('old-client')}${nameOf(from)} can no longer reach ${running('old-server')}${target}`, {
-      severity: isDeclared ? 'warning' : 'error',
-      solution: cause === 'closed' || componentOf(object) ? steps : TWO_STEPS,
+      severity: isDeclared || leavesStore ? 'warning' : 'error',
+      solution: leavesStore ? LAST_BACKUP : cause === 'closed' || componentOf(object) ? steps : TWO_STEPS,
     });
   }
   // a client outside of the manifests has no identity in a flow

@@ -2,7 +2,7 @@ import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { hookOf } from '../analysis/updates';
 import { Check, tidy } from '../core';
-import { NOT_PRUNED, changeLate } from '../core/manifest';
+import { changeLate, notPruned } from '../core/manifest';
 import type { ResolvedHealth } from '../pod';
 import { JobWorkload, ProgramPodProps, RepeatProps, RunProps } from '../workload';
 import { resolveJobPolicy } from './job-policy';
@@ -72,7 +72,7 @@ export function createJob(scope: Construct, { program, run }: ResolvedJob, { ada
 /** A rollback would recreate a pruned Job, which would run again. It runs no hooks. */
 function excludeFromPruning(job: any): void {
   if (job.metadata && !hookOf(job)) {
-    job.metadata = tidy({ ...job.metadata, annotations: { ...NOT_PRUNED, ...job.metadata.annotations } }, true);
+    job.metadata = tidy({ ...job.metadata, annotations: notPruned({ ...job.metadata.annotations }) }, true);
   }
 }
 

@@ -49,7 +49,7 @@ export function recordBefore(chart: SourceChart, record: ChartRecord | undefined
     const fingerprints = [...entries.get(id)?.fingerprints ?? [], ...entryOf(object, predicted).fingerprints];
     entries.set(id, { ...entryOf(object, live), fingerprints: [...new Set(fingerprints)] });
   }
-  const drift = record && (driftOf(record, live) ?? (adopted && `${displayName(adopted)} was created without deploy`));
+  const drift = record && (driftOf(record, live) ?? (adopted && `${displayName(adopted)} existed before it joined the chart ${chart.name}`));
   const previous = drift ?? record?.previous ?? `no deploy of the chart ${chart.name} has succeeded yet`;
   return { name: chart.name, namespace: chart.namespace, entries: [...entries.values()], previous };
 }

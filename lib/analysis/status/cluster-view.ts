@@ -11,6 +11,8 @@ export interface Snapshot {
   readonly namespaces: string[];
   /** The manifests that were applied, with their namespaces. */
   readonly declared?: KubeObject[];
+  /** The identities of the manifests that an admission controller has changed in their apply. */
+  readonly rewritten?: string[];
   /** The constructs to check, instead of all. */
   readonly names?: string[];
   /** The objects in the cluster, including pods and Events. */

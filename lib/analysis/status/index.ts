@@ -1,3 +1,4 @@
+export * from './applied';
 export * from './cluster-view';
 export * from './diagnosis';
 export * from './pods/pod-state';

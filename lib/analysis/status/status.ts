@@ -109,7 +109,7 @@ function diagnose(view: ClusterView, object: KubeObject): Diagnosis[] {
   if (live === undefined || live.metadata.deletionTimestamp) {
     return [waiting('not-applied', `${what} ${live ? 'is being deleted' : 'isn\'t applied'}`)];
   }
-  const field = live === object ? undefined : unappliedField(object, live);
+  const field = live === object || view.snapshot.rewritten?.includes(idOf(object)) ? undefined : unappliedField(object, live);
   if (field !== undefined) {
     return [waiting('not-applied', `${what} differs from its manifest in ${field}`)];
   }

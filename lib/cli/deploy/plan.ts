@@ -28,6 +28,7 @@ export function planOf(inventory: Inventory, options: Invocation['options']): Pl
   const relevant = findings
     .filter(({ rule, object }) => !(rule === 'replicas-reset' && released.includes(idOf(object))))
     .filter(({ rule, severity, object }) => !(OF_PRUNING.includes(rule) && severity === 'warning' && removed.includes(live.get(idOf(object))!)))
+    .filter(({ rule, object }) => !(OF_PRUNING.includes(rule) && leftovers.keep.has(live.get(idOf(object))!)))
     .filter(({ severity }) => !(isFirst && severity === 'note'));
   return { ...leftovers, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
 }

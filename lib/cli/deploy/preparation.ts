@@ -66,8 +66,9 @@ export class Preparation {
     if (collision !== undefined && !this.invocation.options['take-over']) {
       throw new InputError(collision);
     }
-    if (others.length > 0) {
-      this.invocation.warn(`charts that aren't in the source remain as they are: ${listed(others.map(({ namespace, name }) => `${namespace}/${name}`))}`);
+    const running = others.filter(({ entries }) => entries.some(({ object }) => live.get(idOf(object))));
+    if (running.length > 0) {
+      this.invocation.warn(`charts that aren't in the source remain as they are: ${listed(running.map(({ namespace, name }) => `${namespace}/${name}`))}`);
     }
   }
 

@@ -2,7 +2,7 @@ import {
   ProbeWatch, Rollback, SourceChart, isAutoscaler, isSameChart, leftoversOf, recordAfter, recordApplied, rollbackOf, startOrder,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { State, Status, constructName, isRunningJob } from '../../analysis/status';
+import { State, Status, constructName, isRunningJob, unappliedField } from '../../analysis/status';
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { forTerminal } from '../escape';
@@ -19,6 +19,7 @@ export class Rollout {
   /** The end of the wait for the rollout, and later of that for the rollback. */
   private deadline = 0;
   private failed: string[] = [];
+  private readonly rewritten: string[] = [];
 
   constructor(
     private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation, private readonly signal: AbortSignal,
@@ -132,6 +133,7 @@ export class Rollout {
     try {
       const applied = await writer.apply(objects, live);
       store.records = store.records.map((record) => recordApplied(record, applied));
+      this.rewritten.push(...objects.filter((object) => unappliedField(object, applied.get(idOf(object)) ?? object)).map(idOf));
       return true;
     } catch (error) {
       if (!(error instanceof InputError)) {
@@ -152,7 +154,7 @@ export class Rollout {
   }
 
   private wait(objects: KubeObject[], probes?: ProbeWatch): Promise<Reading> {
-    const reader = this.site.readerOf(objects);
+    const reader = this.site.readerOf(objects, this.rewritten);
     const read = async (since?: number): Promise<Reading> => {
       const { snapshot, status } = await reader.read(since);
       return { snapshot, status: probes?.judge(status, snapshot.now) ?? status };

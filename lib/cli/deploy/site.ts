@@ -31,7 +31,7 @@ export class Site {
     const files = placedIn(this.cluster, source, options.namespace ?? namespace);
     this.manifests = [...files.keys()];
     this.charts = chartsOf(files, options.namespace ?? namespace);
-    this.writer = new ClusterWriter(this.kubectl, options['server-side']);
+    this.writer = new ClusterWriter(this.kubectl, options['server-side'], warn);
     this.store = new RecordStore(this.writer, this.namespacesOf([]).sort());
   }
 
@@ -41,8 +41,8 @@ export class Site {
   }
 
   /** Returns a reader for the status of manifests that were just applied, perhaps with their definitions. */
-  public readerOf(declared: KubeObject[]): StatusReader {
-    const scope = { declared, namespaces: this.namespacesOf(declared), withLogs: !this.invocation.options['no-logs'] };
+  public readerOf(declared: KubeObject[], rewritten: string[]): StatusReader {
+    const scope = { declared, rewritten, namespaces: this.namespacesOf(declared), withLogs: !this.invocation.options['no-logs'] };
     return new StatusReader(this.kubectl, scope, this.clusterWith(declared));
   }
 

@@ -18,7 +18,7 @@ const NOT_YET = /(namespaces|(cluster)?role(binding)?s\.rbac\S+) "[^"]+" not fou
 export class ClusterWriter {
   private readonly applying: string[];
 
-  constructor(private readonly kubectl: Kubectl, private readonly serverSide: boolean) {
+  constructor(private readonly kubectl: Kubectl, private readonly serverSide: boolean, private readonly warn: (line: string) => void) {
     this.applying = ['apply', ...serverSide ? ['--server-side'] : []];
   }
 
@@ -59,6 +59,9 @@ export class ClusterWriter {
     }
     const options = { input: objects.map((object) => JSON.stringify(object)).join('\n'), seconds: CALL_SECONDS, detached: process.platform !== 'win32' };
     const { code, stdout, stderr } = await run(this.kubectl.program, [...this.kubectl.flags, ...args, '--filename=-', '--request-timeout=60s'], options);
+    if (args.includes('--dry-run=server')) {
+      new Set(stderr.match(/^Warning:.*/gm)).forEach((line) => this.warn(line));
+    }
     const lines = stderr.split('\n').filter((line) => !NOISE.test(line));
     const errors = lines.filter((line) => !harmless?.test(line)).map((line) => line.replace(NOISE_IN_LINE, '').slice(0, MAX_MESSAGE));
     if (code !== 0 && (errors.length > 0 || lines.length === 0)) {

@@ -22,6 +22,7 @@ const LOGS = { total: 40, parallel: 4 };
 export interface Scope {
   readonly namespaces: string[];
   readonly declared?: KubeObject[];
+  readonly rewritten?: string[];
   readonly names?: string[];
   /** Further resources for the snapshot. */
   readonly resources?: string[];
@@ -45,8 +46,8 @@ export class StatusReader {
 
   /** `since`: the start of the wait, if this is one. */
   public async read(since?: number): Promise<Reading> {
-    const { namespaces, declared, names, withLogs } = this.scope;
-    let snapshot: Snapshot = { now: Date.now(), since, declared, names, namespaces: [], live: [], unread: ['Secret'], logs: {} };
+    const { namespaces, declared, rewritten, names, withLogs } = this.scope;
+    let snapshot: Snapshot = { now: Date.now(), since, declared, rewritten, names, namespaces: [], live: [], unread: ['Secret'], logs: {} };
     for (const namespace of namespaces) {
       snapshot = await this.withNamespace(snapshot, namespace);
     }

@@ -18,6 +18,12 @@ export const NOT_PRUNED = {
 /** Like `NOT_PRUNED`, for data: the object also outlives its Application in Argo CD. */
 export const NOT_DELETED = { ...NOT_PRUNED, [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
 
+/** Adds `NOT_PRUNED` to annotations. The user's other sync options remain, and so does a decision about pruning. */
+export function notPruned(given: { [key: string]: string } = {}): { [key: string]: string } {
+  const options = [.../Prune=/.test(given[SYNC_OPTIONS]) ? [] : [NOT_PRUNED[SYNC_OPTIONS]], given[SYNC_OPTIONS]];
+  return { ...NOT_PRUNED, ...given, [SYNC_OPTIONS]: options.filter(Boolean).join(',') };
+}
+
 /** Adds `NOT_DELETED` to the objects that a construct needs, in its namespace or cluster-wide, whichever construct creates them. */
 export function keepWith(scope: Construct, isNeeded: (object: ApiObject) => boolean): void {
   const { namespace } = Chart.of(scope);

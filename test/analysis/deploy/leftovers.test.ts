@@ -125,3 +125,10 @@ test.each<[string, Build, boolean]>([
 ])('other tools are kept from pruning only a Job that a rollback must not run: %s', (_, build, expected) => {
   expect(manifestsOf(build).filter(({ kind }) => kind === 'Job').map(isKept)).toEqual([expected]);
 });
+
+test.each([['Validate=false', 'Prune=false,Validate=false'], ['Prune=confirm', 'Prune=confirm']])('a Job with the sync options %s gets %s', (given, expected) => {
+  const key = 'argocd.argoproj.io/sync-options';
+  const objects = manifestsOf((chart) => aOneOffJob(chart, { metadata: { annotations: { [key]: given } } }));
+
+  expect(objects.find(({ kind }) => kind === 'Job')!.metadata.annotations[key]).toBe(expected);
+});

@@ -62,7 +62,7 @@ test('an unchanged deploy takes at most three times as long as kubectl apply', a
 
 test.each([
   ['a rejected parameter', { engine: engineWith({ shared_preload_libraries: 'nowhere' }) }],
-  ['resources that no node has', { resources: { cpu: '640' } }],
+  ['more CPU than a node has', { resources: { cpu: '640' } }],
 ])('%s is rolled back', async (_, props) => {
   await project.synth(news(props)).fails('Failed, and rolled back.');
   await hasItsRow();
@@ -80,8 +80,8 @@ test('another database is not rolled back, a removed schedule is pruned, and all
 });
 
 test('a removed database continues to run, and its other objects are pruned after its deletion', async () => {
-  const refusal = await project.synth(worker).fails('--allow data-removed');
-  expect(await project.succeeds(.../accept them with (.*)/.exec(refusal)![1].split(' '))).toContain('delete statefulset/feeds');
+  await project.synth(worker).fails(/accept them with --allow data-removed$/m);
+  expect(await project.succeeds('--allow=data-removed')).toContain('delete statefulset/feeds');
   await hasItsRow();
 
   await project.kubectl('delete', 'statefulset/feeds', '--cascade=foreground');

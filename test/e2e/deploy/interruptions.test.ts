@@ -2,15 +2,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Duration } from 'cdk8s';
 import { Rollout } from '../../../lib';
-import { waitFor } from '../cluster';
-import { Build, NO_PROGRAM, Project, Running, inProject, worker } from './project';
+import { Build, NO_PROGRAM, ON_TERMINAL, Project, inProject, shows, worker } from './project';
 
 const FIRST: Build = (chart) => [worker(chart), worker(chart, {}, 'old')];
 const second = (props = {}): Build => (chart) => [worker(chart, { env: { VERSION: '2' }, ...props }), worker(chart, {}, 'new')];
 const SLOW = { rollout: Rollout.rolling({ minReady: Duration.seconds(40) }) };
-const ON_TERMINAL = ['python3', '-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))'];
-
-const shows = (running: Running, text: string) => waitFor(text, 120, async () => running.output.includes(text));
 
 /** Runs `deploy` with a kubectl that kills it before or after the nth call of a command. */
 async function killedAt(project: Project, when: string, command: string, nth: number): Promise<void> {

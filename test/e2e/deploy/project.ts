@@ -6,7 +6,7 @@ import { Chart, Duration } from 'cdk8s';
 import { Health, PatternApp, PatternDefaults, Rollout, Stage, StatelessWebApp, StatelessWebAppProps, Worker, WorkerProps } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
 import { warningsOf } from '../../given';
-import { NAMESPACE, kubectl, list, tryKubectl } from '../cluster';
+import { NAMESPACE, kubectl, list, tryKubectl, waitFor } from '../cluster';
 
 export type Build = (chart: Chart) => unknown;
 
@@ -34,6 +34,9 @@ const QUICK = {
 };
 /** A fault that shows at once. */
 export const NO_PROGRAM = { command: ['no-such-program'] };
+export const ON_TERMINAL = ['python3', '-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))'];
+
+export const shows = (running: Running, text: string) => waitFor(text, 120, async () => running.output.includes(text));
 
 export const web = (chart: Chart, props: Partial<StatelessWebAppProps> = {}): StatelessWebApp => new StatelessWebApp(chart, 'web',
   { ...QUICK, port: 8080, health: Health.http('/readyz', '/healthz'), command: ['python3', '-c', SERVER], ...props });

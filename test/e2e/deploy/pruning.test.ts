@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { App, Chart } from 'cdk8s';
+import { ApiObject, App, Chart } from 'cdk8s';
 import { Expose, FileSource, Peer } from '../../../lib';
-import { waitFor } from '../cluster';
+import { apply, waitFor } from '../cluster';
 import { Build, NO_PROGRAM, inProject, print, web, worker } from './project';
 
 /** The default of `rollout.revisions`, the current version, and the one that the next deploy deletes. */
@@ -78,3 +78,47 @@ test.concurrent.each([[[]], [['--server-side']]])('a plain apply with %j works b
     await project.kubectl('rollout', 'restart', 'deployment/worker');
     await project.synth(version('5', NO_PROGRAM)).fails('Failed, and rolled back.', ...flags);
   }));
+
+test.concurrent('a definition is applied before its objects, and neither is pruned', () => inProject('kinds', async (project) => {
+  const group = `${project.namespace}.example.com`;
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];
+  const spec = { group, scope: 'Cluster', names: { kind: 'Thing', plural: 'things' }, versions };
+  project.synth((chart) => [
+    worker(chart),
+    new ApiObject(chart, 'thing', { apiVersion: `${group}/v1`, kind: 'Thing', metadata: { name: 'thing' } }),
+    new ApiObject(chart, 'kind', { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name: `things.${group}` }, spec }),
+    new ApiObject(chart, 'namespace', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: project.namespace } }),
+    new ApiObject(chart, 'secret', { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'secret' }, stringData: { key: 'value' } }),
+  ]);
+  try {
+    await project.succeeds();
+    await project.expect(['deploy'], 0, 'Up to date');
+
+    expect((await project.synth(worker).succeeds('--allow=data-removed')).match(/remains because/g)).toHaveLength(4);
+
+    await project.kubectl('get', `things.${group}/thing`, 'secret/secret');
+    await project.expect(['deploy'], 0, 'Up to date');
+  } finally {
+    await project.kubectl('delete', `crd/things.${group}`, '--ignore-not-found');
+  }
+}));
+
+test.concurrent('a workload that an admission policy rewrites is deployed and rolled back', () => inProject('policy', async (project) => {
+  const { namespace: name } = project;
+  const common = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name } };
+  const matchConstraints = {
+    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } },
+    resourceRules: [{ apiGroups: ['apps'], apiVersions: ['v1'], operations: ['CREATE', 'UPDATE'], resources: ['deployments'] }],
+  };
+  const mutations = [{ patchType: 'JSONPatch', jsonPatch: { expression: '[JSONPatch{op: "add", path: "/spec/revisionHistoryLimit", value: 2}]' } }];
+  await apply(JSON.stringify({ ...common, kind: 'MutatingAdmissionPolicy', spec: { matchConstraints, mutations, reinvocationPolicy: 'Never' } }));
+  await apply(JSON.stringify({ ...common, kind: 'MutatingAdmissionPolicyBinding', spec: { policyName: name } }));
+  try {
+    await project.synth(worker).succeeds();
+    await project.synth((chart) => worker(chart, NO_PROGRAM)).fails('Failed, and rolled back.');
+
+    expect(await project.list('deployments')).toMatchObject([{ spec: { revisionHistoryLimit: 2 } }]);
+  } finally {
+    await project.kubectl('delete', 'mutatingadmissionpolicybinding,mutatingadmissionpolicy', name);
+  }
+}));

@@ -9,5 +9,6 @@ export const MANUAL = ['tutorial', 'how-to', 'reference', 'explanation'].flatMap
 export function blocksOf(page: string, heading: string, language: string): string[] {
   const sections = readFileSync(join(__dirname, '..', page), 'utf8').split(/^## /m);
   const section = sections.find((text) => text.toLowerCase().startsWith(`${heading.toLowerCase()}\n`)) ?? '';
-  return [...section.matchAll(/^```(\w+)\n(.*?)^```/gms)].filter(([, name]) => name === language).map(([, , block]) => block);
+  return [...section.matchAll(/^( *)```(\w+)\n(.*?)^\1```/gms)].filter(([, , name]) => name === language)
+    .map(([, indent, , block]) => block.replace(new RegExp(`^${indent}`, 'gm'), ''));
 }

@@ -9,7 +9,7 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 
 // the scenarios in these folders deploy their own apps
 const OWN_APPS = [
-  'status', 'deploy',
+  'status', 'walkthroughs', 'deploy',
   'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
   'pooler', 'import', 'cert-manager', 'monitoring', 'recipes', 'helm', 'pauses',
 ];

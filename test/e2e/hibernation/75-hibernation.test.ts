@@ -52,7 +52,7 @@ describe('a cluster that hibernates under load', () => {
       await ledger.mark(`hibernation ${i}`);
       let began = Date.now();
       await apply(synth(true));
-      await runDocumented(documentedCommands('how-to/operations.md', 'Hibernation').map((block) => block.replace(/orders/g, engine.cluster)));
+      await runDocumented(documentedCommands('how-to/operations.md', 'Hibernation').map((block) => block.replace(/stock/g, engine.cluster)));
       await waitFor('all pods to be gone', SETTLED_SECONDS, async () => (await runningPods()).length === 0);
       const stopped = (Date.now() - began) / 1000;
       await sleep(ASLEEP_SECONDS);

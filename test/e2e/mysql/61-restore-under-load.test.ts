@@ -91,7 +91,7 @@ describe('backups of three members under load', () => {
     await archived();
     // only the upload of the terminating primary has this
     await asOwner('create table last_write (id int primary key) select 1 id');
-    await runDocumented(documentedCommands('how-to/mysql-backup.md', 'Restore with the same name'));
+    await runDocumented(documentedCommands('how-to/restore.md', 'Restore with the same name').slice(1));
     const began = now();
     await apply(synth({ restoreFrom: SOURCE, backup: { ...SOURCE, path: 'second', retention: { count: 1 } } }));
     await rolled();

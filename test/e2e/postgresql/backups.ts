@@ -77,7 +77,7 @@ export async function archiveNow(): Promise<string> {
 
 /** Deletes a database with its data and Patroni's state. Its Secrets and the shared programs remain. */
 export async function deleteDatabase(name: string): Promise<void> {
-  await runDocumented(documentedCommands('how-to/postgresql-backup.md', 'Restore with the same name').map((block) => block.replace(/=orders/g, `=${name}`)));
+  await runDocumented(documentedCommands('how-to/restore.md', 'Restore with the same name').slice(0, 1).map((block) => block.replace(/=orders/g, `=${name}`)));
 }
 
 export const reportOf = (cluster: string, text: string): Promise<string> => waitFor(`the report "${text}"`, SECONDS, async () => {

@@ -14,7 +14,7 @@ describe('the manual', () => {
 
   test('has only commands in its how-to pages that an end-to-end test names, or that are marked as not run', () => {
     const tests = readdirSync(join(ROOT, 'test/e2e'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.ts')).map((file) => read(`test/e2e/${file}`)).join('').toLowerCase();
+      .filter((file) => file.endsWith('.ts')).map((file) => read(`test/e2e/${file}`)).join('').replace(/\\'/g, '\'').toLowerCase();
     const sections = MANUAL.filter((page) => page.startsWith('docs/how-to/'))
       .flatMap((page) => read(page).split(/^## /m).map((text) => ({ page: basename(page), heading: text.split('\n')[0], text })));
     const unmarked = sections.filter(({ text }) => /^ *```sh\n(?! *# not run by a test)/m.test(text));

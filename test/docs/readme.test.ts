@@ -28,6 +28,7 @@ describe('the first app of the README', () => {
 
   test('has as many objects as the README says, all in its namespace', () => {
     expect(readme).toContain(`${objects.length} objects in one namespace`);
+    expect(readme).toContain(`Plan: ${objects.length} to add`);
     expect(objects.filter(({ kind, metadata }) => metadata.namespace !== 'news' || kind.startsWith('Cluster'))).toEqual([]);
   });
 

@@ -10,6 +10,7 @@ const ROOT = join(__dirname, '../../..');
 const NAMESPACE = 'news';
 const [install, deploy, open] = blocksOf('README.md', 'Your first app', 'sh');
 const [code] = blocksOf('README.md', 'Your first app', 'ts');
+const [shown] = blocksOf('README.md', 'Your first app', 'text');
 const [change] = blocksOf('docs/tutorial/quickstart.md', 'Three members, and a failover', 'diff');
 const [scale, fail] = blocksOf('docs/tutorial/quickstart.md', 'Three members, and a failover', 'sh');
 const [remove] = blocksOf('docs/tutorial/quickstart.md', 'Remove the app', 'sh');
@@ -23,9 +24,10 @@ const variables = Object.entries({ ...process.env, PATH }).filter(([name]) => !/
 const shell = (commands: string, folder: string): string[] =>
   ['-i', ...variables.map((pair) => pair.join('=')), 'bash', '-euo', 'pipefail', '-c', `cd "$0"\n${commands}`, folder];
 
-async function type(commands: string, folder = project): Promise<void> {
+async function type(commands: string, folder = project): Promise<string> {
   const { code: status, stdout, stderr } = await run('env', shell(commands, folder), { seconds: 900 });
   if (status !== 0) throw new Error(`exit ${status} of:\n${commands}\n${stdout.slice(-2000)}\n${stderr.slice(-2000)}`);
+  return stdout + stderr;
 }
 
 const members = () => list('pods', 'app.kubernetes.io/component=database', '-n', NAMESPACE);
@@ -69,7 +71,10 @@ describe('the first app, by the code and the commands of the README, on one node
     await type(install, checkout);
     writeFileSync(join(project, 'main.ts'), code);
     const started = Date.now();
-    await type(deploy);
+    const printed = (await type(deploy)).split('\n');
+    // the first line names the cluster
+    expect(printed).toEqual(expect.arrayContaining(shown.split('\n').slice(1)));
+    expect(await list('pods', 'app.kubernetes.io/instance=web', '-n', NAMESPACE)).toMatchObject([{ status: { containerStatuses: [{ restartCount: 0 }] } }]);
     forwarding = spawn('env', shell(open, project), { detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
     let output = '';
     forwarding.stdout!.on('data', (text) => output += text);

@@ -53,7 +53,8 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
 }
 
 function cronJobOf(task: string, objects: KubeObject[], namespace: string, { options: { instance }, warn }: Invocation): KubeObject {
-  const all = objects.filter((object) => componentOf(object) === task && object.metadata.name === `${constructName(object)}-${task}`);
+  const all = objects.filter(({ kind }) => kind === 'CronJob')
+    .filter((object) => componentOf(object) === task && object.metadata.name === `${constructName(object)}-${task}`);
   const found = all.filter((object) => [undefined, constructName(object), `${namespace}/${constructName(object)}`].includes(instance));
   if (found.length !== 1) {
     const solution = all.length > 0 ? `set --instance to one of ${all.map(constructName).join(', ')}` : 'set the prop backup, or give another --namespace';

@@ -13,7 +13,7 @@ const OF_PRUNING = ['key-removed', 'pods-stopped', 'recreated', 'service-removed
 /** What a deploy changes and deletes, and the findings of `diff` for that. */
 export interface Plan extends UpdateReport, Leftovers {}
 
-/** Compares the manifests with the cluster. The record tells which objects have left them. */
+/** Compares the manifests with the cluster. The record has the objects that have left them. */
 export function planOf(inventory: Inventory, options: Invocation['options']): Plan {
   const { manifests, own, live } = inventory;
   const serverSide = options['server-side'];

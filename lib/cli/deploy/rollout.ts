@@ -148,7 +148,7 @@ export class Rollout {
     this.signal.throwIfAborted();
     if (objects.length > 0) {
       await this.site.store.save();
-      await this.site.writer.delete(objects);
+      await this.site.writer.delete(objects, this.signal);
       objects.forEach((object) => this.invocation.warn(`deleted ${displayName(object)}`));
     }
   }

@@ -26,7 +26,7 @@ export class ClusterWriter {
   public async dryRun(objects: KubeObject[], dependent: KubeObject[], pruned: KubeObject[]): Promise<ObjectSet> {
     const [predicted] = await Promise.all([
       this.send([...this.applying, '--dry-run=server'], objects),
-      this.call([...this.applying, '--dry-run=server'], dependent, NOT_YET),
+      this.call([...this.applying, '--dry-run=server'], dependent, { harmless: NOT_YET }),
       this.call(['delete', '--dry-run=server', '--ignore-not-found'], pruned.map(withoutContent)),
     ]);
     return new ObjectSet(predicted);
@@ -41,9 +41,9 @@ export class ClusterWriter {
     return new ObjectSet(await this.send(this.applying, objects));
   }
 
-  /** Returns when the objects are gone. */
-  public async delete(objects: KubeObject[]): Promise<void> {
-    await this.call(['delete', '--ignore-not-found', '--timeout=10m'], objects.map(withoutContent));
+  /** Returns when the objects are gone, which a finalizer can delay. */
+  public async delete(objects: KubeObject[], signal: AbortSignal): Promise<void> {
+    await this.call(['delete', '--ignore-not-found', '--timeout=10m'], objects.map(withoutContent), { signal });
   }
 
   /** Runs a command of kubectl for the objects, and returns the objects that it prints. */
@@ -53,11 +53,12 @@ export class ClusterWriter {
   }
 
   /** Ctrl-C doesn't reach kubectl, so it doesn't stop between two objects. */
-  private async call(args: string[], objects: KubeObject[], harmless?: RegExp): Promise<string> {
+  private async call(args: string[], objects: KubeObject[], { harmless, signal }: { harmless?: RegExp; signal?: AbortSignal } = {}): Promise<string> {
     if (objects.length === 0) {
       return '';
     }
-    const options = { input: objects.map((object) => JSON.stringify(object)).join('\n'), seconds: CALL_SECONDS, detached: process.platform !== 'win32' };
+    const input = objects.map((object) => JSON.stringify(object)).join('\n');
+    const options = { input, signal, seconds: CALL_SECONDS, detached: process.platform !== 'win32' };
     const { code, stdout, stderr } = await run(this.kubectl.program, [...this.kubectl.flags, ...args, '--filename=-', '--request-timeout=60s'], options);
     if (args.includes('--dry-run=server')) {
       new Set(stderr.match(/^Warning:.*/gm)).forEach((line) => this.warn(line));

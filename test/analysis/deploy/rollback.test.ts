@@ -4,7 +4,9 @@ import {
   AppSecret, Volume,
 } from '../../../lib';
 import { Inventory, recordBefore, rollbackOf } from '../../../lib/analysis/deploy';
-import { ObjectSet, analyzeUpdate } from '../../../lib/analysis/updates';
+import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
+import { planOf } from '../../../lib/cli/deploy/plan';
+import { liveObjects } from '../../../lib/cli/diff/live-objects';
 import { aStore } from '../../backup/given';
 import {
   aBroker, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aStatefulApp, aWebApp, aWorker, mysql, postgresql, rabbitmq, valkey,
@@ -172,6 +174,17 @@ describe('diff reports what can\'t be taken back', () => {
     const { findings } = analyzeUpdate(manifestsOf(before), manifestsOf(after));
 
     expect(findings.filter(({ rule }) => rule === 'irreversible').map(({ severity }) => severity)).toEqual(severities);
+  });
+
+  test('also with --cluster, and in the plan of deploy', () => {
+    const inventory = { ...deployed(importing(false)), manifests: manifestsOf(importing(true)) };
+    const { live, manifests } = inventory;
+    const cluster: any = { list: () => live.all, find: () => manifests.flatMap((object) => live.get(idOf(object)) ?? []) };
+    const { previous, others } = liveObjects(cluster, manifests, { namespace: 'shop', warn: () => {} });
+
+    for (const { findings } of [analyzeUpdate(previous, manifests, { others }), planOf(inventory, { allow: [] })]) {
+      expect(findings.map(({ rule }) => rule)).toContain('irreversible');
+    }
   });
 
   test('and the attempt to take a cut-over back', () => {

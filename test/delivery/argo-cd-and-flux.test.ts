@@ -202,7 +202,7 @@ describe('a manual change in the docs', () => {
     const commands = pages.flatMap(([, text]) => text.match(/kubectl[^`\n]* (annotate statefulset|rollout restart)[^`\n]*/g) ?? []);
     // any change of the StatefulSet causes the retry
     expect(commands.filter((command) => !command.includes('--field-manager=flux-client-side-apply')))
-      .toEqual(['kubectl annotate statefulset <name> again=now']);
+      .toEqual(['kubectl annotate statefulset stock --overwrite again="$(date +%s)"']);
   });
 
   test('says to pause GitOps if it stops a StatefulSet', () => {

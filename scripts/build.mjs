@@ -32,9 +32,9 @@ writeFileSync('API.md', execFileSync(process.execPath, ['scripts/reference.mjs']
 function writeStrippedPrograms() {
   const require = createRequire(import.meta.url);
   require('ts-node/register');
-  const { STRIPPED_PROGRAMS, stripPrograms } = require('../lib/pod/config/strip-comments');
-  const programs = readdirSync('build', { recursive: true }).filter((file) => /\bprograms\b.*\.(py|sh)$/.test(file));
-  for (const folder of new Set(programs.map((file) => join('build', dirname(file))))) {
-    writeFileSync(join(folder, STRIPPED_PROGRAMS), JSON.stringify(stripPrograms(folder)));
+  const { COMPILED_FOLDER, compileFolder } = require('../lib/pod/config/program-folder');
+  const programs = readdirSync('build', { recursive: true }).filter((file) => /\bprograms\b.*[^_]\.(py|sh)$/.test(file));
+  for (const folder of new Set(programs.map(dirname))) {
+    writeFileSync(join('build', folder, COMPILED_FOLDER), JSON.stringify(compileFolder(join('lib', folder))));
   }
 }

@@ -1,13 +1,12 @@
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { join } from 'path';
-import { emitVersionedFiles, referenceTo, script } from '../pod/config';
+import { emitVersionedFiles, entryPoints, referenceTo, withImports } from '../pod/config';
 import { CONTENT, Check, Labels, MAX_INT32, checkScope, digest } from '../core';
 import { Names } from '../core/manifest';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../pod/network';
 import { resolveResources, resolveSecurity } from '../pod';
-import { CREDENTIALS_JOB, IWorkload, JobWorkload, NO_PRUNING, PYTHON, commonPrograms, failOnExit, setOrdered } from '../workload';
+import { CREDENTIALS_JOB, IWorkload, JobWorkload, NO_PRUNING, failOnExit, pythonOf, setOrdered } from '../workload';
 import { ResolvedJob, createJob, resolveJob } from './run-once';
 import type { RunOnceProps } from './run-once-props';
 
@@ -58,7 +57,7 @@ export class BootstrapJob extends Construct implements IWorkload {
     const [job] = check.all(
       () => resolveJob(this, id, props, 'CronJob'),
       () => check.dnsLabel('name', props.name ?? id, RESERVED_FOR_LAUNCHER),
-      () => check.image('toolsImage', props.toolsImage ?? PYTHON.image),
+      () => check.image('toolsImage', props.toolsImage ?? pythonOf(this).image),
       () => check.that(props.keepFor === undefined, 'keepFor could delete the Job before its success is recorded: leave it out'),
     );
     this.workload = createJob(this, job, { repeat: NEVER, afterPatches: withVersion });
@@ -80,14 +79,14 @@ export class BootstrapJob extends Construct implements IWorkload {
   }
 
   private createLauncher({ program: { name }, run }: ResolvedJob, props: BootstrapJobProps): JobWorkload {
-    const { toolsImage = PYTHON.image, metadata, imagePull, scheduling: { nodeSelector, tolerations, priorityClass } = {} } = props;
+    const { toolsImage = pythonOf(this).image, metadata, imagePull, scheduling: { nodeSelector, tolerations, priorityClass } = {} } = props;
     const scope = new Construct(this, 'Launcher');
     const labels = new Labels(scope, { instance: name, component: 'launcher', partOf: metadata?.partOf, extra: metadata?.labels });
     const [own, marker] = [{ name: `${name}-launch`, labels: labels.all }, `${name}-done`];
     Names.of(this).claim(this, { kind: 'batch/Job', name, creator: 'a Job creates' });
     Names.of(this).claim(this, { kind: 'core/ConfigMap', name: marker, creator: 'a Job creates' });
     const { user, ...groups } = resolveSecurity(scope, 'security', undefined);
-    const data = { ...commonPrograms(), 'launch_once.py': script(join(__dirname, 'programs'), 'launch_once.py') };
+    const data = withImports(entryPoints('jobs', 'launch_once'));
     const configMap = referenceTo(emitVersionedFiles(scope, 'Tools', own, { data }));
     const deadlineSeconds = Math.min(run.deadlineSeconds + LAUNCH_SECONDS, MAX_INT32);
     const rules = [failOnExit([PROGRAM_FAILED])];

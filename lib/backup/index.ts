@@ -1,6 +1,5 @@
 export * from './alerts';
 export * from './backup-facts';
-export * from './backup-programs';
 export * from './backup-schedule';
 export * from './backup-spec';
 export * from './backup-store';

@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import type { PlainText } from '../pod/config';
 import { Check } from '../core';
 import { ContainerKind, ResolvedResources, Resources, resolveResources } from '../pod';
-import { MIN_TOOL_MEMORY, Metrics, PYTHON, checkAppMetrics } from '../workload';
+import { MIN_TOOL_MEMORY, Metrics, checkAppMetrics, pythonOf } from '../workload';
 import { BACKUP_METRICS } from './alerts';
 import { BackupSchedule, ResolvedSchedule, resolveSchedule } from './backup-schedule';
 import { BackupStore } from './backup-store';
@@ -76,7 +76,7 @@ const CONTAINER: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', 
 export function resolveSnapshotBackup(scope: Construct, given: SnapshotBackup, plain: PlainText): ResolvedSnapshotBackup {
   const check = new Check(scope);
   const props = check.props('backup', given);
-  const { store, before, after, metrics, toolsImage: image = PYTHON.image } = props;
+  const { store, before, after, metrics, toolsImage: image = pythonOf(scope).image } = props;
   const hooks = Object.entries({ before, after }).filter(([, command]) => command !== undefined);
   const [snapshotClass, schedule, resources, drill] = check.all(
     () => {

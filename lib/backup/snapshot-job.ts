@@ -1,15 +1,13 @@
 import { Duration } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
-import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { SharedPrograms, emitVersionedFiles, referenceTo } from '../pod/config';
+import { entryPoints } from '../pod/config';
 import { Labels } from '../core';
 import { Kube, Names, emit } from '../core/manifest';
-import { ImagePull, Metadata, PodTemplate, Probe, Scheduling, Security, renderContainerSecurity, resolveSecurity } from '../pod';
+import { ImagePull, Metadata, Probe, Scheduling, Security, renderContainerSecurity, resolveSecurity } from '../pod';
 import { SNAPSHOT_GROUP, snapshotSuffix } from '../pod/storage';
-import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, commonPrograms, memberNames } from '../workload';
+import { JobWorkload, Metrics, PYTHON, Permission, ProgramPodProps, RepeatProps, StatelessWorkload, ToolPod, memberNames } from '../workload';
 import { BACKUP_METRICS, backupAlerts } from './alerts';
-import { backupPrograms } from './backup-programs';
 import { longestInterval } from './backup-schedule';
 import type { ResolvedSnapshotBackup } from './snapshot-backup';
 import type { ResolvedSnapshotDrill } from './snapshot-drill';
@@ -37,7 +35,6 @@ interface SnapshotJobProps extends SnapshotTargets {
   readonly onDemand?: boolean;
 }
 
-const MOUNT_PATH = '/etc/backup';
 const RETRIES = 2;
 /** The time for `after` when the pod is evicted, or has reached its deadline. */
 const TERMINATION_GRACE = Duration.minutes(2);
@@ -51,13 +48,10 @@ export class SnapshotJob extends Construct {
   public readonly cronJob: ApiObject;
 
   private readonly status: string;
-  private readonly programs: k8s.VolumeProjection[];
 
   public constructor(scope: Construct, id: string, private readonly props: SnapshotJobProps) {
     super(scope, id);
     const { name, app, hasStatus, backup: { drill, metrics } } = props;
-    const programs = { ...commonPrograms(), ...backupPrograms('shared', 'job', 'metrics', 'snapshots') };
-    this.programs = new SharedPrograms(this, 'snapshots').sourcesFor('backup', programs);
     this.status = `${name}-backup-status`;
     if (!hasStatus) {
       // without `data`, so that an apply keeps the results
@@ -75,12 +69,13 @@ export class SnapshotJob extends Construct {
 
   private emitBackup(scope: Construct): ApiObject {
     const { groups, backup: { schedule, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds } } = this.props;
+    const tool = this.tool(scope, 'volume_snapshots', { groups, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds });
     const workload = new JobWorkload(scope, 'Workload', {
-      ...this.toolPod(scope, 'volume_snapshots.py', this.backupPermissions()),
+      ...this.toolPod(scope, tool, 'volume_snapshots.py', this.backupPermissions()),
       run: { deadlineSeconds, retries: RETRIES },
       repeat: this.repeat(schedule),
     });
-    this.mountPrograms(scope, workload.pod, { groups, snapshotClass, hooks, retentionDays, retentionCount, deadlineSeconds });
+    tool.mountIn(workload.pod);
     if (this.props.onDemand) {
       workload.addOnDemand();
     }
@@ -90,8 +85,10 @@ export class SnapshotJob extends Construct {
   private emitDrill(scope: Construct, { schedule, storageClassName }: ResolvedSnapshotDrill): void {
     const { name, backup: { deadlineSeconds } } = this.props;
     Names.of(this).claim(this, { kind: 'batch/Job', name: `${name}-verify`, creator: 'a Job creates' });
+    const maximumAgeSeconds = this.maximumAge(this.props.backup.schedule);
+    const tool = this.tool(scope, 'snapshot_drill', { storageClass: storageClassName, maximumAgeSeconds });
     const { pod } = new JobWorkload(scope, 'Workload', {
-      ...this.toolPod(scope, 'snapshot_drill.py', [
+      ...this.toolPod(scope, tool, 'snapshot_drill.py', [
         { apiGroup: SNAPSHOT_GROUP, resource: 'volumesnapshots', verbs: ['list'] },
         { apiGroup: 'batch', resource: 'cronjobs', verbs: ['get'], names: [`${name}-verify`] },
         // server-side apply creates the Job, so `create` can be limited to its name
@@ -102,7 +99,7 @@ export class SnapshotJob extends Construct {
       run: { deadlineSeconds, retries: 0 },
       repeat: this.repeat(schedule),
     });
-    this.mountPrograms(scope, pod, { storageClass: storageClassName, maximumAgeSeconds: this.maximumAge(this.props.backup.schedule) });
+    tool.mountIn(pod);
   }
 
   /** The template of the drill's Jobs. As a suspended CronJob, it is subject to patches, linters and admission policies. */
@@ -120,11 +117,12 @@ export class SnapshotJob extends Construct {
 
   private emitExporter(scope: Construct): void {
     const { app, backup: { schedule, drill, metrics } } = this.props;
-    const tool = this.toolPod(scope, 'snapshot_exporter.py', [this.statusPermission('get', 'patch')]);
+    const exporter = this.tool(scope, 'snapshot_exporter', { port: BACKUP_METRICS.port, tasks: drill ? ['backup', 'drill'] : ['backup'] });
+    const tool = this.toolPod(scope, exporter, 'snapshot_exporter.py', [this.statusPermission('get', 'patch')]);
     const ports = [BACKUP_METRICS];
     const container = { ...tool.container, ports, readiness: Probe.http('/metrics'), liveness: Probe.tcp() };
     const { pod, networkPolicy } = new StatelessWorkload(scope, 'Workload', { ...tool, container, replicas: 1, singleton: true });
-    this.mountPrograms(scope, pod, { port: BACKUP_METRICS.port, tasks: drill ? ['backup', 'drill'] : ['backup'] });
+    exporter.mountIn(pod);
     const ages = { backup: this.maximumAge(schedule), drill: drill && this.maximumAge(drill.schedule) };
     const alerts = backupAlerts(scope, tool.name, ages, Duration.seconds(ages.backup));
     const target = { name: tool.name, labels: tool.labels, ports, networkPolicy };
@@ -151,19 +149,18 @@ export class SnapshotJob extends Construct {
     };
   }
 
-  private toolPod(scope: Construct, program: string, permissions: Permission[]): ProgramPodProps {
-    const { image, resources } = this.props.backup;
-    const command = [...PYTHON.interpreter, `${MOUNT_PATH}/${program}`, `${MOUNT_PATH}/settings.json`];
+  private toolPod(scope: Construct, tool: ToolPod, program: string, permissions: Permission[]): ProgramPodProps {
+    const container = { ...tool.container(program, `${tool.path}/settings.json`), resources: this.props.backup.resources };
     const account = { permissions, annotations: {}, callsApiServer: true };
-    return { ...this.podOf(scope, { image, command, resources }, undefined, PYTHON.user), account };
+    return { ...this.podOf(scope, container, undefined, PYTHON.user), account };
   }
 
-  private mountPrograms(scope: Construct, pod: PodTemplate, settings: object): void {
-    const [{ name }, { id }] = [this.props, scope.node];
-    const data = { 'settings.json': `${JSON.stringify({ name, ...settings }, undefined, 2)}\n` };
-    const configMap = emitVersionedFiles(scope, 'ConfigMap', { name: `${name}-${id}`, labels: this.labelsOf(id).all }, { data });
-    const sources = [{ configMap: referenceTo(configMap) }, ...this.programs];
-    pod.addVolume({ name: 'backup', projected: { sources } }, { volume: 'backup', path: MOUNT_PATH, readOnly: true });
+  private tool(scope: Construct, module: string, settings: object): ToolPod {
+    const [{ name, backup: { image } }, { id }] = [this.props, scope.node];
+    return new ToolPod(scope, {
+      name: `${name}-${id}`, labels: this.labelsOf(id), product: 'snapshots', process: 'backup', tools: { ...PYTHON, image },
+      files: { 'settings.json': `${JSON.stringify({ name, ...settings }, undefined, 2)}\n`, ...entryPoints('backup/snapshots', module) },
+    });
   }
 
   private labelsOf(component: string): Labels {

@@ -505,8 +505,8 @@ export const STRUCTS = {
   },
   PatternDefaultsProps: {
     props: [
-      'stage', 'registryMirrors', 'imagePull', 'pull', 'labels', 'requiredLabels', 'scheduling', 'resources', 'sizes', 'security',
-      'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
+      'stage', 'registryMirrors', 'toolsImage', 'imagePull', 'pull', 'labels', 'requiredLabels', 'scheduling', 'resources', 'sizes',
+      'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
     ],
     struct: {
       imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults', sizes: 'Resources{}',

@@ -35,6 +35,7 @@ const READERS: { readonly [prop in CurrentProp]: Reader } = {
     return groupsOfStage(value);
   },
   registryMirrors: (check, prop, value) => ({ registryMirrors: mirrors(check, prop, value) }),
+  toolsImage: (check, prop, value) => ({ toolsImage: { toolsImage: checked(value, () => check.image(prop, value)) } }),
   imagePull: (check, prop, value) => ({ imagePull: checkFields(check, prop, checkPull(check, prop, value), PULL) }),
   labels: (check, prop, value) => ({ labels: labels(check, prop, value) }),
   requiredLabels: (check, prop, value) => ({ requiredLabels: required(check, prop, value) }),

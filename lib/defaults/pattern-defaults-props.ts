@@ -63,6 +63,14 @@ export interface PatternDefaultsProps {
   readonly registryMirrors?: { [registry: string]: string };
 
   /**
+   * Replaces the Python image in all pods, with `python3` 3.9 or newer, `sh`, `find`, `grep` and `test`. A change restarts these pods, and runs
+   * each `Migration` with a gate again, unless it has its own `toolsImage`.
+   *
+   * @default - the official Python image
+   */
+  readonly toolsImage?: string;
+
+  /**
    * How the kubelet pulls images: `imagePullPolicy` and `imagePullSecrets`.
    *
    * @default - `IfNotPresent`, without pull secrets

@@ -1,8 +1,12 @@
-import { backupPrograms } from '../backup';
-import { Files, scriptsIn } from '../pod/config';
-import { PYTHON, ToolsImage, commonPrograms, controllerPrograms, secretPrograms } from '../workload';
+import type { Construct } from 'constructs';
+import { checkScope } from '../core';
+import { Files, entryPoints, withImports } from '../pod/config';
+import { PYTHON, ToolsImage, pythonOf } from '../workload';
 
-type Process = 'member' | 'controller';
+/** The modules that custom engines import by their plain names. */
+const COMMON = ['http_client', 'kube_api', 'log_once', 'retries'];
+const SHARED = ['hooks', 'image_check', 'objects', 'observation', 'password_rules', 'scale_down'];
+const STORE = ['backup_listing', 'byte_streams', 'encryption', 'object_store', 'path_key', 's3_client'];
 
 /** The library's Python programs that work with any engine. */
 export class EnginePrograms {
@@ -11,52 +15,44 @@ export class EnginePrograms {
    * page "Engine programs" of the docs describes the hooks that they call.
    */
   public static ofMembers(): { [file: string]: string } {
-    return programsOfAllMembers();
+    return withImports({
+      ...entryPoints('common', ...COMMON),
+      ...entryPoints('engine', ...SHARED),
+      ...entryPoints('engine/member'),
+      ...entryPoints('engine/deprecated', 'hand_over', 'leaving', 'verbs'),
+    });
   }
 
   /** Returns the modules for members or controllers that use a backup store, by file name: an S3 client with encryption, and the status report. */
   public static ofBackups(): { [file: string]: string } {
-    return backupPrograms('shared', 'store');
-  }
-
-  /** Returns the Python image that is the default of `EngineSpec.tools`, for sidecars that run these programs. */
-  public static python(): ToolsImage {
-    return { ...PYTHON, interpreter: [...PYTHON.interpreter] };
+    return withImports({ ...entryPoints('backup', 'backup_status', 'path_history'), ...entryPoints('backup/store', ...STORE) });
   }
 
   /**
-   * Returns the programs that all controllers have.
+   * Returns the Python image that is the default of `EngineSpec.tools`, for sidecars that run these programs.
    *
-   * @internal
+   * @param scope the scope of `bind()`, so that `toolsImage` of `PatternDefaults` applies
    */
-  public static _ofControllers(): Files {
-    return { ...secretPrograms(), ...controllerPrograms(), ...programsOf('controller', __dirname) };
+  public static python(scope?: Construct): ToolsImage {
+    return { ...scope === undefined ? PYTHON : pythonOf(checkScope(scope, 'EnginePrograms.python')), interpreter: [...PYTHON.interpreter] };
   }
 
   private constructor() {}
 }
 
-/** Returns the programs that the members of any engine can use. */
-export function programsOfAllMembers(): Files {
-  return { ...memberPrograms(__dirname), ...deprecatedPrograms('member') };
+/** Returns the modules that the controller of a custom engine can import. */
+export function controllerAliases(): Files {
+  return {
+    ...entryPoints('common', ...COMMON, 'quantities'),
+    ...entryPoints('credentials', 'derived_keys', 'generated_secrets'),
+    ...entryPoints('daemon', 'apply_status', 'status_report'),
+    ...entryPoints('engine'),
+    ...entryPoints('engine/controller'),
+    ...entryPoints('engine/deprecated', 'founding', 'leaving', 'promise', 'trouble', 'verbs'),
+  };
 }
 
-/** Returns the programs of a process from `<folder>/programs`, by file name: those in its own folder, and those in `shared`. */
-export function programsOf(process: Process, folder: string): Files {
-  return programsIn(folder, 'shared', process);
-}
-
-/** Returns all programs of the members of a built-in engine. `folder`: the folder of the engine. */
-export function memberPrograms(folder: string): Files {
-  return { ...commonPrograms(), ...programsOf('member', __dirname), ...programsOf('member', folder) };
-}
-
-/** Returns the modules with the names of earlier releases, which custom engines may import. */
-export function deprecatedPrograms(process: Process): Files {
-  return programsIn(__dirname, 'deprecated/shared', `deprecated/${process}`);
-}
-
-/** Returns the programs in these subfolders of `<folder>/programs`, by file name. */
-export function programsIn(folder: string, ...subfolders: string[]): Files {
-  return scriptsIn(...subfolders.map((name) => `${folder}/programs/${name}`));
+/** Returns the modules that the backup Jobs of a custom engine can import. */
+export function backupJobAliases(): Files {
+  return { ...entryPoints('common', ...COMMON), ...EnginePrograms.ofBackups(), ...entryPoints('backup/job') };
 }

@@ -7,7 +7,6 @@ export * from './engine';
 export * from './engine-programs';
 export * from './engine-spec';
 export * from './interpreter';
-export * from './module-conflicts';
 export * from './postgres-features';
 export * from './releases';
 export * from './reserved-names';

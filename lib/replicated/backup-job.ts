@@ -1,14 +1,14 @@
 import { Duration, Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { BackupJobSpec, SnapshotJob, backupPrograms, longestInterval, memberTargets } from '../backup';
-import { Configuration, emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
+import { BackupJobSpec, SnapshotJob, longestInterval, memberTargets } from '../backup';
+import { Configuration } from '../pod/config';
 import { Check, Labels, sizeQuantity } from '../core';
-import { BuiltInEngine } from '../engines';
+import { BuiltInEngine, backupJobAliases } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { capacityOf } from '../pod/storage';
 import { ContainerKind, PodTemplate, ResolvedResources, Volumes, defaultGroups, mountConfigurations, resolveHelpers, resolveResources } from '../pod';
-import { Account, JobWorkload, MIN_TOOL_MEMORY, commonPrograms } from '../workload';
+import { Account, JobWorkload, MIN_TOOL_MEMORY, ToolPod } from '../workload';
 import { accountWith, connectStores, emitBackupConfig, isSuspended, reportsStatus } from './backup-config';
 import { Cluster, toolPodOptions } from './cluster';
 
@@ -151,10 +151,9 @@ class BackupJob extends Construct {
   }
 
   private mountPrograms(pod: PodTemplate): void {
-    const { programs, others: data } = splitPrograms({ ...commonPrograms(), ...backupPrograms('shared', 'store', 'job'), ...this.spec.programs });
-    const own = Object.keys(data).length === 0 ? [] : [emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, { data })];
-    const sources = [...own.map((configMap) => ({ configMap: referenceTo(configMap) })), ...this.cluster.programs.sourcesFor('backup', programs)];
-    pod.addVolume({ name: 'programs', projected: { sources } }, { volume: 'programs', path: PROGRAMS, readOnly: true });
+    const { name, labels, cluster: { engine } } = this;
+    const files = { ...engine instanceof BuiltInEngine ? {} : backupJobAliases(), ...this.spec.programs };
+    new ToolPod(this, { name, labels, files, product: engine.product, process: 'backup', volume: 'programs', path: PROGRAMS }).mountIn(pod);
   }
 
   private mountScratch(pod: PodTemplate): void {

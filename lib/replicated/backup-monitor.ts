@@ -1,7 +1,6 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { BACKUP_METRICS, MaximumAges, ResolvedSchedule, backupAlerts, backupPrograms, longestInterval } from '../backup';
-import type { Files } from '../pod/config';
+import { BACKUP_METRICS, MaximumAges, ResolvedSchedule, backupAlerts, longestInterval } from '../backup';
 import type { Labels } from '../core';
 import type { NetworkPolicy } from '../pod/network';
 import type { ContainerPort } from '../pod';
@@ -14,7 +13,6 @@ const MAXIMUM_ARCHIVE_AGE = Duration.minutes(10);
 
 /** The part of the controller that reports the status of backups, and requests the first backup (backup_monitor.py). */
 export class BackupMonitor {
-  public readonly programs: Files = backupPrograms('shared', 'metrics', 'controller');
   public readonly ports?: ContainerPort[];
   public readonly permissions: Permission[];
   /** The key `backupStatus` of the controller's configuration. */

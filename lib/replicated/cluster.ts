@@ -1,4 +1,4 @@
-import type { PlainText, SharedPrograms } from '../pod/config';
+import type { PlainText } from '../pod/config';
 import type { Check } from '../core';
 import { ClusterSettings, Engine, EngineSpec } from '../engines';
 import type { ImagePull, Metadata, PodOptions, ResolvedResources, Scheduling, Security } from '../pod';
@@ -32,7 +32,6 @@ export interface Cluster extends ClusterSettings {
   readonly credentialsResources: ResolvedResources;
   /** Checks that the strings of the spec contain no secrets. */
   readonly plain: PlainText;
-  readonly programs: SharedPrograms;
 }
 
 /** The checked `DataImport`, with all defaults applied. */

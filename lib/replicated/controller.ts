@@ -1,14 +1,14 @@
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
+import { Files, entryPoints, optionalModules } from '../pod/config';
 import { Check, Labels } from '../core';
 import { fieldsOf } from '../core/manifest';
-import { BuiltInEngine, ControllerSpec, EnginePrograms, MOST_MEMBERS, RESERVED_MODULES, deprecatedPrograms, resolveModuleConflicts } from '../engines';
+import { BuiltInEngine, ControllerSpec, MOST_MEMBERS, controllerAliases } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, volumeName } from '../pod';
 import {
-  AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, annotatesStatefulSet, controllerWorkload, expansionPrograms,
-  memberHosts, memberNames,
+  AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, ToolPod, annotatesStatefulSet, controllerWorkload, memberHosts,
+  memberNames,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { scratchLimit } from './backup-job';
@@ -19,13 +19,16 @@ import { Login, inObjectName, isAdditionalUser } from './login';
 import type { Members } from './members';
 import { POOLER_ROLE } from './pooler';
 
-const PATH = '/etc/controller';
 const SECRETS = '/secrets';
 const USERS = '/users';
 const SYSTEM = '/system';
 const CONNECTIONS = '/connections';
 const CONFIG_FILE = 'want.json';
-const RESERVED_FILES = [...RESERVED_MODULES.controller, CONFIG_FILE];
+/** The files of the first release that supported custom engines. An engine may use any other name, so this list never grows. */
+const RESERVED_FILES = [
+  'announcement.py', 'controller.py', 'declaration.py', 'founding.py', 'generated_secrets.py', 'kept_secrets.py', 'kube_api.py', 'leaving.py',
+  'objects.py', 'order.py', 'placement.py', 'pods.py', 'promise.py', 'trouble.py', 'verbs.py', 'volumes.py', CONFIG_FILE,
+];
 const READING = ['get', 'list', 'watch'];
 
 /**
@@ -54,15 +57,14 @@ export class Controller extends Construct {
     const ofBackups = this.backups?.permissions ?? storesOf(cluster, 'controllerUsesStore').map(() => reportsStatus(cluster));
     this.expansion = members.workload.expansion;
     this.permissions = [...this.allPermissions(), ...ofBackups, ...this.expansion?.permissions ?? []];
-    const sources = this.emitFiles();
-    const workload = this.createWorkload(this.awaitedApply(members, sources[0]));
-    workload.pod.addVolume({ name: 'controller', projected: { sources } }, { volume: 'controller', path: PATH, readOnly: true });
+    const tool = new ToolPod(this, { name: this.name, labels: this.labels, product, process: 'controller', tools: cluster.tools, files: this.files() });
+    const workload = this.createWorkload(tool, this.awaitedApply(members, tool.sources[0]));
     this.mountSecrets(workload, members);
     this.allowTraffic(workload.networkPolicy, members.workload.networkPolicy);
     this.expansion?.allowTraffic(this.labels, workload.networkPolicy);
     connectStores(cluster, workload, storesOf(cluster, 'controllerUsesStore'));
     this.backups?.emitMetrics(this, this.name, this.labels, workload.networkPolicy);
-    addExporter(this, cluster, { name: this.name, labels: this.labels, workload, path: PATH, configFile: CONFIG_FILE });
+    addExporter(this, cluster, workload, tool, CONFIG_FILE);
   }
 
   /** The name of the ConfigMap `config` has the digest of its content, which includes the number of members. */
@@ -71,51 +73,40 @@ export class Controller extends Construct {
     return { statefulSet, declaration: (template) => [template, reloadable(), config.configMap!.name, this.spec.env ?? {}] };
   }
 
-  private createWorkload(awaits: AwaitedApply): StatelessWorkload {
-    const { name, labels, spec, cluster, cluster: { tools } } = this;
+  private createWorkload(tool: ToolPod, awaits: AwaitedApply): StatelessWorkload {
+    const { spec, cluster } = this;
     cluster.plain.variables('engine.controller.env', spec.env ?? {});
     const hook = cluster.engine instanceof BuiltInEngine ? cluster.engine.controllerHook : undefined;
     return controllerWorkload(this, {
-      name,
-      labels,
-      user: tools.user,
+      tool,
       isStopped: cluster.isHibernated,
       awaits,
       terminationGrace: hook?.timeout,
       pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName },
       account: accountWith(cluster, this.permissions, storesOf(cluster, 'controllerUsesStore')),
       container: {
-        name: 'controller',
-        image: tools.image,
-        command: [...tools.interpreter, `${PATH}/controller.py`, `${PATH}/${CONFIG_FILE}`],
+        ...tool.container('controller.py', `${tool.path}/${CONFIG_FILE}`),
         env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
-        preStop: hook && { command: [...tools.interpreter, `${PATH}/${hook.program}`, cluster.name] },
+        preStop: hook && { command: tool.container(hook.program, cluster.name).command },
         ports: this.backups?.ports,
         resources: cluster.controllerResources,
       },
     });
   }
 
-  /** Creates the ConfigMaps with the programs and their configuration, and returns them as the sources of a volume. */
-  private emitFiles(): k8s.VolumeProjection[] {
-    const { programs, others } = this.programs();
-    const data = { ...others, [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n` };
-    const configMap = emitVersionedFiles(this, 'ConfigMap', { name: this.name, labels: this.labels.all }, { data });
-    return [{ configMap: referenceTo(configMap) }, ...this.cluster.programs.sourcesFor('controller', programs)];
-  }
-
-  private programs(): ReturnType<typeof splitPrograms> {
+  private files(): Files {
     const { spec, cluster: { engine }, backups } = this;
     const programs = { ...spec.programs, ...exporterPrograms(this.cluster) };
     const taken = Object.keys(programs).find((file) => RESERVED_FILES.includes(file));
     this.check.that(taken === undefined, `engine.controller.programs has ${taken}, which every controller has: give it another name`);
-    const library = {
-      ...EnginePrograms._ofControllers(),
-      ...engine instanceof BuiltInEngine ? {} : deprecatedPrograms('controller'),
-      ...backups?.programs,
-      ...this.expansion && expansionPrograms(false),
+    return {
+      ...engine instanceof BuiltInEngine ? {} : { ...controllerAliases(), ...backups && entryPoints('backup', 'backup_metrics', 'backup_status') },
+      ...entryPoints('engine/controller', 'controller'),
+      ...backups && optionalModules('backup/controller', 'backup_monitor'),
+      ...this.expansion && optionalModules('expansion', 'volume_expansion'),
+      ...programs,
+      [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n`,
     };
-    return splitPrograms(resolveModuleConflicts({ ...library, ...programs }, library, RESERVED_FILES));
   }
 
   private config(): object {

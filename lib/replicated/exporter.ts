@@ -1,21 +1,10 @@
 import { Construct } from 'constructs';
-import type { Labels } from '../core';
 import type { Files } from '../pod/config';
-import type { StatelessWorkload } from '../workload';
+import type { StatelessWorkload, ToolPod } from '../workload';
 import type { Cluster } from './cluster';
 
 const NAME = 'exporter';
 const PORT = { name: NAME, port: 9187 };
-
-/** The controller whose pod runs the exporter. */
-interface ExporterHost {
-  readonly name: string;
-  readonly labels: Labels;
-  readonly workload: StatelessWorkload;
-  /** The mount path of its programs. */
-  readonly path: string;
-  readonly configFile: string;
-}
 
 /** Returns the programs of the engine's exporter, if the cluster has `metrics`. */
 export function exporterPrograms({ metrics, spec }: Cluster): Files | undefined {
@@ -23,17 +12,17 @@ export function exporterPrograms({ metrics, spec }: Cluster): Files | undefined 
 }
 
 /** Adds the exporter and its PodMonitor. In the members' pods, adding it would restart them, and its crash would make them unready. */
-export function addExporter(scope: Construct, cluster: Cluster, { name, labels, workload, path, configFile }: ExporterHost): void {
-  const { metrics, tools, controllerResources } = cluster;
+export function addExporter(scope: Construct, cluster: Cluster, workload: StatelessWorkload, tool: ToolPod, configFile: string): void {
+  const { metrics, controllerResources } = cluster;
+  const { name, labels } = tool.props;
   if (exporterPrograms(cluster) === undefined) {
     return;
   }
   workload.pod.addHelper({
+    ...tool.container('exporter.py', `${tool.path}/${configFile}`, String(PORT.port)),
     name: NAME,
     role: 'sidecar',
     sharesAll: true,
-    image: tools.image,
-    command: [...tools.interpreter, `${path}/exporter.py`, `${path}/${configFile}`, String(PORT.port)],
     ports: [{ ...PORT, servicePort: PORT.port, protocol: 'TCP', internal: true }],
     resources: controllerResources,
     mounts: [],

@@ -1,10 +1,14 @@
+import { posix } from 'path';
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Files, emitFiles, emitVersionedFiles, referenceTo, splitPrograms } from '../pod/config';
-import { Slot, ensureEntry, pickBy } from '../core';
-import { EngineSpec, RESERVED_MODULES, programsOfAllMembers, resolveModuleConflicts } from '../engines';
+import { Files, emitFiles, emitVersionedFiles, programSources, referenceTo, splitPrograms, targetOf, withImports } from '../pod/config';
+import { pickBy } from '../core';
+import { EnginePrograms, EngineSpec } from '../engines';
 import type { Cluster } from './cluster';
+
+/** In releases, a custom engine's files with these names replaced the library's modules, also for the library's programs. */
+const REPLACEABLE = ['kube_api', 'objects', 'peers', 'renewal', 'role_label', 'supervise', 'volume_lock'];
 
 /** The folder of an engine as one volume: the library's programs and the files that members read at their start are immutable, the rest isn't. */
 export class MemberFiles {
@@ -14,13 +18,14 @@ export class MemberFiles {
   /** The ConfigMap whose content changes under the same name. */
   public readonly reloadable?: ApiObject;
 
-  public constructor(scope: Construct, { name: cluster, labels, spec, programs: shared }: Cluster) {
+  public constructor(scope: Construct, { name: cluster, labels, spec, engine }: Cluster) {
     const { name, reloadable = [] } = spec.folder!;
-    const files = resolveModuleConflicts(spec.folder!.files, programsOfAllMembers(), RESERVED_MODULES.member);
-    const fixed = pickBy(files, (file) => !reloadable.includes(file));
-    const { programs, others } = splitPrograms(fixed);
+    const declared = withAliases(spec.folder!.files);
+    const files = withImports(declared);
+    const isFixed = (file: string): boolean => !reloadable.includes(file);
+    const { programs, others } = splitPrograms(pickBy(files, isFixed));
     // `ConfigMap` is the id that patches know: it holds the engine's first file, its main configuration
-    const isMainReloadable = reloadable.includes(Object.keys(files).find((file) => !(file in programs))!);
+    const isMainReloadable = reloadable.includes(Object.keys(spec.folder!.files).find((file) => !(file in programs))!);
     const configMaps: ApiObject[] = [];
     if (Object.keys(others).length > 0) {
       const metadata = { name: `${cluster}-${name}`, labels: labels.all };
@@ -32,55 +37,34 @@ export class MemberFiles {
       this.reloadable = emitFiles(scope, isMainReloadable ? 'ConfigMap' : 'ReloadableFiles', `${cluster}-${name}-reloadable`, labels, data);
       configMaps.push(this.reloadable);
     }
-    const sources = [...configMaps.map((configMap) => ({ configMap: referenceTo(configMap) })), ...shared.sourcesFor('member', programs)];
-    this.volume = { name, projected: { sources } };
-    this.restartFor = withoutHook(scope, fixed, programs, entryPoints(spec, files, programs));
+    const own = configMaps.map((configMap) => ({ configMap: referenceTo(configMap) }));
+    this.volume = { name, projected: { sources: [...own, ...programSources(scope, engine.product, 'member', programs)] } };
+    this.restartFor = pickBy(withImports(withoutHook(spec, declared)), isFixed);
   }
 }
 
-/** The names of the files that the preStop hook starts, and of those that a container, a probe or a file other than a program names. */
-type EntryPoints = [ofHook: string[], ofOthers: string[]];
+/** An engine's own modules import those of the library by their plain names. */
+function withAliases(files: Files): Files {
+  const own = Object.keys(splitPrograms(files).others).filter((file) => file.endsWith('.py'));
+  if (own.length === 0 || !Object.values(files).some(targetOf)) {
+    return files;
+  }
+  const library = EnginePrograms.ofMembers();
+  const replaced = REPLACEABLE.filter((name) => own.includes(`${name}.py`) && !files[`${name}.py`].includes(library[`${name}.py`]))
+    .map((name) => [targetOf(library[`${name}.py`]), `import sys, ${name}\nsys.modules[__name__] = ${name}\n`]);
+  return { ...library, ...files, ...Object.fromEntries(replaced) };
+}
 
-function entryPoints(spec: EngineSpec, files: Files, programs: Files): EntryPoints {
+/** Leaves out the library's programs that only the preStop hook names. */
+function withoutHook(spec: EngineSpec, files: Files): Files {
+  const { programs } = splitPrograms(files);
+  const named = (spec.preStop ?? []).map((word) => posix.basename(word));
+  const ofHook = named.includes('switchover.py') ? [...named, 'member.py'] : named;
   const containers = [spec, ...spec.sidecars ?? [], ...spec.init ?? []];
   const commands = containers.flatMap(({ command = [], args = [], env = {}, startup, readiness, liveness }) => [
     ...command, ...args, ...Object.values(env),
     ...[startup, readiness, liveness].flatMap((probe) => probe?._strings() ?? []),
   ]);
-  const others = Object.keys(files).filter((file) => files[file] !== programs[file]).map((file) => files[file]);
-  return [(spec.preStop ?? []).flatMap(filesNamedIn), [commands.join('\n'), ...others].flatMap(filesNamedIn)];
-}
-
-/** Leaves out the programs that only the preStop hook uses. */
-function withoutHook(scope: Construct, fixed: Files, programs: Files, [hook, others]: EntryPoints): Files {
-  const ofHook = withImports(scope, hook, programs);
-  const rest = Object.keys(programs).filter((file) => !ofHook.has(file));
-  const ofOthers = withImports(scope, [...others, ...rest], programs);
-  return pickBy(fixed, (file) => !ofHook.has(file) || ofOthers.has(file));
-}
-
-/** The files that a program names, by its source. All clusters of an engine in the app have the same programs. */
-const NAMED_FILES = new Slot<Map<string, string[]>>('files-named-by-programs');
-
-/** Returns these programs, and those that they name or import, directly or through other programs. */
-function withImports(scope: Construct, names: string[], programs: Files): Set<string> {
-  const known = NAMED_FILES.ensure(scope.node.root, () => new Map());
-  const found = new Set<string>();
-  const add = (file: string): void => {
-    if (!found.has(file) && file in programs) {
-      found.add(file);
-      ensureEntry(known, programs[file], filesNamedIn).forEach(add);
-    }
-  };
-  names.forEach(add);
-  return found;
-}
-
-const IMPORT = /^ *(?:from|import) (\w+)/gm;
-/** It begins with the extension, because a search for the name first is slow. */
-const FILE_NAME = /\.(?:py|sh)\b(?<=(\w+\.\w\w))/g;
-
-function filesNamedIn(text: string): string[] {
-  const modules = [...text.matchAll(IMPORT)].map(([, module]) => `${module}.py`);
-  return [...modules, ...[...text.matchAll(FILE_NAME)].map(([, file]) => file)];
+  const texts = [...commands, ...Object.values(files)];
+  return pickBy(files, (file) => !(file in programs && ofHook.includes(file)) || texts.some((text) => text.includes(file)));
 }

@@ -1,6 +1,6 @@
 import type { Construct } from 'constructs';
 import { WHEN_SCALED } from '../analysis/updates';
-import { Configuration } from '../pod/config';
+import { Configuration, withImports } from '../pod/config';
 import { CONTENT, Check, Defaults, digest, sizeQuantity } from '../core';
 import { Names } from '../core/manifest';
 import type { SecretEntries } from '../pod/network';
@@ -85,7 +85,8 @@ export class Members {
 
   private serverEnv(): ContainerOptions['env'] {
     const { configuration: { env }, cluster: { spec: { folder } } } = this;
-    const needsUid = folder?.files['peers.py'] !== undefined && !env.some(({ name }) => name === POD_UID.name);
+    const needsUid = Object.keys(withImports(folder?.files ?? {})).some((file) => /^(engine.member.)?peers.py$/.test(file))
+      && !env.some(({ name }) => name === POD_UID.name);
     return needsUid ? [...env, POD_UID] : env;
   }
 

@@ -1,13 +1,13 @@
 import { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { resolveBackup, resolveRestore } from '../backup';
-import { Credentials, PlainText, SharedPrograms } from '../pod/config';
+import { Credentials, PlainText } from '../pod/config';
 import { Check, Defaults, Labels, attempt, isLabelValue, isPlain, quote } from '../core';
 import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
 import {
-  CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, ToolsImage, checkQuorumInZones,
-  checkStorageSize, resolveStorage,
+  CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, ToolsImage, checkQuorumInZones, checkStorageSize, pythonOf,
+  resolveStorage,
 } from '../workload';
 import { checkBackupSupport } from './backup-check';
 import type { Cluster } from './cluster';
@@ -40,7 +40,7 @@ export function resolveCluster(
   const props = check.constructProps(given, kind.struct, isSubclass);
   const { engine, metrics, metadata = {}, systemCredentials } = props;
   const binding = attempt(() => bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind)));
-  const tools = toolsOf(binding.ifValid?.spec.tools ?? PYTHON);
+  const tools = toolsOf(binding.ifValid?.spec.tools ?? pythonOf(scope));
   const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
     resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY, neededMemory: tools.memory });
   const [bound, scheduling, imagePull, security, controllerResources, credentialsResources, snapshots] = check.all(
@@ -57,7 +57,6 @@ export function resolveCluster(
     engine, scheduling, imagePull, metadata, security, metrics, controllerResources, credentialsResources, snapshots,
     isSystemSecretGenerated: systemCredentials?.secretName === undefined,
     tools,
-    programs: new SharedPrograms(scope, engine.product),
     ...bound,
   };
   const zones = zonesOf(scope, scheduling.zones);

@@ -21,7 +21,7 @@ interface ClientAddress {
 
 /** Creates the Job that generates the Secrets of system users and clients, if there are any, and returns these Secrets. */
 export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSecret[] {
-  const { name, tools, programs, logins, pooler, systemSecret, systemPasswords: passwords, metadata: { partOf, labels } } = cluster;
+  const { name, tools, logins, pooler, systemSecret, systemPasswords: passwords, metadata: { partOf, labels } } = cluster;
   const { service, ports: [{ port }] } = addressOf(cluster);
   const { clientType: product = cluster.engine.product, clientUri, verifyingClientUri: verifyingUri } = cluster.spec;
   const address = { product, service, port, uri: clientUri!, verifyingUri, pooler: pooler?.name };
@@ -31,7 +31,7 @@ export function generateSecrets(scope: Construct, cluster: Cluster): ProtectedSe
     ...(pooler === undefined ? [] : [{ name: pooler.name, type: 'Opaque', passwords: ['password'], strings: { username: POOLER_ROLE } }]),
   ];
   return secrets.length === 0 ? [] : new GeneratedSecrets(scope, 'Credentials', {
-    name, tools, secrets, partOf, labels, programs, pod: toolPodOptions(cluster), resources: cluster.credentialsResources,
+    name, tools, secrets, partOf, labels, pod: toolPodOptions(cluster), resources: cluster.credentialsResources,
   }).secrets;
 }
 

@@ -1,15 +1,14 @@
-import { join } from 'path';
 import { ApiObject, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { EXPANSION, USAGE_SIDECAR } from '../analysis/updates';
-import { Labels, pickBy, sizeQuantity } from '../core';
+import { Labels, sizeQuantity } from '../core';
 import { ContainerKind, PodClaim, PodTemplate, resolveResources } from '../pod';
-import { Files, SharedPrograms, script, scriptsIn } from '../pod/config';
+import { entryPoints, referenceTo, sharedPrograms, withImports } from '../pod/config';
 import { NetworkPolicy, Peer } from '../pod/network';
-import { PYTHON } from './generated-secrets';
 import { memberNames } from './member-names';
 import type { Permission } from './service-account';
 import { serviceHost } from './service-port';
+import { pythonOf } from './tools-image';
 
 /** The StatefulSet whose claims are expanded. */
 interface ExpandedMembers {
@@ -20,18 +19,11 @@ interface ExpandedMembers {
   readonly networkPolicy: NetworkPolicy;
 }
 
-const PROGRAM = 'volume_usage.py';
 const PROGRAMS = '/etc/volume-usage';
 const VOLUMES = '/volumes';
 /** Below the ephemeral ports, and outside of the range that Prometheus exporters use. */
 const PORT = { name: USAGE_SIDECAR, port: 18479 };
 const SIDECAR: ContainerKind = { kind: 'tools', cpu: '10m', cpuLimit: '500m', memory: Size.mebibytes(32) };
-
-/** Returns the modules that expand claims. `withMain`: with the program that runs them without another controller. */
-export function expansionPrograms(withMain: boolean): Files {
-  const programs = scriptsIn(join(__dirname, 'programs/expansion'));
-  return pickBy(programs, (file) => withMain || file !== 'expansion_controller.py');
-}
 
 /** The `expansion` of the claim templates of a StatefulSet, which volume_expansion.py carries out. */
 export class ClaimExpansion {
@@ -82,15 +74,15 @@ export class ClaimExpansion {
 
   /** The sidecar has its own image, so that it works beside any server. */
   private addSidecar(scope: Construct, pod: PodTemplate): void {
-    const program = { [PROGRAM]: script(join(__dirname, 'programs'), PROGRAM) };
-    const sources = new SharedPrograms(scope, 'volumes').sourcesFor('usage', program);
-    pod.addVolume({ name: USAGE_SIDECAR, projected: { sources } });
+    // not the ConfigMaps of whole subpackages, whose other modules would restart the app too
+    const configMap = referenceTo(sharedPrograms(scope, 'volumes', 'usage', withImports(entryPoints('expansion', 'volume_usage'))));
+    pod.addVolume({ name: USAGE_SIDECAR, projected: { sources: [{ configMap }] } });
     pod.addHelper({
       name: USAGE_SIDECAR,
       role: 'sidecar',
       sharesAll: false,
-      image: PYTHON.image,
-      command: [...PYTHON.interpreter, `${PROGRAMS}/${PROGRAM}`, VOLUMES, String(PORT.port)],
+      image: pythonOf(scope).image,
+      command: ['python3', `${PROGRAMS}/volume_usage.py`, VOLUMES, String(PORT.port)],
       ports: [{ ...PORT, servicePort: PORT.port, protocol: 'TCP', internal: true }],
       resources: resolveResources(scope, undefined, SIDECAR, { prop: `${USAGE_SIDECAR}.resources` }),
       mounts: [

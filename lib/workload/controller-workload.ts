@@ -5,8 +5,10 @@ import { AwaitedApply, WITHOUT_DEADLINE, annotateDeclaration, withApplyProbe } f
 import type { ProgramPodProps } from './program-pod';
 import type { Permission } from './service-account';
 import { StatelessWorkload } from './stateless-workload';
+import type { ToolPod } from './tool-pod';
 
-export interface ControllerWorkloadProps extends Pick<ProgramPodProps, 'name' | 'labels' | 'container' | 'user' | 'pod' | 'permissions' | 'account'> {
+export interface ControllerWorkloadProps extends Pick<ProgramPodProps, 'container' | 'pod' | 'permissions' | 'account'> {
+  readonly tool: ToolPod;
   /** Whether it has no pod, as during hibernation. */
   readonly isStopped?: boolean;
   /** Without it, the pod is ready after its first loop. */
@@ -28,14 +30,15 @@ const PROBES = {
   readiness: Probe.exec(HAS_LOOPED, { period, timeout }),
 };
 
-/** Creates the Deployment of a reconcile loop, which touches /tmp/beat after each run. `user` is that of the image. */
-export function controllerWorkload(scope: Construct, { isStopped, awaits, permissions = [], ...props }: ControllerWorkloadProps): StatelessWorkload {
-  const { user, ...groups } = resolveSecurity(scope, 'security', undefined, props.user);
+/** Creates the Deployment of a reconcile loop, which touches /tmp/beat after each run. */
+export function controllerWorkload(scope: Construct, given: ControllerWorkloadProps): StatelessWorkload {
+  const { tool, tool: { props: { name, labels } }, isStopped, awaits, permissions = [], ...props } = given;
+  const { user, ...groups } = resolveSecurity(scope, 'security', undefined, tool.tools.user);
   const container = { ...props.container, ...PROBES };
   const workload = new StatelessWorkload(scope, 'Workload', {
     account: { permissions, annotations: {}, callsApiServer: true },
     ...props,
-    user,
+    name, labels, user,
     replicas: isStopped ? 0 : 1,
     singleton: true,
     pod: { ...props.pod, ...groups },
@@ -45,6 +48,7 @@ export function controllerWorkload(scope: Construct, { isStopped, awaits, permis
     rollout: awaits && WITHOUT_DEADLINE,
     container: awaits ? withApplyProbe(container) : container,
   });
+  tool.mountIn(workload.pod);
   if (awaits) {
     annotateDeclaration(workload.deployment, awaits);
   }

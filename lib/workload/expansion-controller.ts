@@ -2,10 +2,10 @@ import { ApiObject, Size } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Labels } from '../core';
 import { ContainerKind, Metadata, PodOptions, resolveResources } from '../pod';
-import { SharedPrograms } from '../pod/config';
-import { ClaimExpansion, expansionPrograms } from './claim-expansion';
+import { entryPoints } from '../pod/config';
+import { ClaimExpansion } from './claim-expansion';
 import { annotatesStatefulSet, controllerWorkload } from './controller-workload';
-import { PYTHON, commonPrograms, controllerPrograms } from './generated-secrets';
+import { ToolPod } from './tool-pod';
 
 export interface ExpansionControllerProps {
   readonly expansion: ClaimExpansion;
@@ -17,7 +17,6 @@ export interface ExpansionControllerProps {
   readonly isStopped?: boolean;
 }
 
-const MOUNT_PATH = '/etc/expansion';
 const CONTAINER: ContainerKind = { kind: 'tools', cpu: '10m', cpuLimit: '500m', memory: Size.mebibytes(64) };
 
 /** The Deployment `<name>-expansion`, which expands the claims of a StatefulSet that has no controller. */
@@ -32,25 +31,16 @@ export class ExpansionController extends Construct {
       ...expansion.permissions,
     ];
     const config = JSON.stringify(expansion.config(this, props.replicas));
-    const { pod, networkPolicy } = controllerWorkload(this, {
-      name: `${name}-expansion`,
-      labels,
-      user: PYTHON.user,
+    const files = entryPoints('expansion', 'expansion_controller');
+    const tool = new ToolPod(this, { name: `${name}-expansion`, labels, files, product: 'volumes', process: 'expansion', volume: 'programs' });
+    const { networkPolicy } = controllerWorkload(this, {
+      tool,
       isStopped: props.isStopped,
       awaits: { statefulSet: props.statefulSet, declaration: () => expansion.target.members },
       pod: props.pod,
       permissions,
-      container: {
-        name: 'expansion',
-        image: PYTHON.image,
-        command: [...PYTHON.interpreter, `${MOUNT_PATH}/expansion_controller.py`, name, config],
-        resources: resolveResources(this, undefined, CONTAINER),
-      },
+      container: { ...tool.container('expansion_controller.py', name, config), resources: resolveResources(this, undefined, CONTAINER) },
     });
-    const programs = { ...commonPrograms(), ...controllerPrograms(), ...expansionPrograms(true) };
-    const sources = new SharedPrograms(this, 'volumes').sourcesFor('expansion', programs);
-    const mount = { volume: 'programs', path: MOUNT_PATH, readOnly: true };
-    pod.addVolume({ name: mount.volume, projected: { sources } }, mount);
     expansion.allowTraffic(labels, networkPolicy);
   }
 }

@@ -41,4 +41,6 @@ export * from './stateful-workload';
 export * from './stateless-workload';
 export * from './surge';
 export * from './scaling/vertical-scaling';
+export * from './tool-pod';
+export * from './tools-image';
 export * from './workload';

@@ -2,7 +2,8 @@ import { Construct } from 'constructs';
 import { AppSecret } from '../pod/config';
 import { Check, checkScope, checkUnique } from '../core';
 import { ImagePullPolicy, Resources, resolveResources } from '../pod';
-import { CREDENTIALS_JOB, GeneratedSecrets, MIN_TOOL_MEMORY, PYTHON } from './generated-secrets';
+import { CREDENTIALS_JOB, GeneratedSecrets } from './generated-secrets';
+import { MIN_TOOL_MEMORY, PYTHON, pythonOf } from './tools-image';
 
 /** The form of a random value. */
 export enum SecretFormat {
@@ -90,7 +91,7 @@ export class RandomSecret extends Construct {
   public constructor(scope: Construct, id: string, given: RandomSecretProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { keys, length, format, name = id, image = PYTHON.image, imagePullPolicy, resources } =
+    const { keys, length, format, name = id, image = pythonOf(this).image, imagePullPolicy, resources } =
       check.constructProps(given, 'RandomSecretProps', new.target !== RandomSecret);
     const [jobResources] = check.all(
       () => resolveResources(this, resources, CREDENTIALS_JOB, { minMemory: MIN_TOOL_MEMORY }),

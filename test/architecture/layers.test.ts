@@ -44,8 +44,8 @@ describe('the library', () => {
   const betweenFolders = [...imports].flatMap(([file, targets]) => targets
     .map((target) => ({ file, target, from: folderOf(file), to: folderOf(target) })).filter(({ from, to }) => from !== to));
 
-  test('has ten folders, and a layer for each index', () => {
-    expect(readdirSync(LIB).filter((name) => name !== 'index.ts')).toHaveLength(10);
+  test('has eleven folders, and a layer for each index', () => {
+    expect(readdirSync(LIB).filter((name) => name !== 'index.ts')).toHaveLength(11);
     expect([...new Set(SOURCES.map(folderOf))].sort()).toEqual([...LAYERS].sort());
   });
 

@@ -85,7 +85,7 @@ describe('a cluster with backups', () => {
 });
 
 test('a cluster without backups has none of their objects and programs', () => {
-  expect(JSON.stringify(objectsOf(aCluster({})))).not.toMatch(/orders-backup|\/etc\/backup|"backup_\w+\.py"/);
+  expect(JSON.stringify(objectsOf(aCluster({})))).not.toMatch(/orders-backup|\/etc\/backup|backup[\w.]+\.py"/);
 });
 
 describe('a store', () => {

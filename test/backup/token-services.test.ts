@@ -42,7 +42,7 @@ describe('egress to the token service', () => {
   });
 
   test('is to the host that pgBackRest calls', () => {
-    const program = 'import sys; from postgresql import repository as r; r.version = lambda: (2, 59)\n'
+    const program = 'import sys; from cdk8s_patterns.postgresql.backup import repository as r; r.version = lambda: (2, 59)\n'
       + 'for region in sys.argv[1:]: print(r.aws_identity(region)["sts-host"])';
     const hosts = execFileSync('python3', ['-B', '-c', program, ...REGIONS.map(([region]) => region)],
       { cwd: join(__dirname, '..', 'programs'), encoding: 'utf8' });

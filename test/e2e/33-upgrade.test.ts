@@ -52,8 +52,8 @@ describe('an upgrade of the library', () => {
     const running = async () => (await memberPods()).map(({ metadata }) => [metadata.uid, metadata.deletionTimestamp]);
     const revision = async () => (await get(`statefulset/${engine.cluster}`)).status.updateRevision;
     const [pods, before] = [await running(), await revision()];
-    // such a change renames the ConfigMap and the Job that mounts it: see test/analysis/updates/programs.test.ts
-    await apply(engine.synth({}).replace(/(-member-programs-d\w{9}|-credentials)-d\w{9}/g, '$1-d000000000'));
+    // such a change renames its ConfigMap: see test/analysis/updates/programs.test.ts
+    await apply(engine.synth({}).replace(/(-member-python-programs-d\w{9}|-member-programs-d\w{9})-d\w{9}/g, '$1-d000000000'));
     await rollout(CONTROLLER);
     await sleep(OBSERVED_SECONDS);
     expect(await revision()).not.toBe(before);

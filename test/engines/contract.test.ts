@@ -212,7 +212,7 @@ describe('the input of an engine', () => {
 
   test('the Job that creates Secrets doesn\'t depend on the engine\'s image', () => {
     const [job] = objectsOf(aBroker(aChart(), (cluster) => ({ variables: { A: Variable.secret(cluster.passwords(['a']), 'a') } }))).filter(({ kind }) => kind === 'Job');
-    expect(job.spec.template.spec.containers[0]).toMatchObject({ image: 'docker.io/library/python:3.13.9-alpine3.22', command: ['python3', expect.anything(), expect.anything()] });
+    expect(job.spec.template.spec.containers[0]).toMatchObject({ image: 'docker.io/library/python:3.13.18-alpine3.24', command: ['python3', expect.anything(), expect.anything()] });
   });
 });
 
@@ -250,8 +250,8 @@ describe('the engines of the library', () => {
   /** Internal helpers for checks, YAML and parts of a spec. They give an engine no ability that custom engines lack. */
   const HELPERS = [
     'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'ParameterChecker', 'ValueFormat',
-    'backupPrograms', 'checkedInterpreter', 'checkReason', 'controllerPrograms', 'requireInImage',
-    'checkReservedNames', 'checkServerTls', 'copyOf', 'memberPrograms', 'primaryAndReplicas', 'programsIn', 'programsOf', 'quote', 'checkUnique', 'script', 'secretVariables', 'writeYaml',
+    'checkedInterpreter', 'checkReason', 'entryPoints', 'optionalModules', 'requireInImage',
+    'checkReservedNames', 'checkServerTls', 'copyOf', 'primaryAndReplicas', 'quote', 'checkUnique', 'secretVariables', 'writeYaml',
   ];
   /** Custom engines can't have the pooler or imports. */
   const ONLY_BUILT_IN = ['PostgresFeatures'];

@@ -4,6 +4,7 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import { EnginePrograms } from '../../lib';
 import { aBroker, aChart, filesOf } from '../given';
+import { inFolder } from '../output';
 
 const OWN = Object.fromEntries(['hooks', 'http_client', 'retries'].map((name) => [`${name}.py`, `NAME = '${name}'\n`]));
 /** The other unit tests need only Node. */
@@ -24,5 +25,39 @@ describeWithPython('modules of a custom engine with the names of newer modules o
     } finally {
       rmSync(cwd, { recursive: true });
     }
+  });
+});
+
+describeWithPython('the programs of a custom engine', () => {
+  const python = (files: { [file: string]: string }, ...args: string[]) => inFolder((cwd) => {
+    Object.entries(files).forEach(([file, source]) => writeFileSync(join(cwd, file), source));
+    return execFileSync('python3', ['-B', ...args], { cwd, encoding: 'utf8', env: { ...process.env, HOSTNAME: 'events-0' } });
+  });
+  const mounted = (files: { [file: string]: string }) =>
+    filesOf(aBroker(aChart(), () => ({ folder: { name: 'member', path: '/etc/memo', files } })), 'events', 'member');
+  const EVERYWHERE = 'hooks, verbs, kube_api, objects, scale_down, leaving, http_client, observation, retries, log_once';
+
+  test('import the documented modules in the controller, and get those that the library uses', () => {
+    const files = filesOf(aBroker(aChart(), () => ({ controller: { programs: { 'engine.py': '' } } })), 'events-controller', 'controller');
+    const modules = `${EVERYWHERE}, declaration, diagnosis, trouble, bootstrap, founding, durability, promise, state, controller`;
+
+    expect(python(files, '-c', `import ${modules}; print(controller.hooks is hooks)`)).toBe('True\n');
+  });
+
+  test('import the documented modules of members and backups from any folder', () => {
+    const modules = `${EVERYWHERE}, supervise, signals, volume_lock, renewal, peers, role_label, password_rotation, backup_status`;
+    const program = `import ${modules}; from object_store import Store; print(Store.__name__)`;
+
+    expect(python({ ...EnginePrograms.ofMembers(), ...EnginePrograms.ofBackups() }, '-c', program)).toBe('Store\n');
+  });
+
+  test.each(['switchover.py', 'hand_over.py'])('are called by %s, also if they replace a module of the first release', (hook) => {
+    const files = mounted({
+      [hook]: EnginePrograms.ofMembers()[hook],
+      'peers.py': 'def declared_members(name): return 3\ndef unfinished_scale_down(name): pass\n',
+      'member.py': 'import verbs\nclass Member(verbs.Member):\n  def look(self, declared, away): return verbs.Look(print(self.name, declared))\n',
+    });
+
+    expect(python(files, hook, '480')).toBe('events-0 3\n');
   });
 });

@@ -6,10 +6,12 @@ import os
 import unittest
 from unittest import mock
 
-import mysql
-import postgresql
-import rabbitmq
-from programs import apply_progress, apply_status, hooks, import_record, pods
+from cdk8s_patterns.daemon import apply_status
+from cdk8s_patterns.engine import hooks
+from cdk8s_patterns.engine.controller import apply_progress, import_record, pods
+from cdk8s_patterns.mysql.controller import decision as mysql_decision
+from cdk8s_patterns.postgresql.controller import decision as postgresql_decision
+from cdk8s_patterns.rabbitmq.controller import decision as rabbitmq_decision
 
 APPLIED, DECLARED, FAILED = apply_status.APPLIED, apply_status.DECLARED, apply_status.FAILED
 
@@ -140,17 +142,17 @@ class Progress(unittest.TestCase):
                                                  ('off', {}, [], True), ('quorum', {'standby_cluster': {}}, [], True)):
             want = {'members': list(members), 'config': {'synchronous_mode': mode}}
             seen = {'leader': 'a-0', 'members': members, 'config': config, 'sync': {'leader': 'a-0', 'standbys': standbys}}
-            self.assertEqual(expected, postgresql.decision.Decisions('ns').is_apply_done(want, seen, None))
+            self.assertEqual(expected, postgresql_decision.Decisions('ns').is_apply_done(want, seen, None))
 
     def test_mysql_waits_until_removed_members_have_left_the_group(self):
         for group, expected in ((['a-0', 'a-1'], False), (['a-0'], True)):
             seen = {'leader': 'a-0', 'members': {'a-0': {'group': dict.fromkeys(group, 'ONLINE')}}, 'unchecked': {}}
-            self.assertEqual(expected, mysql.decision.Decisions('ns').is_apply_done(self.WANT, seen, None))
+            self.assertEqual(expected, mysql_decision.Decisions('ns').is_apply_done(self.WANT, seen, None))
 
     def test_rabbitmq_does_not_wait_for_the_consumers_of_a_removed_queue(self):
         seen = {'removals': [{'held': 'it has consumers'}]}
         for why, expected in (('it has consumers', True), ('a link waits; it has consumers', False)):
-            self.assertEqual(expected, rabbitmq.decision.Decisions('ns').is_apply_done({}, seen, why))
+            self.assertEqual(expected, rabbitmq_decision.Decisions('ns').is_apply_done({}, seen, why))
 
     def test_the_phase_of_a_removed_import_does_not_count_for_the_next(self):
         done, marker = {import_record.PHASE: 'done'}, {import_record.REMOVED: 'true'}

@@ -1,7 +1,7 @@
 import unittest
 
+from cdk8s_patterns.engine import approval
 from postgresql.situations import EMPTY, cluster, decide, want, without_leader
-from programs import approval
 from test_placement import pending
 
 

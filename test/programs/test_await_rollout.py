@@ -1,9 +1,9 @@
 import contextlib
-import io
 import unittest
 from unittest import mock
 
-from programs import await_rollout
+from cdk8s_patterns.jobs import await_rollout
+from programs import Messages
 
 JOB = 'contract-d1'
 ANNOTATION = 'cdk8s-patterns/then-contract'
@@ -45,6 +45,6 @@ class ObserveDeployments(unittest.TestCase):
 class AwaitRollout(unittest.TestCase):
     def test_the_job_prints_each_reason_once_and_ends_when_all_are_complete(self):
         attempt = mock.Mock(side_effect=['a', 'a', OSError('away'), 'b', None])
-        with contextlib.redirect_stdout(io.StringIO()) as printed:
+        with contextlib.redirect_stdout(Messages()) as printed:
             await_rollout.wait(attempt, mock.Mock())
         self.assertEqual(['a', 'trying again: away', 'b'], printed.getvalue().split('\n')[:-1])

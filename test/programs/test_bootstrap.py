@@ -1,7 +1,7 @@
 import unittest
 
+from cdk8s_patterns.engine.controller import bootstrap
 from postgresql.situations import EMPTY, REPLICA, decide, member, member_name, want, without_leader
-from programs import bootstrap
 
 OLD, BOOTSTRAPPED, NEW, NEWER = ('2026-01-0%dT00:00:00Z' % day for day in (1, 2, 3, 4))
 MARK = {'name': 'orders-config', 'version': '17', 'made': BOOTSTRAPPED, 'finished': True}

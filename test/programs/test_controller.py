@@ -1,15 +1,16 @@
 import contextlib
 import functools
-import io
 import json
 import os
 import tempfile
 import unittest
 from unittest import mock
 
-from postgresql import engine
+from cdk8s_patterns.engine import hooks
+from cdk8s_patterns.engine.controller import controller
+from cdk8s_patterns.postgresql.controller import engine
 from postgresql.situations import OPTIONS
-from programs import controller, hooks
+from programs import Messages
 
 
 class FailedStep(unittest.TestCase):
@@ -31,7 +32,7 @@ class ReconcileLoop(unittest.TestCase):
         """The reportd message of each loop, and the output."""
         with mock.patch.object(controller, 'declared', return_value=self.WANT), \
                 mock.patch.object(controller, 'StatusReport') as report, \
-                mock.patch.object(controller, 'decide', side_effect=steps), contextlib.redirect_stdout(io.StringIO()) as printed:
+                mock.patch.object(controller, 'decide', side_effect=steps), contextlib.redirect_stdout(Messages()) as printed:
             runs = controller.Controller('want.json', 'ns', hooks.Engine('ns'))
             runs.name, runs.pods.statefulset = 'orders', {'metadata': {}, 'status': {}}
             runs.observe = lambda want: {'pods': {}}
@@ -173,7 +174,7 @@ class CompleteLoop(unittest.TestCase):
 
     def loops(self, number):
         inside = json.dumps({'slots': [], 'streaming': ['orders-0', 'orders-2'], 'databases': ['postgres']})
-        with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(io.StringIO()) as printed, \
+        with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(Messages()) as printed, \
                 mock.patch.object(controller.kube_api, 'call', self.kube), mock.patch.object(engine.patroni_api, 'call', self.patroni), \
                 mock.patch.object(controller, 'StatusReport', functools.partial(controller.StatusReport, call=self.kube)), \
                 mock.patch.object(engine.Engine, 'sql', lambda *_, **__: inside), \

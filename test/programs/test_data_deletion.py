@@ -4,10 +4,11 @@ import os
 import re
 import unittest
 
-from mysql import engine as mysql
-from postgresql import engine as postgresql
-from programs import LIB, controller, order
-from rabbitmq import engine as rabbitmq
+from cdk8s_patterns.engine.controller import controller, order
+from cdk8s_patterns.mysql.controller import engine as mysql
+from cdk8s_patterns.postgresql.controller import engine as postgresql
+from cdk8s_patterns.rabbitmq.controller import engine as rabbitmq
+from programs import LIB
 
 PAGE = os.path.join(LIB, '..', 'docs', 'explanation', 'data-deletion.md')
 ENGINES = (mysql.Engine, postgresql.Engine, rabbitmq.Engine)
@@ -50,9 +51,9 @@ def deletions(source):
 def found():
     """Returns the functions that delete in all programs: `postgresql/start.py: prepare`, `rabbitmq/stop.sh`."""
     for folder, _, files in os.walk(LIB):
-        parts = [part for part in os.path.relpath(folder, LIB).split(os.sep) if part != 'engines']
-        for file in sorted(files) if 'programs' in parts and '__pycache__' not in parts else ():
-            name = file if parts[0] == 'programs' else '%s/%s' % (parts[0], file)
+        parts = [part for part in os.path.relpath(folder, LIB).split(os.sep) if part not in ('engines', 'programs', 'cdk8s_patterns')]
+        for file in sorted(file for file in files if file.endswith(('.py', '.sh'))):
+            name = file if parts[:1] in ([], ['engine']) else '%s/%s' % (parts[0], file)
             with open(os.path.join(folder, file)) as opened:
                 source = opened.read()
             if file.endswith('.py'):

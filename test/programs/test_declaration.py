@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from programs import declaration
+from cdk8s_patterns.engine.controller import declaration
 
 SYSTEM = {'secretName': 'orders-system', 'folder': '/system', 'variables': {'PATRONI_SUPERUSER_PASSWORD': 'superuser-password'}}
 

@@ -1,12 +1,12 @@
 """Programs of third-party engines that use the previous names of modules and hooks."""
 import os
-import runpy
-import sys
 import unittest
 from unittest import mock
 
+from cdk8s_patterns.engine.controller import controller, order
+from cdk8s_patterns.engine.deprecated import founding, hand_over, leaving, verbs
+from cdk8s_patterns.engine.member import peers, renewal, role_label, supervise
 from postgresql import situations
-from programs import controller, founding, hand_over, leaving, order, peers, renewal, role_label, supervise, verbs
 
 
 class Engine(verbs.Engine):
@@ -47,7 +47,7 @@ class DeprecatedNames(unittest.TestCase):
         controller.Controller('want.json', 'ns', engine.as_hooks()).act({}, 'provision', 'abc')
         self.assertEqual('abc', engine.provisioned)
 
-    def test_the_previous_pre_stop_command_switches_over(self):
+    def test_the_pre_stop_hook_calls_each_hook_by_its_previous_name(self):
         class Member(verbs.Member):
             pass_on = mock.Mock()
 
@@ -55,10 +55,10 @@ class DeprecatedNames(unittest.TestCase):
                 status = {'leads': True, 'works': True, 'follows': ['a-1']}
                 return verbs.Look(leaving.before_stopping(self.name, status, {'a-0': True, 'a-1': False}, (None, None), None))
 
-        with mock.patch.dict(sys.modules, member=mock.Mock(Member=Member)), mock.patch.dict(os.environ, HOSTNAME='a-0'), \
+        with mock.patch.dict(os.environ, HOSTNAME='a-0'), \
                 mock.patch('sys.argv', ['hand_over.py', '480']), \
                 mock.patch.object(peers, 'find_statefulset', return_value={'metadata': {}, 'spec': {'replicas': 2}}):
-            runpy.run_path(hand_over.__file__, run_name='__main__')
+            hand_over.switchover.run_with_arguments(Member)
         Member.pass_on.assert_called_once_with(('hand over',), away=False)
 
     def test_functions_keep_their_previous_names_and_results(self):

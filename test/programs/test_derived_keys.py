@@ -2,7 +2,7 @@ import random
 import unittest
 from urllib.parse import unquote, urlsplit
 
-from programs import derived_keys
+from cdk8s_patterns.credentials import derived_keys
 
 TEMPLATE = 'db://app:{password}@orders.{namespace}.svc/shop'
 

@@ -1,9 +1,9 @@
 import itertools
 import unittest
 
-from postgresql import dynamic_config
+from cdk8s_patterns.engine.controller import durability
+from cdk8s_patterns.postgresql.controller import dynamic_config
 from postgresql.situations import CONFIG, LEADER, REPLICA, STARTING, cluster, decide, member_name, pod, seen, want
-from programs import durability
 
 ASYNCHRONOUS = {'synchronous_mode': 'off', 'synchronous_mode_strict': False}
 IF_AVAILABLE = {'synchronous_mode': 'quorum', 'synchronous_mode_strict': False}

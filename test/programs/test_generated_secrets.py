@@ -6,7 +6,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import generated_secrets
+from cdk8s_patterns.credentials import generated_secrets
 
 WANTED = {
     'name': 'orders-db-shop', 'type': 'servicebinding.io/postgresql',

@@ -4,7 +4,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import http_client
+from cdk8s_patterns.common import http_client
 
 
 def request(response, **options):

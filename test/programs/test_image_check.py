@@ -8,11 +8,14 @@ from pathlib import Path
 from unittest import mock
 
 import mysql
-import postgresql
-from programs import controller, hooks, image_check, pods
+from cdk8s_patterns.engine import hooks, image_check
+from cdk8s_patterns.engine.controller import controller, pods
+from cdk8s_patterns.mysql import requirements as mysql_requirements
+from cdk8s_patterns.postgresql import requirements as postgresql_requirements
+from cdk8s_patterns.postgresql.member import start as postgresql_start
 
 SENTENCE = 'the image lacks %s: use the default image, or add this to yours'
-POSTGRES = {'bin/' + name: '' for name in postgresql.requirements.SERVER_PROGRAMS}
+POSTGRES = {'bin/' + name: '' for name in postgresql_requirements.SERVER_PROGRAMS}
 
 
 class WithImage(unittest.TestCase):
@@ -34,7 +37,7 @@ class PostgresImage(WithImage):
     COMPLETE = {**POSTGRES, 'patroni': 'echo patroni 4.1.5', 'pgbackrest': ''}
 
     def lacking(self, root, uses_backups=True):
-        return [one.replace('%s/' % root, '') for one in postgresql.requirements.lacking(str(root / 'bin'), uses_backups)]
+        return [one.replace('%s/' % root, '') for one in postgresql_requirements.lacking(str(root / 'bin'), uses_backups)]
 
     def test_is_accepted_if_it_is_complete(self):
         self.assertEqual([], self.lacking(self.image(self.COMPLETE)))
@@ -53,7 +56,7 @@ class PostgresImage(WithImage):
             self.assertEqual(['a working Patroni 4 or newer (%s)' % output], self.lacking(root))
 
     def test_ends_a_member_before_it_touches_the_volume(self):
-        root, start = self.without(self.COMPLETE, 'patroni'), postgresql.start
+        root, start = self.without(self.COMPLETE, 'patroni'), postgresql_start
         (root / 'volume').mkdir()
         with mock.patch.object(sys, 'argv', ['start.py', str(root / 'bin'), str(root / 'volume/pgdata'), str(root / 'patroni.yml')]), \
                 mock.patch.multiple(start, signals=mock.DEFAULT, STARTED=str(root / 'started')), \
@@ -70,12 +73,12 @@ class MysqlImage(WithImage):
     def test_is_accepted_if_it_is_complete_or_hides_the_folder_of_plugins(self):
         for scripts in (self.COMPLETE, {**self.COMPLETE, 'mysqld': 'exit 1'}):
             self.image(scripts)
-            self.assertEqual([], mysql.requirements.lacking())
+            self.assertEqual([], mysql_requirements.lacking())
 
     def test_lacks_each_missing_program_and_plugin(self):
         for name in self.COMPLETE:
             self.without(self.COMPLETE, name)
-            self.assertEqual([name.replace('bin/', 'the plugin ')], mysql.requirements.lacking())
+            self.assertEqual([name.replace('bin/', 'the plugin ')], mysql_requirements.lacking())
 
 
 class Report(unittest.TestCase):

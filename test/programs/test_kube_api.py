@@ -9,7 +9,8 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import LIB, http_client, kube_api
+from cdk8s_patterns.common import http_client, kube_api
+from programs import LIB
 
 SENTENCE = 'Cannot evict pod as it would violate the pod\'s disruption budget.'
 POD = (200, b'{"kind": "Pod"}')

@@ -3,7 +3,7 @@ import urllib.error
 from typing import Any, Optional
 from unittest import mock
 
-from programs import launch_once
+from cdk8s_patterns.jobs import launch_once
 
 WANTED = {'name': 'seed', 'marker': 'seed-done', 'annotations': {}}
 

@@ -1,9 +1,11 @@
 import unittest
 from unittest import mock
 
-from postgresql import engine, situations
+from cdk8s_patterns.engine import hooks
+from cdk8s_patterns.engine.controller import order
+from cdk8s_patterns.postgresql.controller import engine
+from postgresql import situations
 from postgresql.situations import pod
-from programs import hooks, order
 
 QUOTA = 'exceeded quota: team'
 

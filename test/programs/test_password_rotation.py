@@ -1,13 +1,14 @@
 import base64
 import contextlib
-import io
 import os
 import shutil
 import tempfile
 import unittest
 from unittest import mock
 
-from programs import kube_api, password_rotation
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.engine.member import password_rotation
+from programs import Messages
 
 VARIABLES = {'ADMIN': 'admin', 'REPLICATION': 'replication'}
 OLD = {'ADMIN': 'a', 'REPLICATION': 'r'}
@@ -22,7 +23,7 @@ class PasswordRotation(unittest.TestCase):
         enter(mock.patch.dict(os.environ, OLD))
         enter(mock.patch.object(kube_api, 'read'))
         self.call, self.clock = enter(mock.patch.object(kube_api, 'call')), enter(mock.patch('time.time', return_value=3))
-        self.printed, self.apply = enter(contextlib.redirect_stdout(io.StringIO())), mock.Mock()
+        self.printed, self.apply = enter(contextlib.redirect_stdout(Messages())), mock.Mock()
         password_rotation.reset(VARIABLES)
         self.rotation = password_rotation.Rotation('orders-system', VARIABLES, self.apply, {'replication': 4})
 

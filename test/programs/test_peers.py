@@ -3,7 +3,8 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import peers, scale_down
+from cdk8s_patterns.engine import scale_down
+from cdk8s_patterns.engine.member import peers
 
 
 class ObservePeers(unittest.TestCase):

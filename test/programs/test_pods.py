@@ -2,7 +2,9 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import approval, kube_api, pods
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.engine import approval
+from cdk8s_patterns.engine.controller import pods
 
 
 class PodRequests(unittest.TestCase):

@@ -6,10 +6,8 @@ import unittest
 from typing import Any
 from unittest import mock
 
-import programs
-
-amqp, key_value_client, load, queue_client, sql_client = map(
-    programs.of('cli/prove').get, ('amqp_channel', 'key_value_client', 'load', 'queue_client', 'sql_client'))
+from cdk8s_patterns.prove import amqp_channel as amqp
+from cdk8s_patterns.prove import key_value_client, load, queue_client, sql_client
 
 
 def channel_of(content: bytes, chunk: int = 99) -> Any:

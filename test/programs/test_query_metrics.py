@@ -1,10 +1,10 @@
 import contextlib
-import io
 import threading
 import unittest
 from unittest import mock
 
-from programs import query_metrics
+from cdk8s_patterns.metrics import query_metrics
+from programs import Messages
 
 PERIOD = 10
 
@@ -18,7 +18,7 @@ class Queries(unittest.TestCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         stack.enter_context(mock.patch.object(query_metrics.time, 'monotonic', lambda: self.now))
-        self.printed = stack.enter_context(contextlib.redirect_stdout(io.StringIO()))
+        self.printed = stack.enter_context(contextlib.redirect_stdout(Messages()))
 
     def scrape(self):
         rows = self.thread.scrape('q')

@@ -1,10 +1,10 @@
 import contextlib
-import io
 import json
 import unittest
 from unittest import mock
 
-from programs import record_migration
+from cdk8s_patterns.jobs import record_migration
+from programs import Messages
 
 WANTED = {'name': 'migrate-done', 'annotations': {'tool': 'keep'}}
 
@@ -25,7 +25,7 @@ class RecordMigrationProgram(unittest.TestCase):
         with mock.patch.object(record_migration, 'record', side_effect=results), mock.patch.object(record_migration.kube_api, 'read'), \
                 mock.patch('builtins.open', mock.mock_open(read_data=json.dumps(WANTED))), mock.patch('sys.argv', ['program', 'file']), \
                 mock.patch.dict('os.environ', JOB='migrate-d1'), mock.patch('time.sleep') as pause, \
-                contextlib.redirect_stdout(io.StringIO()) as printed:
+                contextlib.redirect_stdout(Messages()) as printed:
             record_migration.main()
         return printed.getvalue().splitlines(), pause.call_count
 

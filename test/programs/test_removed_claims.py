@@ -1,7 +1,9 @@
 import unittest
 from unittest import mock
 
-from programs import hooks, kube_api, order, pods, removed_claims
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.engine import hooks
+from cdk8s_patterns.engine.controller import order, pods, removed_claims
 
 WANT = {'members': ['orders-0'], 'claims': ['data-orders-0', 'data-orders-1']}
 

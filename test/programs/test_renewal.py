@@ -2,7 +2,7 @@ import os
 import tempfile
 import unittest
 
-from programs import renewal
+from cdk8s_patterns.engine.member import renewal
 
 
 class MountedFiles(unittest.TestCase):

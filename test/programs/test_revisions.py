@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from programs import revisions
+from cdk8s_patterns.engine.controller import revisions
 
 
 def revision(programs='d000000001', files='d000000001', **annotations):

@@ -3,7 +3,7 @@ import io
 import unittest
 from unittest import mock
 
-from programs import role_label
+from cdk8s_patterns.engine.member import role_label
 
 
 class RemoveRoleLabel(unittest.TestCase):

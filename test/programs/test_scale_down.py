@@ -1,7 +1,7 @@
 import itertools
 import unittest
 
-from programs import scale_down
+from cdk8s_patterns.engine import scale_down
 
 # the stopping member, the declared members, the primary, the streaming replicas, the terminating pods, the required confirmations; the step
 SITUATIONS = {

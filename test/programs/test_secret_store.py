@@ -3,7 +3,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import secret_store
+from cdk8s_patterns.engine.controller import secret_store
 
 SYSTEM = {'name': 'orders-system', 'passwords': ['one', 'two'], 'renewable': False}
 OWNER = {'name': 'orders-db-shop', 'passwords': ['password'], 'renewable': True}

@@ -3,7 +3,7 @@ import contextlib
 import io
 import unittest
 
-from programs import secret_store, secret_uris
+from cdk8s_patterns.engine.controller import secret_store, secret_uris
 
 STALE, CURRENT = 'db://app:old@h', 'db://app:new%2Fpassword@h'
 OWNER = {'owner': 'app', 'secretName': 'vault', 'users': []}

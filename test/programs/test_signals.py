@@ -3,7 +3,7 @@ import subprocess
 import sys
 import unittest
 
-from programs import SHARED
+from programs import PROGRAMS
 
 # As in mysqlsh, another thread blocks no signals. The program's own thread blocks all, so the kernel delivers them to the other one.
 AS_IN_MYSQLSH = '''
@@ -11,12 +11,12 @@ import signal, sys, threading
 threading.Thread(target=threading.Event().wait, daemon=True).start()
 signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
 sys.dont_write_bytecode = True
-sys.path[:0] = %r
-''' % SHARED
+sys.path.insert(0, %r)
+''' % PROGRAMS
 
 # Reports that it handles signals, and continues when its input has a line.
 PROGRAM = AS_IN_MYSQLSH + '''
-import signals
+from cdk8s_patterns.engine.member import signals
 signals.catch()
 print('ready', flush=True)
 sys.stdin.readline()

@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from programs import status_report
+from cdk8s_patterns.daemon import status_report
 
 STATEFULSET = {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'metadata': {'name': 'orders', 'uid': 'u', 'annotations': {}}}
 

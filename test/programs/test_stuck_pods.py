@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from programs import stuck_pods
+from cdk8s_patterns.rollback import stuck_pods
 
 
 def pod(revision, ready, **metadata):

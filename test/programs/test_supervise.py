@@ -7,12 +7,13 @@ import threading
 import time
 import unittest
 
-from programs import signals, supervise
+from cdk8s_patterns.engine.member import signals, supervise
 from test_signals import AS_IN_MYSQLSH
 
 # A process 1 with short limits: the time to stop, the time to be idle, and the file that stands in for a running server.
 SUPERVISOR = AS_IN_MYSQLSH + '''
-import os, signals, supervise
+import os
+from cdk8s_patterns.engine.member import signals, supervise
 signals.catch()
 stop, idle, server, *command = sys.argv[1:]
 sys.exit(supervise.supervise(command, lambda: os.path.exists(server), float(stop), float(idle), lambda: print('before', flush=True)))

@@ -2,20 +2,19 @@ import contextlib
 import io
 import os
 import subprocess
-import sys
 import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import leader_lock, member, neighbours
+from cdk8s_patterns.engine import hooks, scale_down
+from cdk8s_patterns.engine.member import peers, switchover
+from cdk8s_patterns.postgresql.member import leader_lock, member, neighbours
 from postgresql.stops import ALONE, LEADER, ME, NO_OTHER_PRIMARY, NO_PRIMARY, RECORDED, REPLICA, STOPPING, leaving, primary
-from programs import hooks, peers, scale_down, switchover
 
 WAKE = ('PATCH', '/config', {'hand_over': None})
 FORCE_DELETED = (LEADER, {**leaving(), ME: False}, NO_OTHER_PRIMARY)
 
 
-@mock.patch.dict(sys.modules, member=member)
 class SwitchoverProgram(unittest.TestCase):
     def run_with(self, *looks, own=(REPLICA,), failure=None, heir='orders-1', answering=(('orders-1', REPLICA),), away=False):
         """The steps, in order, for these observations and these responses of its own Patroni after the stop; and the output."""
@@ -46,7 +45,7 @@ class SwitchoverProgram(unittest.TestCase):
                 removed = member.Member(ME, 'bin', 'data', 'socket')
                 removed.switchover(removed.observe(None, False), away=True)
             else:
-                switchover.main()
+                switchover.run_with_arguments(member.Member)
         self.assertEqual(len(looks), see.call_count)
         return done, printed.getvalue()
 
@@ -116,7 +115,6 @@ class AwaitPatroni(unittest.TestCase):
         self.assertEqual(member.START_SECONDS, self.attempts([None] * 100))
 
 
-@mock.patch.dict(sys.modules, member=member)
 class StopRemovedMember(unittest.TestCase):
     """A member that was removed by a scale down, and the steps that it decides one after the other."""
 
@@ -129,7 +127,7 @@ class StopRemovedMember(unittest.TestCase):
                 mock.patch.object(member.Member, 'switchover', side_effect=lambda *_, away: done.append(scale_down.SWITCHOVER)), \
                 mock.patch.object(switchover, 'stop_in_order', side_effect=lambda *_: done.append('stop in turn')), \
                 mock.patch.object(switchover.time, 'sleep'), contextlib.redirect_stdout(io.StringIO()):
-            switchover.main()
+            switchover.run_with_arguments(member.Member)
         self.assertEqual(len(looks), look.call_count)
         return done
 
@@ -159,7 +157,6 @@ class StopRemovedMember(unittest.TestCase):
             self.assertEqual(['stop in turn'], self.leave('hold'))
 
 
-@mock.patch.dict(sys.modules, member=member)
 @mock.patch.object(peers, 'unfinished_scale_down', lambda name: None)
 class DeclaredMemberRequests(unittest.TestCase):
     """How often the number of declared members is requested, with a member that follows the given steps."""
@@ -175,7 +172,7 @@ class DeclaredMemberRequests(unittest.TestCase):
         with mock.patch.dict(os.environ, HOSTNAME='orders-2'), mock.patch.object(switchover.sys, 'argv', ['switchover.py', '480']), \
                 mock.patch.object(peers, 'declared_members', side_effect=declared) as requests, mock.patch.object(member, 'Member', Member), \
                 mock.patch.object(switchover.time, 'sleep'):
-            switchover.main()
+            switchover.run_with_arguments(member.Member)
         self.assertEqual([], steps)
         return arguments, requests.call_count
 

@@ -2,7 +2,7 @@ import os
 import unittest
 from unittest import mock
 
-from programs import system_secret
+from cdk8s_patterns.engine.controller import system_secret
 
 SYSTEM = {'secretName': 'orders-system', 'variables': {'ADMIN': 'admin'}}
 

@@ -9,7 +9,8 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from programs import expansion_controller, expansion_plan, http_client, volume_expansion, volume_usage
+from cdk8s_patterns.common import http_client
+from cdk8s_patterns.expansion import expansion_controller, expansion_plan, volume_expansion, volume_usage
 
 Claim, Limits, Usage = expansion_plan.Claim, expansion_plan.Limits, expansion_plan.Usage
 GIB = 1 << 30

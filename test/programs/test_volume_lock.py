@@ -5,12 +5,12 @@ import sys
 import tempfile
 import unittest
 
-from programs import volume_lock
+from cdk8s_patterns.engine.member import volume_lock
 from test_signals import AS_IN_MYSQLSH
 
 # A process 1 that holds the lock until its input ends.
 HOLDER = AS_IN_MYSQLSH + '''
-import signals, volume_lock
+from cdk8s_patterns.engine.member import signals, volume_lock
 signals.catch()
 volume_lock.hold(sys.argv[1])
 print('locked', flush=True)
@@ -34,7 +34,7 @@ class HoldLock(unittest.TestCase):
         one, other = self.start(), None
         self.assertEqual('locked\n', one.stdout.readline())
         other = self.start()
-        self.assertEqual('the previous pod still uses the volume: waiting for it to exit\n', other.stdout.readline())
+        self.assertIn(' INFO the previous pod still uses the volume: waiting for it to exit\n', other.stdout.readline())
         one.kill()
         self.assertEqual('locked\n', other.stdout.readline())
 

@@ -1,11 +1,11 @@
 import contextlib
-import io
 import random
 import unittest
 import urllib.error
 from unittest import mock
 
-from programs import volumes
+from cdk8s_patterns.engine.controller import volumes
+from programs import Messages
 
 DECLARED = {'members': ['orders-0', 'orders-1'], 'volumeAttributes': 'fast'}
 
@@ -24,7 +24,7 @@ def claim(declared=None, current=None, status=None):
 class VolumeAttributes(unittest.TestCase):
     def changes(self, answers, declared=DECLARED, rounds=1):
         """The requests to the API server, and the output."""
-        printed = io.StringIO()
+        printed = Messages()
         with mock.patch.object(volumes.kube_api, 'call', side_effect=answers) as call, contextlib.redirect_stdout(printed):
             actor = volumes.Volumes('shop')
             for _ in range(rounds):
@@ -87,7 +87,7 @@ class DeclaredVolumes(unittest.TestCase):
             clock.return_value += seconds
             statefulset = {'spec': {'volumeClaimTemplates': [sized('data', size)]}}
             with mock.patch.object(volumes.kube_api, 'call', side_effect=[answer]) as call, mock.patch('time.monotonic', clock), \
-                    contextlib.redirect_stdout(io.StringIO()):
+                    contextlib.redirect_stdout(Messages()):
                 problems = actor.problems(DECLARED, statefulset, {'orders-0': {'uid': uid, 'ready': True}})
             return call.call_count, len(problems)
 

@@ -17,10 +17,13 @@ const PATRONI = [
   'patroni_primary', 'patroni_replica', 'patroni_postgres_running', 'patroni_postgres_streaming', 'patroni_xlog_location', 'patroni_xlog_replayed_location',
   'patroni_xlog_replayed_timestamp', 'patroni_pending_restart', 'patroni_dcs_last_seen', 'patroni_is_paused',
 ];
-const catalogOf = (file: string): string[] => readFileSync(join(__dirname, '../../lib/engines', file), 'utf8').match(/(?<=')(mysql|pg)_\w+(?=': \()/g)!;
-const MYSQL_METRICS = [...catalogOf('mysql/programs/member/metrics.py'), 'mysql_exporter_collector_success'];
-const EXPORTER = [...catalogOf('postgresql/programs/exporter/metric_queries.py'), 'pg_scrape_collector_success'];
-const OF_CONTROLLER = ['Deployment orders-controller', 'NetworkPolicy orders-controller', 'ConfigMap postgresql-controller-programs'];
+const catalogOf = (file: string): string[] => readFileSync(join(__dirname, '../../lib/programs/cdk8s_patterns', file), 'utf8').match(/(?<=')(mysql|pg)_\w+(?=': \()/g)!;
+const MYSQL_METRICS = [...catalogOf('mysql/member/metrics.py'), 'mysql_exporter_collector_success'];
+const EXPORTER = [...catalogOf('postgresql/exporter/metric_queries.py'), 'pg_scrape_collector_success'];
+const OF_CONTROLLER = [
+  'Deployment orders-controller', 'NetworkPolicy orders-controller', 'ConfigMap postgresql-controller-programs',
+  'ConfigMap metrics-python-programs', 'ConfigMap postgresql-exporter-python-programs',
+];
 
 const ENGINES = [
   { what: 'PostgreSQL', engine: () => postgresql(), port: 'patroni', known: [...PATRONI, ...EXPORTER], ofExporter: OF_CONTROLLER },

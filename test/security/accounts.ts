@@ -28,8 +28,7 @@ export interface ServiceAccount {
 }
 
 /** Renders each construct that has a Role, with each option that adds a rule. */
-function render(): any[] {
-  const chart = aChart();
+export function render(chart = aChart()): any[] {
   const expansion = { maxSize: Size.gibibytes(100) };
   const storage = { size: Size.gibibytes(10), expansion, volumeAttributes: VolumeAttributesClass.existing('fast') };
   const props = { storage, backup: { store: aStore() }, restoreFrom: { store: aStore(), path: 'old' } };

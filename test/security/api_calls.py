@@ -15,6 +15,7 @@ from typing import Dict, Iterator, List, NamedTuple, Optional, Set, Tuple
 METHODS = ('GET', 'POST', 'PUT', 'PATCH', 'DELETE')
 # The functions whose first arguments are the method and the path of a request.
 SENDERS = ('call', 'ignore_not_found')
+ENTRY_POINT = re.compile(r"cdk8s_patterns.load\(globals\(\), '(.+)'\)")
 MAX_DEPTH = 14
 UNKNOWN = {'*'}
 
@@ -32,6 +33,8 @@ Bindings = Dict[str, Set[str]]
 class Programs:
     def __init__(self, files: Dict[str, str], entries: List[str]) -> None:
         self.sources = {file[:-3]: text for file, text in files.items() if file.endswith('.py')}
+        self.aliases = {name: target for name, text in self.sources.items() for target in ENTRY_POINT.findall(text)}
+        entries = [self.aliases.get(entry[:-3], entry[:-3]) + '.py' for entry in entries]
         self.nodes: Dict[Unit, List[ast.AST]] = {}
         self.functions: Dict[Unit, ast.FunctionDef] = {}
         self.assignments: Dict[Unit, dict] = {}
@@ -53,17 +56,24 @@ class Programs:
         top = self.nodes.setdefault(Unit(module, '', owner), [])
         for statement in statements:
             for node in walk(statement):
-                if isinstance(node, ast.Import):
-                    self.imported.update({(module, one.name): (one.name, '') for one in node.names})
-                elif isinstance(node, ast.ImportFrom):
-                    self.imported.update({(module, one.asname or one.name): (node.module or '', one.name)
-                                          for one in node.names})
+                self.imported.update({(module, name): target for name, target in self.imports(module, node)})
             if isinstance(statement, ast.FunctionDef):
                 self.add_function(Unit(module, owner, statement.name), statement)
             elif isinstance(statement, ast.ClassDef):
                 self.parse(module, statement.bases + statement.body, is_entry, statement.name)
             elif is_entry or not (isinstance(statement, ast.If) and '__main__' in ast.dump(statement.test)):
                 top.extend(walk(statement))
+
+    def imports(self, module: str, node: ast.AST) -> Iterator[Tuple[str, Tuple[str, str]]]:
+        """Yields each name that a statement binds, with its module and its name there. That of a module is empty."""
+        if isinstance(node, ast.Import):
+            yield from ((one.name, (one.name, '')) for one in node.names)
+        elif isinstance(node, ast.ImportFrom):
+            source = '.'.join(filter(None, [*module.split('.')[:-node.level], node.module]))
+            source = source if node.level else self.aliases.get(source, source)
+            for one in node.names:
+                inner = '%s.%s' % (source, one.name)
+                yield one.asname or one.name, (inner, '') if inner in self.sources else (source, one.name)
 
     def add_function(self, unit: Unit, function: ast.FunctionDef) -> None:
         """A function that is nested in another counts as one of its module."""
@@ -77,9 +87,7 @@ class Programs:
             self.add_function(Unit(unit.module, '', node.name), node)
 
     def referenced(self, unit: Unit, node: ast.AST) -> Iterator[Unit]:
-        if isinstance(node, (ast.Import, ast.ImportFrom)):
-            modules = [one.name for one in node.names] if isinstance(node, ast.Import) else [node.module or '']
-            yield from (Unit(module, '', '') for module in modules if module in self.sources)
+        yield from (Unit(module, '', '') for _, (module, _) in self.imports(unit.module, node) if module in self.sources)
         if isinstance(node, ast.Call) and last_name(node.func) == 'import_module':
             # any function of such a module may be called by its name
             yield from (one for one in self.nodes if one[:2] == (getattr(node.args[0], 'value', None), ''))
@@ -98,7 +106,7 @@ class Programs:
         elif not isinstance(node, ast.Attribute):
             found = []
         elif self.is_module(unit, node.value):
-            found = [Unit(str(last_name(node.value)), '', node.attr)]
+            found = [Unit(self.imported[unit.module, str(last_name(node.value))][0], '', node.attr)]
         elif getattr(node.value, 'id', None) == 'self':
             found = [unit._replace(name=node.attr)]
         else:
@@ -116,7 +124,7 @@ class Programs:
 
     def is_module(self, unit: Unit, node: ast.AST) -> bool:
         name = getattr(node, 'id', '')
-        return self.imported.get((unit.module, name)) == (name, '')
+        return self.imported.get((unit.module, name), ('', None))[1] == ''
 
     def called(self, unit: Unit, call: ast.Call) -> List[Unit]:
         """Of several methods with the same name, those in the modules that the caller imports are meant."""

@@ -5,11 +5,9 @@ import os
 import re
 from typing import Any
 
-import apply_status
-import controller
-import engine
-import generated_secrets
-import order
+from cdk8s_patterns.credentials import generated_secrets
+from cdk8s_patterns.daemon import apply_status
+from cdk8s_patterns.engine.controller import controller, order
 from simulation.api_server import NAMESPACE, parse
 from simulation.deletions import Deletions
 from simulation.faults import EARLY_HIBERNATION, EARLY_SCALE_DOWN, Faults
@@ -196,7 +194,7 @@ class History:
         os.environ.clear()
         os.environ.update(world.variant.env)
         os.environ[apply_status.DIGEST_VARIABLE] = world.variant.statefulset['metadata']['annotations'][apply_status.DECLARED]
-        process: Any = controller.Controller(world.variant.want_file, NAMESPACE, engine.Engine(NAMESPACE).as_hooks())
+        process: Any = controller.Controller(world.variant.want_file, NAMESPACE, world.model.ENGINE(NAMESPACE).as_hooks())
         process.applied.call = self.record_apply
         act = process.act
 

@@ -1,14 +1,15 @@
-"""Imports the real programs by their plain names, as in a container, optionally without one safety rule."""
+"""Imports a real program without one safety rule."""
 from __future__ import annotations
 
 import importlib.machinery
 import importlib.util
 import sys
 from pathlib import Path
-from typing import Any, Callable, NamedTuple
+from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-SHARED = ('workload', 'backup', 'engines')
+PACKAGE = ROOT / 'lib' / 'programs' / 'cdk8s_patterns'
+SHARED = ('engine', 'backup', 'expansion', 'credentials', 'daemon', 'common')
 
 
 class Mutation(NamedTuple):
@@ -33,35 +34,23 @@ class Mutation(NamedTuple):
     guards: tuple[str, ...] = ()
 
 
-class Programs:
-    """A finder and loader for `sys.meta_path`. The programs get `log` in place of `print`."""
+class MutatedModule(importlib.machinery.SourceFileLoader):
+    """A finder and loader for `sys.meta_path`."""
 
-    def __init__(self, engine: str, log: Callable[..., None]) -> None:
-        folders = [ROOT / 'lib' / package / 'programs' for package in (*SHARED, 'engines/' + engine.partition('_')[0])]
-        self.files = {file.stem: file for folder in folders for file in sorted(folder.rglob('*.py'))}
-        self.log = log
-        self.mutated: dict[str, str] = {}
-
-    def mutate(self, mutation: Mutation) -> None:
-        """Applies to later imports."""
-        name = Path(mutation.file).stem
+    def __init__(self, engine: str, mutation: Mutation) -> None:
         if mutation.file.startswith('simulation/'):  # the model of a program that doesn't run here
-            name = mutation.file[:-len('.py')].replace('/', '.')
-            self.files[name] = ROOT / 'test' / mutation.file
-        source = self.files[name].read_text()
+            root, file = ROOT / 'test', ROOT / 'test' / mutation.file
+        else:
+            root = PACKAGE.parent
+            [file] = [one for folder in (engine.partition('_')[0], *SHARED) for one in (PACKAGE / folder).rglob(mutation.file)]
+        super().__init__('.'.join(file.relative_to(root).with_suffix('').parts), str(file))
+        source = file.read_text()
         if source.count(mutation.old) != 1:
-            sys.exit('the mutation %r matches %s %d times: update it' % (mutation.name, self.files[name], source.count(mutation.old)))
-        self.mutated[name] = source.replace(mutation.old, mutation.new)
+            sys.exit('the mutation %r matches %s %d times: update it' % (mutation.name, file, source.count(mutation.old)))
+        self.source = source.replace(mutation.old, mutation.new)
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> importlib.machinery.ModuleSpec | None:
-        return importlib.util.spec_from_loader(name, self) if name in self.files else None  # type: ignore[arg-type]
+        return importlib.util.spec_from_loader(name, self) if name == self.name else None
 
-    def create_module(self, spec: importlib.machinery.ModuleSpec) -> None:
-        return None
-
-    def exec_module(self, module: Any) -> None:
-        file = self.files[module.__name__]
-        module.__file__, module.print = str(file), self.log
-        mutated, loader = self.mutated.get(module.__name__), importlib.machinery.SourceFileLoader(module.__name__, str(file))
-        code: Any = loader.source_to_code(mutated, str(file)) if mutated else loader.get_code(module.__name__)
-        exec(code, vars(module))
+    def get_code(self, fullname: str) -> Any:
+        return self.source_to_code(self.source, self.path)

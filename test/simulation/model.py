@@ -15,6 +15,8 @@ if TYPE_CHECKING:
 class Model:
     """The servers of one history. All state is in the instance, and all randomness is from `world.random`."""
 
+    # The class with the controller's hooks.
+    ENGINE: type
     # The interval of `tick`. The controller's loops are three seconds apart.
     TICK_SECONDS = 3.0
     # The engine's own faults with their weights. `fault_<name>()` causes one, and returns a description or None if it doesn't apply.

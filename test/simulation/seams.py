@@ -14,27 +14,26 @@ from typing import Any, Callable
 
 from simulation import shortcuts
 from simulation.api_server import NAMESPACE
-from simulation.loader import Mutation, Programs
+from simulation.loader import MutatedModule, Mutation
 from simulation.world import EPOCH, World
 
 
 def install(engine: str, mutation: Mutation | None) -> None:
     """Call it before any program is imported: some bind these functions as default arguments."""
-    programs = Programs(engine, log)
     if mutation:
-        programs.mutate(mutation)
-    sys.meta_path.insert(0, programs)
+        sys.meta_path.insert(0, MutatedModule(engine, mutation))
     replace(time, time=lambda: EPOCH + World.active.now, monotonic=lambda: World.active.now,
             sleep=lambda seconds: World.active.sleep(seconds))
     replace(secrets, token_hex=token, token_urlsafe=token, token_bytes=lambda size=32: token(size).encode()[:size])
     replace(os, environ={})
-    replace(importlib.import_module('kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
-    replace(importlib.import_module('peers'), own_uid=own_uid)
-    scale_down = importlib.import_module('scale_down')
+    replace(importlib.import_module('cdk8s_patterns.common.logger'), write=log)
+    replace(importlib.import_module('cdk8s_patterns.common.kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
+    replace(importlib.import_module('cdk8s_patterns.engine.member.peers'), own_uid=own_uid)
+    scale_down = importlib.import_module('cdk8s_patterns.engine.scale_down')
     replace(scale_down, is_force_deleted=functools.partial(check_force_deletion, scale_down.is_force_deleted))
     shortcuts.install()
-    replace(importlib.import_module('observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
-    vars(importlib.import_module('declaration')).update(open=lambda path: io.StringIO(content(path)))
+    replace(importlib.import_module('cdk8s_patterns.engine.observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
+    vars(importlib.import_module('cdk8s_patterns.engine.controller.declaration')).update(open=lambda path: io.StringIO(content(path)))
 
 
 @functools.cache
@@ -72,7 +71,7 @@ def token(size: int = 32) -> str:
     return '%0*x' % (size * 2, World.active.random.getrandbits(size * 8))
 
 
-def log(*words: Any, **_: Any) -> None:
+def log(level: str, message: str) -> None:
     world = World.active
     if world.trace is not None:
-        world.note('%s: %s' % (world.actor, ' '.join(map(str, words))))
+        world.note('%s: %s' % (world.actor, message))

@@ -14,9 +14,10 @@ SIZE = 512
 
 def install() -> None:
     """Call it before the programs are imported that bind these names."""
-    for module, name in ((base64, 'b64decode'), (urllib.parse, 'quote'), (importlib.import_module('password_rules'), 'violation')):
+    password_rules = importlib.import_module('cdk8s_patterns.engine.password_rules')
+    for module, name in ((base64, 'b64decode'), (urllib.parse, 'quote'), (password_rules, 'violation')):
         setattr(module, name, functools.lru_cache(SIZE)(getattr(module, name)))
-    derived_keys = importlib.import_module('derived_keys')
+    derived_keys = importlib.import_module('cdk8s_patterns.credentials.derived_keys')
     for name in ('stale', 'stale_urls'):
         setattr(derived_keys, name, by_value(getattr(derived_keys, name)))
     copy.deepcopy = functools.partial(copy_json, copy.deepcopy)

@@ -60,7 +60,7 @@ export function followsRollout({ spec }: KubeObject): boolean {
 
 /** Returns a pod template as the controller compares it. See `revisions.py`. */
 export function withoutHookPrograms(template: unknown): unknown {
-  return JSON.parse(JSON.stringify(template).replace(/-member-programs-d[0-9a-f]{9}-d[0-9a-f]{9}"/g, '"'));
+  return JSON.parse(JSON.stringify(template).replace(/-(member|python)-programs-d[0-9a-f]{9}-d[0-9a-f]{9}"/g, '"'));
 }
 
 /** Returns the names of the Secrets that a Job generates from a ConfigMap. */

@@ -1,14 +1,12 @@
-import { join } from 'path';
 import { Chart, Lazy, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
-import { emitFiles, script } from '../../pod/config';
+import { emitFiles, entryPoints, withImports } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { Names } from '../../core/manifest';
 import { ContainerKind, ContainerOptions, HelperOptions, resolveResources } from '../../pod';
-import { JobWorkload, NO_PRUNING, Permission, ProgramPodProps, commonPrograms } from '../../workload';
+import { JobWorkload, NO_PRUNING, Permission, ProgramPodProps } from '../../workload';
 import type { OrderedMigration, OrderingStrategy } from './ordering-strategy';
 
-const PROGRAMS = join(__dirname, 'programs');
 const TOOLS_PATH = '/etc/migration';
 /** The standard path of the ServiceAccount token. The gate mounts it only in its own containers. */
 const TOKEN_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -51,7 +49,7 @@ export class Gate implements OrderingStrategy {
     const { job, pod, networkPolicy } = workload;
     const jobName = (): string => job.toJson().metadata.name;
     const configMap = doneName(job.name);
-    emitFiles(construct, 'Tools', toolsName(job.name), workload.labels, this.files(job.name));
+    emitFiles(construct, 'Tools', toolsName(job.name), workload.labels, withImports(this.files(job.name)));
     pod.addVolume({ name: 'tools', configMap: { name: toolsName(job.name) } });
     pod.addVolume({ name: 'api-token', projected: { sources: tokenSources(), defaultMode: 0o440 } });
     networkPolicy._allowApiServer(true);
@@ -91,13 +89,12 @@ export class Gate implements OrderingStrategy {
     const { before, after } = this.migration;
     const settings = (content: object) => `${JSON.stringify(content, undefined, 2)}\n`;
     return {
-      ...commonPrograms(),
       ...(before.length === 0 ? {} : {
-        'record_migration.py': script(PROGRAMS, 'record_migration.py'),
+        ...entryPoints('jobs', 'record_migration'),
         'record_migration.json': settings({ name: doneName(name), annotations: NO_PRUNING }),
       }),
       ...(after.length === 0 ? {} : {
-        'await_rollout.py': script(PROGRAMS, 'await_rollout.py'),
+        ...entryPoints('jobs', 'await_rollout'),
         'await_rollout.json': settings({ deployments: after.map(({ object }) => object.name), annotation: followedBy(name) }),
       }),
     };

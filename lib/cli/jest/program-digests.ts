@@ -4,8 +4,8 @@ import { componentOf } from '../../analysis/updates';
 import { ManifestSource, objectsOf } from './matchers';
 
 const DIGEST_LENGTH = 12;
-/** The ConfigMap of a `Migration` has the library's programs, and the labels of the user's files. */
-const OF_MIGRATION = ['record_migration.py', 'await_rollout.py'];
+/** It marks the programs of a `Migration` or a `BootstrapJob`, whose ConfigMap has the labels of the user's files. */
+const LOADER = 'cdk8s_patterns.py';
 
 /** Returns the objects for a snapshot test: each of the library's programs is replaced by its digest. Your own files remain. */
 export function withProgramDigests(source: ManifestSource): object[] {
@@ -20,7 +20,7 @@ export function withProgramDigests(source: ManifestSource): object[] {
 
 function hasPrograms(object: KubeObject): boolean {
   return object.kind === 'ConfigMap' && object.data !== undefined
-    && (componentOf(object) === 'programs' || OF_MIGRATION.some((name) => name in object.data));
+    && (componentOf(object) === 'programs' || LOADER in object.data);
 }
 
 function digestOf(content: string): string {

@@ -6,7 +6,7 @@ import { LEDGER } from './products';
 
 /** The name of the load's Pod, ConfigMap and NetworkPolicy. */
 export const LOAD = 'prove-load';
-const PROGRAMS = join(__dirname, 'programs');
+const PROGRAMS = join(__dirname, '../../programs');
 /** With room for two interpreters, which may be mysqlsh: one writes, and one reads the rows back. */
 const RESOURCES = { requests: { cpu: '100m', memory: '256Mi' }, limits: { cpu: '1', memory: '512Mi' } };
 
@@ -23,7 +23,6 @@ export function loadObjects(instance: Instance, perSecond: number, seconds: numb
   const { name: product, settings: own } = instance.product;
   const settings =
     { product, host, port, protocol, database, user, psql, perSecond, ledger: LEDGER, ...own?.(instance.objects) };
-  const programs = readdirSync(PROGRAMS).filter((file) => file.endsWith('.py')).map((file) => [file, readFileSync(join(PROGRAMS, file), 'utf8')]);
   const labels = { 'app.kubernetes.io/instance': instance.name, 'app.kubernetes.io/component': 'load' };
   const metadata = { name: LOAD, namespace, labels };
   const ingress = [{ from: [{ podSelector: { matchLabels: labels } }], ports: [{ port }] }];
@@ -31,10 +30,21 @@ export function loadObjects(instance: Instance, perSecond: number, seconds: numb
   // a policy would isolate members that have none
   const hasPolicy = instance.objects.some(({ kind }) => kind === 'NetworkPolicy');
   return [
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { ...Object.fromEntries(programs), 'settings.json': JSON.stringify(settings) } },
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { ...programs(), 'settings.json': JSON.stringify(settings) } },
     ...hasPolicy ? [{ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec }] : [],
     { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...podSpec(instance, secretName), activeDeadlineSeconds: seconds } },
   ];
+}
+
+/** The files of the subpackage `prove`, as loader.py expects them. The command doesn't load the library for them. */
+function programs(): { [file: string]: string } {
+  const read = (path: string): string => readFileSync(join(PROGRAMS, path), 'utf8');
+  const modules = readdirSync(join(PROGRAMS, 'cdk8s_patterns/prove')).filter((file) => !file.startsWith('_') && file.endsWith('.py'));
+  return {
+    'cdk8s_patterns.py': read('loader.py'),
+    'load.py': 'import cdk8s_patterns\ncdk8s_patterns.load(globals(), \'prove.load\')\n',
+    ...Object.fromEntries(modules.map((file) => [`prove.${file}`, read(`cdk8s_patterns/prove/${file}`)])),
+  };
 }
 
 /** The cluster admits and schedules the controller, so the load has the same image, user and nodes. */

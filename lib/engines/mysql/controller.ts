@@ -1,4 +1,5 @@
-import { ClusterFacts, ControllerSpec, EnginePrograms, Parameters, programsOf } from '..';
+import { ClusterFacts, ControllerSpec, Parameters } from '..';
+import { entryPoints, optionalModules } from '../../pod/config';
 import type { BootstrapSettings } from './bootstrap-settings';
 import { passwordKeys } from './system-users';
 
@@ -9,8 +10,8 @@ export function controllerSpec(
   const usesBackups = (backup ?? restoreFrom) && true;
   return {
     programs: {
-      ...programsOf('controller', __dirname),
-      ...restoreFrom && { 'path_history.py': EnginePrograms.ofBackups()['path_history.py'] },
+      ...entryPoints('mysql/controller', 'engine'),
+      ...restoreFrom && optionalModules('backup', 'path_history'),
     },
     // with either value of this parameter, the user has decided about tables without a key (keyless_tables.py)
     config: {

@@ -1,13 +1,13 @@
-import { dirname } from 'path';
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, DatabasePrivileges, Durability, EnginePrograms, EngineSpec, HELD_SECONDS, STARTS_WITHIN_A_DAY, ServerTls,
-  checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, programsIn, secretVariables,
+  BuiltInEngine, ClusterFacts, DatabasePrivileges, Durability, EngineSpec, HELD_SECONDS, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum,
+  checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
 } from '..';
 import { Check } from '../../core';
 import { HelperContainer, Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
+import { entryPoints } from '../../pod/config';
 import { PANELS, alerts } from './alerts';
 import { backupProgramsOfMembers, backupSpec, checkRecoveryTarget } from './backup';
 import { bootstrapParameters, bootstrapSettings, checkBootstrapSettings } from './bootstrap-settings';
@@ -116,11 +116,9 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
           'my.cnf': this.settings(cluster),
           'parameters.json': `${JSON.stringify(Object.keys(this.parameters).sort())}\n`,
           'members.json': membersOf(cluster),
-          ...memberPrograms(__dirname),
-          ...programsIn(dirname(__dirname), 'metrics'),
+          ...entryPoints('mysql/member', 'start', 'actor', 'member'),
+          ...entryPoints('engine/member', 'switchover'),
           ...backupProgramsOfMembers(cluster),
-          // a clone that replaces data may require a confirmation
-          'approval.py': EnginePrograms._ofControllers()['approval.py'],
         },
         // the sidecar reads it in each reconcile loop, so scaling restarts no member
         reloadable: ['members.json'],

@@ -1,7 +1,6 @@
-import { join } from 'path';
-import { ClusterFacts, EngineSpec, Parameters, programsIn, secretVariables } from '..';
-import { BackupJobSpec, BackupStoreType, RecoveryTargetType, backupPrograms } from '../../backup';
-import { AppSecret, PodField, Variable, script } from '../../pod/config';
+import { ClusterFacts, EngineSpec, Parameters, secretVariables } from '..';
+import { BackupJobSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { AppSecret, PodField, Variable, entryPoints, optionalModules } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { CONFIG_PATH, PRODUCT } from './config';
 import { checkIdentifier } from './identifier';
@@ -76,24 +75,24 @@ export function withBackups({ name, backup, restoreFrom }: ClusterFacts, options
       namedBackups: true,
       listing: true,
       membersUseStore: true,
-      backupJob: { ...job('backup.py', options), ports: backup && [PRODUCT, PGBACKREST.name] },
-      drillJob: { ...job('drill.py', options), ports: [PRODUCT], scratch: true },
+      backupJob: { ...job('backup', options), ports: backup && [PRODUCT, PGBACKREST.name] },
+      drillJob: { ...job('drill', options), ports: [PRODUCT], scratch: true },
     },
   };
 }
 
 function memberPrograms(): { [file: string]: string } {
   return {
-    ...programsIn(__dirname, 'backup/shared', 'backup/member'),
-    ...backupPrograms('shared'),
-    'path_history.py': backupPrograms('store')['path_history.py'],
+    ...entryPoints('postgresql/backup', 'archive_get'),
+    ...entryPoints('postgresql/backup/member', 'pgbackrest_push', 'restore'),
+    ...optionalModules('postgresql/backup/member', 'backup_agent', 'old_volume'),
   };
 }
 
 function job(program: string, { programs, passwords }: BackupOptions): BackupJobSpec {
   return {
-    command: [...INTERPRETER, `/etc/backup-job/${program}`, programs],
-    programs: { ...programsIn(__dirname, 'backup/shared', 'backup/job'), 'psql.py': script(join(__dirname, 'programs', 'shared'), 'psql.py') },
+    command: [...INTERPRETER, `/etc/backup-job/${program}.py`, programs],
+    programs: { ...entryPoints('postgresql/backup/job', program), ...entryPoints('postgresql/backup', 'archive_get') },
     variables: secretVariables(passwords, passwordKeys(['SUPERUSER'])),
   };
 }

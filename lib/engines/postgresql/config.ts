@@ -77,7 +77,7 @@ export function sharedConfig(options: PatroniConfigOptions): { [key: string]: an
     ...synchronous(options),
     failsafe_mode: true,
     check_timeline: true,
-    // how long the primary retains WAL for a member without a pod; programs/member/wal_limit.py limits the size
+    // how long the primary retains WAL for a member without a pod; wal_limit.py limits the size
     member_slots_ttl: 1800,
     postgresql: {
       use_pg_rewind: !options.confirmDataDeletion,
@@ -137,8 +137,8 @@ function restoreMethod(programs: string, role: 'primary' | 'standby'): object {
 }
 
 /**
- * Returns the input of programs/member/parameter_trial.py, which tests the user's parameters before a server starts with
- * them. programs/backup/member/restore.py reads `initdb` too.
+ * Returns the input of parameter_trial.py, which tests the user's parameters before a server starts with
+ * them. restore.py reads `initdb` too.
  */
 export function trialConfig(options: PatroniConfigOptions): string {
   const declared = splitParameters(options.declared).local;
@@ -167,7 +167,7 @@ export function restartSettings(options: PatroniConfigOptions): object {
   return [{ scope: options.name, ...localConfig(options) }, sharedParameters(options)];
 }
 
-/** The settings that each member reads from its file when its pod starts. programs/member/runtime_config.py adds the hooks. */
+/** The settings that each member reads from its file when its pod starts. runtime_config.py adds the hooks. */
 function localConfig(options: PatroniConfigOptions): object {
   const { selector, programs, declared, isEncrypted, confirmDataDeletion } = options;
   const host = isEncrypted ? 'hostssl' : 'host';
@@ -183,7 +183,7 @@ function localConfig(options: PatroniConfigOptions): object {
     },
     // IPv4 and IPv6
     restapi: { listen: `*:${PATRONI_PORT}` },
-    // programs/member/watchdog.py. `testing` is Patroni's driver for a named pipe. The margin leaves room for a loop that waits for the API server
+    // watchdog.py. `testing` is Patroni's driver for a named pipe. The margin leaves room for a loop that waits for the API server
     watchdog: { mode: 'automatic', driver: 'testing', device: '/dev/shm/watchdog', safety_margin: 3 },
     postgresql: {
       listen: `*:${CLIENT_PORT}`,
@@ -193,7 +193,7 @@ function localConfig(options: PatroniConfigOptions): object {
       use_unix_socket: true,
       remove_data_directory_on_rewind_failure: !confirmDataDeletion,
       remove_data_directory_on_diverged_timelines: !confirmDataDeletion,
-      // as in programs/member/base_backup.py, for `patronictl reinit --from-leader` and the pods of earlier releases
+      // as in base_backup.py, for `patronictl reinit --from-leader` and the pods of earlier releases
       basebackup: ['no-slot', { checkpoint: 'fast' }],
       // also without `standby`, so that a promotion restarts no member
       ...(options.restoreFrom && { restore_standby: { ...restoreMethod(programs, 'standby'), no_leader: true } }),

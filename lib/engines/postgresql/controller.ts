@@ -1,4 +1,5 @@
-import { ControllerSpec, programsOf } from '..';
+import { ControllerSpec } from '..';
+import { entryPoints } from '../../pod/config';
 import { PatroniConfigOptions, REPLICATION_USER, REWIND_USER, patroniConfigMaps, sharedConfig } from './config';
 import type { ResolvedExtension } from './extensions';
 import { PostgresInitdb, expectedInitdb } from './initdb';
@@ -21,7 +22,7 @@ export function controllerSpec(patroni: PatroniConfigOptions, { extensions, slot
   // recorded in Patroni's configuration, so that the controller removes only the entries that it has added
   const managed = { parameters: Object.keys(shared.postgresql.parameters), slots: slots.map(({ anchor }) => anchor) };
   return {
-    programs: programsOf('controller', __dirname),
+    programs: entryPoints('postgresql/controller', 'engine'),
     config: {
       psql: `${programs}/psql`,
       rewinder: REWIND_USER,

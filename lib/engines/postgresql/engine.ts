@@ -1,13 +1,13 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, PostgresFeatures, ServerTls,
-  checkMinimum, checkReservedNames, checkServerTls, memberPrograms, primaryAndReplicas, secretVariables,
+  BuiltInEngine, ClusterFacts, DatabasePrivileges, EngineSpec, HELD_SECONDS, MemberFolder, MemberVolume, PostgresFeatures, ServerTls, checkMinimum,
+  checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
 } from '..';
-import { PodField, Variable } from '../../pod/config';
+import { PodField, Variable, entryPoints } from '../../pod/config';
 import { Check } from '../../core';
 import { Probe, Volume } from '../../pod';
-import { Right, controllerPrograms } from '../../workload';
+import { Right } from '../../workload';
 import { archiveParameters, checkBackups, readinessTag, withBackups } from './backup';
 import { clientSpec } from './clients';
 import {
@@ -258,7 +258,12 @@ function memberFolder(config: PatroniConfigOptions): MemberFolder {
   return {
     name: 'patroni',
     path: CONFIG_PATH,
-    files: { ...settings, ...SERVICE_FILES, ...memberPrograms(__dirname), 'quantities.py': controllerPrograms()['quantities.py'] },
+    files: {
+      ...settings,
+      ...SERVICE_FILES,
+      ...entryPoints('engine/member', 'switchover'),
+      ...entryPoints('postgresql/member', 'start', 'member', 'watchdog', 'base_backup', 'on_role_change', 'post_bootstrap'),
+    },
     // shared settings change without a restart; `restartFor` covers the others
     reloadable: Object.keys(settings),
   };

@@ -1,4 +1,5 @@
-import { Parameters, PostgresFeatures, ServerTls, programsIn } from '..';
+import { Parameters, PostgresFeatures, ServerTls } from '..';
+import { entryPoints } from '../../pod/config';
 import { SUPERUSER } from './config';
 import { PostgresImage } from './image';
 import type { PostgresInitdb } from './initdb';
@@ -27,7 +28,7 @@ export function featuresOf(props: CheckedProps): PostgresFeatures {
     logicalSlots: logicalSlots.map(({ name }) => name),
     localeProps: LOCALE_PROPS.filter((prop) => initdb?.[prop] !== undefined),
     importSpec: () => ({
-      programs: programsIn(__dirname, 'importer'),
+      programs: entryPoints('postgresql/importer', 'importer'),
       binaries: (image ?? PostgresImage.percona(version)).options.programs,
       superuser: SUPERUSER,
       passwordKey: Object.values(passwordKeys(['SUPERUSER']))[0],

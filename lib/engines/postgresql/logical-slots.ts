@@ -36,7 +36,7 @@ export interface PostgresLogicalSlot {
 
 export interface ResolvedSlot extends PostgresLogicalSlot {
   readonly plugin: string;
-  /** The permanent slot that Patroni copies to the replicas: see programs/controller/logical_slots.py. */
+  /** The permanent slot that Patroni copies to the replicas: see logical_slots.py. */
   readonly anchor: string;
 }
 

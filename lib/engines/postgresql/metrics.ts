@@ -1,7 +1,6 @@
-import { dirname } from 'path';
 import type { Size } from 'cdk8s';
-import { ClusterFacts, MemberMetrics, programsIn } from '..';
-import { backupPrograms } from '../../backup';
+import { ClusterFacts, MemberMetrics } from '..';
+import { entryPoints } from '../../pod/config';
 import { alerts } from './alerts';
 import { ServerSeries, serverAlerts, serverPanels } from './server-metrics';
 
@@ -34,6 +33,6 @@ export function memberMetrics({ members, _capacity, restoreFrom }: ClusterFacts,
     alerts: [...alerts(members, lag, primary), ...serverAlerts(series, _capacity.declared)],
     panels: serverPanels(series, members),
     // it uses the HTTP server of the backups' metrics
-    exporter: { ...programsIn(dirname(__dirname), 'metrics'), ...backupPrograms('shared', 'metrics'), ...programsIn(__dirname, 'exporter') },
+    exporter: entryPoints('postgresql/exporter', 'exporter'),
   };
 }

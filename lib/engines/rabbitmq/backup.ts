@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
-import { ClusterFacts, EnginePrograms, programsIn } from '..';
-import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType, backupPrograms } from '../../backup';
-import { AppSecret, FileSource, Files, Variable } from '../../pod/config';
+import { ClusterFacts } from '..';
+import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { AppSecret, FileSource, Variable, entryPoints } from '../../pod/config';
 import { HelperContainer, Volume } from '../../pod';
 import { CONFIG_PATH, DATA_PATH, PATH, distribution } from './config';
 import type { RabbitmqImage } from './image';
@@ -33,15 +33,10 @@ export function backupSpec(cluster: ClusterFacts, member: MemberProps): BackupSp
   };
 }
 
-/** Returns the additional programs of the controller. */
-export function restorePrograms(): Files {
-  return { ...EnginePrograms.ofBackups(), ...programs('definitions.py', 'restore.py') };
-}
-
 function job(task: string, secret: AppSecret): BackupJobSpec {
   return {
     command: ['python3', '/etc/backup-job/jobs.py', task],
-    programs: programs('definitions.py', 'jobs.py', 'management.py', 'ownership.py'),
+    programs: entryPoints('rabbitmq/backup', 'jobs'),
     ports: ['management'],
     variables: { ADMINISTRATOR_PASSWORD: Variable.secret(secret, ADMINISTRATOR) },
   };
@@ -69,9 +64,4 @@ function scratchServer({ memory }: ClusterFacts, { image, plugins, secret }: Mem
     volumes: { [DATA_PATH]: Volume.scratch(SCRATCH_SIZE) },
     resources: { cpu: '100m', cpuLimit: '2', memory },
   };
-}
-
-function programs(...names: string[]): Files {
-  const all = programsIn(__dirname, 'backup', 'controller');
-  return { ...backupPrograms('dumps'), ...Object.fromEntries(names.map((name) => [name, all[name]])) };
 }

@@ -1,5 +1,5 @@
-import { ControllerSpec, programsOf } from '..';
-import { restorePrograms } from './backup';
+import { ControllerSpec } from '..';
+import { entryPoints, optionalModules } from '../../pod/config';
 import type { AccessConfig } from './definitions/access';
 import type { DefinitionRef } from './definitions/removal';
 
@@ -19,7 +19,10 @@ export interface ControllerConfig {
 /** Returns the controller that manages definitions and accounts, and removes members one after the other. */
 export function controllerSpec(config: ControllerConfig): ControllerSpec {
   return {
-    programs: { ...programsOf('controller', __dirname), ...config.usesBackups && restorePrograms() },
+    programs: {
+      ...entryPoints('rabbitmq/controller', 'engine', 'hibernation'),
+      ...config.usesBackups && optionalModules('rabbitmq/backup', 'restore'),
+    },
     config: { ...config },
     passwords: { ADMINISTRATOR_PASSWORD: 'administrator' },
   };

@@ -2,9 +2,9 @@ import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
   BuiltInEngine, ClusterFacts, Durability, EngineSpec, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
-  checkedInterpreter, programsOf,
+  checkedInterpreter,
 } from '..';
-import { FileSource, PodField, Variable } from '../../pod/config';
+import { FileSource, PodField, Variable, scriptsIn } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { AppProtocol, Probe, Volume } from '../../pod';
 import { PANELS, alerts } from './alerts';
@@ -191,7 +191,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
           'enabled_plugins': enabledPlugins(allPlugins),
           'members': `${cluster.members}\n`,
           ...erlang.files,
-          ...programsOf('member', __dirname),
+          ...scriptsIn(`${__dirname}/programs/member`),
         },
         // the scripts read the number of members each time they need it
         reloadable: ['members'],

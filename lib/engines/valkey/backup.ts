@@ -1,7 +1,6 @@
-import { ClusterFacts, EnginePrograms, ServerTls, programsIn } from '..';
-import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType, backupPrograms } from '../../backup';
-import { pickBy } from '../../core';
-import { AppSecret, FileSource, Files, Variable } from '../../pod/config';
+import { ClusterFacts, ServerTls } from '..';
+import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { AppSecret, FileSource, Variable, entryPoints, optionalModules, scriptsIn } from '../../pod/config';
 import { AGENT, SERVER } from './containers';
 import type { ValkeyImage } from './image';
 
@@ -23,7 +22,7 @@ const JOB_PATH = '/etc/backup-job';
 export function backupSpec({ memory }: ClusterFacts, { image, secret, tls, databases }: MemberProps): BackupSpec {
   const job = (task: string): BackupJobSpec => ({
     command: ['python3', `${JOB_PATH}/jobs.py`, task],
-    programs: { ...programsIn(__dirname, 'shared'), ...programs('drill.sh', 'jobs.py', 'rdb_backups.py') },
+    programs: { ...entryPoints('valkey/backup', 'jobs'), ...scriptsIn(`${__dirname}/programs/backup`) },
     ports: [AGENT.name],
   });
   const server = {
@@ -57,12 +56,8 @@ export function backupSpec({ memory }: ClusterFacts, { image, secret, tls, datab
 export function restoreSupport({ name, backup, restoreFrom }: ClusterFacts) {
   const usesStore = backup !== undefined || restoreFrom !== undefined;
   return {
-    files: usesStore ? { ...EnginePrograms.ofBackups(), ...programs('rdb_backups.py', 'restore.py') } : {},
+    files: usesStore ? optionalModules('valkey/backup', 'restore') : {},
     rights: usesStore ? [{ resource: 'configmaps', verbs: ['get', 'patch'], names: [`${name}-backup-status`] }] : [],
-    controllerPrograms: restoreFrom && pickBy(backupPrograms('store'), (file) => file === 'path_history.py'),
+    controllerPrograms: restoreFrom && optionalModules('backup', 'path_history'),
   };
-}
-
-function programs(...names: string[]): Files {
-  return { ...backupPrograms('dumps'), ...pickBy(programsIn(__dirname, 'backup'), (name) => names.includes(name)) };
 }

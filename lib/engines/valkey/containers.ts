@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
-import { ClusterFacts, EnginePrograms, EngineSpec } from '..';
+import { ClusterFacts, EngineSpec } from '..';
 import { HelperContainer, Probe, Volume } from '../../pod';
-import type { Right } from '../../workload';
+import type { Right, ToolsImage } from '../../workload';
 import { bytes } from './config';
 
 export const CONFIG_PATH = '/etc/valkey';
@@ -25,8 +25,7 @@ const alive = (process: string, period: number, failureThreshold: number, termin
   Probe.exec(script('alive.sh', process), { period: Duration.seconds(period), timeout: EXEC_TIMEOUT, failureThreshold, terminationGrace });
 
 /** Returns the server, Sentinel, and the agent that configures both. A single member has them too, so scaling restarts nothing. */
-export function containers({ memory }: ClusterFacts) {
-  const { image, interpreter = [] } = EnginePrograms.python();
+export function containers({ memory }: ClusterFacts, { image, interpreter = [] }: ToolsImage) {
   const agent: HelperContainer = {
     name: AGENT.name, image, sharesAll: true,
     command: [...interpreter, `${CONFIG_PATH}/agent.py`],

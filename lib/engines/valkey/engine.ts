@@ -1,10 +1,10 @@
 import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  BuiltInEngine, ClusterFacts, Durability, EndpointSpec, EngineSpec, ServerTls, checkMinimum, checkReservedNames,
-  checkServerTls, memberPrograms, programsOf,
+  BuiltInEngine, ClusterFacts, Durability, EndpointSpec, EnginePrograms, EngineSpec, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
 } from '..';
 import { Check } from '../../core';
+import { entryPoints, scriptsIn } from '../../pod/config';
 import { PANELS, alerts } from './alerts';
 import { backupSpec, restoreSupport } from './backup';
 import { Settings, checkSizes, memberConfig } from './config';
@@ -95,11 +95,16 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
     return {
       image,
       user,
-      ...containers(cluster),
+      ...containers(cluster, EnginePrograms.python(scope)),
       folder: {
         name: 'member',
         path: CONFIG_PATH,
-        files: { 'config.json': `${JSON.stringify(config, undefined, 2)}\n`, ...memberPrograms(__dirname), ...restore.files },
+        files: {
+          'config.json': `${JSON.stringify(config, undefined, 2)}\n`,
+          ...scriptsIn(`${__dirname}/programs/member`),
+          ...entryPoints('valkey/member', 'agent'),
+          ...restore.files,
+        },
         reloadable: ['config.json'],
       },
       restartFor: JSON.stringify([persistent, startupParameters]),
@@ -119,7 +124,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
       keyValueSupport: { databases, keyPrefixes: true, readOnly: true, withoutStorage: settings.isCache },
       backup: backupSpec(cluster, { image: this.image, secret, tls, databases }),
       controller: {
-        programs: { ...programsOf('controller', __dirname), ...restore.controllerPrograms },
+        programs: { ...entryPoints('valkey/controller', 'engine'), ...restore.controllerPrograms },
         config: { revision, persistent, memory, restoreFrom: cluster.restoreFrom },
       },
     };

@@ -1,42 +1,91 @@
 import { existsSync, readFileSync } from 'fs';
-import { pickBy } from '../../core';
+import { ensureEntry, pickBy } from '../../core';
 import type { Files } from './files';
-import { STRIPPED_PROGRAMS, stripPrograms } from './strip-comments';
+import { COMPILED_FOLDER, PYTHON_PACKAGE, ProgramFolder, compileFolder, dotted } from './program-folder';
 
 /** The installed programs of each folder that has been read. Nothing of an app is in it. */
-const READ_FOLDERS = new Map<string, Files>();
+const READ_FOLDERS = new Map<string, ProgramFolder>();
+/** The name of loader.py in pods. */
+const LOADER = 'cdk8s_patterns.py';
+const ENTRY_POINT = /^import cdk8s_patterns\ncdk8s_patterns.load\(globals\(\), '([\w.]+)'\)\n$/;
 
-/** Returns one of the library's programs without comments, docstrings and empty lines: rewording them changes no manifest. */
-export function script(folder: string, file: string): string {
-  const program = read(folder)[file];
-  if (program === undefined) {
-    throw new Error(`the program ${folder}/${file} is missing: install the package again, and don't bundle it`);
+/** Returns the shell scripts of a folder, by file name. */
+export function scriptsIn(folder: string): Files {
+  return read(folder).files;
+}
+
+/** Returns the files `<name>.py`, which run or import these modules of a subpackage. By default, all of its modules. */
+export function entryPoints(subpackage: string, ...names: string[]): Files {
+  const all = names.length > 0 ? names : Object.keys(folderOf(subpackage).files).map((file) => file.split('.').reverse()[1]);
+  return Object.fromEntries(all.map((name) =>
+    [`${name}.py`, `import cdk8s_patterns\ncdk8s_patterns.load(globals(), '${dotted(subpackage)}.${name}')\n`]));
+}
+
+/** Returns the modules of an optional feature, which a program imports in a function. */
+export function optionalModules(subpackage: string, ...names: string[]): Files {
+  const files = names.map((name) => `${dotted(subpackage)}.${name}.py`);
+  return Object.fromEntries(files.map((file) => [file, folderOf(subpackage).files[file]]));
+}
+
+/** Adds the modules that the library's programs among the files import, directly or through others. */
+export function withImports(files: Files): Files {
+  const needed = new Set(Object.entries(files).flatMap(([file, content]) => targetOf(content) ?? (isModule(file, content) ? file : [])));
+  const modules: { [file: string]: string } = {};
+  for (const file of needed) {
+    const folder = folderOf(subpackageOf(file));
+    modules[file] = folder.files[file];
+    folder.imports[file].forEach((imported) => needed.add(imported));
   }
-  return program;
+  return needed.size === 0 ? files : { ...modules, [LOADER]: loader(), ...files };
 }
 
-/** Like `script`, for all programs of some folders, by file name. A missing folder has none. */
-export function scriptsIn(...folders: string[]): Files {
-  return Object.assign({}, ...folders.map(read));
+/** Returns the file of the module that an entry point loads, or undefined for any other content. */
+export function targetOf(content: string): string | undefined {
+  const module = typeof content === 'string' ? ENTRY_POINT.exec(content)?.[1] : undefined;
+  return module && `${module}.py`;
 }
 
-/**
- * Separates the library's programs, which are the same for all databases and brokers, from the other files of a
- * folder. Their content decides: a custom engine returns them as strings, under any name, also those of another engine.
- */
+/** Returns the subpackage that ships a file, or '' for a script or an entry point. */
+export function subpackageOf(file: string): string {
+  return file === LOADER ? 'common' : file.split('.').slice(0, -2).join('/');
+}
+
+export function filesOfSubpackage(subpackage: string): Files {
+  const { files } = folderOf(subpackage);
+  return subpackage === subpackageOf(LOADER) ? { ...files, [LOADER]: loader() } : files;
+}
+
+/** Separates the library's programs from the other files of an engine, which may have the same names. */
 export function splitPrograms(files: Files): { readonly programs: Files; readonly others: Files } {
-  const installed = new Set([...READ_FOLDERS.values()].flatMap((programs) => Object.values(programs)));
-  return {
-    programs: pickBy(files, (_, content) => installed.has(content)),
-    others: pickBy(files, (_, content) => !installed.has(content)),
-  };
+  return { programs: pickBy(files, isProgram), others: pickBy(files, (file, content) => !isProgram(file, content)) };
 }
 
-function read(folder: string): Files {
-  if (!READ_FOLDERS.has(folder)) {
-    const stripped = `${folder}/${STRIPPED_PROGRAMS}`;
-    const fromSource = () => existsSync(folder) ? stripPrograms(folder) : {};
-    READ_FOLDERS.set(folder, existsSync(stripped) ? JSON.parse(readFileSync(stripped, 'utf8')) : fromSource());
+function isProgram(file: string, content: string): boolean {
+  if (file.endsWith('.sh')) {
+    return [...READ_FOLDERS.values()].some(({ files }) => file in files && files[file] === content);
   }
-  return READ_FOLDERS.get(folder)!;
+  return file === LOADER ? content === loader() : isModule(file, content) || (!subpackageOf(file) && targetOf(content) !== undefined);
+}
+
+function isModule(file: string, content: string): boolean {
+  const files = READ_FOLDERS.get(`${PYTHON_PACKAGE}/${subpackageOf(file)}`)?.files;
+  return files?.[file] !== undefined && files[file] === content;
+}
+
+function loader(): string {
+  return folderOf('..').files['loader.py'];
+}
+
+function folderOf(subpackage: string): ProgramFolder {
+  return read(`${PYTHON_PACKAGE}/${subpackage}`);
+}
+
+function read(folder: string): ProgramFolder {
+  return ensureEntry(READ_FOLDERS, folder, () => {
+    if (!existsSync(folder)) {
+      throw new Error(`the programs in ${folder} are missing: install the package again, and don't bundle it`);
+    }
+    const compiled = `${folder}/${COMPILED_FOLDER}`;
+    return existsSync(compiled) ? JSON.parse(readFileSync(compiled, 'utf8')) : compileFolder(folder);
+  });
 }

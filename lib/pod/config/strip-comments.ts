@@ -1,21 +1,7 @@
-import { readFileSync, readdirSync } from 'fs';
-import type { Files } from './files';
-
-/** The file in each folder of the package that has the result of `stripPrograms`, so that a synthesis needn't compute it. */
-export const STRIPPED_PROGRAMS = 'stripped.json';
-
 /** A string, a comment, an escaped line break, a bracket, a line break, or a run of other characters. */
 const PYTHON_TOKEN = /"""(?:\\.|[^\\])*?"""|'''(?:\\.|[^\\])*?'''|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|#[^\n]*|\\\n|[()[\]{}\n]|[^"'#\\()[\]{}\n]+/gs;
 /** A line of shell up to its comment: `#` at the start of a word, outside of quotes. */
 const SHELL_COMMENT = /^((?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^'"\\])*?)(?:^|\s)#(?!!).*$/;
-
-/** Returns the programs of a folder without comments, docstrings and empty lines, by file name. */
-export function stripPrograms(folder: string): Files {
-  return Object.fromEntries(readdirSync(folder).filter((file) => file.endsWith('.py') || file.endsWith('.sh')).map((file) => {
-    const source = readFileSync(`${folder}/${file}`, 'utf8').replace(/\r\n/g, '\n');
-    return [file, file.endsWith('.py') ? stripPython(source) : stripShell(source)];
-  }));
-}
 
 /** Removes comments, docstrings and empty lines. A body that is only a docstring becomes `pass`. */
 export function stripPython(source: string): string {
@@ -31,8 +17,34 @@ export function stripPython(source: string): string {
   }).join('');
 }
 
+/** Indents stripped Python by two spaces, and removes the types from its signatures, which only mypy reads. */
+export function compactPython(source: string): string {
+  return logicalLines(source).map((tokens) => {
+    const excess = new RegExp(`^ {0,${tokens[0].search(/\S|$/) >> 1}}`);
+    const dedented = tokens.map((token, i) => i === 0 || tokens[i - 1].endsWith('\n') ? token.replace(excess, '') : token);
+    return /^ *def .*:\n$/s.test(tokens.join('')) ? withoutTypes(dedented) : dedented.join('');
+  }).join('');
+}
+
+function withoutTypes(signature: string[]): string {
+  const tokens = signature.flatMap((token) => /^["']/.test(token) ? token : token.split(/(:|,| ?= ?)/)).filter(Boolean);
+  let [result, depth, isType, isDefault] = ['', 0, false, false];
+  for (const token of tokens) {
+    if (depth === 1 && [',', ')', '='].includes(token.trim())) {
+      [isType, isDefault] = [false, token.includes('=')];
+    }
+    isType ||= depth === 1 && token === ':' && !isDefault;
+    depth += Number('([{'.includes(token)) - Number(')]}'.includes(token));
+    result += isType ? '' : token.replace(/^ = $/, '=');
+    if (depth === 0 && token === ')') {
+      break;
+    }
+  }
+  return `${result}:\n`;
+}
+
 /** The tokens of each statement, without comments, empty lines and spaces at the end of a line. */
-function logicalLines(source: string): string[][] {
+export function logicalLines(source: string): string[][] {
   const lines: string[][] = [];
   let line: string[] = [];
   let depth = 0;

@@ -4,7 +4,7 @@ import { Check } from '../../core';
 import { clientSpec } from '../../engines/postgresql';
 import { resolveResources, unlessEmpty } from '../../pod';
 import { Login, inObjectName, isAdditionalUser, loginSecret, toolPodOptions } from '..';
-import { CREDENTIALS_JOB, GeneratedSecrets, MIN_TOOL_MEMORY, PYTHON } from '../../workload';
+import { CREDENTIALS_JOB, GeneratedSecrets, MIN_TOOL_MEMORY } from '../../workload';
 import { CNPG, PORT, PRODUCT, WATCHED } from './cloudnative-pg';
 import type { Settings } from './settings';
 
@@ -28,7 +28,7 @@ export function generateRoleSecrets(scope: Construct, settings: Settings): void 
     return;
   }
   const resources = resolveResources(scope, credentialsResources, CREDENTIALS_JOB, { prop: 'credentialsResources', minMemory: MIN_TOOL_MEMORY });
-  new GeneratedSecrets(scope, 'Credentials', { name, tools: PYTHON, secrets, partOf, labels, resources, pod: toolPodOptions(settings) });
+  new GeneratedSecrets(scope, 'Credentials', { name, secrets, partOf, labels, resources, pod: toolPodOptions(settings) });
 }
 
 function databaseSpec({ name: cluster, server }: Settings, { name: database, username: owner }: Login): object {

@@ -1,15 +1,14 @@
 import { Duration, Size } from 'cdk8s';
 import { Construct } from 'constructs';
-import { BACKUP_METRICS, backupPrograms } from '../../backup';
+import { BACKUP_METRICS } from '../../backup';
 import { Check, Labels } from '../../core';
 import type { ImportSpec } from '../../engines';
 import { ContainerKind, resolveResources } from '../../pod';
 import { CA_CERTIFICATE, Connection, NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
-import { Alert, StatelessWorkload, annotatesStatefulSet, controllerWorkload, commonPrograms, controllerPrograms } from '../../workload';
+import { Alert, StatelessWorkload, ToolPod, annotatesStatefulSet, controllerWorkload } from '../../workload';
 import { Cluster, toolPodOptions } from '../cluster';
 import { addressOf, clientConnection } from '../endpoint';
 
-const PATH = '/etc/import';
 const TARGET = 'target';
 /** Rows are streamed, but pg_dump and psql each hold the largest row a few times. */
 const CONTAINER: ContainerKind = { kind: 'tools', cpu: '100m', cpuLimit: '2', memory: Size.mebibytes(512) };
@@ -31,29 +30,25 @@ export class Importer extends Construct {
     const name = `${cluster.name}-import`;
     const labels = new Labels(this, { instance: cluster.name, component: 'import', product: engine.product, partOf, extra });
     const workload = this.createWorkload(name, labels);
-    this.mountPrograms(workload);
     this.connectAsSuperuser(workload, clientConnection(scope, cluster, ofMembers, cluster.logins[0]), TARGET, cluster);
     this.connectSources(workload);
     cluster.metrics?._emitFor(this, { name, labels, ports: [BACKUP_METRICS], networkPolicy: workload.networkPolicy, isHibernated }, [STALLED]);
   }
 
   private createWorkload(name: string, labels: Labels): StatelessWorkload {
-    const { cluster, cluster: { tools } } = this;
+    const { cluster, cluster: { tools, engine: { product } } } = this;
+    const tool = new ToolPod(this, { name, labels, tools, product, process: 'import', volume: 'programs', files: this.spec.programs });
     const permissions = [
       ...annotatesStatefulSet(cluster.name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
     ];
     return controllerWorkload(this, {
-      name,
-      labels,
-      user: tools.user,
+      tool,
       isStopped: cluster.isHibernated,
       pod: { ...toolPodOptions(cluster), userName: cluster.spec.userName },
       permissions,
       container: {
-        name: 'import',
-        image: tools.image,
-        command: [...tools.interpreter, `${PATH}/importer.py`, JSON.stringify(this.config())],
+        ...tool.container('importer.py', JSON.stringify(this.config())),
         ports: cluster.metrics && [BACKUP_METRICS],
         resources: resolveResources(this, undefined, CONTAINER, { neededMemory: CONTAINER.memory }),
       },
@@ -80,12 +75,6 @@ export class Importer extends Construct {
         ({ name, owner, logins: usersOf(name), source: server(sourceFolder(i), own ? database : name, own) })),
       metricsPort: metrics && BACKUP_METRICS.port,
     };
-  }
-
-  private mountPrograms({ pod }: StatelessWorkload): void {
-    const programs = { ...commonPrograms(), ...controllerPrograms(), ...backupPrograms('shared', 'metrics'), ...this.spec.programs };
-    const sources = this.cluster.programs.sourcesFor('import', programs);
-    pod.addVolume({ name: 'programs', projected: { sources } }, { volume: 'programs', path: PATH, readOnly: true });
   }
 
   private connectSources(workload: StatelessWorkload): void {

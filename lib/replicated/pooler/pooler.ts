@@ -5,7 +5,7 @@ import { posix } from 'path';
 import { Labels } from '../../core';
 import { ServerTls } from '../../engines';
 import { ContainerOptions, Metadata, PodOptions, PodTemplate, Probe, resolveSecurity } from '../../pod';
-import { SharedPrograms, emitVersionedFiles, referenceTo, scriptsIn } from '../../pod/config';
+import { emitVersionedFiles, programSources, referenceTo, scriptsIn } from '../../pod/config';
 import { NetworkPolicy, Peer } from '../../pod/network';
 import { StatelessWorkload, disruptionsOf, emitPodService } from '../../workload';
 import { PooledServer, pgbouncerIni } from './config';
@@ -83,7 +83,7 @@ export class Pooler extends Construct {
     const data = { 'pgbouncer.ini': pgbouncerIni(pooler, database) };
     const sources = [
       { configMap: referenceTo(emitVersionedFiles(this, 'ConfigMap', { name, labels: this.labels.all }, { data })) },
-      ...new SharedPrograms(this, PRODUCT).sourcesFor('pooler', scriptsIn(`${__dirname}/programs`)),
+      ...programSources(this, PRODUCT, 'pooler', scriptsIn(`${__dirname}/programs`)),
     ];
     pod.addVolume({ name: 'pooler', projected: { sources } }, { volume: 'pooler', path: PATH, readOnly: true });
     const mountSecret = (volume: string, secretName: string, path: string): void =>

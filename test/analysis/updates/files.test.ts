@@ -90,10 +90,9 @@ describe.each([App, PatternApp])('with %p, the programs of the library', (AppCla
 
     const objects = objectsOf(chart);
     const last = objects.slice(objects.findIndex((object) => programsIn(object).length > 0));
-    expect(last.map(({ metadata }) => withoutDigest(metadata.name)))
-      .toEqual(['postgresql-member-programs', 'postgresql-credentials-programs', 'postgresql-controller-programs']);
+    expect(last.filter(({ metadata }) => !withoutDigest(metadata.name).endsWith('-programs'))).toEqual([]);
     expect(new Set(last.flatMap(programsIn)).size).toBe(last.flatMap(programsIn).length);
-    expect(Object.values(last[0].metadata.annotations)[0]).toMatch(/^Programs of cdk8s-patterns \d+\.\d+\.\d+ .* Commented source: /);
+    expect(Object.values(last[0].metadata.annotations)[0]).toMatch(/^Programs of cdk8s-patterns \d+\.\d+\.\d+\. Commented source: /);
   });
 
   test('stay at the end if objects are added after a synthesis', () => {

@@ -2,7 +2,7 @@
 import { readFileSync as read } from 'fs';
 import * as fc from 'fast-check';
 import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';
-import { stripPython, stripShell } from '../../../lib/pod/config';
+import { compactPython, stripPython, stripShell } from '../../../lib/pod/config';
 
 type Edit = (source: string) => string;
 
@@ -22,7 +22,7 @@ function render(product: string, paths: RegExp, edit: Edit): any[] {
 }
 
 const templateOf = (objects: any[], kind: string) => JSON.stringify(objects.find((object) => object.kind === kind).spec.template);
-const REVISIONS = read(require.resolve('../../../lib/engines/programs/controller/revisions.py'), 'utf8');
+const REVISIONS = read(require.resolve('../../../lib/programs/cdk8s_patterns/engine/controller/revisions.py'), 'utf8');
 const MEMBER_PROGRAMS = new RegExp(REVISIONS.match(/^MEMBER_PROGRAMS = re.compile\(r'(.+)'\)$/m)![1], 'g');
 /** The pod template as the controller compares it. */
 const serverOf = (objects: any[]) => templateOf(objects, 'StatefulSet').replace(MEMBER_PROGRAMS, '"');
@@ -30,8 +30,8 @@ const addStatement: Edit = (source) => `${source}CHANGED=1\n`;
 const reword: Edit = (source) => `${source.replace(/^( *)"""(?=\w)/gm, '$1"""Reworded.\n\n').replace(/(^| {2})# /gm, '$1# reworded: ')}\n# it's new\n`;
 
 describe.each([
-  ['postgresql', /\/switchover\.py/, /\/supervise\.py/],
-  ['mysql', /\/switchover\.py/, /\/healing\.py/],
+  ['postgresql', /\/(switchover|member)\.py/, /\/supervise\.py/],
+  ['mysql', /\/(switchover|member)\.py/, /\/healing\.py/],
   ['rabbitmq', /\/stop\.sh/, /\/broker\.sh/],
 ])('in the programs of %s', (product, ofHook, importedByServer) => {
   const before = render(product, /^$/, addStatement);
@@ -54,6 +54,10 @@ describe.each([
     expect(serverOf(after)).toBe(serverOf(before));
   });
 
+  test('a change of a shared module that members do not import restarts no server', () => {
+    expect(serverOf(render(product, /\/status_report\.py/, addStatement))).toBe(serverOf(before));
+  });
+
   test('diff leaves the same name out of the pod template as the controller', () => {
     expect(withoutHookPrograms(JSON.parse(templateOf(before, 'StatefulSet')))).toEqual(JSON.parse(serverOf(before)));
   });
@@ -74,6 +78,14 @@ describe('stripping a program', () => {
     fc.assert(fc.property(commented(statements), (lines) => {
       expect(strip(lines.map(([code, text]) => `  # ${text}\n\n${code}  # ${text}\n`).join(''))).toBe(lines.map(([code]) => `${code}\n`).join(''));
     }), { seed: 1 });
+  });
+
+  test.each([
+    ['def f(a: Dict[str, int], *b: \'B\', c: str = \':\') -> Tuple[A, B]:', 'def f(a, *b, c=\':\'):'],
+    ['def f(a: Any = lambda: {1: 2}, b=x[1:], c: int = 1):', 'def f(a=lambda: {1: 2}, b=x[1:], c=1):'],
+    ['class A:\n    b: int = f(1,\n               """\n    kept""")', 'class A:\n  b: int = f(1,\n             """\n    kept""")'],
+  ])('compacts %j', (source, compact) => {
+    expect(compactPython(source)).toBe(`${compact}\n`);
   });
 
   test('leaves no body empty', () => {

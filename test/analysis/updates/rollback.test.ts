@@ -13,7 +13,7 @@ describe('replaceStuckPods', () => {
       { resources: ['statefulsets'], verbs: ['get'], resourceNames: ['queue'] },
       { resources: ['pods'], verbs: ['get', 'delete'], resourceNames: app.memberNames },
     ]);
-    expect(Object.keys(filesOf(app, 'queue-rollback', 'rollback'))).toEqual(expect.arrayContaining(['stuck_pods.py', 'kube_api.py', 'http_client.py', 'log_once.py']));
+    expect(Object.keys(filesOf(app, 'queue-rollback', 'rollback'))).toEqual(expect.arrayContaining(['stuck_pods.py', 'rollback.stuck_pods.py']));
   });
 
   test.each([

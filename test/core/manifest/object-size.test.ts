@@ -1,13 +1,17 @@
+import { readdirSync } from 'fs';
+import { dirname } from 'path';
 import { Chart } from 'cdk8s';
 import { VARIANTS } from '../../../apps/real/variants';
 import { Metrics } from '../../../lib';
-import { kubectlJson } from '../../../lib/core/manifest';
+import { kubectlJson, toYaml } from '../../../lib/core/manifest';
+import { filesOfSubpackage, sharedPrograms } from '../../../lib/pod/config';
+import { PYTHON_PACKAGE } from '../../../lib/pod/config/program-folder';
 import { aStore } from '../../backup/given';
 import { everything } from '../../everything';
 import { aBroker, aChart, aDatabase, aKeyValueStore, mysql, objectsOf, postgresql, rabbitmq } from '../../given';
 
 /** A client-side apply copies an object into an annotation of at most 256 KiB. The rest is a margin for users. */
-const MAX_BYTES = 200_000;
+const MAX_BYTES = 100_000;
 
 const ENGINES: [string, (chart: Chart, props: object) => unknown][] = [
   ['PostgreSQL', (chart, props) => aDatabase(chart, { engine: postgresql(), ...props })],
@@ -16,15 +20,16 @@ const ENGINES: [string, (chart: Chart, props: object) => unknown][] = [
   ['Valkey', (chart, props) => aKeyValueStore(chart, props)],
 ];
 
+const bytesOf = (object: any) => Math.max(Buffer.byteLength(kubectlJson(object)), Buffer.byteLength(toYaml(object)));
 const tooLarge = (chart: Chart) => objectsOf(chart)
-  .map((object) => ({ kind: object.kind, name: object.metadata.name, bytes: Buffer.byteLength(kubectlJson(object)) }))
+  .map((object) => ({ kind: object.kind, name: object.metadata.name, bytes: bytesOf(object) }))
   .filter(({ bytes }) => bytes >= MAX_BYTES);
 
 // warnings are the subject of other tests
 beforeEach(() => jest.spyOn(console, 'warn').mockImplementation());
 afterEach(() => jest.restoreAllMocks());
 
-describe('each object has less than 200 kB', () => {
+describe('each object has less than 100 kB', () => {
   test.each(ENGINES)('with %s, also with backups, a restore and metrics', (_, create) => {
     const store = aStore();
     const all = { backup: { store }, restoreFrom: { store, path: 'old' }, metrics: Metrics.prometheus() };
@@ -35,11 +40,40 @@ describe('each object has less than 200 kB', () => {
     }
   });
 
+  test('with any props, because they only choose among the subpackages of the programs', () => {
+    const chart = aChart();
+    const modules = readdirSync(PYTHON_PACKAGE, { recursive: true, encoding: 'utf8' }).filter((file) => /[^_]\.py$/.test(file));
+    const subpackages = [...new Set(modules.map(dirname))];
+    subpackages.forEach((subpackage) => sharedPrograms(chart, 'any', 'python', filesOfSubpackage(subpackage)));
+
+    expect(objectsOf(chart)).toHaveLength(subpackages.length);
+    expect(tooLarge(chart)).toEqual([]);
+  });
+
   test('with all options of apps and jobs', () => {
     expect(tooLarge(everything(aChart()))).toEqual([]);
   });
 
   test.each(VARIANTS)('in $name, $form', ({ make }) => {
     expect(tooLarge(make().charts[0])).toEqual([]);
+  });
+});
+
+describe('the YAML of PostgreSQL', () => {
+  function kilobytes(...databases: object[]): number {
+    const chart = aChart();
+    databases.forEach((props, i) => aDatabase(chart, props, `orders${i}`));
+    return Buffer.byteLength(objectsOf(chart).map(toYaml).join('---\n')) / 1000;
+  }
+
+  test('has less than 310 kB with the required props', () => {
+    expect(kilobytes({})).toBeLessThan(310);
+  });
+
+  test.each([
+    ['the same props', {}],
+    ['other props', { backup: { store: aStore() }, metrics: Metrics.prometheus() }],
+  ])('grows by less than 52 kB beside a database with %s', (_, first) => {
+    expect(kilobytes(first, {}) - kilobytes(first)).toBeLessThan(52);
   });
 });

@@ -28,7 +28,7 @@ const follows = async (pod: string): Promise<boolean> => (await patroni(pod, 'GE
 /** The controller's log line about the reinitialisation of a member. */
 const logged = async (since: number, about: string): Promise<string | undefined> =>
   (await kubectl(['logs', '-l', CONTROLLER, '--tail=-1', `--since-time=${new Date(since).toISOString()}`]))
-    .split('\n').find((line) => line.startsWith('reinitialize') && line.includes(about));
+    .split('\n').find((line) => line.includes(' INFO reinitialize') && line.includes(about));
 
 /** Waits until all members stream; returns how long it took, and how long the member was in the Service for reads without streaming. */
 async function watched(): Promise<{ healed: number; stale: number }> {

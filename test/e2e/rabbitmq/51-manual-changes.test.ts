@@ -32,7 +32,7 @@ async function reconciled(): Promise<void> {
   await rollout('events-controller');
   await waitFor('the controller to finish', 120, async () => {
     const pods = await kubectl(['get', 'pods', '-o', 'name']);
-    return pods.match(/events-controller/g)?.length === 1 && /^provision[^]*^done/m.test(await kubectl(['logs', 'deployment/events-controller']));
+    return pods.match(/events-controller/g)?.length === 1 && /INFO provision[^]*INFO done/.test(await kubectl(['logs', 'deployment/events-controller']));
   });
 }
 

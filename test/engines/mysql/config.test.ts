@@ -1,10 +1,8 @@
-import { readFileSync, readdirSync } from 'fs';
-import { basename, join } from 'path';
+import { readFileSync } from 'fs';
+import { join } from 'path';
 import { Size } from 'cdk8s';
 import { AppSecret, DatabaseEngine, MysqlEngineProps, MysqlVersion, ReplicatedDatabaseProps, ServerTls } from '../../../lib';
-import { aChart, aDatabase, filesOf, mysql, objectOf } from '../../given';
-
-const LIMIT = 256 * 1024;
+import { aChart, aDatabase, filesOf, objectOf } from '../../given';
 
 function aMysql(props: Partial<ReplicatedDatabaseProps> = {}, engine: Partial<MysqlEngineProps> = {}) {
   return aDatabase(aChart(), { engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7, ...engine }), ...props });
@@ -40,7 +38,7 @@ describe('settings derived from resources', () => {
   test('that grow with the memory are limited when a smaller member falls back to its previous settings', () => {
     const [small, large] = [2, 64].map((size) => settings({ resources: { memory: Size.gibibytes(size) } }));
     const derived = Object.keys(small).filter((name) => small[name] !== large[name]).map((name) => name.replace('loose_', ''));
-    const program = readFileSync(join(__dirname, '../../../lib/engines/mysql/programs/member/settings.py'), 'utf8');
+    const program = readFileSync(join(__dirname, '../../../lib/programs/cdk8s_patterns/mysql/member/settings.py'), 'utf8');
 
     // the server fits the chunks into the pool, and the redo log is on the volume
     expect(derived.filter((name) => !program.includes(`'${name}'`))).toEqual(['innodb_buffer_pool_chunk_size', 'innodb_redo_log_capacity']);
@@ -160,24 +158,6 @@ describe('TLS certificates', () => {
     const { volumes, containers: [member] } = objectOf(aMysql({}, { tls }), 'StatefulSet', 'orders').spec.template.spec;
     expect(member.volumeMounts).toContainEqual(expect.objectContaining({ mountPath: path, readOnly: true }));
     expect(JSON.stringify(volumes)).toContain('"secretName":"orders-tls"');
-  });
-});
-
-describe.each([['orders-controller', 'controller'], ['orders', 'member']])('the programs of %s', (workload, volume) => {
-  const data = filesOf(aDatabase(aChart(), { engine: mysql() }), workload, volume);
-  const programs = Object.entries<string>(data).filter(([file]) => file.endsWith('.py'));
-
-  test('contain all imported modules, except those for backups and expansion', () => {
-    const files = programs.map(([file]) => file);
-    const own = readdirSync(join(__dirname, '../../../lib'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.py')).map((file) => basename(file, '.py'));
-    const imported = programs.flatMap(([, text]) =>
-      [...text.matchAll(/^ *(?:import|from) (?!backup_|own_path|path_history|volume_expansion)(\w+)/gm)].map(([, name]) => name));
-    expect(imported.filter((name) => own.includes(name) && !files.includes(`${name}.py`))).toEqual([]);
-  });
-
-  test('fit into a ConfigMap', () => {
-    expect(Buffer.byteLength(programs.map(([, text]) => text).join(''))).toBeLessThan(LIMIT);
   });
 });
 

@@ -13,7 +13,7 @@ const template = (props: Props) => objectOf(aDatabase(aChart(), props), 'Statefu
 
 describe('backups of PostgreSQL', () => {
   test('add their programs only when they are used', () => {
-    expect([{}, { backup: { store } }].map((props) => 'repository.py' in files(props))).toEqual([false, true]);
+    expect([{}, { backup: { store } }].map((props) => 'restore.py' in files(props))).toEqual([false, true]);
   });
 
   test('give members no restore_command, for which a failover would wait', () => {

@@ -13,7 +13,7 @@ const files = (broker: MessageBroker, name: string) =>
 describe('backups of RabbitMQ', () => {
   test.each([{ backup: { store } }, { restoreFrom: { store, path: 'old' } }])('restart no member, and add their programs only if used (%#)', (props) => {
     expect(memberPod(aBroker(props))).toEqual(memberPod(aBroker({})));
-    expect([aBroker(props), aBroker({})].map((broker) => files(broker, 'restore.py').length)).toEqual([1, 0]);
+    expect([aBroker(props), aBroker({})].map((broker) => files(broker, 'rabbitmq.backup.restore.py').length)).toEqual([1, 0]);
   });
 
   test('are tested on a server with the image and the plugins of the members', () => {

@@ -18,7 +18,7 @@ describe('backups of Valkey', () => {
     'give the agent its programs and the store only if they are used (%#)', (props, isUsed) => {
       const jobs = aValkey(props);
       const agent = memberPod(jobs).initContainers.find(({ name }: any) => name === 'agent');
-      expect([paths(agent).includes('/etc/backup'), objectsOf(jobs).some(({ data }) => data?.['restore.py'])])
+      expect([paths(agent).includes('/etc/backup'), objectsOf(jobs).some(({ data }) => data?.['valkey.backup.restore.py'])])
         .toEqual([isUsed, isUsed]);
     });
 

@@ -130,7 +130,7 @@ describe('metrics', () => {
   };
 
   test('in alerts and panels are all exported', () => {
-    const exporter = readFileSync(join(__dirname, '../../../lib/engines/valkey/programs/member/metrics.py'), 'utf8');
+    const exporter = readFileSync(join(__dirname, '../../../lib/programs/cdk8s_patterns/valkey/member/metrics.py'), 'utf8');
     const used = [...JSON.stringify(rulesOf({}, {})).matchAll(/valkey_(\w+)\{/g)].map(([, name]) => name);
 
     expect(used.length).toBeGreaterThan(20);

@@ -2,7 +2,7 @@ import random
 import unittest
 from unittest import mock
 
-from programs import encryption
+from cdk8s_patterns.backup.store import encryption
 
 FRAME = 32
 STORED = '2b32750add962be028ba30160606f437e6ea3de048d621208a69f8bcb9c3c8cd767a7d6138e7211a4b4913f743abcee9c1059ff5f40533568fad2532f92b97797a64'

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from programs import encryption
+from cdk8s_patterns.backup.store import encryption
 
 # Written by the release 15708ba. They must never be regenerated.
 FIXTURES = Path(__file__).parent / 'fixtures'

@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from programs import encryption, object_store, s3_client
+from cdk8s_patterns.backup.store import encryption, object_store, s3_client
 
 CONFIG = {'bucket': 'backups', 'region': 'us-east-1', 'endpoint': 'https://store.invalid', 'path': 'orders', 'pathStyle': True}
 

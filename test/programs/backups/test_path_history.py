@@ -7,7 +7,8 @@ from unittest import mock
 
 from backups.strict_store import Refused, StrictStore
 from backups.test_strict_store import StoreTest
-from programs import backup_listing, encryption, object_store, path_history, path_key
+from cdk8s_patterns.backup import path_history
+from cdk8s_patterns.backup.store import backup_listing, encryption, object_store, path_key
 
 Contents = path_history.Contents
 SOURCE = {'location': {'path': 'first', 'endpoint': 'https://a'}, 'targetType': 'latest'}

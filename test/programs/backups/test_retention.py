@@ -1,6 +1,6 @@
 import unittest
 
-from programs import retention
+from cdk8s_patterns.backup.job import retention
 
 # by their age in days
 BACKUPS = {str(age): -age * retention.DAY_SECONDS for age in (5, 30, 2, 10)}

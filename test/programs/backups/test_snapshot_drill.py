@@ -6,7 +6,9 @@ import unittest
 from typing import List, Optional
 from unittest import mock
 
-from programs import backup_status, kube_api, snapshot_drill, snapshot_exporter, volume_snapshots
+from cdk8s_patterns.backup import backup_status
+from cdk8s_patterns.backup.snapshots import snapshot_drill, snapshot_exporter, volume_snapshots
+from cdk8s_patterns.common import kube_api
 
 
 def backup(at: int, *suffixes: str, ready: bool = True) -> List[dict]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from unittest import mock
 
 from backups.strict_store import MAX_PARTS, StrictStore, certificate
-from programs import object_store, s3_client
+from cdk8s_patterns.backup.store import object_store, s3_client
 
 MIB, GIB, TIB = 1 << 20, 1 << 30, 1 << 40
 

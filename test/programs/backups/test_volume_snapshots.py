@@ -6,7 +6,8 @@ import unittest
 from typing import List, Optional
 from unittest import mock
 
-from programs import kube_api, pod_exec, volume_snapshots
+from cdk8s_patterns.backup.snapshots import pod_exec, volume_snapshots
+from cdk8s_patterns.common import kube_api
 
 SETTINGS = {'name': 'q', 'groups': [{'data-q-0': '-0'}, {'data-q-1': '-1'}], 'hooks': {'before': ['freeze'], 'after': ['thaw']}, 'deadlineSeconds': 9}
 

@@ -1,7 +1,4 @@
-"""The programs of the MySQL engine, and helpers of their tests."""
-from programs import of
-
-globals().update(of('engines/mysql'))
+"""Tests of the programs of the MySQL engine."""
 
 def entered(test, context):
     """Enters a context that ends with the test. (TestCase.enterContext needs Python 3.11.)"""

@@ -8,7 +8,9 @@ import uuid
 from pathlib import Path
 from unittest import mock
 
-from mysql import archiver, backup_restore, bootstrap_gate, bootstrap_marker, data_directory, gtids, own_path, recovery, repository
+from cdk8s_patterns.mysql import bootstrap_marker, gtids
+from cdk8s_patterns.mysql.backup import archiver, backup_restore, data_directory, own_path, recovery, repository
+from cdk8s_patterns.mysql.member import bootstrap_gate
 from mysql.backup_fakes import MemoryStore, log, transaction
 from mysql.stored_history import OPTIONS, FakeServer
 from mysql.test_healing import GROUP
@@ -82,7 +84,6 @@ class History:
         def store(*_, **__):
             return self.store
         yield mock.patch.multiple(bootstrap_marker.kube_api, call=self.api_server, read=str)
-        yield mock.patch.dict('sys.modules', own_path=own_path)
         yield mock.patch.multiple(own_path, read_config=lambda: CONFIG, store_of=store)
         yield mock.patch.multiple(bootstrap_gate, CONFIG=self.folder, RETRY_SECONDS=0)
         yield mock.patch.multiple(archiver, configured=store, write_heartbeat=str, log_files=lambda: [self.folder / 'log'])

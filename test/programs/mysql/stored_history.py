@@ -6,7 +6,8 @@ from pathlib import Path
 from unittest import mock
 
 from backups.test_path_history import PathTest
-from mysql import archiver, binlog, data_directory, gtids, recovery, relay_logs, repository, scratch_server
+from cdk8s_patterns.mysql import gtids
+from cdk8s_patterns.mysql.backup import archiver, binlog, data_directory, recovery, relay_logs, repository, scratch_server
 from mysql.backup_fakes import log
 from mysql.test_healing import GROUP
 

@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from mysql import accounts
+from cdk8s_patterns.mysql.member import accounts
 
 PASSWORDS = {'superuser': 'one', 'actor': "t'wo\\", 'replication': 'three', 'provisioner': 'four'}
 

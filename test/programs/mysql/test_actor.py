@@ -1,14 +1,16 @@
 import concurrent.futures
 import contextlib
-import io
 import pathlib
 import tempfile
 import unittest
 from unittest import mock
 
-from mysql import actor, bootstrap_marker, entered, group, role_publisher, roles
+from cdk8s_patterns.engine import approval
+from cdk8s_patterns.mysql import bootstrap_marker, group
+from cdk8s_patterns.mysql.member import actor, role_publisher, roles
+from mysql import entered
 from mysql.test_healing import EMPTY, GROUP, LEFT, MARK, OUT, PRIMARY, WITHOUT_ME, YOUNG, answer, online
-from programs import approval
+from programs import Messages
 
 HOSTS = {'shop-0': 'shop-0.members', 'shop-1': 'shop-1.members', 'shop-2': 'shop-2.members'}
 
@@ -40,7 +42,7 @@ class ActorTest(unittest.TestCase):
             (actor.shutdown, 'begun', lambda: self.shutting_down),
         ]:
             entered(self, mock.patch.object(where, name, what))
-        self.printed = entered(self, contextlib.redirect_stdout(io.StringIO()))
+        self.printed = entered(self, contextlib.redirect_stdout(Messages()))
 
     def join(self, name, hosts):
         self.done.append('join ' + name)
@@ -403,7 +405,8 @@ class Metrics(ActorTest):
 class SidecarStart(unittest.TestCase):
     def test_starts_its_threads_before_the_first_reconcile_loop(self):
         parts = entered(self, mock.patch.multiple(actor, **dict.fromkeys(
-            ('ProbeServer', 'Maintenance', 'password_rotation', 'signal', 'kube_api', 'os', 'sys'), mock.DEFAULT)))
+            ('ProbeServer', 'Maintenance', 'password_rotation', 'kube_api', 'os', 'sys'), mock.DEFAULT)))
+        entered(self, mock.patch('signal.signal'))
         entered(self, mock.patch.object(actor.requirements, 'lacking', return_value=[]))
         with mock.patch.object(actor.Actor, 'reconcile', side_effect=SystemExit), self.assertRaises(SystemExit):
             actor.main()

@@ -6,7 +6,9 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from mysql import archiver, backup_restore, binlog, data_directory, drill, entered, recovery, relay_logs, repository, restore_request
+from cdk8s_patterns.mysql.backup import archiver, backup_restore, binlog, data_directory, drill, recovery, relay_logs, repository
+from cdk8s_patterns.mysql.member import restore_request
+from mysql import entered
 from mysql.backup_fakes import MemoryStore, log
 from mysql.test_healing import GROUP
 

@@ -2,7 +2,7 @@ import io
 import random
 import unittest
 
-from mysql import binlog
+from cdk8s_patterns.mysql.backup import binlog
 from mysql.backup_fakes import log, transaction
 from mysql.test_healing import GROUP
 

@@ -2,8 +2,8 @@ import unittest
 import urllib.error
 from unittest import mock
 
-import kube_api
-from mysql import bootstrap_marker
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.mysql import bootstrap_marker
 from mysql.test_healing import MARK, YOUNG, online
 
 DECLARED = ['shop-0', 'shop-1', 'shop-2']

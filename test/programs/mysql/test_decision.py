@@ -1,10 +1,10 @@
 import unittest
 from unittest import mock
 
-from mysql import decision, engine
+from cdk8s_patterns.engine.controller import order
+from cdk8s_patterns.mysql.controller import decision, engine
 from mysql.test_healing import EMPTY, ERROR, GROUP, HALF, MARK, NO_QUORUM, OTHER, OUT, PRIMARY, RECOVERING, WITHOUT_ME, answer, online
 from postgresql.situations import pod
-from programs import order
 
 NAMES = ['shop-0', 'shop-1', 'shop-2']
 DECLARED = {'name': 'shop', 'members': NAMES, 'databases': [{'name': 'shop', 'owner': 'shop', 'waits': False}], 'digest': 'abc', 'unfit': [],

@@ -4,7 +4,9 @@ import signal
 import unittest
 from unittest import mock
 
-from mysql import disk_space, entered, group
+from cdk8s_patterns.mysql import group
+from cdk8s_patterns.mysql.member import disk_space
+from mysql import entered
 from mysql.test_healing import PRIMARY
 
 THREE_MEMBERS = {'shop-0': 'ONLINE', 'shop-1': 'ONLINE', 'shop-2': 'ONLINE'}

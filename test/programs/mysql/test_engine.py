@@ -3,7 +3,9 @@ import os
 import unittest
 from unittest import mock
 
-from mysql import engine, entered, group, sql
+from cdk8s_patterns.mysql import group, sql
+from cdk8s_patterns.mysql.controller import engine
+from mysql import entered
 from mysql.test_healing import PRIMARY
 
 PODS = {'shop-0': {'uid': 'a'}, 'shop-1': {'uid': 'b'}}

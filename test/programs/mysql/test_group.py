@@ -3,7 +3,8 @@ import os
 import unittest
 from unittest import mock
 
-from mysql import entered, group, sql
+from cdk8s_patterns.mysql import group, sql
+from mysql import entered
 
 ROWS = [['u0', 'shop-0', 'ONLINE', 'PRIMARY'], ['u1', 'shop-1', 'ONLINE', 'SECONDARY'], ['u2', 'shop-2', 'UNREACHABLE', 'SECONDARY']]
 STATUS = {

@@ -1,6 +1,6 @@
 import unittest
 
-from mysql import gtids
+from cdk8s_patterns.mysql import gtids
 
 A, B = 'aaaaaaaa-0000-4000-8000-000000000001', 'bbbbbbbb-0000-4000-8000-000000000002'
 

@@ -1,7 +1,7 @@
 import itertools
 import unittest
 
-from mysql import gtids, healing
+from cdk8s_patterns.mysql import gtids, healing
 
 GROUP, OTHER = 'aaaaaaaa-0000-4000-8000-000000000001', 'bbbbbbbb-0000-4000-8000-000000000002'
 NAMES = ['shop-0', 'shop-1', 'shop-2']

@@ -2,7 +2,7 @@ import json
 import unittest
 from unittest import mock
 
-from mysql import engine, keyless_tables
+from cdk8s_patterns.mysql.controller import engine, keyless_tables
 
 FOUND = json.dumps([['shop', 'a`%s', True], ['shop', 'filled', True], ['shop', 'partitioned', False]])
 

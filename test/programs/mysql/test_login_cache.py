@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from mysql import login_cache
+from cdk8s_patterns.mysql.controller import login_cache
 
 USERS = [{'name': 'strict', 'password': 'b'}, {'name': 'waiting', 'password': None}]
 WANT = {'withoutTls': ['blog', 'waiting'], 'databases': [{'owner': 'blog', 'password': 'a', 'users': USERS}]}

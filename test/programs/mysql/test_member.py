@@ -3,9 +3,11 @@ import io
 import unittest
 from unittest import mock
 
-import kube_api
-import peers
-from mysql import entered, group, member, roles
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.engine.member import peers
+from cdk8s_patterns.mysql import group
+from cdk8s_patterns.mysql.member import member, roles
+from mysql import entered
 from mysql.test_healing import EMPTY, PRIMARY, RECOVERING, online
 
 ALL = ['shop-0', 'shop-1', 'shop-2']

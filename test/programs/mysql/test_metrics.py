@@ -4,7 +4,8 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from mysql import entered, metrics, server_metrics
+from cdk8s_patterns.mysql.member import metrics, server_metrics
+from mysql import entered
 from mysql.test_healing import NO_QUORUM, OUT, PRIMARY, online
 
 QUEUES = {'mysql_group_certification_queue': 2, 'mysql_group_applier_queue': 30, 'mysql_group_conflicts_total': 0}

@@ -4,10 +4,12 @@ from pathlib import Path
 from unittest import mock
 
 from backups.strict_store import Refused
-from mysql import actor, backup_restore, bootstrap_gate, decision, engine, maintenance, own_path, restore_request
+from cdk8s_patterns.backup.store import object_store
+from cdk8s_patterns.mysql.backup import backup_restore, own_path
+from cdk8s_patterns.mysql.controller import decision, engine
+from cdk8s_patterns.mysql.member import actor, bootstrap_gate, maintenance, restore_request
 from mysql.stored_history import HistoryTest, upto
 from mysql.test_healing import EMPTY, GROUP, PRIMARY
-from programs import object_store
 
 OTHER = '11111111-1111-1111-1111-111111111111'
 
@@ -18,7 +20,6 @@ class OwnPathTest(HistoryTest):
         self.config = {'name': 'shop', 'backup': {'location': self.repository.store.config}}
         self.marker = mock.Mock(data={'name': OTHER}, is_copy=False)
         self.enter(mock.patch.object(own_path, 'read_config', lambda: self.config))
-        self.enter(mock.patch.dict('sys.modules', own_path=own_path))
         self.enter(mock.patch.multiple(bootstrap_gate, CONFIG=Path(self.folder), RETRY_SECONDS=0))
         self.gate = bootstrap_gate.BootstrapGate(self.marker)
 

@@ -1,6 +1,6 @@
 import unittest
 
-from mysql import password_hash
+from cdk8s_patterns.mysql.controller import password_hash
 
 # select hex(authentication_string) from mysql.user after: create user x identified by 'pencil pencil', by a server of 9.7.4
 SERVER_VERIFIER = bytes.fromhex('244124303041241E313856575A6704250308070B627C49510960444C536F2F7A5542322E51457A465A6470696D653861'

@@ -3,7 +3,8 @@ import collections
 import unittest
 from unittest import mock
 
-from mysql import bootstrap_marker, own_path, repository
+from cdk8s_patterns.mysql import bootstrap_marker
+from cdk8s_patterns.mysql.backup import own_path, repository
 from mysql.path_model import FORK, History
 
 SEEDS = range(500)

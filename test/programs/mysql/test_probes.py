@@ -6,7 +6,7 @@ import unittest
 import urllib.error
 import urllib.request
 
-from mysql import probes
+from cdk8s_patterns.mysql.member import probes
 
 
 class ProbeServer(unittest.TestCase):

@@ -2,7 +2,7 @@ import json
 import re
 import unittest
 
-from mysql import password_hash, provisioning
+from cdk8s_patterns.mysql.controller import password_hash, provisioning
 
 SHOP = {'name': 'my_shop', 'owner': 'alice', 'password': 'long enough'}
 STOCK = {'name': 'stock', 'owner': 'bob', 'password': None}

@@ -1,7 +1,7 @@
 import json
 import random
 
-from mysql import inventory, repository
+from cdk8s_patterns.mysql.backup import inventory, repository
 from mysql.stored_history import HistoryTest, upto
 from mysql.test_healing import GROUP
 

@@ -1,7 +1,8 @@
 import unittest
 from unittest import mock
 
-from mysql import healing, roles
+from cdk8s_patterns.mysql import healing
+from cdk8s_patterns.mysql.member import roles
 from mysql.test_healing import EMPTY, ERROR, NO_QUORUM, PRIMARY, RECOVERING, online
 
 

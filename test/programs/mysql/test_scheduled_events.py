@@ -2,7 +2,7 @@ import contextlib
 import io
 import unittest
 
-from mysql import scheduled_events as events
+from cdk8s_patterns.mysql.member import scheduled_events as events
 
 
 def event(status=events.INHERITED, **changes):

@@ -6,7 +6,8 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from mysql import entered, maintenance, settings
+from cdk8s_patterns.mysql.member import maintenance, settings
+from mysql import entered
 
 
 def use_settings(test, declared, accepted):

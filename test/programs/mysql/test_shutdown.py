@@ -5,8 +5,10 @@ import tempfile
 import unittest
 from unittest import mock
 
-import kube_api
-from mysql import bootstrap_marker, entered, group, shutdown
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.mysql import bootstrap_marker, group
+from cdk8s_patterns.mysql.member import shutdown
+from mysql import entered
 from mysql.test_healing import GROUP, answer
 
 SET = GROUP + ':1-9'

@@ -1,6 +1,6 @@
 import unittest
 
-from mysql import stalled_recovery
+from cdk8s_patterns.mysql.member import stalled_recovery
 
 STALLED = {'state': 'RECOVERING', 'executed': 'g:1-5', 'group': {'a': 'ONLINE', 'b': 'ONLINE', 'c': 'RECOVERING'}}
 

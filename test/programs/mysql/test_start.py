@@ -3,7 +3,8 @@ import tempfile
 import unittest
 from unittest import mock
 
-from mysql import entered, start
+from cdk8s_patterns.mysql.member import start
+from mysql import entered
 from mysql.test_settings import use_settings
 
 PASSWORDS = {'SUPERUSER_PASSWORD': 'a', 'ACTOR_PASSWORD': 'b', 'REPLICATION_PASSWORD': 'c', 'PROVISIONER_PASSWORD': 'd'}

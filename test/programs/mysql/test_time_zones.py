@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from mysql import time_zones
+from cdk8s_patterns.mysql.member import time_zones
 
 CET = time_zones.Zone(((-5, 0),), ((3600, 0, 'CET'),))
 

@@ -2,7 +2,7 @@ import json
 import unittest
 from unittest import mock
 
-from mysql import tls_requirement
+from cdk8s_patterns.mysql.controller import tls_requirement
 
 
 class TlsRequirement(unittest.TestCase):

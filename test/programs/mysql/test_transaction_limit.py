@@ -1,6 +1,6 @@
 import unittest
 
-from mysql import transaction_limit
+from cdk8s_patterns.mysql.member import transaction_limit
 from mysql.test_healing import ERROR, PRIMARY, online
 
 UNLIMITED, WRITABLE = transaction_limit.UNLIMITED, dict(PRIMARY, read_only=False)

@@ -1,4 +1,1 @@
-"""The programs of the PostgreSQL engine, and helpers of their tests."""
-from programs import of
-
-globals().update(of('engines/postgresql'))
+"""Tests of the programs of the PostgreSQL engine."""

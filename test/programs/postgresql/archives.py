@@ -1,5 +1,5 @@
 """Backups and WAL as pgBackRest lists them, with segments of 16 MiB unless a test says otherwise."""
-from postgresql import wal_archive
+from cdk8s_patterns.postgresql.backup import wal_archive
 
 SIZE = 16 << 20
 

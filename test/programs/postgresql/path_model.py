@@ -11,7 +11,8 @@ import itertools
 import random
 from unittest import mock
 
-from postgresql import old_volume, repository, restore, wal_archive
+from cdk8s_patterns.postgresql.backup import repository, wal_archive
+from cdk8s_patterns.postgresql.backup.member import old_volume, restore
 from postgresql.archives import SIZE, backup_at, lsn, segment
 
 routes = restore.routes

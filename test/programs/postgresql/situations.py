@@ -1,6 +1,6 @@
 """The state that the controller may observe, and what may be declared: a healthy cluster of which each test changes the relevant part."""
-from postgresql import engine
-from programs import order
+from cdk8s_patterns.engine.controller import order
+from cdk8s_patterns.postgresql.controller import engine
 
 NAME = 'orders'
 CONFIG = {'ttl': 20, 'member_slots_ttl': 1800, 'synchronous_mode': 'quorum', 'synchronous_mode_strict': True, 'synchronous_node_count': 1,

@@ -12,7 +12,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import pgbackrest_push
+from cdk8s_patterns.postgresql.backup.member import pgbackrest_push
 
 PROGRAMS = os.environ.get('POSTGRES_PROGRAMS', '')
 

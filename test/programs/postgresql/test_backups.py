@@ -7,7 +7,10 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import archive_get, archivers, backup, backup_certificate, dynamic_config, pgbackrest_push, recovery, repository
+from cdk8s_patterns.postgresql.backup import archive_get, backup_certificate, recovery, repository
+from cdk8s_patterns.postgresql.backup.job import backup
+from cdk8s_patterns.postgresql.backup.member import pgbackrest_push
+from cdk8s_patterns.postgresql.controller import archivers, dynamic_config
 from postgresql.situations import CONFIG, cluster, decide, want
 
 S3 = {'type': 's3', 'bucket': 'b', 'path': 'shop/orders', 'host': 's3.example', 'port': 443, 'tls': True, 'pathStyle': True, 'region': 'r'}

@@ -6,7 +6,7 @@ import threading
 import unittest
 import unittest.mock
 
-from postgresql import damage
+from cdk8s_patterns.postgresql.controller import damage
 
 
 def libpq_is_installed():

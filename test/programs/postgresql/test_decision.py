@@ -2,9 +2,10 @@ import copy
 import unittest
 from unittest import mock
 
-from postgresql import dynamic_config, patroni_state
+from cdk8s_patterns.engine.scale_down import ordinal
+from cdk8s_patterns.postgresql import patroni_state
+from cdk8s_patterns.postgresql.controller import dynamic_config
 from postgresql.situations import CONFIG, EMPTY, LEADER, REPLICA, STARTING, cluster, decide, pod, seen, want
-from scale_down import ordinal
 
 
 def silent(outdated=(), broken=(0, 1, 2), members=3, **changes):

@@ -5,10 +5,10 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import engine
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.postgresql.controller import engine
 from postgresql.situations import EMPTY, LEADER, NAME, member
 from postgresql.situations import seen as situations_seen
-from programs import kube_api
 
 
 class Engine(unittest.TestCase):

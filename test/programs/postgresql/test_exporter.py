@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import exporter, metric_queries
+from cdk8s_patterns.postgresql.exporter import exporter, metric_queries
 from postgresql.test_real_server import PROGRAMS, run
 
 # Three are reserved for superusers.

@@ -2,7 +2,7 @@ import itertools
 import unittest
 from unittest import mock
 
-from postgresql import failover
+from cdk8s_patterns.postgresql.controller import failover
 from postgresql.situations import CONFIG, EMPTY, LEADER, REPLICA, STARTING, decide, member, member_name, want, without_leader
 
 STANDBY = member()

@@ -1,6 +1,6 @@
 import unittest
 
-from postgresql import engine
+from cdk8s_patterns.postgresql.controller import engine
 from postgresql.situations import LEADER, REPLICA
 
 

@@ -3,7 +3,7 @@ import types
 import unittest
 from unittest import mock
 
-from postgresql import import_decision, import_findings, import_transfer, importer
+from cdk8s_patterns.postgresql.importer import import_decision, import_findings, import_transfer, importer
 
 CLAIM = {'attempt': 'a', 'name': 'shop/new/orders', 'cluster': '1', 'stopped_seconds': None, 'fence': None, 'sealed': False}
 SLOT = {'active': True, 'lost': False, 'confirmed': 100, 'retained': 0}

@@ -6,7 +6,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import leader_lock, member
+from cdk8s_patterns.postgresql.member import leader_lock, member
 from postgresql.stops import ALONE, ALSO_STREAMING, LEADER, ME, REPLICA, leaving
 
 

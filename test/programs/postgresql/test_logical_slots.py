@@ -1,6 +1,6 @@
 import unittest
 
-from postgresql import dynamic_config, logical_slots
+from cdk8s_patterns.postgresql.controller import dynamic_config, logical_slots
 from postgresql.situations import CONFIG, cluster, decide, want
 
 LOGICAL = {**CONFIG, 'postgresql': {'use_slots': True, 'parameters': {'max_connections': '100', 'wal_level': 'logical'}}}

@@ -3,7 +3,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import neighbours
+from cdk8s_patterns.postgresql.member import neighbours
 from postgresql.stops import ME, REPLICA
 
 Store = neighbours.patroni_state.Store
@@ -31,7 +31,7 @@ class ObservePods(unittest.TestCase):
         self.assertEqual((None, None), self.see(self.pod('replica'))[2])
 
 
-@mock.patch('kube_api.read', lambda name: 'ns')
+@mock.patch('cdk8s_patterns.common.kube_api.read', lambda name: 'ns')
 class RecordedSyncState(unittest.TestCase):
     def recorded(self, answer):
         with mock.patch.object(Store, 'annotations', side_effect=[answer]):
@@ -45,7 +45,7 @@ class RecordedSyncState(unittest.TestCase):
             self.assertEqual((None, []), self.recorded(answer))
 
 
-@mock.patch('kube_api.read', lambda name: 'ns')
+@mock.patch('cdk8s_patterns.common.kube_api.read', lambda name: 'ns')
 class RequiredConfirmations(unittest.TestCase):
     @mock.patch.object(neighbours.peers, 'unfinished_scale_down', lambda _: None)
     def test_depend_on_the_synchronous_mode(self):

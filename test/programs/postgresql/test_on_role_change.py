@@ -3,7 +3,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import on_role_change
+from cdk8s_patterns.postgresql.member import on_role_change
 
 NOT_THE_PRIMARY = urllib.error.HTTPError('http://localhost', 503, 'not the primary', {}, None)
 
@@ -17,7 +17,7 @@ class OnRoleChange(unittest.TestCase):
                 mock.patch.object(on_role_change.system_passwords, 'after_promotion') as self.set_passwords, \
                 mock.patch.object(on_role_change.kube_api, 'read', return_value='ns'), \
                 mock.patch.object(on_role_change.patroni_api, 'call', side_effect=answer), \
-                mock.patch('kube_api.call', return_value={'items': items}) as call:
+                mock.patch('cdk8s_patterns.common.kube_api.call', return_value={'items': items}) as call:
             on_role_change.main()
         return [(one[0][1].rsplit('/', 1)[1], one[0][2]['metadata']['labels']['role']) for one in call.call_args_list if one[0][0] == 'PATCH']
 

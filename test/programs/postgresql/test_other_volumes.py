@@ -6,7 +6,7 @@ import re
 import unittest
 from unittest import mock
 
-from postgresql import other_volumes
+from cdk8s_patterns.postgresql.member import other_volumes
 from programs import LIB
 
 EARLIER, NOW, NEXT_SECOND = '2026-01-01T00:00:00Z', '2026-02-01T00:00:00Z', '2026-02-01T00:00:01Z'
@@ -41,7 +41,7 @@ class EmptyMember(unittest.TestCase):
         with mock.patch.object(other_volumes.Store, 'bootstrap_marker', return_value=marker), \
                 mock.patch.object(other_volumes, 'find', find), mock.patch.dict(os.environ, HOSTNAME='db-0'), \
                 mock.patch.object(other_volumes.peers, 'pods', return_value={'db-0': pod(own)}), \
-                mock.patch('kube_api.read'), mock.patch('kube_api.call') as call, \
+                mock.patch('cdk8s_patterns.common.kube_api.read'), mock.patch('cdk8s_patterns.common.kube_api.call') as call, \
                 contextlib.redirect_stdout(io.StringIO()):
             starts = other_volumes.may_start('ns', 'db-0')
         return starts, [one[0][2]['metadata']['annotations']['cdk8s-patterns/problem'] for one in call.call_args_list]

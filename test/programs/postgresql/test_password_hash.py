@@ -1,7 +1,7 @@
 import base64
 import unittest
 
-from postgresql import password_hash
+from cdk8s_patterns.postgresql import password_hash
 
 
 class Verifier(unittest.TestCase):

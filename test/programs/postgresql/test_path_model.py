@@ -3,7 +3,8 @@ import collections
 import unittest
 from unittest import mock
 
-from postgresql import restore, wal_archive
+from cdk8s_patterns.postgresql.backup import wal_archive
+from cdk8s_patterns.postgresql.backup.member import restore
 from postgresql.path_model import FORK, History, ignore, recovery, routes
 
 SEEDS = range(1000)

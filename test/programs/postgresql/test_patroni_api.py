@@ -4,7 +4,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import patroni_api
+from cdk8s_patterns.postgresql import patroni_api
 
 
 class PatroniApi(unittest.TestCase):

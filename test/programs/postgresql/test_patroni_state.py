@@ -1,6 +1,7 @@
 import unittest
 
-from postgresql import member_history, patroni_state
+from cdk8s_patterns.postgresql import patroni_state
+from cdk8s_patterns.postgresql.controller import member_history
 from postgresql.situations import member
 
 

@@ -13,7 +13,9 @@ from pathlib import Path
 from unittest import mock
 
 from backups.strict_store import StrictStore, certificate
-from postgresql import backup, drill, recovery, repository, routes
+from cdk8s_patterns.postgresql.backup import recovery, repository
+from cdk8s_patterns.postgresql.backup.job import backup, drill
+from cdk8s_patterns.postgresql.backup.member import routes
 from postgresql.archives import backup_at, files_of
 
 RELEASES = [(2, minor) for minor in range(55, 61)]
@@ -123,7 +125,7 @@ class InvalidPageChecksums(unittest.TestCase):
         for version in RELEASES:
             self.assertEqual(['--set=1' + ' --no-checksum-page-error' * (version >= (2, 60))],
                              self.restored('fi', version=version))
-            self.assertIn('WARNING: the backup 1 has pages with invalid checksums', self.log.getvalue())
+            self.assertIn('WARNING the backup 1 has pages with invalid checksums', self.log.getvalue())
 
     def test_are_restored_after_a_gap_in_the_archive_but_not_after_an_outage(self):
         self.assertEqual(['--set=0', '--set=1 --no-checksum-page-error'],

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from postgresql import pipe_hook
+from cdk8s_patterns.postgresql.member import pipe_hook
 
 SECONDS = 60
 

@@ -5,7 +5,8 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import patroni_state, pre_promote
+from cdk8s_patterns.postgresql import patroni_state
+from cdk8s_patterns.postgresql.member import pre_promote
 
 FIRST = [1, 100, 'reason', 'time', 'orders-0']
 

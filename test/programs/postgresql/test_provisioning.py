@@ -1,6 +1,7 @@
 import unittest
 
-from postgresql import password_hash, provisioning
+from cdk8s_patterns.postgresql import password_hash
+from cdk8s_patterns.postgresql.controller import provisioning
 from postgresql.situations import OPTIONS
 
 DATABASE = {'name': 'shop', 'owner': 'alice', 'password': 'long enough', 'users': []}

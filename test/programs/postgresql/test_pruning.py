@@ -1,7 +1,8 @@
 import unittest
 from unittest import mock
 
-from postgresql import patroni_state, pruning
+from cdk8s_patterns.postgresql import patroni_state
+from cdk8s_patterns.postgresql.member import pruning
 
 PROTECTED = pruning.NO_PRUNING
 # the annotations of the ConfigMaps that exist; those that the member orders-0 patches

@@ -11,7 +11,9 @@ import threading
 import time
 import unittest
 
-from postgresql import importer, provisioning, psql
+from cdk8s_patterns.postgresql import psql
+from cdk8s_patterns.postgresql.controller import provisioning
+from cdk8s_patterns.postgresql.importer import importer
 from postgresql.import_servers import PROGRAMS, SOURCE_PROGRAMS, Server
 from postgresql.situations import OPTIONS
 

@@ -2,7 +2,8 @@
 import re
 import time
 
-from postgresql import provisioning, psql
+from cdk8s_patterns.postgresql import psql
+from cdk8s_patterns.postgresql.controller import provisioning
 from postgresql.import_servers import PROGRAMS
 from postgresql.situations import OPTIONS
 from postgresql.test_real_import import WithServers

@@ -12,7 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
-from postgresql import base_backup, leader_lock, primary_state, retained_wal, system_passwords, wal_limit
+from cdk8s_patterns.postgresql.controller import primary_state, retained_wal
+from cdk8s_patterns.postgresql.member import base_backup, leader_lock, system_passwords, wal_limit
 from postgresql.import_servers import PASSWORD, PROGRAMS, Server
 from postgresql.situations import cluster, want
 

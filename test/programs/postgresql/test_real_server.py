@@ -5,7 +5,9 @@ import subprocess
 import tempfile
 import unittest
 
-from postgresql import archivers, engine, logical_slots, memory_limit, parameter_trial, provisioning, psql, slot_copies, start
+from cdk8s_patterns.postgresql import psql
+from cdk8s_patterns.postgresql.controller import archivers, engine, logical_slots, provisioning, slot_copies
+from cdk8s_patterns.postgresql.member import memory_limit, parameter_trial, start
 from postgresql.situations import OPTIONS
 
 PROGRAMS = os.environ.get('POSTGRES_PROGRAMS', '')

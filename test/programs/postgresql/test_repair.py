@@ -1,7 +1,8 @@
 import unittest
 from unittest import mock
 
-from postgresql import base_backup, engine, member, repair, retained_wal, wal
+from cdk8s_patterns.postgresql.controller import engine, repair, retained_wal, wal
+from cdk8s_patterns.postgresql.member import base_backup, member
 from postgresql.situations import EMPTY, cluster, want
 
 

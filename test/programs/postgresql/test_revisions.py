@@ -5,7 +5,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import runtime_config, start
+from cdk8s_patterns.postgresql.member import runtime_config, start
 
 
 class RestartedContainer(unittest.TestCase):

@@ -7,7 +7,9 @@ import subprocess
 import unittest
 from unittest import mock
 
-from postgresql import listing, recovery, repository, routes, store_errors, wal_archive
+from cdk8s_patterns.postgresql.backup import recovery, repository, store_errors, wal_archive
+from cdk8s_patterns.postgresql.backup.job import listing
+from cdk8s_patterns.postgresql.backup.member import routes
 from postgresql.archives import archive_of, backup_at, files_of, lsn, segment
 
 LATEST = {'targetType': 'latest'}

@@ -6,7 +6,9 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import marker, old_volume, repository, restore, restore_watch, settings
+from cdk8s_patterns.postgresql.backup import repository
+from cdk8s_patterns.postgresql.backup.member import marker, old_volume, restore, restore_watch
+from cdk8s_patterns.postgresql.controller import settings
 from postgresql.archives import SIZE, archive_of, history_of, lsn, segment
 
 OWN, SOURCE = {'location': {'path': 'own'}}, {'location': {'path': 'source'}, 'targetType': 'latest'}

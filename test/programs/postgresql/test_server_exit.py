@@ -5,7 +5,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from postgresql import server_exit
+from cdk8s_patterns.postgresql.member import server_exit
 
 WOKEN = [('GET', '/leader'), ('PATCH', '/config')]
 

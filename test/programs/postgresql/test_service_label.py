@@ -3,7 +3,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import service_label
+from cdk8s_patterns.postgresql.member import service_label
 
 
 def metadata(role, of_patroni):
@@ -23,7 +23,7 @@ class ServiceLabel(unittest.TestCase):
                 raise urllib.error.HTTPError(path, error, 'rejected', {}, None)
 
         clock = mock.Mock(sleep=slept.append, monotonic=lambda: sum(slept))
-        with mock.patch.object(service_label, 'time', clock), mock.patch('kube_api.call', patch):
+        with mock.patch.object(service_label, 'time', clock), mock.patch('cdk8s_patterns.common.kube_api.call', patch):
             for state in states:
                 label.copy(metadata(*state))
         return changes
@@ -56,7 +56,7 @@ class ServiceLabel(unittest.TestCase):
 
     def test_the_watch_yields_the_pod_and_raises_the_message_of_a_rejection(self):
         lines = [json.dumps(event) for event in ({'type': 'ADDED', 'object': 'pod'}, {'kind': 'Status', 'message': 'forbidden'})]
-        with mock.patch('kube_api.read', return_value='token'), mock.patch('kube_api.connect') as connect:
+        with mock.patch('cdk8s_patterns.common.kube_api.read', return_value='token'), mock.patch('cdk8s_patterns.common.kube_api.connect') as connect:
             connect().getresponse.return_value = lines
             pods = service_label.ServiceLabel('ns', 'orders-0').watch()
             self.assertEqual('pod', next(pods))

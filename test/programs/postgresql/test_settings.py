@@ -2,7 +2,8 @@ import random
 import unittest
 from unittest import mock
 
-from postgresql import parameter_trial, settings
+from cdk8s_patterns.postgresql.controller import settings
+from cdk8s_patterns.postgresql.member import parameter_trial
 from postgresql.situations import REPLICA, cluster, decide, want
 
 

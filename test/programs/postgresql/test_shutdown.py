@@ -1,6 +1,6 @@
 import unittest
 
-from postgresql import shutdown
+from cdk8s_patterns.postgresql.member import shutdown
 from postgresql.stops import (
     ALONE,
     ALSO_STREAMING,

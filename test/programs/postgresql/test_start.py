@@ -9,7 +9,7 @@ import urllib.error
 from pathlib import Path
 from unittest import mock
 
-from postgresql import start, state_restore
+from cdk8s_patterns.postgresql.member import start, state_restore
 
 THIS_CLUSTER, OTHER_CLUSTER = '7', '8'
 # the content of the volume (the data directory, Patroni's file in it, the marker of an incomplete initialization), the system identifier of the
@@ -110,7 +110,7 @@ class SystemIdentifier(unittest.TestCase):
 class BootstrappedSystem(unittest.TestCase):
     def bootstrapped(self, *answers):
         with mock.patch.dict(os.environ, PATRONI_NAME='my-db-0', PATRONI_KUBERNETES_NAMESPACE='ns'), mock.patch.object(start.signals, 'pause'), \
-                mock.patch('kube_api.call', side_effect=answers) as call, contextlib.redirect_stdout(io.StringIO()):
+                mock.patch('cdk8s_patterns.common.kube_api.call', side_effect=answers) as call, contextlib.redirect_stdout(io.StringIO()):
             answer = start.until_success(start.bootstrapped_system)
         self.assertEqual(('GET', '/api/v1/namespaces/ns/configmaps/my-db-config'), call.call_args[0])
         return answer
@@ -151,7 +151,7 @@ class RestoreState(unittest.TestCase):
 class RemoveRoleLabel(unittest.TestCase):
     def unlabel(self, answer):
         with mock.patch.dict(os.environ, PATRONI_NAME='my-db-0', PATRONI_KUBERNETES_NAMESPACE='ns'), \
-                mock.patch('kube_api.call', side_effect=[answer]) as call, contextlib.redirect_stdout(io.StringIO()) as printed:
+                mock.patch('cdk8s_patterns.common.kube_api.call', side_effect=[answer]) as call, contextlib.redirect_stdout(io.StringIO()) as printed:
             start.unlabel()
         return call.call_args[0][:3], printed.getvalue()
 

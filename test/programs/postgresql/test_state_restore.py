@@ -7,7 +7,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from postgresql import state_restore
+from cdk8s_patterns.postgresql.member import state_restore
 
 QUORUM, OFF = {'synchronous_mode': 'quorum', 'ttl': 20}, {'synchronous_mode': 'off'}
 BOOTSTRAPPED = {'initialize': '7', 'config': json.dumps(QUORUM)}
@@ -47,7 +47,7 @@ class RestoreConfigMaps(unittest.TestCase):
         """The requests to the API server if these ConfigMaps exist."""
         missing = urllib.error.HTTPError('', 404, 'not found', {}, None)
         answers = [config and {'metadata': config} or missing, sync and {'metadata': sync} or missing, error or {}, {}]
-        with tempfile.TemporaryDirectory() as folder, mock.patch('kube_api.call', side_effect=answers) as call, \
+        with tempfile.TemporaryDirectory() as folder, mock.patch('cdk8s_patterns.common.kube_api.call', side_effect=answers) as call, \
                 contextlib.redirect_stdout(io.StringIO()):
             file = os.path.join(folder, 'patroni.dynamic.json')
             with open(file, 'w') as content:

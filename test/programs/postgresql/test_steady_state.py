@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from postgresql import engine, steady_state
+from cdk8s_patterns.postgresql.controller import engine, steady_state
 from postgresql.situations import LEADER, REPLICA, member
 
 WANT = {'members': ['a', 'b', 'c'], 'digest': 'abc'}

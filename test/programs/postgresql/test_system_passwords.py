@@ -1,7 +1,8 @@
 import unittest
 from unittest import mock
 
-from postgresql import password_hash, psql, runtime_config, system_passwords
+from cdk8s_patterns.postgresql import password_hash, psql
+from cdk8s_patterns.postgresql.member import runtime_config, system_passwords
 
 USERS = system_passwords.ROLES.values()
 VARIABLES = {variable: 'password of ' + user for variable, user in system_passwords.ROLES.items()}
@@ -20,7 +21,7 @@ class SetSystemPasswords(unittest.TestCase):
             given[variables['USER_NAME']] = variables['VERIFIER']
             return ''
         with mock.patch('time.sleep') as self.sleep, mock.patch.dict('os.environ'), mock.patch('builtins.print'), \
-                mock.patch('password_rotation.load', lambda _: system_passwords.os.environ.update(VARIABLES)):
+                mock.patch('cdk8s_patterns.engine.member.password_rotation.load', lambda _: system_passwords.os.environ.update(VARIABLES)):
             system_passwords.after_promotion(sql)
         return given
 

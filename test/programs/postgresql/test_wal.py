@@ -1,6 +1,6 @@
 import unittest
 
-from postgresql import wal
+from cdk8s_patterns.postgresql.controller import wal
 from postgresql.situations import LEADER, member
 
 SEGMENT = 16 << 20

@@ -1,5 +1,4 @@
 """The watchdog stops the server exactly if Patroni has armed it, and then falls silent."""
-import os
 import random
 import signal
 import subprocess
@@ -8,8 +7,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from postgresql import watchdog
+from cdk8s_patterns.postgresql.member import watchdog
+from programs import PROGRAMS
 
+ENTRY_POINT = 'import runpy, sys; sys.path.insert(0, %r); runpy.run_module(%r, run_name="__main__")' % (PROGRAMS, watchdog.__name__)
 SERVER = 'import signal, sys; signal.signal(signal.SIGQUIT, lambda *_: sys.exit(3)); print(flush=True); signal.pause()'
 
 
@@ -35,7 +36,8 @@ class Program(unittest.TestCase):
         with self.server.stdout as started:
             started.readline()
         self.pid_file.write_text('%d\n/data\n' % self.server.pid)
-        self.guard = watchdog.start(os.path.dirname(watchdog.__file__), folder.name, str(self.device))
+        Path(folder.name, 'watchdog.py').write_text(ENTRY_POINT)
+        self.guard = watchdog.start(folder.name, folder.name, str(self.device))
         for process in self.server, self.guard:
             self.addCleanup(process.wait)
             self.addCleanup(process.send_signal, signal.SIGKILL)

@@ -1,4 +1,1 @@
-"""The programs of the RabbitMQ engine."""
-from programs import of
-
-globals().update(of('engines/rabbitmq'))
+"""Tests of the programs of the RabbitMQ engine."""

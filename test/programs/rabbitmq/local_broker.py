@@ -9,8 +9,8 @@ from pathlib import Path
 from unittest import mock
 
 import local_servers
+from cdk8s_patterns.rabbitmq.controller import management
 from local_servers import NAMES, TIMEOUT_SECONDS, address_of, eventually, rendered
-from rabbitmq import management
 
 PROGRAMS = os.environ.get('RABBITMQ_PROGRAMS')
 # Little CPU time, and only the loopback interface.

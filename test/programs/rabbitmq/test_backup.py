@@ -4,7 +4,8 @@ import json
 import unittest
 from unittest import mock
 
-from rabbitmq import definitions, jobs, ownership
+from cdk8s_patterns.rabbitmq.backup import definitions, jobs
+from cdk8s_patterns.rabbitmq.controller import ownership
 
 EMPTY = {kind: [] for kind in definitions.IDENTITY}
 KEYS = ['definitions/2026010%dT020000Z.json.gz' % day for day in (1, 2, 3)]

@@ -1,8 +1,8 @@
 import functools
 import unittest
 
-from programs import approval
-from rabbitmq import decision
+from cdk8s_patterns.engine import approval
+from cdk8s_patterns.rabbitmq.controller import decision
 
 DECISIONS = decision.Decisions('shop')
 reconcile, finish = functools.partial(DECISIONS.reconcile, {}), functools.partial(DECISIONS.finish, {})

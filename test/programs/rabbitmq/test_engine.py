@@ -2,7 +2,7 @@ import os
 import unittest
 from unittest import mock
 
-from rabbitmq import engine
+from cdk8s_patterns.rabbitmq.controller import engine
 
 DECLARED = {'members': ['events-0', 'events-1'], 'hosts': ['events-0.events-headless', 'events-1.events-headless'],
         'virtualHosts': [{'name': '/', 'queues': [{'name': 'log', 'type': 'stream'}], 'links': []}],

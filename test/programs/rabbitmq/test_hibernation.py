@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from rabbitmq import hibernation
+from cdk8s_patterns.rabbitmq.controller import hibernation
 
 ALL, FIRST = 'ready stops stops', 'ready'
 

@@ -2,7 +2,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from rabbitmq import engine, leaders
+from cdk8s_patterns.rabbitmq.controller import engine, leaders
 
 HOSTS = {'events-0': 'host-0', 'events-1': 'host-1'}
 NO_LEADER = urllib.error.HTTPError('', 503, 'Detected quorum queues without an elected leader', None, None)

@@ -3,7 +3,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from rabbitmq import link
+from cdk8s_patterns.rabbitmq.controller import link
 
 URI = 'amqps://shop:secret@mq.example.com/shop'
 

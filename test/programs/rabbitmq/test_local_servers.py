@@ -9,8 +9,9 @@ import time
 import unittest
 from unittest import mock
 
+from cdk8s_patterns.rabbitmq.backup import definitions
+from cdk8s_patterns.rabbitmq.controller import engine
 from local_servers import KUBECTL, TIMEOUT_SECONDS, documented, eventually, kill
-from rabbitmq import definitions, engine
 from rabbitmq.amqp import Publisher
 from rabbitmq.local_broker import PROGRAMS, Broker, Member
 

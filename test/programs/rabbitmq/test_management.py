@@ -4,7 +4,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from rabbitmq import management
+from cdk8s_patterns.rabbitmq.controller import management
 
 
 class ManagementApi(unittest.TestCase):

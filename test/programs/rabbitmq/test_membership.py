@@ -1,7 +1,7 @@
 import unittest
 
-from programs import order, placement
-from rabbitmq import engine, membership
+from cdk8s_patterns.engine.controller import order, placement
+from cdk8s_patterns.rabbitmq.controller import engine, membership
 
 NAMES = ['events-0', 'events-1', 'events-2']
 OLD, NEW = '2026-01-01T00:00:00Z', '2026-02-01T00:00:00Z'

@@ -2,7 +2,7 @@ import unittest
 import urllib.error
 from unittest import mock
 
-from rabbitmq import ownership, password_hash, provisioning
+from cdk8s_patterns.rabbitmq.controller import ownership, password_hash, provisioning
 
 EVERYTHING = {'configure': '.*', 'write': '.*', 'read': '.*'}
 SHOP = {'owner': 'shop', 'password': 'long enough', 'tags': [], 'permissions': {'/': EVERYTHING}}

@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from rabbitmq import removal
+from cdk8s_patterns.rabbitmq.controller import removal
 
 QUEUE = {'kind': 'queue', 'virtualHost': 'shop', 'name': 'old'}
 EXCHANGE = {'kind': 'exchange', 'virtualHost': 'shop', 'name': 'orders'}

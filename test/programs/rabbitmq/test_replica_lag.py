@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from rabbitmq import replica_lag
+from cdk8s_patterns.rabbitmq.controller import replica_lag
 
 BEHIND = {'b': 'work in shop'}
 

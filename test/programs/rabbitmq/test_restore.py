@@ -4,8 +4,9 @@ from unittest import mock
 
 from backups.strict_store import Refused
 from backups.test_path_history import PathTest
-from programs import object_store
-from rabbitmq import definitions, jobs, ownership, restore
+from cdk8s_patterns.backup.store import object_store
+from cdk8s_patterns.rabbitmq.backup import definitions, jobs, restore
+from cdk8s_patterns.rabbitmq.controller import ownership
 from rabbitmq.test_backup import EMPTY, KEYS
 
 

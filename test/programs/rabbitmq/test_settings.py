@@ -1,7 +1,7 @@
 import unittest
 from unittest import mock
 
-from rabbitmq import engine
+from cdk8s_patterns.rabbitmq.controller import engine
 
 NODE = {'name': 'rabbit@events-0.a', 'running': True, 'enabled_plugins': ['acme'], 'applications': [{'name': 'acme'}]}
 

@@ -7,7 +7,8 @@ import subprocess
 import tempfile
 import unittest
 
-from programs import LIB, image_check
+from cdk8s_patterns.engine import image_check
+from programs import LIB
 
 FOLDER = os.path.join(LIB, 'engines', 'rabbitmq', 'programs', 'member')
 

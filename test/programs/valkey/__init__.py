@@ -1,4 +1,1 @@
-"""The programs of the Valkey engine."""
-from programs import of
-
-globals().update(of('engines/valkey'))
+"""Tests of the programs of the Valkey engine."""

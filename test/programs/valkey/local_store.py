@@ -14,8 +14,9 @@ from typing import Any, Callable, Optional
 from unittest import mock
 
 import local_servers
+from cdk8s_patterns.valkey import member_status, resp
+from cdk8s_patterns.valkey.controller import engine
 from local_servers import NAMES, address_of, rendered
-from valkey import engine, member_status, resp
 
 PROGRAMS = os.environ.get('VALKEY_PROGRAMS')
 COMMANDS = {'agent': [sys.executable, 'agent.py'], 'server': ['sh', 'run.sh', 'server'], 'sentinel': ['sh', 'run.sh', 'sentinel']}
@@ -37,10 +38,10 @@ class Member:
             '/etc/backup': str(self.folder / 'backup'), '/dev/termination-log': str(self.folder / 'termination-log'),
             '6379, 26379': '%d, %d' % (server, sentinel), 'PORT = 9121': 'PORT = %d' % agent,
             r"\('unixsocket',": r"('bind', ALL_ADDRESSES), \g<0>", r'\* -::\*': self.address,
-            r"\('', PORT\)": "('%s', PORT)" % self.address, r'socket\.has_dualstack_ipv6\(\)': 'False',
+            r"\('', port\)": "('%s', port)" % self.address, r'socket\.has_dualstack_ipv6\(\)': 'False',
             'CACHE_RETURN_SECONDS = 60,': 'CACHE_RETURN_SECONDS = 5,', 'MEASURE_SECONDS = 5': 'MEASURE_SECONDS = 0.5',
             'REWRITE_RETRY_SECONDS = 60': 'REWRITE_RETRY_SECONDS = 2'})
-        shutil.copy(Path(__file__).with_name('kube_api_in_files.py'), self.etc / 'kube_api.py')
+        shutil.copy(Path(__file__).with_name('kube_api_in_files.py'), self.etc / 'common.kube_api.py')
 
     def configure(self, size: str) -> None:
         (self.etc / 'new').write_text(rendered()['valkey'][size]['files']['config.json'])

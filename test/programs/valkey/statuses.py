@@ -1,5 +1,5 @@
 """Builds the statuses of members for the tables of the tests."""
-from valkey import start_rule
+from cdk8s_patterns.valkey.member import start_rule
 
 
 def position(epoch=5, beat=100, history='a', offset=1000):

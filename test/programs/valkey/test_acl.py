@@ -2,7 +2,7 @@ import hashlib
 import random
 import unittest
 
-from valkey import acl
+from cdk8s_patterns.valkey.member import acl
 
 USERS = ('backup', 'replication', 'sentinel')
 

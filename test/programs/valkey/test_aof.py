@@ -2,7 +2,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from valkey import aof
+from cdk8s_patterns.valkey.member import aof
 
 COMMAND = b'*2\r\n$3\r\nDEL\r\n$2\r\n\0\0\r\n'
 MANIFEST = 'file a.1.base.rdb seq 1 type b\nfile a.1.incr.aof seq 1 type i\nfile a.2.incr.aof seq 2 type i\n'

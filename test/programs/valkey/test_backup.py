@@ -9,8 +9,10 @@ from unittest import mock
 
 from backups.strict_store import Refused
 from backups.test_path_history import PathTest
-from programs import object_store
-from valkey import engine, jobs, rdb_backups, restore, start_rule, upkeep
+from cdk8s_patterns.backup.store import object_store
+from cdk8s_patterns.valkey.backup import jobs, rdb_backups, restore
+from cdk8s_patterns.valkey.controller import engine
+from cdk8s_patterns.valkey.member import start_rule, upkeep
 
 KEYS = ['rdb/2026010%dT020000Z.rdb.gz' % day for day in (1, 2, 3)]
 LAST_BACKUP = 1767405600
@@ -203,7 +205,6 @@ class OldVolumes(HistoryTest):
         local.record.content = {'view': view, 'voted': 1, 'current_at': 0, 'members': 3}
         self.enter(mock.patch.object(upkeep.files, 'exists', lambda path: path != upkeep.files.STOPPING))
         self.enter(mock.patch.multiple(upkeep, Settings=mock.Mock(), RESTORE_RETRY_SECONDS=0))
-        self.enter(mock.patch.dict('sys.modules', restore=restore))
         self.enter(mock.patch.multiple(start_rule, decide_start=lambda *_: (start_rule.RESUME, 'a'),
                                        decide_promotion=lambda *_: (start_rule.VOLUNTEER, '')))
         self.write_history(self.own)

@@ -1,8 +1,8 @@
 import unittest
 from unittest import mock
 
-from programs import order
-from valkey import engine, sync_loop
+from cdk8s_patterns.engine.controller import order
+from cdk8s_patterns.valkey.controller import engine, sync_loop
 from valkey.statuses import member, named
 
 NAMES = ['kv-0', 'kv-1', 'kv-2']

@@ -8,8 +8,9 @@ import subprocess
 from unittest import mock
 
 from backups.strict_store import StrictStore
+from cdk8s_patterns.valkey import resp
+from cdk8s_patterns.valkey.backup import jobs, restore
 from local_servers import KUBECTL, documented
-from valkey import jobs, resp, restore
 from valkey.local_store import Member, StoreTest
 
 MIB = 2**20

@@ -6,7 +6,7 @@ import unittest
 from types import SimpleNamespace
 from unittest import mock
 
-from valkey import files, metrics, process, record, sentinel, server
+from cdk8s_patterns.valkey.member import files, metrics, process, record, sentinel, server
 from valkey.statuses import position
 
 ADDRESSES = {'kv-%d' % number: '10.0.0.%d' % number for number in range(5)}

@@ -1,6 +1,6 @@
 import unittest
 
-from valkey import membership
+from cdk8s_patterns.valkey.member import membership
 from valkey.statuses import group, member
 
 

@@ -4,7 +4,7 @@ import os
 import unittest
 from unittest import mock
 
-from valkey import files, own_limit
+from cdk8s_patterns.valkey.member import files, own_limit
 
 
 def config(memory):

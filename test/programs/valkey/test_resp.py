@@ -6,7 +6,7 @@ import tempfile
 import threading
 import unittest
 
-from valkey import resp
+from cdk8s_patterns.valkey import resp
 
 SEED = int(os.environ.get('SEED', 1))
 

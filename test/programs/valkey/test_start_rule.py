@@ -1,7 +1,7 @@
 import itertools
 import unittest
 
-from valkey import start_rule
+from cdk8s_patterns.valkey.member import start_rule
 from valkey.statuses import group, member, position
 
 KEPT, COLD = member(), member('replica')

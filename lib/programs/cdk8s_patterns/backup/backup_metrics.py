@@ -1,11 +1,9 @@
 """Serves the status of backups (backup_status.py) as Prometheus metrics."""
-import http.server
-import socket
-import threading
 import time
 from typing import Callable, Dict, Optional
 
-import backup_status
+from ..daemon import http_server
+from . import backup_status
 
 KILLED_AFTER_SECONDS = 4 * backup_status.HEARTBEAT_SECONDS
 
@@ -22,21 +20,5 @@ def exposition(values: Dict[str, float]) -> str:
     return ''.join('# TYPE cdk8s_patterns_%s gauge\ncdk8s_patterns_%s %s\n' % (name, name, value) for name, value in values.items())
 
 
-class Server(http.server.ThreadingHTTPServer):
-    address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
-
-
-def serve(port: int, metrics: Callable[[], str]) -> Server:
-    class Handler(http.server.BaseHTTPRequestHandler):
-        timeout = 10
-
-        def do_GET(self) -> None:
-            body = metrics().encode()
-            self.send_response_only(200)
-            self.send_header('Content-Type', 'text/plain; version=0.0.4')
-            self.end_headers()
-            self.wfile.write(body)
-
-    server = Server(('', port), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    return server
+def serve(port: int, metrics: Callable[[], str]) -> http_server.Server:
+    return http_server.Server(port, lambda _: (200, metrics())).start()

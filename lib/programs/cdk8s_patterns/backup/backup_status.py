@@ -8,7 +8,7 @@ import json
 import time
 from typing import Any, Dict, Optional
 
-import kube_api
+from ..common import kube_api
 
 HEARTBEAT_SECONDS = 30
 MAX_MESSAGE_LENGTH = 600

@@ -4,7 +4,7 @@ import os
 import ssl
 from typing import Any
 
-import http_client
+from . import http_client
 
 ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount/'
 MERGE_PATCH = 'application/merge-patch+json'

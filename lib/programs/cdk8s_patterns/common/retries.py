@@ -3,6 +3,8 @@ import itertools
 import time
 from typing import Any, Callable, Optional, TypeVar
 
+from . import logger
+
 Result = TypeVar('Result')
 
 
@@ -16,6 +18,6 @@ def retry(attempt: Callable[[], Result], *, attempts: Optional[int] = None, seco
         try:
             return attempt()
         except errors as error:
-            print('trying again: %s' % error, flush=True)
+            logger.warning('trying again: %s' % error)
         (pause or time.sleep)(seconds)
     return attempt()

@@ -12,9 +12,9 @@ import urllib.error
 import uuid
 from typing import Callable, Dict, Optional
 
-import derived_keys
-import kube_api
-from retries import retry
+from ..common import kube_api, logger
+from ..common.retries import retry
+from . import derived_keys
 
 # The NetworkPolicy of a new pod takes effect a moment after its start. The back-off of the Job would take longer.
 ATTEMPTS = 10
@@ -95,7 +95,7 @@ def main() -> None:
     namespace = kube_api.read('namespace')
     with open(sys.argv[1]) as file:
         for spec in json.load(file):
-            print(ensure_with_retries(spec, namespace), spec['name'], flush=True)
+            logger.info('%s %s' % (ensure_with_retries(spec, namespace), spec['name']))
 
 
 if __name__ == '__main__':

@@ -4,9 +4,9 @@ import json
 import sys
 from typing import Callable
 
-import generated_secrets
-import kube_api
-from retries import retry
+from ..common import kube_api
+from ..common.retries import retry
+from . import generated_secrets
 
 
 def label(spec: dict, namespace: str, call: Callable = kube_api.call) -> None:

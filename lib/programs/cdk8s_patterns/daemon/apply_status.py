@@ -3,16 +3,14 @@
 Helm, Flux and kubectl don't wait for a StatefulSet with the strategy OnDelete, but they all wait for a Deployment.
 The synthesis gives both objects the same digest, because they are applied one by one, and either can be rejected.
 """
-import contextlib
 import json
 import os
-import socket
-import socketserver
-import threading
 import time
 from typing import Callable, Dict, NamedTuple, Optional, Sequence
 
-from status_report import MAX_LENGTH, annotate
+from ..common import logger
+from . import http_server
+from .status_report import MAX_LENGTH, annotate
 
 DECLARED = 'cdk8s-patterns/declared'
 # The digest and the generation. A cluster that wakes from hibernation has its previous digest again.
@@ -91,28 +89,10 @@ class ApplyStatus:
             if self.annotation(key) != value:
                 annotate(self.namespace, self.metadata['name'], key, value, self.call)
         except OSError as error:
-            print('can\'t change the annotation %s: %s' % (key, error), flush=True)
+            logger.warning('can\'t change the annotation %s: %s' % (key, error))
             return False
         return True
 
-    def serve(self, port: int = PORT) -> socketserver.TCPServer:
-        """Responds to the readiness probe. http.server would take several megabytes more."""
-        status = self
-
-        class Probe(socketserver.StreamRequestHandler):
-            timeout = 10
-
-            def handle(self) -> None:
-                with contextlib.suppress(OSError):
-                    self.request.recv(4096)
-                    result = b'200 OK' if status.is_ready else b'503 Service Unavailable'
-                    self.wfile.write(b'HTTP/1.0 %s\r\nContent-Length: 0\r\n\r\n' % result)
-
-        class Server(socketserver.ThreadingTCPServer):
-            address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
-            allow_reuse_address = True
-            daemon_threads = True
-
-        server = Server(('', port), Probe)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        return server
+    def serve(self, port: int = PORT) -> http_server.Server:
+        """Responds to the readiness probe."""
+        return http_server.Server(port, lambda _: (200 if self.is_ready else 503, '')).start()

@@ -9,7 +9,7 @@ import secrets
 import time
 from typing import Any, Callable, Dict, Mapping, Optional, Sequence, Tuple
 
-import kube_api
+from ..common import kube_api
 
 # kubectl get statefulset -o custom-columns=NAME:.metadata.name,WHY:.metadata.annotations.cdk8s-patterns/why
 ANNOTATION = 'cdk8s-patterns/why'

@@ -124,7 +124,7 @@ class Engine(Generic[Want, Seen]):
         """Runs one of `STEPS`. The message of an OSError is reported."""
 
     def as_hooks(self) -> 'Engine':
-        """Returns the object that the shared programs call. Only deprecated/shared/verbs.py overrides it."""
+        """Returns the object that the shared programs call. Only deprecated/verbs.py overrides it."""
         return self
 
 
@@ -148,5 +148,5 @@ class Member:
         """Makes another member the primary. `seen` is the result of `observe`."""
 
     def as_hooks(self) -> 'Member':
-        """Returns the object that the shared programs call. Only deprecated/shared/verbs.py overrides it."""
+        """Returns the object that the shared programs call. Only deprecated/verbs.py overrides it."""
         return self

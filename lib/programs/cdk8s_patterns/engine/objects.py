@@ -2,7 +2,7 @@
 import urllib.error
 from typing import Any, Optional
 
-import kube_api
+from ..common import kube_api
 
 
 def find(path: str) -> Optional[dict]:

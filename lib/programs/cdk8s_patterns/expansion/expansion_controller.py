@@ -1,19 +1,15 @@
 """Expands the claims of a StatefulSet that has no other controller: expansion_controller.py NAME CONFIG."""
 import json
-import os
-import pathlib
-import signal
 import sys
-import time
 
-import kube_api
-from apply_status import ApplyStatus
-from log_once import LogOnce
-from status_report import StatusReport
-from volume_expansion import VolumeExpansion
+from ..common import kube_api
+from ..common.log_once import LogOnce
+from ..daemon import main_loop
+from ..daemon.apply_status import ApplyStatus
+from ..daemon.status_report import StatusReport
+from .volume_expansion import VolumeExpansion
 
 PAUSE_SECONDS = 5
-HEARTBEAT = pathlib.Path('/tmp/beat')
 
 
 class ExpansionController:
@@ -23,7 +19,7 @@ class ExpansionController:
         self.applied = ApplyStatus(namespace, kube_api.call)
         self.log = LogOnce()
 
-    def loop(self) -> None:
+    def loop(self) -> float:
         try:
             problems = self.expansion.reconcile()
             self.applied.observe(self.expansion.statefulset)
@@ -34,18 +30,15 @@ class ExpansionController:
             self.status.waiting(self.expansion.statefulset, reason)
             self.status.problems(self.expansion.statefulset, problems)
         except (OSError, ValueError, KeyError) as error:
-            self.log('can\'t reconcile: %s' % (str(error) or repr(error)))
+            self.log('can\'t reconcile: %s' % (str(error) or repr(error)), level='WARNING')
+        return PAUSE_SECONDS
 
 
 def main(name: str, config: str) -> None:
-    # process 1 has no default handler
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    main_loop.exit_on_sigterm()
     controller = ExpansionController(kube_api.read('namespace'), name, json.loads(config))
     controller.applied.serve()
-    while True:
-        controller.loop()
-        HEARTBEAT.touch()
-        time.sleep(PAUSE_SECONDS)
+    main_loop.run(controller.loop)
 
 
 if __name__ == '__main__':

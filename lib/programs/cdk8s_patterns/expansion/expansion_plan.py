@@ -5,7 +5,7 @@ A size follows from the claim, the declaration and the used bytes alone, so a re
 import math
 from typing import Any, Dict, NamedTuple, Optional, Tuple
 
-from quantities import amount
+from ..common.quantities import amount
 
 GIB = 1 << 30
 # A claim grows by half when 70 % of it are used: clouds allow only a few expansions a day, and RabbitMQ blocks at 80 %.

@@ -9,11 +9,10 @@ import json
 import time
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple
 
-import http_client
-import kube_api
-from apply_status import Failure
-from expansion_plan import GROWN_AT, Claim, Limits, Usage, claim_of, limits_of, next_size, obstacle, quantity, scratch_problem
-from status_report import StatusReport
+from ..common import http_client, kube_api, logger
+from ..daemon.apply_status import Failure
+from ..daemon.status_report import StatusReport
+from .expansion_plan import GROWN_AT, Claim, Limits, Usage, claim_of, limits_of, next_size, obstacle, quantity, scratch_problem
 
 ANNOTATION = 'cdk8s-patterns/expansion'
 # For a claim that is as declared, and after a rejection. A new claim has the size of its template for that long.
@@ -133,7 +132,7 @@ class VolumeExpansion:
             self.failed(volume, error)
             return
         message = 'requested the expansion of %s from %s to %s' % (volume.name, quantity(claim.capacity), quantity(size))
-        print(message, flush=True)
+        logger.info(message)
         with contextlib.suppress(OSError):
             self.status.event(self.statefulset, 'Normal', 'VolumeExpansionRequested', message)
 

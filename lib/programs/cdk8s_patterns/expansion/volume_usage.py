@@ -2,14 +2,12 @@
 
 It runs while the server is down. The kubelet has these numbers too, but only for holders of a ClusterRole.
 """
-import http.server
 import json
 import os
-import signal
-import socket
-import socketserver
 import sys
 from typing import Dict
+
+from ..daemon import http_server, main_loop
 
 
 def usage(folder: str) -> Dict[str, Dict[str, int]]:
@@ -19,27 +17,10 @@ def usage(folder: str) -> Dict[str, Dict[str, int]]:
             for name, one in found.items()}
 
 
-class Server(socketserver.ThreadingTCPServer):
-    """Unlike an HTTPServer, it starts without a DNS query."""
-
-    address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
-    allow_reuse_address = daemon_threads = True
-
-
-def server(folder: str, port: int) -> Server:
-    class Handler(http.server.BaseHTTPRequestHandler):
-        timeout = 10
-
-        def do_GET(self) -> None:
-            body = json.dumps(usage(folder)).encode()
-            self.send_response_only(200)
-            self.end_headers()
-            self.wfile.write(body)
-
-    return Server(('', port), Handler)
+def server(folder: str, port: int) -> http_server.Server:
+    return http_server.Server(port, lambda _: (200, json.dumps(usage(folder))))
 
 
 if __name__ == '__main__':
-    # process 1 has no default handler
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    main_loop.exit_on_sigterm()
     server(sys.argv[1], int(sys.argv[2])).serve_forever()

@@ -7,8 +7,8 @@ import os
 import sys
 import time
 
-import kube_api
-from log_once import LogOnce
+from ..common import kube_api, logger
+from ..common.log_once import LogOnce
 
 PAUSE_SECONDS = 2
 
@@ -59,7 +59,7 @@ def main():
     with open(sys.argv[1]) as file:
         wanted = json.load(file)
     wait(lambda: first_incomplete(wanted, job, namespace))
-    print('rolled out: %s' % ', '.join(wanted['deployments']), flush=True)
+    logger.info('rolled out: %s' % ', '.join(wanted['deployments']))
 
 
 if __name__ == '__main__':

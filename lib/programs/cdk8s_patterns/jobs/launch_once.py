@@ -9,8 +9,8 @@ import time
 import urllib.error
 from typing import Callable, Optional, Tuple
 
-import kube_api
-from log_once import LogOnce
+from ..common import kube_api
+from ..common.log_once import LogOnce
 
 VERSION = 'cdk8s-patterns/config'
 PROGRAM_FAILED = 3

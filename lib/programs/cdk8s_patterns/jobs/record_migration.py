@@ -7,8 +7,8 @@ import json
 import os
 import sys
 
-import kube_api
-from retries import retry
+from ..common import kube_api, logger
+from ..common.retries import retry
 
 # A migration must not run again only because the API server was unavailable.
 ATTEMPTS = 60
@@ -32,7 +32,7 @@ def main():
     with open(sys.argv[1]) as file:
         wanted = json.load(file)
     retry(lambda: record(wanted, job, namespace, now), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
-    print('done: %s of the ConfigMap %s' % (job, wanted['name']), flush=True)
+    logger.info('done: %s of the ConfigMap %s' % (job, wanted['name']))
 
 
 if __name__ == '__main__':

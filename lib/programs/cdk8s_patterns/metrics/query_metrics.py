@@ -7,7 +7,7 @@ import threading
 import time
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
-from log_once import LogOnce
+from ..common.log_once import LogOnce
 
 # Queries run only for this long after a scrape.
 SCRAPED_SECONDS = 600
@@ -42,7 +42,7 @@ class QueryThread(threading.Thread):
 
     def __init__(self, *queries: Query) -> None:
         super().__init__(daemon=True)
-        self.queries, self.log = queries, LogOnce()
+        self.queries, self.log = queries, LogOnce('WARNING')
         self.results: Dict[str, Result] = {}
         self.scraped_at = -math.inf
         self.first_scrape = threading.Lock()

@@ -3,9 +3,9 @@ import urllib.error
 import uuid
 from typing import Collection, Mapping, Optional
 
-import kube_api
-from member_status import Status
-from objects import find
+from ..common import kube_api
+from ..engine.objects import find
+from .member_status import Status
 
 RECORD_PREFIX = 'ended-'
 GIVEN_UP = 'given-up'

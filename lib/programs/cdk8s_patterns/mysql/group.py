@@ -3,8 +3,8 @@ import json
 import os
 from typing import Iterable, Optional
 
-import sql
-from member_status import Status
+from . import sql
+from .member_status import Status
 
 MEMBERS = '/etc/member/members.json'
 # Values of group_replication_clone_threshold. With the second, a joining member never clones by itself: it would count for the quorum while its

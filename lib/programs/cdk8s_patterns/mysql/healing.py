@@ -25,10 +25,10 @@ The bootstrap marker is the data of a ConfigMap, or None if that is missing:
 """
 from typing import Iterable, Literal, Mapping, NamedTuple, Optional
 
-import gtids
-from approval import request
-from bootstrap_marker import MarkerData, data_holders, final_set, given_up, shutdown_records
-from member_status import Holdings, Status, Statuses
+from ..engine.approval import request
+from . import gtids
+from .bootstrap_marker import MarkerData, data_holders, final_set, given_up, shutdown_records
+from .member_status import Holdings, Status, Statuses
 
 OUTSIDE = ('OFFLINE', 'ERROR')
 REINITIALIZE = 'delete its PersistentVolumeClaim and its pod, so that it clones the data of the group'

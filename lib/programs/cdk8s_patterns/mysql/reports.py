@@ -2,7 +2,7 @@
 import json
 import urllib.parse
 
-import kube_api
+from ..common import kube_api
 
 ANNOTATION = 'cdk8s-patterns/problems'
 # The reasons of the Events.

@@ -3,7 +3,7 @@ import os
 import re
 import subprocess
 
-from image_check import missing
+from ..engine.image_check import missing
 
 # The probes of the sidecars need the last two.
 PROGRAMS = ('mysqld', 'mysql', 'find', 'grep')

@@ -6,7 +6,7 @@ the same code). GET /patroni doesn't read the store.
 """
 import os
 
-import http_client
+from ..common import http_client
 
 PORT = 8008
 

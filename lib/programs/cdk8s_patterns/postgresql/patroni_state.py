@@ -2,8 +2,8 @@
 import json
 from typing import Optional, TypedDict
 
-import kube_api
-from objects import find
+from ..common import kube_api
+from ..engine.objects import find
 
 # Patroni's states of an incomplete data directory.
 COPYING = ('creating replica', 'initializing new cluster', 'initdb failed', 'running custom bootstrap script', 'custom bootstrap failed')

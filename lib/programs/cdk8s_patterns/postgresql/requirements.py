@@ -3,7 +3,7 @@ import os
 import re
 import subprocess
 
-from image_check import missing
+from ..engine.image_check import missing
 
 SERVER_PROGRAMS = ('initdb', 'pg_basebackup', 'pg_controldata', 'pg_ctl', 'pg_isready', 'pg_rewind', 'postgres', 'psql')
 # An older Patroni doesn't know quorum commit, and would replicate asynchronously.

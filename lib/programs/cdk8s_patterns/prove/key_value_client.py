@@ -1,7 +1,7 @@
 """Appends the numbers to one string, like a plain client of Valkey: it doesn't wait for a replica."""
 import socket
 
-from queue_client import unverified
+from .queue_client import unverified
 
 
 class KeyValueClient:

@@ -9,9 +9,9 @@ import time
 from pathlib import Path
 from typing import Any, Callable, TextIO
 
-from key_value_client import KeyValueClient
-from queue_client import QueueClient
-from sql_client import SqlClient
+from .key_value_client import KeyValueClient
+from .queue_client import QueueClient
+from .sql_client import SqlClient
 
 EVENTS = '/tmp/events'
 # Writes per second of one connection, which leaves time for a commit across zones.

@@ -5,7 +5,7 @@ import struct
 import uuid
 from typing import Dict, Iterable, Set
 
-from amqp_channel import Channel, short, sized, table
+from .amqp_channel import Channel, short, sized, table
 
 START, START_OK, TUNE, TUNE_OK, OPEN = (10, 10), (10, 11), (10, 30), (10, 31), (10, 40)
 OPEN_CHANNEL, DECLARE, CONFIRMS = (20, 10), (50, 10), (85, 10)

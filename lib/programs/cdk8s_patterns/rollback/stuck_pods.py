@@ -2,17 +2,14 @@
 
 https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback
 """
-import pathlib
-import signal
 import sys
-import time
 from typing import Any, Dict, Optional
 
-import kube_api
-from log_once import LogOnce
+from ..common import kube_api
+from ..common.log_once import LogOnce
+from ..daemon import main_loop
 
 INTERVAL_SECONDS = 10
-HEARTBEAT = pathlib.Path('/tmp/beat')
 
 
 def is_stuck(stateful_set: Dict[str, Any], pod: Dict[str, Any]) -> bool:
@@ -50,15 +47,17 @@ def reconcile(namespace: str, name: str) -> Optional[str]:
 
 
 def main(name: str) -> None:
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    main_loop.exit_on_sigterm()
     log = LogOnce()
-    while True:
-        HEARTBEAT.touch()
+
+    def step() -> float:
         try:
             log(reconcile(kube_api.read('namespace'), name))
         except OSError as error:
-            log('waiting: %s' % error)
-        time.sleep(INTERVAL_SECONDS)
+            log('waiting: %s' % error, level='WARNING')
+        return INTERVAL_SECONDS
+
+    main_loop.run(step)
 
 
 if __name__ == '__main__':

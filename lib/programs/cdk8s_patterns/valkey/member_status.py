@@ -1,7 +1,7 @@
 """The status that the agent of each member serves to the other members and to the controller."""
 from typing import Iterable, Optional, TypedDict, cast
 
-import http_client
+from ..common import http_client
 
 PORT = 9121
 TIMEOUT_SECONDS = 1

@@ -24,7 +24,7 @@ describe('a member that runs and rejects all new connections, because a file is 
       await lose();
       const log = await waitFor(`the controller to log ${steps.join(' and ')}`, REINITIALISED.budget, async () => {
         const lines = (await kubectl(['logs', 'deployment/orders-controller', '--tail=-1', `--since-time=${since}`])).split('\n');
-        const found = steps.map((step) => lines.find((line) => line.startsWith(step)));
+        const found = steps.map((step) => lines.find((line) => line.includes(` INFO ${step}`)));
         return found.every(Boolean) && found;
       });
       const { members } = await settled(MEMBERS, REINITIALISED.budget);

@@ -8,7 +8,8 @@ from __future__ import annotations
 import contextlib
 import re
 
-from approval import APPROVED, REQUIRED
+from cdk8s_patterns.engine.approval import APPROVED, REQUIRED
+from cdk8s_patterns.mysql.controller.engine import Engine
 from simulation import model
 from simulation.ledger import listed
 from simulation.models.mysql import surroundings
@@ -25,6 +26,7 @@ REINITIALIZE = re.compile(r'(orders-\d) (?:has transactions|belongs to|is incomp
 
 
 class Model(model.Model):
+    ENGINE = Engine
     TICK_SECONDS = 1.5
     FAULTS = {
         'killed_server': 3, 'killed_sidecar': 1.5, 'frozen_server': 1.5, 'slow_applier': 1.5, 'purged_logs': 1,

@@ -6,10 +6,10 @@ import os
 import sys
 from typing import TYPE_CHECKING, Callable
 
-import actor
-import shutdown
-import switchover
-from role_publisher import REFRESH_SECONDS
+from cdk8s_patterns.engine.member import switchover
+from cdk8s_patterns.mysql.member import actor, shutdown
+from cdk8s_patterns.mysql.member.member import Member
+from cdk8s_patterns.mysql.member.role_publisher import REFRESH_SECONDS
 from simulation.api_server import NAMESPACE
 from simulation.models.mysql.server import Data, Server
 from simulation.process import Process
@@ -93,7 +93,7 @@ class MemberPod:
         container = self.pod.variant.statefulset['spec']['template']['spec']['containers'][0]
         command = container['lifecycle']['preStop']['exec']['command']
         os.environ['HOSTNAME'], sys.argv = self.name, command[-3:]
-        switchover.main()
+        switchover.run_with_arguments(Member)
 
     def run_sidecar(self) -> None:
         process, model, world = self.sidecar[0], self.model, self.world

@@ -6,9 +6,8 @@ import json
 import re
 from typing import Callable, Union
 
-import engine
-import group
-import provisioning
+from cdk8s_patterns.mysql import group
+from cdk8s_patterns.mysql.controller import engine, provisioning
 from simulation.models.mysql.server import Operation, Server
 from simulation.world import current
 

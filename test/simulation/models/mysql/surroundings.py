@@ -8,20 +8,11 @@ import time
 import types
 from typing import Any, Callable, TypeVar
 
-import actor
-import bootstrap_gate
-import bootstrap_marker
-import engine
-import given_up_data
-import group
-import kube_api
-import password_rotation
-import provisioning
-import requirements
-import settings
-import shutdown
-import signals
-import sql
+from cdk8s_patterns.common import kube_api
+from cdk8s_patterns.engine.member import password_rotation, signals
+from cdk8s_patterns.mysql import bootstrap_marker, group, requirements, sql
+from cdk8s_patterns.mysql.controller import engine, provisioning
+from cdk8s_patterns.mysql.member import actor, bootstrap_gate, given_up_data, settings, shutdown
 from simulation.models.mysql import statements
 from simulation.models.mysql.server import Operation, Server
 from simulation.process import Process

@@ -4,14 +4,10 @@ from __future__ import annotations
 import functools
 import os
 
-import damage
-import other_volumes
-import password_hash
-import patroni_api
-import pre_promote
-import psql
-import requirements
-import state_restore
+from cdk8s_patterns.postgresql import password_hash, patroni_api, psql, requirements
+from cdk8s_patterns.postgresql.controller import damage
+from cdk8s_patterns.postgresql.controller.engine import Engine
+from cdk8s_patterns.postgresql.member import other_volumes, pre_promote, state_restore
 from simulation import model, seams
 from simulation.api_server import NAMESPACE
 from simulation.models.postgresql import allowances, manual, pre_stop, queries, rest_api
@@ -25,6 +21,7 @@ WRITES_PER_TICK = 0.7
 
 
 class Model(model.Model):
+    ENGINE = Engine
     FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3,
               'interrupted_promotion': 1, 'unconfirmed_bulk': 1, 'unobserved_members': 0, 'forced_scale_down': 0}
     PATIENCE_SECONDS = 30

@@ -4,7 +4,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from patroni_state import UNKNOWN_PRIMARY
+from cdk8s_patterns.postgresql.patroni_state import UNKNOWN_PRIMARY
 from simulation.models.postgresql.allowances import ALL_DAMAGED
 
 if TYPE_CHECKING:

@@ -4,9 +4,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Callable
 
-import post_bootstrap
-import pre_promote
-import role_label
+from cdk8s_patterns.engine.member import role_label
+from cdk8s_patterns.postgresql.member import post_bootstrap, pre_promote
 from simulation.models.postgresql import election, quorum
 from simulation.models.postgresql.data_directory import SEGMENT_BYTES, Data, Record
 from simulation.models.postgresql.server import Server

@@ -1,13 +1,10 @@
 """The real preStop hook of a member, with its loops (switchover.py) unrolled into one step for each tick."""
 from __future__ import annotations
 
-import leader_lock
-import member
-import patroni_api
-import peers
-import scale_down
-import shutdown
-import switchover
+from cdk8s_patterns.engine import scale_down
+from cdk8s_patterns.engine.member import peers, switchover
+from cdk8s_patterns.postgresql import patroni_api
+from cdk8s_patterns.postgresql.member import leader_lock, member, shutdown
 from simulation import seams
 from simulation.models.postgresql.server import Server
 from simulation.statefulset import Pod

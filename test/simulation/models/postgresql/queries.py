@@ -6,11 +6,8 @@ import os
 import re
 from typing import Any
 
-import password_hash
-import primary_state
-import provisioning
-import psql
-import wal
+from cdk8s_patterns.postgresql import password_hash, psql
+from cdk8s_patterns.postgresql.controller import primary_state, provisioning, wal
 from simulation.models.postgresql.data_directory import SEGMENT_BYTES
 from simulation.models.postgresql.patroni import Patroni
 from simulation.models.postgresql.server import Server

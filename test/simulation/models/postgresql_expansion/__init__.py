@@ -5,8 +5,7 @@ import dataclasses
 import types
 from typing import Any
 
-import expansion_plan
-import volume_expansion
+from cdk8s_patterns.expansion import expansion_plan, volume_expansion
 from simulation import seams
 from simulation.api_server import Rejection, Request, check_preconditions
 from simulation.models import postgresql

@@ -8,7 +8,7 @@ import contextlib
 import copy
 from typing import Any
 
-from database_import import DatabaseImport
+from cdk8s_patterns.postgresql.importer.database_import import DatabaseImport
 from simulation.model import Model as Model
 from simulation.models.postgresql_import.servers import Source, Target, Transfer, require
 from simulation.world import Restart, World

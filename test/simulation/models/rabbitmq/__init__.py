@@ -10,10 +10,10 @@ import functools
 import re
 from typing import Any, Callable, Iterator, cast
 
-import declaration
-import hibernation
-import http_client
-import management
+from cdk8s_patterns.common import http_client
+from cdk8s_patterns.engine.controller import declaration
+from cdk8s_patterns.rabbitmq.controller import hibernation, management
+from cdk8s_patterns.rabbitmq.controller.engine import Engine
 from simulation import model, seams
 from simulation.api_server import NAMESPACE
 from simulation.models.rabbitmq import allowances
@@ -47,6 +47,7 @@ def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
 
 
 class Model(model.Model):
+    ENGINE = Engine
     FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0, 'forced_scale_down': 0}
     ORDINARY = ('scaling', 'removal')
     WEIGHTS = {'system_password': 0}

@@ -9,6 +9,7 @@ import copy
 import re
 from typing import Iterator
 
+from cdk8s_patterns.valkey.controller.engine import Engine
 from simulation import model
 from simulation.models.valkey import allowances, surroundings
 from simulation.models.valkey.daemon import digest
@@ -26,6 +27,7 @@ FORCE = re.compile(r'exec (\S+) -c agent -- touch (\S+?);?(?: |$)')
 
 
 class Model(model.Model):
+    ENGINE = Engine
     TICK_SECONDS = 1
     FAULTS = {'killed_server': 4, 'killed_sentinel': 1, 'killed_agent': 1.5, 'frozen_server': 1.5, 'stalled_sentinel': 1,
               'old_snapshot': 1.5}

@@ -5,7 +5,7 @@ import functools
 import hashlib
 from typing import TYPE_CHECKING, Any
 
-import files
+from cdk8s_patterns.valkey.member import files
 
 if TYPE_CHECKING:
     from simulation.models.valkey.member_pod import MemberPod

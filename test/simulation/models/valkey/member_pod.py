@@ -3,8 +3,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Callable
 
-import agent
-import files
+from cdk8s_patterns.valkey.member import agent, files
 from simulation.models.valkey.sentinel import Sentinel
 from simulation.models.valkey.server import Data, Server
 from simulation.process import Process

@@ -3,8 +3,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-import files
-import resp
+from cdk8s_patterns.valkey import resp
+from cdk8s_patterns.valkey.member import files
 from simulation.models.valkey.daemon import Daemon
 from simulation.models.valkey.failover import Failover, candidates
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 import dataclasses
 from typing import TYPE_CHECKING, Any
 
-import files
+from cdk8s_patterns.valkey.member import files
 from simulation.models.valkey.daemon import Daemon
 
 if TYPE_CHECKING:

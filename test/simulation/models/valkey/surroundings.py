@@ -4,14 +4,8 @@ from __future__ import annotations
 import time
 from typing import Any, Callable, Hashable
 
-import acl
-import aof
-import files
-import member_status
-import resp
-import sentinel
-import server
-import space
+from cdk8s_patterns.valkey import member_status, resp
+from cdk8s_patterns.valkey.member import acl, aof, files, sentinel, server, space
 from simulation.process import Process
 from simulation.seams import replace
 from simulation.shortcuts import SIZE

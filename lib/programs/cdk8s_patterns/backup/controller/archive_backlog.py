@@ -5,7 +5,7 @@ volume. The last two may be None.
 """
 from typing import Dict, Iterator, Optional
 
-from hooks import Problem
+from ...engine.hooks import Problem
 
 Backlogs = Dict[str, dict]
 

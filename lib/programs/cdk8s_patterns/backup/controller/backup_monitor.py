@@ -2,12 +2,12 @@
 import time
 from typing import Callable, Dict, List, Optional
 
-import archive_backlog
-from backup_metrics import exposition, gauges, is_alive, serve
-from first_backup import FirstBackup, is_ready
-from hooks import Problem
-from status_report import timestamp
-from status_scope import StatusScope
+from ...daemon.status_report import timestamp
+from ...engine.hooks import Problem
+from ..backup_metrics import exposition, gauges, is_alive, serve
+from . import archive_backlog
+from .first_backup import FirstBackup, is_ready
+from .status_scope import StatusScope
 
 SUBJECTS = {'backup': 'the last backup', 'drill': 'the last restore drill', 'archive': 'log archiving'}
 OVERDUE = {

@@ -6,8 +6,8 @@ CronJob `<name>-backup-now` back by one interval, and Kubernetes starts a Job fr
 import time
 from typing import Optional
 
-import kube_api
-from status_report import timestamp
+from ...common import kube_api, logger
+from ...daemon.status_report import timestamp
 
 # The pause doubles with each attempt.
 RETRY_SECONDS, MAX_RETRY_SECONDS = 300, 3600
@@ -45,7 +45,7 @@ class FirstBackup:
             return
         status = {'lastScheduleTime': timestamp(now - self.on_demand['intervalSeconds'])}
         kube_api.call('PATCH', status_path(self.on_demand['cronJob']), {'status': status}, kube_api.MERGE_PATCH)
-        print('requested the first backup', flush=True)
+        logger.info('requested the first backup')
         self.next_request = now + min(RETRY_SECONDS * 2**self.attempts, MAX_RETRY_SECONDS)
         self.attempts, self.last_successes = self.attempts + 1, successes
 

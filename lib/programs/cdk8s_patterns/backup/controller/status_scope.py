@@ -1,10 +1,10 @@
 """Keeps only the results that are about the current store, path and data. Without a successful backup among them, the controller starts one."""
 from typing import Dict, Optional, Set
 
-import backup_status
-import kube_api
-from first_backup import is_ready
-from pods import claimed
+from ...common import kube_api
+from ...engine.controller.pods import claimed
+from .. import backup_status
+from .first_backup import is_ready
 
 
 class StatusScope:

@@ -7,8 +7,9 @@ import sys
 import threading
 from typing import Any, Callable, Iterator, NoReturn, Optional
 
-import backup_status
-from retries import retry
+from ...common import logger
+from ...common.retries import retry
+from .. import backup_status
 
 API_ATTEMPTS = 20
 CONFIG = '/etc/backup/config.json'
@@ -23,10 +24,10 @@ def run(cluster: str, task: str, work: Callable[[], Optional[str]]) -> NoReturn:
         with heartbeats(cluster, task):
             summary = work() or ''
     except (Exception, SystemExit) as error:
-        print('%s failed: %s' % (task, describe(error)), flush=True)
+        logger.error('%s failed: %s' % (task, describe(error)))
         record(cluster, task, error=describe(error), location=location)
         sys.exit(1)
-    print('%s succeeded: %s' % (task, summary), flush=True)
+    logger.info('%s succeeded: %s' % (task, summary))
     record(cluster, task, summary=summary, location=location)
     sys.exit(0)
 
@@ -45,7 +46,7 @@ def record(cluster: str, task: str, **result: Any) -> None:
     try:
         retry(lambda: backup_status.record(cluster, task, **result), attempts=API_ATTEMPTS)
     except OSError as error:
-        print('can\'t record the result: %s' % error, flush=True)
+        logger.warning('can\'t record the result: %s' % error)
 
 
 @contextlib.contextmanager

@@ -9,7 +9,7 @@ import time
 from typing import BinaryIO, Iterator, List
 from urllib.parse import urlencode
 
-import kube_api
+from ...common import kube_api
 
 # The first byte of each message is its channel.
 PROTOCOL = 'v4.channel.k8s.io'

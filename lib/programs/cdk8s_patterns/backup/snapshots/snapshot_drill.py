@@ -8,10 +8,10 @@ import time
 import urllib.error
 from typing import Dict, List, Optional
 
-import kube_api
-import snapshot_task
-from retries import retry
-from volume_snapshots import GROUP, by_backup, complete_backups, snapshots_of
+from ...common import kube_api, logger
+from ...common.retries import retry
+from . import snapshot_task
+from .volume_snapshots import GROUP, by_backup, complete_backups, snapshots_of
 
 MOUNT_PATH = '/restore'
 POLL_SECONDS = 3
@@ -29,7 +29,7 @@ def drill(settings: dict) -> str:
     for volumes in by_member(newest, backups[newest]):
         uid = replace_job(job_for(verify, template, volumes, settings.get('storageClass')))
         snapshots = ', '.join(part['name'] for part in volumes.values())
-        print('the Job %s verifies %s' % (verify, snapshots), flush=True)
+        logger.info('the Job %s verifies %s' % (verify, snapshots))
         if not succeeds(verify, uid):
             raise OSError('the verification of %s failed: see kubectl logs job/%s' % (snapshots, verify))
     delete_job(verify)

@@ -5,8 +5,9 @@ import sys
 from pathlib import Path
 from typing import List
 
-import backup_status
-from backup_metrics import exposition, gauges, is_alive, serve
+from ...daemon import main_loop
+from .. import backup_status
+from ..backup_metrics import exposition, gauges, is_alive, serve
 
 
 def metrics(name: str, tasks: List[str]) -> str:
@@ -26,6 +27,6 @@ def metrics(name: str, tasks: List[str]) -> str:
 
 if __name__ == '__main__':
     settings = json.loads(Path(sys.argv[1]).read_bytes())
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    main_loop.exit_on_sigterm()
     serve(settings['port'], lambda: metrics(settings['name'], settings['tasks']))
     signal.pause()

@@ -2,8 +2,8 @@
 import contextlib
 from typing import Collection, Dict, Iterator, List
 
-import kube_api
-import pod_exec
+from ...common import kube_api
+from . import pod_exec
 
 TIMEOUT_SECONDS = 600
 

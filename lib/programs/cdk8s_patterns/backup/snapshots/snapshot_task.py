@@ -6,8 +6,8 @@ import time
 from pathlib import Path
 from typing import Callable, NoReturn
 
-import backup_job
-import kube_api
+from ...common import kube_api
+from ..job import backup_job
 
 
 def run(task: str, work: Callable[[dict], str]) -> NoReturn:

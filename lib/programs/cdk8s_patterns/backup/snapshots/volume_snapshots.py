@@ -4,10 +4,9 @@ import json
 import time
 from typing import Collection, Dict, List, Optional
 
-import kube_api
-import retention
-import snapshot_hooks
-import snapshot_task
+from ...common import kube_api, logger
+from ..job import retention
+from . import snapshot_hooks, snapshot_task
 
 GROUP = 'snapshot.storage.k8s.io'
 API = GROUP + '/v1'
@@ -63,7 +62,7 @@ class Backup:
         snapshots, uids = snapshots_of(self.settings['name']), [details['claim'] for details in self.claims.values()]
         for name in expired(snapshots, uids, self.settings.get('retentionDays'), self.settings['retentionCount']):
             kube_api.call('DELETE', snapshots_path('/' + name), timeout=30)
-            print('deleted the expired snapshot %s' % name, flush=True)
+            logger.info('deleted the expired snapshot %s' % name)
 
 
 def expired(snapshots: List[dict], uids: Collection[str], days: Optional[int], count: int, now: Optional[float] = None) -> List[str]:
@@ -109,7 +108,7 @@ def wait_for(names: List[str], field: str, seconds: float) -> None:
             if waited > seconds:
                 raise TimeoutError('%s has no %s after %d s: %s' % (name, field, seconds, error or 'check the snapshot controller and the driver'))
             if error not in (None, logged):
-                print('waiting for %s: %s' % (name, error), flush=True)
+                logger.warning('waiting for %s: %s' % (name, error))
                 logged = error
             time.sleep(min(POLL_SECONDS + waited / 20, MAX_POLL_SECONDS))
 

@@ -4,7 +4,7 @@ import sys
 import time
 from typing import Callable, List, NoReturn
 
-from object_store import CONFIG, Store
+from .object_store import CONFIG, Store
 
 
 def timestamp(seconds: float) -> str:

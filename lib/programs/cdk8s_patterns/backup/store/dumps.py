@@ -4,10 +4,10 @@ import re
 import time
 from typing import Callable, Dict, List, Optional
 
-import backup_listing
-import path_history
-from encryption import Unreadable
-from object_store import Store
+from .. import path_history
+from . import backup_listing
+from .encryption import Unreadable
+from .object_store import Store
 
 NAME_FORMAT, NAME_PATTERN = '%Y%m%dT%H%M%SZ', r'\d{8}T\d{6}Z'
 

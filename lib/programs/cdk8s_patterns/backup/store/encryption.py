@@ -13,7 +13,7 @@ import shutil
 import subprocess
 from typing import Iterable, Iterator, List
 
-from byte_streams import MEBIBYTE, reader
+from .byte_streams import MEBIBYTE, reader
 
 MAGIC = b'cdk8s-patterns-encrypted-1\n'
 SALT_BYTES, NONCE_BYTES, TAG_BYTES = 16, 16, 32

@@ -6,11 +6,10 @@ import tempfile
 from typing import Any, BinaryIO, Callable, Dict, Iterable, Iterator, List, Optional, Tuple
 from xml.sax.saxutils import escape
 
-import encryption
-import path_key
-from byte_streams import MEBIBYTE, chunks, reader
-from encryption import Unreadable
-from s3_client import Body, Rejected, S3Client, parse, read_secret
+from . import encryption, path_key
+from .byte_streams import MEBIBYTE, chunks, reader
+from .encryption import Unreadable
+from .s3_client import Body, Rejected, S3Client, parse, read_secret
 
 # The smallest part of an upload, and the range of a download.
 PART_BYTES = 8 * MEBIBYTE

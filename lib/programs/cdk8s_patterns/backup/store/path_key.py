@@ -1,7 +1,7 @@
 """The record of how a path is encrypted, so that one set of passphrases always restores all that it holds."""
 from typing import Any, List, Optional
 
-import encryption
+from . import encryption
 
 KEY = 'key.json'
 OTHER_PATH = 'or back up to another path'

@@ -10,8 +10,8 @@ from typing import BinaryIO, Dict, Iterator, NamedTuple, Optional, Union
 from urllib.parse import quote, urlsplit
 from xml.etree import ElementTree
 
-from byte_streams import chunks
-from retries import retry
+from ...common.retries import retry
+from .byte_streams import chunks
 
 RETRY_SECONDS = 2
 # Error codes that are temporary, although their status is 4xx.

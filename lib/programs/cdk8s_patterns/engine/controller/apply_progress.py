@@ -4,11 +4,11 @@ Only problems of the declaration count. An overdue backup or a table without a k
 """
 from typing import List, Optional, Sequence, Tuple
 
-import import_record
-from apply_status import FAILURE_SECONDS, Failure
-from hooks import Engine, Problem
-from order import decide
-from state import Seen, Want
+from ...daemon.apply_status import FAILURE_SECONDS, Failure
+from ..hooks import Engine, Problem
+from . import import_record
+from .order import decide
+from .state import Seen, Want
 
 # For steps that are retried: long enough for several attempts.
 RETRIED_SECONDS = 60

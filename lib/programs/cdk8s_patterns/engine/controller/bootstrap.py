@@ -6,8 +6,8 @@ without data may have the wrong volume mounted.
 """
 from typing import Dict, Optional
 
-from hooks import Step
-from state import Marker, Want
+from ..hooks import Step
+from .state import Marker, Want
 
 # The location of such backups (backup-monitor.ts). Members check an object store themselves, and can't see snapshots.
 SNAPSHOTS = 'volume snapshots'

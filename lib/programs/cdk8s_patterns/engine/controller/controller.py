@@ -8,31 +8,28 @@ import collections
 import functools
 import http.client
 import json
-import os
-import signal
 import subprocess
 import sys
 import time
 import traceback
 from typing import Any, Counter, List, Optional, Tuple, cast
 
-import apply_progress
-import hooks
-import image_check
-import import_record
-import kube_api
-from apply_status import ApplyStatus
-from declaration import declared, is_valid_password
-from log_once import LogOnce
-from order import DELETES, decide, explain_failure
-from pods import Pods
-from removed_claims import RemovedClaims
-from secret_store import SecretStore
-from secret_uris import SecretUris
-from state import Seen, Want
-from status_report import StatusReport
-from system_secret import SystemSecret
-from volumes import Volumes
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...daemon import main_loop
+from ...daemon.apply_status import ApplyStatus
+from ...daemon.status_report import StatusReport
+from .. import hooks, image_check
+from . import apply_progress, import_record
+from .declaration import declared, is_valid_password
+from .order import DELETES, decide, explain_failure
+from .pods import Pods
+from .removed_claims import RemovedClaims
+from .secret_store import SecretStore
+from .secret_uris import SecretUris
+from .state import Seen, Want
+from .system_secret import SystemSecret
+from .volumes import Volumes
 
 PAUSE_SECONDS = 3
 # While clients wait for the first provisioning, and how often one process pauses so briefly.
@@ -45,8 +42,6 @@ PROVISION_RETRY_SECONDS = 15
 NEW_REVISION_SECONDS = 15
 # A step that succeeds this often, with no wait in between, has no effect.
 MAX_REPEATS = 5
-# Touched after every loop, for the probes.
-HEARTBEAT = '/tmp/beat'
 FAILURES = (OSError, http.client.HTTPException, subprocess.SubprocessError, ValueError, KeyError)
 # The steps of all engines, each with the start of the message for its failure.
 STEPS = {
@@ -97,19 +92,20 @@ class Controller:
     def status(self) -> StatusReport:
         return StatusReport(self.namespace, self.name + '-controller')
 
-    def loop(self) -> None:
-        """Reconciles once. A loop that fails takes no step, so its error is the reason to wait, whichever hook or request has raised it."""
+    def loop(self) -> float:
+        """Reconciles once, and returns the pause. A loop that fails takes no step, so its error is the reason to wait."""
         self.pause = PAUSE_SECONDS
         try:
             self.reconcile()
         except Exception as error:
             is_expected = isinstance(error, FAILURES) and not isinstance(error, KeyError)
             message = 'the controller can\'t reconcile: %s' % (str(error) or repr(error) if is_expected else '%r: see its log' % error)
-            self.log(message if is_expected else traceback.format_exc())
+            self.log(message if is_expected else traceback.format_exc(), level='ERROR')
             try:
                 self.status.waiting(self.pods.statefulset_for_report(self.name), message)
             except FAILURES as failure:
-                self.log('can\'t report that: %s' % failure, 'report')
+                self.log('can\'t report that: %s' % failure, 'report', level='WARNING')
+        return self.pause
 
     def reconcile(self) -> None:
         """Observes the cluster, runs one step, and reports the status."""
@@ -202,7 +198,7 @@ class Controller:
     def expand_volumes(self, want: Want) -> List[hooks.Problem]:
         if 'volumeExpansion' not in want:
             return []
-        from volume_expansion import VolumeExpansion  # only clusters with `expansion` have it
+        from ...expansion.volume_expansion import VolumeExpansion  # only clusters with `expansion` have it
         config = want['volumeExpansion']
         self.expansion = self.expansion or VolumeExpansion(self.namespace, want['name'], config, self.status)
         return [hooks.Problem(*problem) for problem in self.expansion.reconcile()]
@@ -210,7 +206,7 @@ class Controller:
     def check_backups(self, want: Want, seen: Seen) -> List[hooks.Problem]:
         if 'backupStatus' not in want:
             return []
-        from backup_monitor import BackupMonitor  # only clusters with backups have it
+        from ...backup.controller.backup_monitor import BackupMonitor  # only clusters with backups have it
         self.backups = self.backups or BackupMonitor(want['name'], want['backupStatus'])
         return self.backups.check(seen, lambda reason, message: self.status.event(self.pods.statefulset, 'Normal', reason, message))
 
@@ -265,17 +261,12 @@ class Controller:
 
 
 def main() -> None:
-    from engine import Engine  # only in the container is it in the same folder
-    # process 1 has no default handler, and would continue with its outdated configuration
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    from engine import Engine  # an entry point in the pod
+    main_loop.exit_on_sigterm()
     namespace = kube_api.read('namespace')
     controller = Controller(sys.argv[1], namespace, Engine(namespace).as_hooks())
     controller.applied.serve()
-    while True:
-        controller.loop()
-        with open(HEARTBEAT, 'w'):
-            pass
-        time.sleep(controller.pause)
+    main_loop.run(controller.loop)
 
 
 if __name__ == '__main__':

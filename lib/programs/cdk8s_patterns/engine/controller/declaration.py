@@ -4,8 +4,8 @@ import hashlib
 import json
 from typing import Callable, Collection, Dict, Iterable, Iterator, List, Mapping, Optional, Tuple, cast
 
-from password_rules import MIN_LENGTH, violation
-from state import Database, Login, Want
+from ..password_rules import MIN_LENGTH, violation
+from .state import Database, Login, Want
 
 # More than the users that a cluster can declare within the size of a ConfigMap.
 CACHED_HASHES = 8192

@@ -1,7 +1,7 @@
 """Describes the problems of members for `cdk8s-patterns/why`, with the messages of the kubelet, the scheduler and the API server."""
 from typing import Any, Callable, List, Optional
 
-from state import Observed, Seen
+from .state import Observed, Seen
 
 
 def pod_problem(name: str, seen: Observed) -> Optional[str]:

@@ -1,7 +1,7 @@
 """The annotations in which an import records its state (importer.py). That of a removed import must not count for the next."""
 from typing import Dict, Optional
 
-import kube_api
+from ...common import kube_api, logger
 
 PHASE = 'cdk8s-patterns/import'
 STATUS = 'cdk8s-patterns/import-status'
@@ -23,4 +23,4 @@ def update(is_declared: bool, metadata: dict) -> None:
     try:
         kube_api.call('PATCH', path, {'metadata': {'annotations': annotations}}, kube_api.MERGE_PATCH)
     except OSError as error:
-        print('can\'t update the state of the import: %s' % error, flush=True)
+        logger.warning('can\'t update the state of the import: %s' % error)

@@ -4,13 +4,13 @@ Urgent steps come first, then steps that need no restart, then the rolling updat
 """
 from typing import Any, Iterator, List, Optional, Sequence
 
-from approval import request
-from diagnosis import member_problem, pod_problem
-from hooks import Engine, Problem, Step
-from placement import advice, free_node
-from scale_down import ordinal
-from secret_store import KNOWN, LOST, REJECTED, RENEWABLE
-from state import Seen, Want
+from ..approval import request
+from ..hooks import Engine, Problem, Step
+from ..scale_down import ordinal
+from .diagnosis import member_problem, pod_problem
+from .placement import advice, free_node
+from .secret_store import KNOWN, LOST, REJECTED, RENEWABLE
+from .state import Seen, Want
 
 # The steps of all engines that delete data, each with what it deletes.
 DELETES = {'free_node': 'the volume of %s, which has no data,', 'delete_claim': 'the volume of the removed member %s'}

@@ -9,8 +9,8 @@ one of a zone. So it never deletes a claim that may have data: `advice` names th
 """
 from typing import Any, Callable, Dict, Optional, cast
 
-from hooks import Step
-from state import Claim, Seen, Want
+from ..hooks import Step
+from .state import Claim, Seen, Want
 
 # What a member reports on its pod while it waits, without data, before its server starts.
 WAITS_EMPTY = 'BootstrapMarkerMissing'

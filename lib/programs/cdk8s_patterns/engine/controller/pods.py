@@ -2,13 +2,13 @@
 import urllib.parse
 from typing import Dict, Iterable, List, Optional, Tuple, cast
 
-import image_check
-import kube_api
-import status_report
-from approval import APPROVED
-from objects import find
-from revisions import Revisions
-from state import Claim, Pod, Want, Workload
+from ...common import kube_api
+from ...daemon import status_report
+from .. import image_check
+from ..approval import APPROVED
+from ..objects import find
+from .revisions import Revisions
+from .state import Claim, Pod, Want, Workload
 
 # The node for which the volume of a claim was provisioned. @see https://kubernetes.io/docs/reference/labels-annotations-taints/
 SELECTED_NODE = 'volume.kubernetes.io/selected-node'

@@ -4,11 +4,11 @@ The StatefulSet's own policy would delete a claim with its pod, even if no remai
 """
 from typing import Dict, List, Optional
 
-import kube_api
-from hooks import Problem
-from objects import find
-from pods import Pods
-from state import Want
+from ...common import kube_api
+from ..hooks import Problem
+from ..objects import find
+from .pods import Pods
+from .state import Want
 
 WHEN_SCALED = 'cdk8s-patterns/when-scaled'
 # The most members that the StatefulSet has had under this policy. Claims beyond them were retained on purpose.

@@ -1,15 +1,15 @@
 """Which revisions of a StatefulSet require a restart of its members.
 
-A change of any program renames the ConfigMap of the members' programs. If the server uses that program, the annotation `cdk8s-patterns/config` of
+A change of any program renames its ConfigMap. If the server uses that program, the annotation `cdk8s-patterns/config` of
 the pod template changes too. If only the preStop hook does, the name is the only difference: a member gets the new hook with its next restart.
 """
 import json
 import re
 from typing import Dict, Optional
 
-from objects import find
+from ..objects import find
 
-MEMBER_PROGRAMS = re.compile(r'-member-programs-d[0-9a-f]{9}-d[0-9a-f]{9}"')
+MEMBER_PROGRAMS = re.compile(r'-(member|python)-programs-d[0-9a-f]{9}-d[0-9a-f]{9}"')
 
 
 class Revisions:

@@ -9,9 +9,9 @@ import time
 import urllib.error
 from typing import Callable, Dict, List, Optional, Tuple
 
-import generated_secrets
-import kube_api
-from state import GeneratedSecret
+from ...common import kube_api
+from ...credentials import generated_secrets
+from .state import GeneratedSecret
 
 # States of a missing Secret: its passwords are in memory, can be replaced, can't be replaced, or the API server has rejected the Secret.
 KNOWN, RENEWABLE, LOST, REJECTED = 'known', 'renewable', 'lost', 'refused'

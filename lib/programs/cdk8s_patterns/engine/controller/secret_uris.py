@@ -5,11 +5,12 @@ has an owner, is immutable, or gets its previous `uri` back, the controller repo
 """
 from typing import Dict, List, Optional
 
-import derived_keys
-from declaration import is_valid_password, logins
-from hooks import Problem
-from secret_store import SecretStore
-from state import Want
+from ...common import logger
+from ...credentials import derived_keys
+from ..hooks import Problem
+from .declaration import is_valid_password, logins
+from .secret_store import SecretStore
+from .state import Want
 
 ADVICE = 'derive it from the password at its source, or remove the key'
 
@@ -46,7 +47,7 @@ class SecretUris:
         except OSError as error:
             return 'can\'t be updated: %s' % error
         self.replaced[name] = entries
-        print('updated %s in the Secret %s' % (', '.join(sorted(changes)), name), flush=True)
+        logger.info('updated %s in the Secret %s' % (', '.join(sorted(changes)), name))
         return None
 
     def valid_entries(self, name: str, user: str) -> Optional[Dict[str, str]]:

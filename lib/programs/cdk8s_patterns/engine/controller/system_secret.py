@@ -3,10 +3,10 @@ import contextlib
 import os
 from typing import Dict, List, Optional
 
-from hooks import Problem
-from password_rules import violation
-from pods import Pods
-from state import System
+from ..hooks import Problem
+from ..password_rules import violation
+from .pods import Pods
+from .state import System
 
 # Prefix of the variable with the password before the last change, for servers that haven't applied the change yet.
 PREVIOUS = 'PREVIOUS_'

@@ -5,12 +5,12 @@ The claim template of a StatefulSet is immutable, but Kubernetes can modify a vo
 import time
 from typing import Dict, Iterator, List, Optional
 
-import kube_api
-from hooks import Problem
-from log_once import LogOnce
-from objects import find
-from quantities import amount
-from state import Pod, Want
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...common.quantities import amount
+from ..hooks import Problem
+from ..objects import find
+from .state import Pod, Want
 
 # While a claim differs from its template, or can't be read.
 RECHECK_SECONDS = 15

@@ -1,8 +1,8 @@
 """Deprecated: use bootstrap.py."""
 from typing import Any
 
-import bootstrap
-from hooks import Step
+from ..controller import bootstrap
+from ..hooks import Step
 
 
 def found_anew(want: Any, mark: Any, claims: dict) -> Step:

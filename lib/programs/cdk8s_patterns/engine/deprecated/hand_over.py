@@ -1,5 +1,5 @@
 """Deprecated: use switchover.py."""
-import switchover
+from ..member import switchover
 
 main = switchover.main
 

@@ -1,5 +1,5 @@
 """Deprecated: use scale_down.py."""
-import scale_down
+from .. import scale_down
 
 before_stopping = scale_down.before_stopping
 before_leaving = scale_down.before_removal

@@ -1,5 +1,5 @@
 """Deprecated: use durability.py."""
-import durability
+from ..controller import durability
 
 may_need_fewer = durability.can_shrink_quorum
 may_tighten = durability.can_strengthen

@@ -1,5 +1,5 @@
 """Deprecated: use diagnosis.py."""
-import diagnosis
+from ..controller import diagnosis
 
 listed = diagnosis.listed
 of_member = diagnosis.member_problem

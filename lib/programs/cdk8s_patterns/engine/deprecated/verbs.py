@@ -4,7 +4,7 @@ The subclasses may have their own methods or attributes with the current names o
 """
 from typing import Any, Dict
 
-import hooks
+from .. import hooks
 
 Look = hooks.Observation
 

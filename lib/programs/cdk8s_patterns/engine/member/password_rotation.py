@@ -19,9 +19,9 @@ import time
 from pathlib import Path
 from typing import Callable, Dict, Optional
 
-import kube_api
-from log_once import LogOnce
-from password_rules import violation
+from ...common import kube_api, logger
+from ...common.log_once import LogOnce
+from ..password_rules import violation
 
 FOLDER = '/dev/shm/system-passwords'
 # A file on the volume: the member has started with passwords that weren't empty.
@@ -49,7 +49,7 @@ def await_secret(secret_name: str, variables: Dict[str, str], pause: Callable[[f
     On the first apply, members start together with the Job that generates the Secret. The kubelet would try a required variable again only
     after 10 to 15 seconds.
     """
-    log = LogOnce()
+    log = LogOnce('WARNING')
     for attempt in itertools.count():
         if all(variable in os.environ for variable in variables):
             return
@@ -111,7 +111,7 @@ class Rotation:
         self.secret_name, self.variables, self.apply, self.max_bytes = secret_name, variables, apply, max_bytes or {}
         self.period: Optional[float] = None
         self.incomplete = False
-        self.log = LogOnce()
+        self.log = LogOnce('WARNING')
 
     def start(self) -> None:
         """Polls in a thread. Not for process 1, which reaps the subprocesses of all threads: pass `poll` to `supervise` there."""
@@ -146,7 +146,7 @@ class Rotation:
         save(self.variables, new)
         load(self.variables)
         self.incomplete = False
-        print('applied the passwords of the Secret %s' % self.secret_name, flush=True)
+        logger.info('applied the passwords of the Secret %s' % self.secret_name)
 
     def repair_if_due(self, passwords: Passwords) -> None:
         if time.monotonic() < self.repair_at:

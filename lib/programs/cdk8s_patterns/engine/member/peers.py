@@ -4,10 +4,10 @@ import os
 import urllib.parse
 from typing import Optional
 
-import kube_api
-import role_label
-from objects import find
-from scale_down import is_scaled_down
+from ...common import kube_api
+from ..objects import find
+from ..scale_down import is_scaled_down
+from . import role_label
 
 MOST_MEMBERS = 7
 # The number of members of a hibernated StatefulSet.

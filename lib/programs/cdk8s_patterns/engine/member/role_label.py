@@ -5,7 +5,7 @@ connections wait for another second.
 """
 import urllib.parse
 
-import kube_api
+from ...common import kube_api, logger
 
 LABEL = 'role'
 PRIMARY = 'primary'
@@ -45,7 +45,7 @@ def release(namespace, name, keys=(LABEL,)):
     try:
         put(namespace, name, None, RELEASE_TIMEOUT_SECONDS, keys)
     except OSError as error:
-        print('%s keeps its label: %s' % (name, error), flush=True)
+        logger.warning('%s keeps its label: %s' % (name, error))
 
 
 def put(namespace, name, value, timeout=5, keys=(LABEL,), **metadata):

@@ -9,7 +9,8 @@ import os
 import signal
 import time
 
-import signals
+from ...common import logger
+from . import signals
 
 POLL_SECONDS = 1
 RENEWAL_SECONDS = 30
@@ -51,7 +52,7 @@ def supervise(command, serves, stop_seconds, idle_seconds, before_stop=lambda: N
             now = time.monotonic()
             served = now if serves() else served
             if is_stuck(now - stopping, now - served, stop_seconds, idle_seconds):
-                print('still running %.0f s after the signal to stop: killed' % (now - stopping), flush=True)
+                logger.error('still running %.0f s after the signal to stop: killed' % (now - stopping))
                 os.kill(child, signal.SIGKILL)
 
 

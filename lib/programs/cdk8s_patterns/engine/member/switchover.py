@@ -15,8 +15,9 @@ import sys
 import time
 from typing import Any, Callable
 
-import peers
-from scale_down import LINGER, SWITCHOVER, is_scaled_down
+from ...common import logger
+from ..scale_down import LINGER, SWITCHOVER, is_scaled_down
+from . import peers
 
 # Time for the primary to run its own hook and stop, or to be recorded as the primary.
 LINGER_SECONDS = 15
@@ -64,7 +65,7 @@ def await_removal(member, seconds):
             if seen.step == SWITCHOVER:
                 member.switchover(seen, away=True)
         except ERRORS as error:
-            print('trying again: %s' % error)
+            logger.warning('trying again: %s' % error)
             rejections = rejections + 1 if getattr(error, 'code', None) == UNAUTHORIZED else 0
         time.sleep(PAUSE_SECONDS)
 
@@ -80,7 +81,7 @@ def await_scale_down(name: str, seconds: float) -> None:
         except ERRORS as error:
             if getattr(error, 'code', None) == UNAUTHORIZED:
                 raise
-            print('trying again: %s' % error)
+            logger.warning('trying again: %s' % error)
 
 
 def run(member, seconds):
@@ -97,13 +98,17 @@ def run(member, seconds):
         stop_in_order(member, declared)
     except ERRORS as error:
         # the server stops anyway, and a failover follows
-        print('switchover failed: %s' % error)
+        logger.warning('switchover failed: %s' % error)
+
+
+def run_with_arguments(member_class: Callable[..., Any]) -> None:
+    *arguments, seconds = sys.argv[1:]
+    run(member_class(os.environ['HOSTNAME'], *arguments).as_hooks(), int(seconds))
 
 
 def main():
-    from member import Member  # only in the container is it in the same folder
-    *arguments, seconds = sys.argv[1:]
-    run(Member(os.environ['HOSTNAME'], *arguments).as_hooks(), int(seconds))
+    from member import Member  # an entry point in the pod
+    run_with_arguments(Member)
 
 
 if __name__ == '__main__':

@@ -6,8 +6,8 @@ container. The kernel releases this lock when its holder exits.
 import fcntl
 import os
 
-import signals
-from log_once import LogOnce
+from ...common.log_once import LogOnce
+from . import signals
 
 PAUSE_SECONDS = 0.1
 

@@ -11,20 +11,18 @@ import time
 from pathlib import Path
 from typing import BinaryIO, Iterator, Optional
 
-import accounts
-import backup_status
-import binlog
-import group
-import gtids
-import kube_api
-import password_rotation
-import sql
-from bootstrap_marker import Marker
-from byte_streams import MEBIBYTE
-from log_once import LogOnce
-from member_status import Status
-from object_store import configured
-from repository import HEARTBEAT, SEGMENTS, Repository, number_of, read_config
+from ...backup import backup_status
+from ...backup.store.byte_streams import MEBIBYTE
+from ...backup.store.object_store import configured
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...engine.member import password_rotation
+from .. import group, gtids, sql
+from ..bootstrap_marker import Marker
+from ..member import accounts
+from ..member_status import Status
+from . import binlog
+from .repository import HEARTBEAT, SEGMENTS, Repository, number_of, read_config
 
 INDEX = Path('/data/mysql/binlog.index')
 ALIVE = Path('/tmp/archiver-beat')  # checked by the liveness probe
@@ -115,7 +113,7 @@ class Archiver:
             status = group.query_status()
             if 'backup' in config and status and group.is_writable(status):
                 error = self.upload(config, status)
-                self.log(error and 'cannot archive the binary log: ' + error)
+                self.log(error and 'cannot archive the binary log: ' + error, level='WARNING')
                 with contextlib.suppress(OSError):  # the controller reports an outdated status
                     backup_status.record(config['name'], 'archive', error, began)
             else:
@@ -139,7 +137,7 @@ class Archiver:
             archive.append(log_files(), self.as_primary['purged'])
             self.log('archived up to ' + archive.archived)
         except (OSError, ValueError) as error:
-            self.log('cannot archive the end of the binary log: %s' % error)
+            self.log('cannot archive the end of the binary log: %s' % error, level='WARNING')
 
     def upload(self, config: dict, status: Status) -> Optional[str]:
         """Returns the error, if there is one."""

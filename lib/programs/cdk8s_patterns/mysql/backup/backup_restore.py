@@ -9,20 +9,17 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import backup_status
-import gtids
-import kube_api
-import own_path
-import path_history
-import recovery
-import restore_request
-import settings
-import signals
-from bootstrap_marker import UNPROVISIONED, Marker
-from log_once import LogOnce
-from object_store import CONFIG, Store
-from relay_logs import NoRoute, Target
-from repository import Repository, read_config
+from ...backup import backup_status, path_history
+from ...backup.store.object_store import CONFIG, Store
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...engine.member import signals
+from .. import gtids
+from ..bootstrap_marker import UNPROVISIONED, Marker
+from ..member import restore_request, settings
+from . import own_path, recovery
+from .relay_logs import NoRoute, Target
+from .repository import Repository, read_config
 
 RESTORING, REPLACED = Path('/data/restoring'), Path('/data/tmp/empty')
 # A failed attempt is followed by a pause as long as itself, within these limits, so that a damaged backup isn't
@@ -46,7 +43,7 @@ def restore(data: Path) -> None:
             summary = attempt(config)
             break
         except FAILURES as error:
-            log('cannot restore the backup: %s' % error)
+            log('cannot restore the backup: %s' % error, level='WARNING')
             restore_request.FAILURE.write_text(str(error), 'utf-8')
             shutil.rmtree(RESTORING, ignore_errors=True)
         until = time.monotonic() + min(max(time.monotonic() - began, MIN_PAUSE_SECONDS), MAX_PAUSE_SECONDS)

@@ -5,7 +5,7 @@ import tarfile
 from pathlib import Path
 from typing import BinaryIO, Iterator
 
-from byte_streams import chunks
+from ...backup.store.byte_streams import chunks
 
 # The identity of a server, and files that it creates again.
 SKIPPED = ('auto.cnf', '*.pem', '#innodb_temp', '#clone', 'relay.*', 'relay-*')

@@ -3,13 +3,13 @@ import json
 import time
 from pathlib import Path
 
-import backup_job
-import recovery
-from object_store import configured
-from relay_logs import Target
-from repository import HEARTBEAT, Repository, read_config
-from scratch_server import ScratchServer
-from sql import identifier
+from ...backup.job import backup_job
+from ...backup.store.object_store import configured
+from ..sql import identifier
+from . import recovery
+from .relay_logs import Target
+from .repository import HEARTBEAT, Repository, read_config
+from .scratch_server import ScratchServer
 
 DATA = Path('/scratch/data')
 # Several intervals of the archiver, and a failover.

@@ -6,18 +6,14 @@ import sys
 import time
 from pathlib import Path
 
-import backup_job
-import backup_listing
-import data_directory
-import group
-import healing
-import inventory
-import retention
-import sql
-from object_store import configured
-from repository import BACKUPS, SEGMENTS, TIME_FORMAT, Repository, number_of, read_config
-from retries import retry
-from scratch_server import ScratchServer
+from ...backup.job import backup_job, retention
+from ...backup.store import backup_listing
+from ...backup.store.object_store import configured
+from ...common.retries import retry
+from .. import group, healing, sql
+from . import data_directory, inventory
+from .repository import BACKUPS, SEGMENTS, TIME_FORMAT, Repository, number_of, read_config
+from .scratch_server import ScratchServer
 
 DATA = Path('/scratch/data')
 # The settings that a recipient has to share with its donor.

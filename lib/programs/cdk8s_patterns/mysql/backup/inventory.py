@@ -3,10 +3,10 @@ import math
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-import gtids
-from backup_listing import timestamp
-from object_store import Store
-from repository import BACKUPS, DAMAGE, SEGMENTS, Repository, damage, names_in, number_of, time_of
+from ...backup.store.backup_listing import timestamp
+from ...backup.store.object_store import Store
+from .. import gtids
+from .repository import BACKUPS, DAMAGE, SEGMENTS, Repository, damage, names_in, number_of, time_of
 
 # A day has 2,880 descriptions.
 THREADS = 16

@@ -1,12 +1,12 @@
 """Checks the cluster's own backup path before a member bootstraps or restarts the group (path_history.py)."""
 from typing import Optional
 
-import gtids
-import path_history
-from bootstrap_marker import SOURCE, Marker, MarkerData
-from object_store import Store
-from path_history import Contents, Start
-from repository import BACKUPS, SEGMENTS, Repository, identity, read_config
+from ...backup import path_history
+from ...backup.path_history import Contents, Start
+from ...backup.store.object_store import Store
+from .. import gtids
+from ..bootstrap_marker import SOURCE, Marker, MarkerData
+from .repository import BACKUPS, SEGMENTS, Repository, identity, read_config
 
 # The caller retries. An unavailable store delays the restart of a group by no more than this.
 TIMEOUT_SECONDS = 4

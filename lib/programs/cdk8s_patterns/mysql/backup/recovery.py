@@ -9,12 +9,11 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple, Optional
 
-import data_directory
-import gtids
-import sql
-from relay_logs import NoRoute, RelayLogs, Target
-from repository import BACKUPS, DAMAGE, Repository, damage, time_of
-from scratch_server import DoesNotStart, ScratchServer
+from .. import gtids, sql
+from . import data_directory
+from .relay_logs import NoRoute, RelayLogs, Target
+from .repository import BACKUPS, DAMAGE, Repository, damage, time_of
+from .scratch_server import DoesNotStart, ScratchServer
 
 # The columns Replica_SQL_Running and Last_Errno of SHOW REPLICA STATUS.
 RUNNING, ERROR_NUMBER = 11, 18

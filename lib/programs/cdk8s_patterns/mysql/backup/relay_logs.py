@@ -5,9 +5,9 @@ import time
 from pathlib import Path
 from typing import BinaryIO, Iterator, NamedTuple, Optional
 
-import binlog
-import gtids
-from repository import DAMAGE, Repository, damage, number_of
+from .. import gtids
+from . import binlog
+from .repository import DAMAGE, Repository, damage, number_of
 
 
 class NoRoute(OSError):

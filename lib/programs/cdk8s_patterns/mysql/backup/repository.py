@@ -24,13 +24,13 @@ import time
 import zlib
 from typing import BinaryIO, Iterable, Iterator, Optional, cast
 
-import binlog
-import gtids
-import kube_api
-from bootstrap_marker import Marker
-from byte_streams import reader
-from encryption import Unreadable
-from object_store import CONFIG, Store
+from ...backup.store.byte_streams import reader
+from ...backup.store.encryption import Unreadable
+from ...backup.store.object_store import CONFIG, Store
+from ...common import kube_api
+from .. import gtids
+from ..bootstrap_marker import Marker
+from . import binlog
 
 BACKUPS, SEGMENTS = 'backups/', 'binlogs/'
 TIME_FORMAT = '%Y%m%dT%H%M%SZ'

@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import Iterator
 
-import sql
+from .. import sql
 
 OPTIONS = (
     '--skip-networking', '--loose-mysqlx=OFF', '--secure-file-priv=NULL', '--loose-innodb-numa-interleave=OFF', '--plugin-load-add=mysql_clone.so',

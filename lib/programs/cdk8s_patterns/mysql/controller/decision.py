@@ -5,17 +5,15 @@ Members bootstrap and recover the group themselves. The controller applies the s
 import json
 from typing import Any, Optional, cast
 
-import group
-import healing
-import hooks
-import reports
-from bootstrap import rebootstrap, removed_claims
-from bootstrap_marker import SOURCE, UNPROVISIONED, data_holders, shutdown_records
-from diagnosis import listed, member_problem
-from member_status import Status
-from mysql_state import Member, Members, Seen, Want
-from placement import delete_command
-from state import Marker
+from ...engine import hooks
+from ...engine.controller.bootstrap import rebootstrap, removed_claims
+from ...engine.controller.diagnosis import listed, member_problem
+from ...engine.controller.placement import delete_command
+from ...engine.controller.state import Marker
+from .. import group, healing, reports
+from ..bootstrap_marker import SOURCE, UNPROVISIONED, data_holders, shutdown_records
+from ..member_status import Status
+from .mysql_state import Member, Members, Seen, Want
 
 # A client's lock can fail this check, so no apply waits for it.
 KEYS = 'primary keys'
@@ -186,7 +184,7 @@ def changed_bootstrap_settings(want: Want, seen: Seen) -> list[hooks.Problem]:
 def changed_restore_source(want: Want, seen: Seen) -> list[hooks.Problem]:
     if not want.get('restoreFrom') or seen['leader'] is None:
         return []
-    import path_history  # only a cluster with restoreFrom has it
+    from ...backup import path_history  # only a cluster with restoreFrom has it
     message = path_history.changed_source((seen['marker'] or {}).get(SOURCE), want['restoreFrom'])
     return [hooks.Problem('RestoreSourceChanged', message)] if message else []
 

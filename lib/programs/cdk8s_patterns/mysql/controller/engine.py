@@ -5,24 +5,18 @@ import os
 import time
 from typing import Any, Iterator, Optional
 
-import decision
-import group
-import password_hash
-import provisioning
-import reports
-import requirements
-import sql
-import state
-import tls_requirement
-from bootstrap_marker import UNPROVISIONED, Marker
-from declaration import hosts, lacks_database, lacks_password, provisionable
-from keyless_tables import TABLES_PER_STEP, KeylessTables
-from login_cache import LoginCache
-from member_status import Status
-from mysql_state import Findings, Keyless, Members, Want
-from objects import remove
-from observation import Twice, poll
-from pods import claimed
+from ...engine.controller import state
+from ...engine.controller.declaration import hosts, lacks_database, lacks_password, provisionable
+from ...engine.controller.pods import claimed
+from ...engine.objects import remove
+from ...engine.observation import Twice, poll
+from .. import group, reports, requirements, sql
+from ..bootstrap_marker import UNPROVISIONED, Marker
+from ..member_status import Status
+from . import decision, password_hash, provisioning, tls_requirement
+from .keyless_tables import TABLES_PER_STEP, KeylessTables
+from .login_cache import LoginCache
+from .mysql_state import Findings, Keyless, Members, Want
 
 # No failover waits for the controller, and a login on a busy node takes seconds.
 STATUS_SECONDS = 10

@@ -7,7 +7,7 @@ import json
 import time
 from typing import Callable
 
-from sql import identifier, quoted
+from ..sql import identifier, quoted
 
 COLUMN = 'my_row_id'
 # Since the last CREATE TABLE in the same database.

@@ -6,9 +6,9 @@ with a setting. Each server has its own cache, which a restart, a new password a
 import contextlib
 import time
 
-import sql
-from declaration import logins
-from mysql_state import Want
+from ...engine.controller.declaration import logins
+from .. import sql
+from .mysql_state import Want
 
 # No query shows the cache, so the logins are repeated.
 PERIOD_SECONDS = 10

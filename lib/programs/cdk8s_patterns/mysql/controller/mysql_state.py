@@ -1,9 +1,9 @@
 """MySQL's part of the desired and of the observed state (state.py)."""
 from typing import Optional, TypedDict, Union
 
-import state
-from bootstrap_marker import MarkerData
-from member_status import Status
+from ...engine.controller import state
+from ..bootstrap_marker import MarkerData
+from ..member_status import Status
 
 
 class WantOptions(TypedDict, total=False):

@@ -7,9 +7,9 @@ import json
 import secrets
 from typing import Callable, Iterator
 
-from password_hash import matches, verifier
-from sql import identifier, quoted
-from state import Database, Login
+from ...engine.controller.state import Database, Login
+from ..sql import identifier, quoted
+from .password_hash import matches, verifier
 
 ATTRIBUTE = 'cdk8s-patterns'
 EVERY_DATABASE = '*'

@@ -5,7 +5,7 @@ It covers every user that was ever declared. A stricter requirement that was set
 import json
 from typing import Callable
 
-from provisioning import ATTRIBUTE, account
+from .provisioning import ATTRIBUTE, account
 
 # The values of mysql.user.ssl_type for REQUIRE NONE and REQUIRE SSL.
 NONE, SSL = '', 'ANY'

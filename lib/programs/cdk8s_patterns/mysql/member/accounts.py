@@ -4,9 +4,9 @@ They can't be created during `--initialize`, when the privileges of plugins don'
 """
 from typing import Callable, Iterable
 
-import group
-import sql
-from sql import quoted
+from ...common import logger
+from .. import group, sql
+from ..sql import quoted
 
 # The grants of each user that logs in through the network.
 USERS = {
@@ -90,7 +90,7 @@ class Repair:
             return
         if any(is_denied(user, passwords) for user in (sql.ROOT, *USERS)):
             set_passwords(self.as_root, passwords)
-            print('set the passwords of the system users again', flush=True)
+            logger.info('set the passwords of the system users again')
         else:
             self.verified = found
 

@@ -1,38 +1,28 @@
 """The sidecar of each member: sets the pod's role label, serves probes and metrics, and bootstraps or joins the group (healing.py)."""
 import http.client
 import os
-import signal
 import sys
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Optional
 
-import accounts
-import given_up_data
-import group
-import healing
-import image_check
-import kube_api
-import metrics
-import password_rotation
-import peers
-import requirements
-import restore_request
-import server_metrics
-import settings
-import shutdown
-import transaction_limit
-from bootstrap_gate import BootstrapGate
-from bootstrap_marker import Marker, data_holders
-from log_once import LogOnce
-from maintenance import Maintenance
-from member_status import Status, Statuses
-from observation import poll
-from probes import ProbeServer
-from renewal import Renewal
-from role_publisher import RolePublisher
-from sql import LOGIN_SECONDS, Session, command, is_down
-from stalled_recovery import StalledRecovery
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...daemon import main_loop
+from ...engine import image_check
+from ...engine.member import password_rotation, peers
+from ...engine.member.renewal import Renewal
+from ...engine.observation import poll
+from .. import group, healing, requirements
+from ..bootstrap_marker import Marker, data_holders
+from ..member_status import Status, Statuses
+from ..sql import LOGIN_SECONDS, Session, command, is_down
+from . import accounts, given_up_data, metrics, restore_request, server_metrics, settings, shutdown, transaction_limit
+from .bootstrap_gate import BootstrapGate
+from .maintenance import Maintenance
+from .probes import ProbeServer
+from .role_publisher import RolePublisher
+from .stalled_recovery import StalledRecovery
 
 # Between reconcile loops, and while a member is unreachable: an election may follow about a second later.
 PAUSE_SECONDS, FAILOVER_PAUSE_SECONDS = 1, 0.1
@@ -79,7 +69,7 @@ class Actor:
         if shutdown.begun() or settings.ON_TRIAL.exists() or self.is_cloning():
             return PAUSE_SECONDS
         if self.recovery.needs_restart(mine, now):
-            self.log('the recovery makes no progress: restarting the server')
+            self.log('the recovery makes no progress: restarting the server', level='WARNING')
             shutdown.request_restart()
             return PAUSE_SECONDS
         if healing.is_online(mine):
@@ -164,19 +154,19 @@ class Actor:
             if size:
                 self.session.line('set global max_binlog_cache_size = %d; select 1' % size)
         except OSError as error:
-            self.log('cannot set max_binlog_cache_size: %s' % error)
+            self.log('cannot set max_binlog_cache_size: %s' % error, level='WARNING')
 
     def reload_tls(self) -> None:
         try:
             self.renewal.on_change(group.reload_tls)
         except (OSError, ValueError) as error:
-            self.log('cannot reload the certificates: %s' % error)
+            self.log('cannot reload the certificates: %s' % error, level='WARNING')
 
     def local_status(self) -> Optional[Status]:
         try:
             return group.session_status(self.session)
         except (OSError, ValueError) as error:
-            self.log('cannot query the local server: %s' % error)
+            self.log('cannot query the local server: %s' % error, level='WARNING')
             self.is_down = is_down(error)
             # a restarted server has the passwords that its container started with
             password_rotation.load(accounts.VARIABLES)
@@ -253,8 +243,7 @@ def recent(sample: tuple[Optional[Status], float]) -> Optional[Status]:
 
 
 def main() -> None:
-    # process 1 has no default handler for SIGTERM
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    main_loop.exit_on_sigterm()
     # the kubelet starts the server only after this sidecar
     image_check.exit_if(requirements.lacking())
     actor = Actor(os.environ['HOSTNAME'], kube_api.read('namespace'))
@@ -262,13 +251,15 @@ def main() -> None:
     Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status), actor.gate.reason).start()
     password_rotation.Rotation(
         sys.argv[1], accounts.VARIABLES, accounts.change_passwords, group.MAX_PASSWORD_BYTES, repair=accounts.Repair()).start()
-    while True:
-        pause: float = PAUSE_SECONDS
+
+    def step() -> float:
         try:
-            pause = actor.reconcile()
+            return actor.reconcile()
         except FAILURES as error:
-            actor.log('retrying after an error: %s' % (str(error) or repr(error)))
-        actor.rest(pause)
+            actor.log('retrying after an error: %s' % (str(error) or repr(error)), level='WARNING')
+            return PAUSE_SECONDS
+
+    main_loop.run(step, heartbeat=None, pause=actor.rest)
 
 
 if __name__ == '__main__':

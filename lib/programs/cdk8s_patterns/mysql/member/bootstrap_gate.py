@@ -5,8 +5,8 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import restore_request
-from bootstrap_marker import UNPROVISIONED, Marker
+from ..bootstrap_marker import UNPROVISIONED, Marker
+from . import restore_request
 
 # Mounted with `backup` or `restoreFrom`. Only then does the member have own_path.py.
 CONFIG = Path('/etc/backup/config.json')
@@ -33,8 +33,8 @@ class BootstrapGate:
             return declared
         if self.is_pausing():
             return None
-        import own_path
-        from path_history import EMPTY
+        from ...backup.path_history import EMPTY
+        from ..backup import own_path
         how, why = own_path.before_bootstrap()
         if how == EMPTY and declared:
             why = 'the pod and its configuration differ in restoreFrom, until both are up to date'
@@ -43,7 +43,7 @@ class BootstrapGate:
 
     def begin_empty(self) -> None:
         if CONFIG.exists():
-            import own_path
+            from ..backup import own_path
             restore_request.REQUEST.unlink(missing_ok=True)
             own_path.begin_history(self.marker)
 
@@ -51,7 +51,7 @@ class BootstrapGate:
         if not CONFIG.exists():
             return True
         if not self.is_pausing():
-            import own_path
+            from ..backup import own_path
             self.waiting = own_path.before_restart(self.marker.data, transactions, self.marker.is_copy), time.monotonic()
         return self.waiting[0] is None
 

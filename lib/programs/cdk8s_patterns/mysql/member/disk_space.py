@@ -10,11 +10,11 @@ import os
 import time
 from typing import Optional
 
-import group
-import healing
-import signals
-from log_once import LogOnce
-from member_status import Status
+from ...common import logger
+from ...common.log_once import LogOnce
+from ...engine.member import signals
+from .. import group, healing
+from ..member_status import Status
 
 # Free bytes below which the disk counts as full, and that a start needs for temporary tables and new logs.
 FULL, ENOUGH = 1 << 20, 64 << 20
@@ -38,12 +38,12 @@ class DiskWatch:
         seconds = now - self.since
         if seconds < PRIMARY_SECONDS or not may_kill(self.me, group.query_status(), seconds):
             return False
-        print('killing the server: the disk is full, and the other members have a quorum', flush=True)
+        logger.error('killing the server: the disk is full, and the other members have a quorum')
         return True
 
     def wait(self) -> None:
         """Waits until there is enough space to start the server."""
-        log = LogOnce()
+        log = LogOnce('WARNING')
         while free(self.path) < ENOUGH:
             log('waiting for %d MiB of free disk space' % (ENOUGH >> 20))
             signals.pause(PAUSE_SECONDS)

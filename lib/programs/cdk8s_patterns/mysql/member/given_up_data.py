@@ -5,9 +5,9 @@ only until it has been in the group, and can then rejoin without the API server.
 """
 from pathlib import Path
 
-import healing
-from bootstrap_marker import Marker
-from member_status import Status
+from .. import healing
+from ..bootstrap_marker import Marker
+from ..member_status import Status
 
 WAS_MEMBER = Path('/run/mysqld/was-member')
 

@@ -3,13 +3,11 @@ import threading
 import time
 from typing import Callable, Optional
 
-import group
-import reports
-import restore_request
-import settings
-from log_once import LogOnce
-from member_status import Status
-from scheduled_events import ScheduledEvents
+from ...common.log_once import LogOnce
+from .. import group, reports
+from ..member_status import Status
+from . import restore_request, settings
+from .scheduled_events import ScheduledEvents
 
 PAUSE_SECONDS = 1
 
@@ -20,7 +18,7 @@ class Maintenance(threading.Thread):
         """`status()` returns the last status of the local server, and `waiting()` why it doesn't start the group."""
         super().__init__(daemon=True)
         self.me, self.namespace, self.status, self.waiting = me, namespace, status, waiting
-        self.events, self.log = ScheduledEvents(), LogOnce()
+        self.events, self.log = ScheduledEvents(), LogOnce('WARNING')
         self.unknown_events: list[str] = []
         self.published: Optional[dict] = None
 

@@ -2,16 +2,12 @@
 import time
 from typing import NamedTuple, Optional
 
-import accounts
-import group
-import hooks
-import kube_api
-import password_rotation
-import peers
-import roles
-import scale_down
-import shutdown
-from member_status import Status
+from ...common import kube_api, logger
+from ...engine import hooks, scale_down
+from ...engine.member import password_rotation, peers
+from .. import group
+from ..member_status import Status
+from . import accounts, roles, shutdown
 
 # The group rejects a switchover while a member is recovering.
 TRIES = 20
@@ -107,7 +103,7 @@ class Member(hooks.Member):
                 label(self.name, roles.REPLICA)
                 return
             except OSError as error:
-                print('the switchover failed: %s' % error, flush=True)
+                logger.warning('the switchover failed: %s' % error)
                 is_final = NEWER_SUCCESSOR in str(error)
             if early:
                 label(successor, roles.REPLICA)
@@ -123,7 +119,7 @@ def label(name: str, role: str, view: Optional[str] = None) -> None:
     try:
         roles.put(kube_api.read('namespace'), name, role, view, LABEL_SECONDS)
     except OSError as error:
-        print('%s is not labelled: %s' % (name, error), flush=True)
+        logger.warning('%s is not labelled: %s' % (name, error))
 
 
 def scale_down_status(status: Status) -> dict:

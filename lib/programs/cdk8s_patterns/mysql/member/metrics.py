@@ -4,10 +4,9 @@ Metrics of the server have the same names as in mysqld_exporter, where it has th
 """
 from typing import Optional
 
-import group
-import healing
-from member_status import Status
-from query_metrics import Catalog, Row, exposition, query_catalog
+from ...metrics.query_metrics import Catalog, Row, exposition, query_catalog
+from .. import group, healing
+from ..member_status import Status
 
 PREFIX = 'mysql_exporter_collector'
 CATALOG: Catalog = {

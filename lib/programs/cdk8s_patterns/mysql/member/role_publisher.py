@@ -2,12 +2,13 @@
 import time
 from typing import Optional
 
-import group
-import peers
-import roles
-from bootstrap_marker import Marker, data_holders, needed_patch
-from member_status import Status
-from scale_down import is_scaled_down
+from ...common import logger
+from ...engine.member import peers
+from ...engine.scale_down import is_scaled_down
+from .. import group
+from ..bootstrap_marker import Marker, data_holders, needed_patch
+from ..member_status import Status
+from . import roles
 
 # How often an unchanged label is set again, and the primary checks the marker and the other members' labels.
 REFRESH_SECONDS, AFTER_FAILURE_SECONDS = 5, 1
@@ -35,7 +36,7 @@ class RolePublisher:
             self.due = time.monotonic() + REFRESH_SECONDS
         except (OSError, ValueError, KeyError) as error:
             self.due = time.monotonic() + AFTER_FAILURE_SECONDS
-            print('cannot set the role label: %s' % error, flush=True)
+            logger.warning('cannot set the role label: %s' % error)
 
     def publish_primary(self, mine: Status) -> None:
         hosts = group.declared()
@@ -43,7 +44,7 @@ class RolePublisher:
         kept_by = next((name for name, view_id in found.items()
                         if name != self.me and not self.may_take(mine, view_id, hosts.get(name))), None)
         if kept_by:
-            print('%s keeps the primary label: it has a newer view, or reports that it is the primary' % kept_by, flush=True)
+            logger.warning('%s keeps the primary label: it has a newer view, or reports that it is the primary' % kept_by)
             return
         if found.get(self.me) != mine['view']:
             roles.put(self.namespace, self.me, roles.PRIMARY, mine['view'])

@@ -5,9 +5,9 @@ so each primary records its view ID in an annotation.
 """
 from typing import Callable, Collection, Optional
 
-import role_label
-from member_status import Status
-from role_label import PRIMARY
+from ...engine.member import role_label
+from ...engine.member.role_label import PRIMARY
+from ..member_status import Status
 
 REPLICA = 'replica'
 VIEW = 'cdk8s-patterns/view'

@@ -10,9 +10,9 @@ import json
 import time
 from typing import Any, Iterable
 
-import group
-import sql
-from sql import identifier, quoted
+from ...common import logger
+from .. import group, sql
+from ..sql import identifier, quoted
 
 INHERITED = 'REPLICA_SIDE_DISABLED'
 TABLE = 'mysql.cdk8s_patterns_events'
@@ -52,7 +52,7 @@ class ScheduledEvents:
             self.execute(record(recorded, current))
         for event in events:
             if event['status'] == INHERITED and current.get(version(event)) == 'ENABLED':
-                print('enabling the event %a' % full_name(event), flush=True)
+                logger.info('enabling the event %a' % full_name(event))
                 self.execute(enable(event))
         return sorted(full_name(event) for event in events if version(event) not in current)
 

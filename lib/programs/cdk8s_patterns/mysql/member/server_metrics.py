@@ -4,9 +4,9 @@ import json
 import os
 import re
 
-import sql
-from accounts import USERS
-from query_metrics import Query, QueryThread, Row
+from ...metrics.query_metrics import Query, QueryThread, Row
+from .. import sql
+from .accounts import USERS
 
 DATA = '/data/mysql'
 # Periods and timeouts, of queries that read only memory, and of those that open every table or file.

@@ -11,8 +11,8 @@ import sys
 from pathlib import Path
 from typing import Optional
 
-import group
-import sql
+from ...common import logger
+from .. import group, sql
 
 DECLARED = Path('/etc/member/my.cnf')
 # The names of the user's `parameters`.
@@ -79,7 +79,7 @@ class Settings:
 
     def reject(self, error: str) -> None:
         """Switches to the last accepted file. Exits if there is none."""
-        print('the server rejects its settings: ' + error, flush=True)
+        logger.error('the server rejects its settings: ' + error)
         if not ACCEPTED.exists():
             REJECTED.write_text('can\'t start, because the server rejects its settings (%s)' % error, 'utf-8')
             sys.exit(1)
@@ -117,7 +117,7 @@ def reset_persisted(data: str) -> None:
     names = json.loads(PARAMETERS.read_bytes())
     removed = [name for section in persisted.values() if isinstance(section, dict) for name in names if section.pop(name, None)]
     if removed:
-        print('declared parameters replace the persisted values of ' + ', '.join(removed), flush=True)
+        logger.info('declared parameters replace the persisted values of ' + ', '.join(removed))
         write_atomically(file, json.dumps({key: section for key, section in persisted.items() if section}).encode())
 
 

@@ -10,12 +10,11 @@ import contextlib
 import os
 from typing import NamedTuple, Optional
 
-import group
-import gtids
-import kube_api
-import signals
-from bootstrap_marker import FINAL_PREFIX, RECORD_PREFIX, Marker
-from retries import retry
+from ...common import kube_api, logger
+from ...common.retries import retry
+from ...engine.member import signals
+from .. import group, gtids
+from ..bootstrap_marker import FINAL_PREFIX, RECORD_PREFIX, Marker
 
 # Flag for the other programs in the pod: this member is stopping, and must not join again.
 BEGUN = '/run/mysqld/ending'
@@ -64,7 +63,7 @@ def leave() -> Optional[str]:
         group.leave(LEAVE_SECONDS)
         mine = group.query_status()
     except OSError as error:
-        print('cannot write the shutdown record: %s' % error, flush=True)
+        logger.warning('cannot write the shutdown record: %s' % error)
         return None
     if mine is None or mine['state'] != 'OFFLINE' or not mine['read_only'] or mine['partial_clone']:
         return None
@@ -86,7 +85,7 @@ def write_record(name: str, gtid_set: str, is_last: bool = False) -> None:
     try:
         retry(lambda: marker_of(name).change({RECORD_PREFIX + name: gtid_set}), attempts=TRIES, seconds=PAUSE_SECONDS)
     except OSError as error:
-        print('cannot write the shutdown record: %s' % error, flush=True)
+        logger.warning('cannot write the shutdown record: %s' % error)
 
 
 def remove_record(name: str, data: str) -> None:
@@ -96,7 +95,7 @@ def remove_record(name: str, data: str) -> None:
     if os.path.isdir(data) and not os.path.exists(RECORDED):
         return
     marker = marker_of(name)
-    print('removing the shutdown record from the ConfigMap %s, if there is one' % marker.name, flush=True)
+    logger.info('removing the shutdown record from the ConfigMap %s, if there is one' % marker.name)
     retry(lambda: marker.change({RECORD_PREFIX + name: None}) if marker.object() else None,
           seconds=PAUSE_SECONDS, pause=signals.pause)
     if os.path.exists(RECORDED):

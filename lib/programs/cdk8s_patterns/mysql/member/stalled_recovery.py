@@ -4,7 +4,7 @@ After a power failure, a member of MySQL 9.7 never connected to a donor, and STO
 """
 from typing import Callable, Optional
 
-from member_status import Status
+from ..member_status import Status
 
 # Longer than the pause between two attempts to connect to a donor.
 STALLED_SECONDS = 90

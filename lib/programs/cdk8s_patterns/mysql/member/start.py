@@ -11,18 +11,11 @@ import sys
 from pathlib import Path
 from typing import Optional
 
-import accounts
-import group
-import password_rotation
-import restore_request
-import settings
-import shutdown
-import signals
-import sql
-import supervise
-import time_zones
-import volume_lock
-from disk_space import DiskWatch
+from ...common import logger
+from ...engine.member import password_rotation, signals, supervise, volume_lock
+from .. import group, sql
+from . import accounts, restore_request, settings, shutdown, time_zones
+from .disk_space import DiskWatch
 
 DATA = '/data/mysql'
 INITIALIZING = '/data/making'
@@ -87,13 +80,13 @@ def main() -> None:
     config.begin(TEMPORARY)
     initialize()
     if restore_request.is_pending(DATA):
-        import backup_restore  # only a cluster with backup or restoreFrom has it
+        from ..backup import backup_restore  # only a cluster with backup or restoreFrom has it
         backup_restore.restore(Path(DATA))
     os.environ['MYSQLD_PARENT_PID'] = str(os.getpid())
 
     def should_restart() -> bool:
         if restore_request.is_pending(DATA):
-            print('restarting the container to restore a backup', flush=True)
+            logger.info('restarting the container to restore a backup')
             sys.exit(0)
         password_rotation.load(accounts.VARIABLES)
         return shutdown.restart_requested() or disk.should_kill() or config.check()

@@ -12,7 +12,7 @@ import pathlib
 import struct
 from typing import Iterator, NamedTuple, Optional
 
-from sql import quoted
+from ..sql import quoted
 
 ZONEINFO = '/usr/share/zoneinfo'
 # Copies, zones with leap seconds, and the zone of the machine.

@@ -6,8 +6,8 @@ committed, so only the primary has it.
 """
 from typing import Optional
 
-import group
-from member_status import Status
+from .. import group
+from ..member_status import Status
 
 BLOCK = 4096
 # The default of max_binlog_cache_size. The server rounds values down to whole blocks.

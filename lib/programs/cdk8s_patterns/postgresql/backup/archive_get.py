@@ -6,7 +6,7 @@ store aborts the recovery. A standby just tries again.
 import os
 import sys
 
-from repository import Repository
+from .repository import Repository
 
 MISSING, ABORT = 1, 255
 

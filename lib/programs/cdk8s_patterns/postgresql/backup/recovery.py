@@ -9,9 +9,9 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
-import psql
-import wal_archive
-from repository import Repository, accepting
+from .. import psql
+from . import wal_archive
+from .repository import Repository, accepting
 
 SOCKET = '/tmp'
 # The copy must have no effects outside: no clients, no archiving, and no workers, which run subscriptions and jobs.

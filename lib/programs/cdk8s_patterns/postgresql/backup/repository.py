@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 from typing import Any, Optional
 
-import store_errors
+from . import store_errors
 
 CONFIG = Path('/etc/backup/config.json')
 DATA = '/var/lib/postgresql/pgdata'

@@ -5,7 +5,7 @@ pgBackRest reports only the first and the last segment, and PostgreSQL takes a m
 import re
 from typing import Iterable, Optional
 
-from repository import Repository
+from .repository import Repository
 
 SEGMENT_FILE = r'(?:^|/)([0-9A-F]{24})-[0-9a-f]{40}(?:\.\w+)?$'
 DEFAULT_SEGMENT_SIZE = 16 << 20

@@ -2,7 +2,7 @@
 import time
 from typing import Callable
 
-from cluster_state import Members
+from .cluster_state import Members
 
 INTERVAL_SECONDS = 15
 # pgbackrest_push.py and backup_agent.py write the files.

@@ -1,8 +1,8 @@
 """PostgreSQL's part of the desired state, `want` (controller.ts), and of the observed state, `seen` (engine.py)."""
 from typing import Any, Optional, TypedDict
 
-import state
-from patroni_state import Status, Sync, is_healthy
+from ...engine.controller import state
+from ..patroni_state import Status, Sync, is_healthy
 
 
 class WantOptions(TypedDict, total=False):

@@ -13,6 +13,8 @@ import select
 import time
 from typing import Optional
 
+from ...common import logger
+
 # `max_connections`, a password or a start have other codes. XX000, by which PostgreSQL reports some damaged files too, may mean anything.
 DAMAGE = {'58P01': 'a file is missing', 'XX001': 'data is corrupted', 'XX002': 'an index is corrupted'}
 TIMEOUT_SECONDS = 3
@@ -26,7 +28,7 @@ def damage(psql: str, **parameters: str) -> Optional[str]:
     try:
         codes = rejection(load(psql), ' '.join('%s=%s' % (name, quoted(value)) for name, value in parameters.items()))
     except OSError as error:
-        print('no SQLSTATE: %s' % error, flush=True)
+        logger.warning('no SQLSTATE: %s' % error)
         return None
     return next(('%s (SQLSTATE %s)' % (DAMAGE[code], code) for code in codes if code in DAMAGE), None)
 

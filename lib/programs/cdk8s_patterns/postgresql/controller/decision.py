@@ -1,18 +1,14 @@
 """Decides the next step for a PostgreSQL cluster. Every result depends only on the declared and the observed state."""
 from typing import Optional
 
-import failover
-import hooks
-import logical_slots
-import repair
-import retained_wal
-import settings
-from bootstrap import rebootstrap
-from cluster_state import Member, Members, Seen, Want, are_all_synchronous, responding
-from dynamic_config import CONTROLLER_KEY, difference, shared_config
-from hooks import Step
-from member_problem import describe
-from patroni_state import is_healthy, is_strict
+from ...engine import hooks
+from ...engine.controller.bootstrap import rebootstrap
+from ...engine.hooks import Step
+from ..patroni_state import is_healthy, is_strict
+from . import failover, logical_slots, repair, retained_wal, settings
+from .cluster_state import Member, Members, Seen, Want, are_all_synchronous, responding
+from .dynamic_config import CONTROLLER_KEY, difference, shared_config
+from .member_problem import describe
 
 
 class Decisions(hooks.Engine[Want, Seen]):

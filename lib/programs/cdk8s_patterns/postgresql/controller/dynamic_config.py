@@ -2,12 +2,12 @@
 import copy
 import re
 
-import logical_slots
-from cluster_state import Seen, Want
-from durability import can_shrink_quorum, can_strengthen
-from order import unsettled
-from patroni_state import is_healthy, is_strict
-from settings import wal_level
+from ...engine.controller.durability import can_shrink_quorum, can_strengthen
+from ...engine.controller.order import unsettled
+from ..patroni_state import is_healthy, is_strict
+from . import logical_slots
+from .cluster_state import Seen, Want
+from .settings import wal_level
 
 # The controller's key in the configuration, which has the same lifetime as the bootstrap marker.
 CONTROLLER_KEY = 'cdk8s_patterns'

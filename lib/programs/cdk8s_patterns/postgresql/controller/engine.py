@@ -8,31 +8,20 @@ import os
 import time
 from typing import Any, Optional, cast
 
-import damage
-import declaration
-import failover
-import logical_slots
-import member_history
-import password_hash
-import patroni_api
-import patroni_state
-import provisioning
-import psql
-import requirements
-import settings
-import slot_copies
-import wal
-from archivers import Archivers
-from cluster_state import Database, Members, Want, responding
-from decision import Decisions
-from dynamic_config import CONTROLLER_KEY
-from log_once import LogOnce
-from objects import remove
-from observation import Twice, poll
-from pods import claimed
-from primary_state import PRIMARY_STATE
-from state import Marker, Pod
-from steady_state import RecentAnswer, steady_state
+from ...common.log_once import LogOnce
+from ...engine.controller import declaration
+from ...engine.controller.pods import claimed
+from ...engine.controller.state import Marker, Pod
+from ...engine.objects import remove
+from ...engine.observation import Twice, poll
+from .. import password_hash, patroni_api, patroni_state, psql, requirements
+from . import damage, failover, logical_slots, member_history, provisioning, settings, slot_copies, wal
+from .archivers import Archivers
+from .cluster_state import Database, Members, Want, responding
+from .decision import Decisions
+from .dynamic_config import CONTROLLER_KEY
+from .primary_state import PRIMARY_STATE
+from .steady_state import RecentAnswer, steady_state
 
 # Patroni's log recommends a reinitialisation in this state too.
 UNREADABLE = 'its data directory is neither empty nor readable by PostgreSQL'
@@ -78,7 +67,7 @@ class Engine(Decisions):
         self.archivers = Archivers(self.json)
         self.recent = RecentAnswer()
         self.imported: set[str] = set()
-        self.log = LogOnce()
+        self.log = LogOnce('WARNING')
 
     def lacking_in_image(self, want: Want) -> list[str]:
         return requirements.lacking(os.path.dirname(want['psql']), uses_backups=want['archives'] or want.get('standby') is not None)

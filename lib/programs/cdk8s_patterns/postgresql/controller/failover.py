@@ -19,12 +19,12 @@ Each rule returns what is still unknown and how to resolve it. The first such re
 """
 from typing import Callable, Mapping, Optional
 
-from cluster_state import Member, Seen, Want, responding
-from diagnosis import listed, member_problem, pod_problem, start_advice, unreachable
-from hooks import Step
-from member_problem import describe
-from patroni_state import UNKNOWN_PRIMARY
-from scale_down import ordinal
+from ...engine.controller.diagnosis import listed, member_problem, pod_problem, start_advice, unreachable
+from ...engine.hooks import Step
+from ...engine.scale_down import ordinal
+from ..patroni_state import UNKNOWN_PRIMARY
+from .cluster_state import Member, Seen, Want, responding
+from .member_problem import describe
 
 
 def next_step(want: Want, seen: Seen) -> Step:

@@ -12,10 +12,10 @@ synchronised the slot, the slot is copied from the anchor: the consumer may get 
 """
 from typing import Iterator, Optional
 
-import slot_copies
-from cluster_state import Seen, Want
-from hooks import Problem, Step
-from psql import Sql
+from ...engine.hooks import Problem, Step
+from ..psql import Sql
+from . import slot_copies
+from .cluster_state import Seen, Want
 
 # The anchor is advanced in steps of one WAL segment, because that decodes the WAL again.
 ANCHOR_LAG = 16 << 20

@@ -1,8 +1,8 @@
 """Detects lasting conditions of a member by comparing two consecutive checks."""
 from typing import Optional
 
-from cluster_state import Member
-from patroni_state import Status
+from ..patroni_state import Status
+from .cluster_state import Member
 
 
 def since(before: Optional[Member], now: Status) -> Member:

@@ -1,5 +1,5 @@
 """Describes why a responding member is unhealthy, from the status that its Patroni reports."""
-from cluster_state import Seen, responding
+from .cluster_state import Seen, responding
 
 
 def describe(name: str, seen: Seen) -> str:

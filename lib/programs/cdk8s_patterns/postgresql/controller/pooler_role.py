@@ -1,7 +1,7 @@
 """The role with which PgBouncer looks up the SCRAM verifiers of clients (`auth_query`), so that it needs none of their passwords."""
-import roles
-from psql import Sql
-from state import Login
+from ...engine.controller.state import Login
+from ..psql import Sql
+from . import roles
 
 # System users can't log in through the pooler. The role's heartbeat (follow.sh) is exempt from the timeouts and the logging of apps.
 LOOKUP = r"""

@@ -1,6 +1,6 @@
 """The query of the primary in each loop. cluster_state.py has the types of its fields."""
-import settings
-from retained_wal import RETAINED
+from . import settings
+from .retained_wal import RETAINED
 
 # The consumer of a failover slot is no receiver if it is kept behind the standbys: it never has the only copy of a write.
 PRIMARY_STATE = """

@@ -2,12 +2,10 @@
 import contextlib
 from typing import Iterator
 
-import logical_slots
-import pooler_role
-import roles
-from cluster_state import Want
-from psql import Sql
-from state import Database
+from ...engine.controller.state import Database
+from ..psql import Sql
+from . import logical_slots, pooler_role, roles
+from .cluster_state import Want
 
 # An import creates its database when it is complete. Until then, only the logins are provisioned.
 EXISTS = "select 1 from pg_database where datname = :'database'"

@@ -1,13 +1,13 @@
 """Decides whether a member that can't replicate is copied again, which deletes its data. Pure functions."""
 from typing import Optional
 
-import hooks
-import wal
-from cluster_state import Seen, Want, responding
-from hooks import Step
-from order import outdated_pods, unsettled
-from patroni_state import is_healthy
-from placement import delete_command
+from ...engine import hooks
+from ...engine.controller.order import outdated_pods, unsettled
+from ...engine.controller.placement import delete_command
+from ...engine.hooks import Step
+from ..patroni_state import is_healthy
+from . import wal
+from .cluster_state import Seen, Want, responding
 
 
 def next_step(want: Want, seen: Seen) -> Optional[Step]:

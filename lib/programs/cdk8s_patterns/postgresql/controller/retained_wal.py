@@ -1,9 +1,9 @@
 """Reports the WAL that the primary retains for absent members. Each member limits it by itself (wal_limit.py)."""
 from typing import Iterator
 
-from cluster_state import Seen, Want
-from dynamic_config import slot_name
-from hooks import Problem
+from ...engine.hooks import Problem
+from .cluster_state import Seen, Want
+from .dynamic_config import slot_name
 
 # In MiB: the limit, or -1, and the WAL of each unused slot.
 RETAINED = """

@@ -5,9 +5,9 @@ so privileges that were granted to the user manually are preserved.
 """
 import hashlib
 
-import password_hash
-from psql import Sql
-from state import Database, Login
+from ...engine.controller.state import Database, Login
+from .. import password_hash
+from ..psql import Sql
 
 # Leaves room for the level within PostgreSQL's 63 bytes.
 MAX_PREFIX = 51

@@ -4,8 +4,8 @@ import json
 import locale
 from typing import Iterator
 
-from cluster_state import Seen, Want
-from hooks import Problem
+from ...engine.hooks import Problem
+from .cluster_state import Seen, Want
 
 # The source of a standby cluster commits a heartbeat every minute.
 MAX_REPLAY_AGE_SECONDS = 600

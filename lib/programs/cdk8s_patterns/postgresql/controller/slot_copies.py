@@ -6,10 +6,10 @@ restart of the controller. `seen['copied']` has the replicas that were tried, an
 """
 from typing import Optional
 
-from cluster_state import Seen, Want
-from hooks import Step
-from patroni_state import is_strict
-from psql import Sql
+from ...engine.hooks import Step
+from ..patroni_state import is_strict
+from ..psql import Sql
+from .cluster_state import Seen, Want
 
 # Includes the return of the last member of a rolling update.
 PATIENCE_SECONDS = 180

@@ -2,8 +2,8 @@
 import time
 from typing import Any, Callable, Optional
 
-from cluster_state import Members, Want, are_all_synchronous
-from patroni_state import Sync, is_healthy
+from ..patroni_state import Sync, is_healthy
+from .cluster_state import Members, Want, are_all_synchronous
 
 # The longest delay until the controller notices a dropped database, an archive error or a primary that rejects connections.
 REUSE_SECONDS = 15

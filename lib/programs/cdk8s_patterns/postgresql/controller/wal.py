@@ -6,7 +6,7 @@ the time of the promotion.
 """
 from typing import Any, Callable, Mapping, Optional
 
-from patroni_state import Status
+from ..patroni_state import Status
 
 # query(name, text) returns the JSON result of a query on a member.
 Query = Callable[[str, str], Any]

@@ -5,15 +5,14 @@ It logs in as the superuser, because only reserved connections remain when `max_
 import functools
 import json
 import os
-import signal
 import sys
 from pathlib import Path
 from typing import Callable
 
-import backup_metrics
-import psql
-from metric_queries import CATALOG, SIZES, STATISTICS
-from query_metrics import Query, QueryThread, Row, exposition, query_catalog
+from ...daemon import http_server, main_loop
+from ...metrics.query_metrics import Query, QueryThread, Row, exposition, query_catalog
+from .. import psql
+from .metric_queries import CATALOG, SIZES, STATISTICS
 
 PREFIX = 'pg_scrape_collector'
 PASSWORD = 'PATRONI_SUPERUSER_PASSWORD'
@@ -45,8 +44,6 @@ class Exporter:
 
 
 if __name__ == '__main__':
-    # process 1 has no default handler
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
-    backup_metrics.serve(int(sys.argv[2]), Exporter(json.loads(Path(sys.argv[1]).read_bytes())).text)
-    while True:
-        signal.pause()
+    main_loop.exit_on_sigterm()
+    exporter = Exporter(json.loads(Path(sys.argv[1]).read_bytes()))
+    http_server.Server(int(sys.argv[2]), lambda _: (200, exporter.text())).serve_forever()

@@ -1,5 +1,5 @@
 """The metrics that Patroni lacks, with the names of postgres_exporter where it has them. No query locks a table of an app."""
-from query_metrics import Catalog
+from ...metrics.query_metrics import Catalog
 
 CATALOG: Catalog = {
     'pg_settings_max_connections': ('gauge', 'Maximum number of connections.'),

@@ -4,11 +4,11 @@ import secrets
 import time
 from typing import Any, Callable, Optional
 
-from import_decision import MAX_LAG_SECONDS, Claim, Situation, SourceState, Staging, Step, TargetState, decide, is_stopped
-from import_source import Source
-from import_target import Target
-from import_transfer import Transfer
-from log_once import LogOnce
+from ...common.log_once import LogOnce
+from .import_decision import MAX_LAG_SECONDS, Claim, Situation, SourceState, Staging, Step, TargetState, decide, is_stopped
+from .import_source import Source
+from .import_target import Target
+from .import_transfer import Transfer
 
 PAUSE_SECONDS = 2.0
 # While writes are stopped, or are about to be.
@@ -76,7 +76,7 @@ class DatabaseImport:
         self.failures[action] = self.failures[action] + 1 if error else 0
         if error:
             self.error = error
-            self.log('%s: the step %s has failed: %s' % (self.name, action, error), 'error')
+            self.log('%s: the step %s has failed: %s' % (self.name, action, error), 'error', level='WARNING')
         if self.failures[action] == TRIES.get(action):
             self.failures[action] = 0
             self.back_off()

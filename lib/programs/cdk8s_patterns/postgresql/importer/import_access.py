@@ -5,8 +5,8 @@ Privileges that reach beyond the database, such as CREATEROLE or a predefined ro
 import json
 from typing import Iterator, Sequence
 
-from import_findings import listed
-from import_session import Session
+from .import_findings import listed
+from .import_session import Session
 
 # The comment of the group roles of a controller (roles.py). Their members follow the declaration.
 MANAGED = 'privileges managed by cdk8s-patterns'

@@ -3,8 +3,8 @@ import json
 import re
 from typing import Sequence
 
-from import_access import Access
-from import_session import Session
+from .import_access import Access
+from .import_session import Session
 
 # The settings of the server that can change the answer to a query. Custom settings are only in the files, which few users may read.
 OF_SERVER = r"""

@@ -3,11 +3,11 @@ import contextlib
 import json
 from typing import Iterator, Optional
 
-import import_findings
-from import_catalog import DATABASE, FACTS, RELATIONS, USABLE_KEYS
-from import_decision import Claim, SourceState
-from import_session import NEWER_SETTINGS, PSQL, Session, require
-from import_target import Target
+from . import import_findings
+from .import_catalog import DATABASE, FACTS, RELATIONS, USABLE_KEYS
+from .import_decision import Claim, SourceState
+from .import_session import NEWER_SETTINGS, PSQL, Session, require
+from .import_target import Target
 
 OLDEST = 10
 LOCK = "select pg_advisory_xact_lock(hashtext('cdk8s_import')) \\gset\n"

@@ -3,9 +3,9 @@ import hashlib
 import json
 from typing import Sequence
 
-from import_catalog import LOCALE
-from import_decision import Staging, TargetState
-from import_session import NAME, Session, require
+from .import_catalog import LOCALE
+from .import_decision import Staging, TargetState
+from .import_session import NAME, Session, require
 
 # Triggers and foreign keys have run in the source. The statements of a subscription have the password of the source.
 SETTINGS = {

@@ -7,13 +7,13 @@ import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import import_catalog
-from import_access import Access
-from import_findings import MAX_NAMES
-from import_session import NAME, NETWORK, NEWER_SETTINGS, PSQL, Session, conninfo
-from import_settings import copy_settings
-from import_source import Source
-from import_target import Target
+from . import import_catalog
+from .import_access import Access
+from .import_findings import MAX_NAMES
+from .import_session import NAME, NETWORK, NEWER_SETTINGS, PSQL, Session, conninfo
+from .import_settings import copy_settings
+from .import_source import Source
+from .import_target import Target
 
 DUMP = ('pg_dump', '--encoding=UTF8', '--lock-wait-timeout=10s', '--no-publications', '--no-subscriptions', '--exclude-schema=' + NAME)
 # In the list of pg_restore: the fence, and pg_cron, which can be created only in a database with its final name.

@@ -1,24 +1,23 @@
 """Imports the declared databases side by side, and reports their state: importer.py CONFIG."""
 import json
-import os
 import pathlib
-import signal
 import sys
 import tempfile
 import threading
 import time
 from typing import Optional
 
-import backup_metrics
-import import_target
-import kube_api
-from database_import import DatabaseImport
-from import_decision import LEFT_OPEN
-from import_session import Session
-from import_source import Source
-from import_transfer import Transfer
-from log_once import LogOnce
-from status_report import MAX_LENGTH, StatusReport, annotate
+from ...backup import backup_metrics
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...daemon import main_loop
+from ...daemon.status_report import MAX_LENGTH, StatusReport, annotate
+from . import import_target
+from .database_import import DatabaseImport
+from .import_decision import LEFT_OPEN
+from .import_session import Session
+from .import_source import Source
+from .import_transfer import Transfer
 
 PHASE, STATUS = 'cdk8s-patterns/import', 'cdk8s-patterns/import-status'
 # The controller sets it when `dataImport` is removed. For the next import, it removes all three annotations.
@@ -29,7 +28,6 @@ STALLED, READY = PHASES[:2], PHASES[-3:]
 PAUSE_SECONDS = 0.5
 # The lag changes all the time. A new phase is reported at once.
 REPORT_SECONDS = 10
-HEARTBEAT = pathlib.Path('/tmp/beat')
 # The parameters of libpq, by the entries of a binding.
 PARAMETERS = {
     'host': 'host', 'port': 'port', 'database': 'dbname', 'username': 'user', 'password': 'password', 'sslmode': 'sslmode',
@@ -121,8 +119,7 @@ class Importer:
 
 
 def main(text: str) -> None:
-    # process 1 has no default handler
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+    main_loop.exit_on_sigterm()
     config, namespace = json.loads(text), kube_api.read('namespace')
     imports = {one['name']: import_of(namespace, config, one, tempfile.mkdtemp()) for one in config['databases']}
     importer = Importer(namespace, config['name'], imports)
@@ -132,14 +129,18 @@ def main(text: str) -> None:
         thread.start()
     if 'metricsPort' in config:
         backup_metrics.serve(config['metricsPort'], importer.metrics)
-    while all(thread.is_alive() or one.step.phase == 'done' for thread, one in threads.items()):
-        HEARTBEAT.touch()
-        time.sleep(PAUSE_SECONDS)
+
+    def step() -> float:
         try:
             importer.report()
         except OSError as error:
-            importer.log('can\'t report the state: %s' % error)
-    sys.exit('an import has crashed')
+            importer.log('can\'t report the state: %s' % error, level='WARNING')
+        if not all(thread.is_alive() or one.step.phase == 'done' for thread, one in threads.items()):
+            sys.exit('an import has crashed')
+        return PAUSE_SECONDS
+
+    time.sleep(PAUSE_SECONDS)
+    main_loop.run(step)
 
 
 if __name__ == '__main__':

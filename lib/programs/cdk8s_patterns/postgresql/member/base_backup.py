@@ -14,7 +14,8 @@ import sys
 import time
 from typing import Callable
 
-import neighbours
+from ...common import logger
+from . import neighbours
 
 STALL_SECONDS = 300
 CHECK_SECONDS = 5
@@ -56,7 +57,7 @@ def main() -> None:
     connection = options['--connstring']
     source = re.findall(r'\bhost=([^. ]+)', connection)[0]
     if not copy(sys.argv[1], options['--datadir'], connection, lambda: has_successor(source)):
-        print('the copy has failed, or %s is no longer the primary' % source, flush=True)
+        logger.warning('the copy has failed, or %s is no longer the primary' % source)
         time.sleep(RETRY_SECONDS)
         sys.exit(1)
 

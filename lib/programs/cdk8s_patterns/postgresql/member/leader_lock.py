@@ -16,17 +16,13 @@ import socket
 import subprocess
 import time
 
-import kube_api
-import neighbours
-import patroni_api
-import peers
-import pooler_drain
-import role_label
-import service_label
-import system_passwords
-from pid_file import postmaster
-from scale_down import followers, is_force_deleted, is_scaled_down
-from shutdown import streaming, switchover_candidate, switchover_complete
+from ...common import kube_api, logger
+from ...engine.member import peers, role_label
+from ...engine.scale_down import followers, is_force_deleted, is_scaled_down
+from .. import patroni_api
+from . import neighbours, pooler_drain, service_label, system_passwords
+from .pid_file import postmaster
+from .shutdown import streaming, switchover_candidate, switchover_complete
 
 # The checkpoint may have much to write, and the promoted standby much to replay.
 TIMEOUT_SECONDS = 20
@@ -104,7 +100,7 @@ def disconnect_consumers(member, status):
                 "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_type = 'logical';"
                 "select pg_terminate_backend(pid) from pg_stat_replication where application_name = 'pg_basebackup'")
         except OSError as error:
-            print('can\'t disconnect the logical consumers: %s' % error)
+            logger.warning('can\'t disconnect the logical consumers: %s' % error)
 
 
 def stop(programs, data):
@@ -158,5 +154,5 @@ def request_failover(name):
     except socket.timeout:
         return
     except OSError as error:
-        print('the failover to %s was rejected: %s' % (name, error))
+        logger.warning('the failover to %s was rejected: %s' % (name, error))
     patroni_api.wake()

@@ -2,13 +2,10 @@
 import collections
 import time
 
-import hooks
-import leader_lock
-import neighbours
-import password_rotation
-import shutdown
-import system_passwords
-from scale_down import is_scaled_down
+from ...engine import hooks
+from ...engine.member import password_rotation
+from ...engine.scale_down import is_scaled_down
+from . import leader_lock, neighbours, shutdown, system_passwords
 
 # Time for the REST API of a member that has just started.
 START_SECONDS = 15

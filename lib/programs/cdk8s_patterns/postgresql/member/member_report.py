@@ -3,15 +3,15 @@ import os
 import time
 from typing import Optional
 
-import kube_api
-from log_once import LogOnce
+from ...common import kube_api
+from ...common.log_once import LogOnce
 
 ANNOTATION = 'cdk8s-patterns/problem'
 # Each change of a pod makes the kubelet update its mounted ConfigMaps and Secrets, which otherwise takes a minute.
 CHECKED = 'cdk8s-patterns/checked'
 RETRY_SECONDS = 5
 
-log = LogOnce()
+log = LogOnce('WARNING')
 
 
 def report(reason: Optional[str], message: str = '') -> bool:

@@ -6,7 +6,7 @@ import contextlib
 import os
 import resource
 
-from pid_file import postmaster
+from .pid_file import postmaster
 
 
 def apply(data: str, limit: int) -> None:

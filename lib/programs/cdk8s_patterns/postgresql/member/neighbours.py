@@ -2,11 +2,10 @@
 import urllib.error
 from typing import Optional
 
-import kube_api
-import patroni_api
-import patroni_state
-import peers
-import shutdown
+from ...common import kube_api
+from ...engine.member import peers
+from .. import patroni_api, patroni_state
+from . import shutdown
 
 
 def confirmations(me: str) -> int:

@@ -9,12 +9,10 @@ import os
 import sys
 import urllib.error
 
-import kube_api
-import patroni_api
-import patroni_state
-import role_label
-import service_label
-import system_passwords
+from ...common import kube_api
+from ...engine.member import role_label
+from .. import patroni_api, patroni_state
+from . import service_label, system_passwords
 
 
 def leads():

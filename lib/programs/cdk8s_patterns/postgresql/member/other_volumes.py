@@ -8,10 +8,10 @@ import calendar
 import time
 from typing import Optional
 
-import member_report
-import peers
-from objects import find
-from patroni_state import Store
+from ...engine.member import peers
+from ...engine.objects import find
+from ..patroni_state import Store
+from . import member_report
 
 REASON = 'BootstrapMarkerMissing'
 # The StatefulSet controller creates a pod right after its claim. No earlier pod can have bootstrapped in this time.

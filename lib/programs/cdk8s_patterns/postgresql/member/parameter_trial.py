@@ -12,6 +12,8 @@ import subprocess
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
+from ...common import logger
+
 Parameters = dict[str, str]
 # Returns the server's error for a set of parameters, or None.
 Trial = Callable[[Parameters], Optional[str]]
@@ -61,7 +63,7 @@ def check(programs: str, data: str, config: dict, bootstraps: Callable[[], bool]
         record.write_text(json.dumps({'build': build, 'parameters': accepted}))
     except OSError as error:
         # a full volume says nothing about the parameters
-        print('can\'t test the parameters: %s' % error, flush=True)
+        logger.warning('can\'t test the parameters: %s' % error)
     return {name: accepted.get(name, config['defaults'].get(name)) for name in rejected}, rejected
 
 

@@ -11,7 +11,8 @@ import time
 from pathlib import Path
 from typing import Callable, Optional
 
-from control_file import system_identifier
+from ...common import logger
+from .control_file import system_identifier
 
 
 class PendingBootstrap:
@@ -37,5 +38,5 @@ class PendingBootstrap:
     def set_aside(self) -> None:
         """Doesn't delete the directory: a new database that someone has copied to the volume looks the same."""
         target = '%s.interrupted-%d' % (self.folder, time.time())
-        print('moving %s, which an interrupted bootstrap left, to %s' % (self.folder, target), flush=True)
+        logger.warning('moving %s, which an interrupted bootstrap left, to %s' % (self.folder, target))
         os.rename(self.folder, target)

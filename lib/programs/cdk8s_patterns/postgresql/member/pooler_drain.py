@@ -2,7 +2,8 @@
 
 A pooler pauses when its heartbeat query ends (follow.sh), and then closes each server connection after its transaction.
 """
-from psql import Sql
+from ...common import logger
+from ..psql import Sql
 
 # All clients of the poolers wait meanwhile. Also shorter than Patroni's loop, before whose next run the server has to stop.
 DRAIN_SECONDS = 1
@@ -26,4 +27,4 @@ def drain(sql: Sql) -> None:
     try:
         sql(DRAIN)
     except OSError as error:
-        print('can\'t pause the poolers: %s' % error)
+        logger.warning('can\'t pause the poolers: %s' % error)

@@ -1,8 +1,9 @@
 """Patroni's `post_bootstrap`: records the first primary, which may stop before it has written a sync state."""
 import os
 
-import neighbours
-from patroni_state import LAST_PRIMARY
+from ...common import logger
+from ..patroni_state import LAST_PRIMARY
+from . import neighbours
 
 
 def record(me: str) -> None:
@@ -10,7 +11,7 @@ def record(me: str) -> None:
         neighbours.store(me).patch_config_map('config', {LAST_PRIMARY: me})
     except OSError as error:
         # a failure would discard the bootstrap, which may be a restore of hours
-        print('can\'t record the first primary: %s' % error, flush=True)
+        logger.warning('can\'t record the first primary: %s' % error)
 
 
 if __name__ == '__main__':

@@ -10,10 +10,11 @@ import json
 import time
 from pathlib import Path
 
-import neighbours
-import peers
-from patroni_state import LAST_PRIMARY, PROMOTING, Store, Sync, parse_config, parse_history, parse_sync, positions
-from retries import retry
+from ...common import logger
+from ...common.retries import retry
+from ...engine.member import peers
+from ..patroni_state import LAST_PRIMARY, PROMOTING, Store, Sync, parse_config, parse_history, parse_sync, positions
+from . import neighbours
 
 # After a failure, Patroni keeps this member out of the elections for 20 s.
 ATTEMPTS = 10
@@ -110,6 +111,6 @@ def succeeds(me: str, data: str) -> bool:
     try:
         retry(lambda: record(me, data), attempts=ATTEMPTS, seconds=RETRY_SECONDS)
     except (OSError, Refusal) as error:
-        print('%s isn\'t promoted: %s' % (me, error), flush=True)
+        logger.warning('%s isn\'t promoted: %s' % (me, error))
         return False
     return True

@@ -5,8 +5,8 @@ Patroni can't annotate them, and keeps annotations that it doesn't know.
 """
 import time
 
-import kube_api
-from patroni_state import Store
+from ...common import kube_api
+from ..patroni_state import Store
 
 NO_PRUNING = {'argocd.argoproj.io/sync-options': 'Prune=false',
               'argocd.argoproj.io/compare-options': 'IgnoreExtraneous'}

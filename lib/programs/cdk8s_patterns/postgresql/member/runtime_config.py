@@ -6,7 +6,7 @@ import json
 import os
 import re
 
-import pipe_hook
+from . import pipe_hook
 
 FOLDER = '/dev/shm/patroni'
 PRE_PROMOTE = '/dev/shm/pre-promote'

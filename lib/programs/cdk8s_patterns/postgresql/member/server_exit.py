@@ -5,8 +5,8 @@ Process 1 inherits the postmaster, so it gets SIGCHLD at once, and then calls `p
 import os
 from typing import Optional
 
-import patroni_api
-from pid_file import postmaster
+from .. import patroni_api
+from .pid_file import postmaster
 
 # Patroni's next loop follows within two seconds anyway.
 TIMEOUT_SECONDS = 1

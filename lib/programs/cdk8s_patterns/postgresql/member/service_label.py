@@ -12,11 +12,10 @@ import time
 import urllib.error
 from typing import Iterator, Optional
 
-import kube_api
-import peers
-import role_label
-from log_once import LogOnce
-from role_label import LABEL, PRIMARY
+from ...common import kube_api
+from ...common.log_once import LogOnce
+from ...engine.member import peers, role_label
+from ...engine.member.role_label import LABEL, PRIMARY
 
 PATRONI_LABEL = 'cdk8s-patterns/patroni-role'
 # Other programs change both labels, so that the copy doesn't undo their change.
@@ -35,7 +34,7 @@ class ServiceLabel:
         self.name = name
         self.held_until: Optional[float] = None
         self.thread: Optional[threading.Thread] = None
-        self.log = LogOnce()
+        self.log = LogOnce('WARNING')
 
     def poll(self) -> None:
         """Starts the thread, which must not exist before process 1 has forked Patroni."""

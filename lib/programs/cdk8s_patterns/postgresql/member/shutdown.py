@@ -1,8 +1,8 @@
 """Decides what a member does before it stops: pure functions of the observed state (neighbours.py)."""
 from typing import Collection, Optional
 
-from patroni_state import is_empty, is_primary, positions, streaming
-from scale_down import Primary, before_removal, before_stopping, followers, is_force_deleted, primary_and_followers
+from ...engine.scale_down import Primary, before_removal, before_stopping, followers, is_force_deleted, primary_and_followers
+from ..patroni_state import is_empty, is_primary, positions, streaming
 
 # Tolerance for an incomplete record, and for WAL that is replayed in a moment.
 REPLAY_TOLERANCE = 1 << 20

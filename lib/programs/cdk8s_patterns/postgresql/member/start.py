@@ -20,31 +20,20 @@ import sys
 from pathlib import Path
 from typing import Optional
 
-import image_check
-import memory_limit
-import other_volumes
-import parameter_trial
-import password_rotation
-import pre_promote
-import requirements
-import role_label
-import runtime_config
-import service_label
-import signals
-import state_restore
-import supervise
-import system_passwords
-import volume_lock
-import watchdog
-from control_file import system_identifier
-from patroni_state import Store
-from pending_bootstrap import PendingBootstrap
-from pipe_hook import PipeHook
-from pruning import Protection, annotations_at
-from renewal import Renewal
-from retries import retry
-from server_exit import ServerExit
-from wal_limit import WalLimit
+from ...common import logger
+from ...common.retries import retry
+from ...engine import image_check
+from ...engine.member import password_rotation, role_label, signals, supervise, volume_lock
+from ...engine.member.renewal import Renewal
+from .. import requirements
+from ..patroni_state import Store
+from . import memory_limit, other_volumes, parameter_trial, pre_promote, runtime_config, service_label, state_restore, system_passwords, watchdog
+from .control_file import system_identifier
+from .pending_bootstrap import PendingBootstrap
+from .pipe_hook import PipeHook
+from .pruning import Protection, annotations_at
+from .server_exit import ServerExit
+from .wal_limit import WalLimit
 
 DYNAMIC_CONFIG = 'patroni.dynamic.json'
 BEGUN = '.begun'  # suffix of a file beside the data directory: its initialisation started on an empty volume
@@ -101,7 +90,7 @@ def prepare(folder):
     if unfinished(folder):
         system = system_identifier(folder)
         if system is None or system != until_success(bootstrapped_system):
-            print('removing %s, which an interrupted bootstrap or base backup left' % folder, flush=True)
+            logger.warning('removing %s, which an interrupted bootstrap or base backup left' % folder)
             shutil.rmtree(folder)
     elif pending.was_interrupted():
         pending.set_aside()
@@ -121,7 +110,7 @@ def restrict_permissions(folder):
     try:
         os.chmod(folder, 0o700)
     except PermissionError as error:
-        print('failed to change the permissions of %s: %s' % (folder, error), flush=True)
+        logger.warning('failed to change the permissions of %s: %s' % (folder, error))
 
 
 def unlabel():
@@ -146,13 +135,13 @@ def write_settings(programs: str, folder: str, config: str) -> None:
     replacements, rejected = parameter_trial.check(
         programs, folder, parameters, lambda: not os.path.isdir(folder) and not until_success(bootstrapped_system))
     for name, rejection in rejected.items():
-        print('the server rejects the parameter %s: %s' % (name, rejection['error']), flush=True)
+        logger.error('the server rejects the parameter %s: %s' % (name, rejection['error']))
     runtime_config.write_settings(declared, replacements, rejected)
 
 
 def uses_store() -> bool:
     """Whether the cluster has `backup` or `restoreFrom`, and so their programs."""
-    return Path(__file__).with_name('repository.py').exists()
+    return Path(__file__).with_name('restore.py').exists()
 
 
 def run_patroni(programs: str, folder: str) -> int:
@@ -169,10 +158,10 @@ def run_patroni(programs: str, folder: str) -> int:
     tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)
     tasks.append(PendingBootstrap(folder, lambda: annotations_at(store.path('config')).get('initialize')).poll)
     if os.environ.get('BACKUP_AGENT'):
-        from backup_agent import BackupAgent  # only shipped with `backup`
+        from ..backup.member.backup_agent import BackupAgent  # only shipped with `backup`
         tasks.append(BackupAgent(sql).poll)
     if uses_store():
-        from restore_watch import RestoreWatch
+        from ..backup.member.restore_watch import RestoreWatch
         tasks.append(RestoreWatch(sql).poll)
 
     def poll() -> None:
@@ -197,7 +186,7 @@ def main():
     unlabel()
     prepare(folder)
     if os.environ.get('BACKUP_AGENT') and not os.path.exists(STARTED):
-        import old_volume
+        from ..backup.member import old_volume
         old_volume.hold(programs, folder)
     restore_state(folder)
     await_other_volumes(folder)

@@ -10,7 +10,8 @@ turned on. The last primary is known then.
 import json
 from typing import Optional
 
-from patroni_state import UNKNOWN_PRIMARY, Store, last_primary, parse_config
+from ...common import logger
+from ..patroni_state import UNKNOWN_PRIMARY, Store, last_primary, parse_config
 
 
 def missing_annotations(found: dict[str, dict], system: str, settings: Optional[dict]) -> dict[str, dict]:
@@ -42,8 +43,7 @@ def restore(namespace: str, scope: str, system: str, file: str) -> None:
     there = {suffix: store.metadata(suffix) for suffix in ('config', 'sync')}
     found = {suffix: metadata.get('annotations') or {} for suffix, metadata in there.items()}
     for suffix, annotations in missing_annotations(found, system, last_settings(file)).items():
-        print('the ConfigMap %s-%s is missing or empty: restoring %s' % (scope, suffix, ', '.join(sorted(annotations))),
-              flush=True)
+        logger.warning('the ConfigMap %s-%s is missing or empty: restoring %s' % (scope, suffix, ', '.join(sorted(annotations))))
         if there[suffix]:
             store.patch_config_map(suffix, annotations, labels=store.labels,
                                    resourceVersion=there[suffix]['resourceVersion'])

@@ -8,12 +8,11 @@ replication, aren't affected.
 import os
 import signal
 
-import password_hash
-import password_rotation
-import patroni_api
-import psql
-import runtime_config
-from retries import retry
+from ...common import logger
+from ...common.retries import retry
+from ...engine.member import password_rotation
+from .. import password_hash, patroni_api, psql
+from . import runtime_config
 
 ROLES = {'PATRONI_SUPERUSER_PASSWORD': 'postgres', 'PATRONI_REPLICATION_PASSWORD': 'replicator', 'PATRONI_REWIND_PASSWORD': 'rewinder'}
 VARIABLES = {'PATRONI_%s_PASSWORD' % user.upper(): user + '-password' for user in ('superuser', 'replication', 'rewind', 'restapi')}
@@ -28,7 +27,7 @@ STORED = "select json_object_agg(rolname, rolpassword order by rolname) from pg_
 def set_roles(sql: psql.Sql, passwords: dict[str, str]) -> None:
     for variable, role in ROLES.items():
         if password_hash.set_password(sql, role, passwords[variable]):
-            print('changed the password of %s' % role, flush=True)
+            logger.info('changed the password of %s' % role)
 
 
 def after_promotion(sql: psql.Sql) -> None:

@@ -11,11 +11,11 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import kube_api
-from log_once import LogOnce
-from pid_file import postmaster
-from psql import Sql
-from quantities import amount
+from ...common import kube_api, logger
+from ...common.log_once import LogOnce
+from ...common.quantities import amount
+from ..psql import Sql
+from .pid_file import postmaster
 
 # In memory: it can change on a full volume, and isn't copied to other members.
 FILE = '/dev/shm/wal-limit.conf'
@@ -73,7 +73,7 @@ class WalLimit:
         # the limit that the server has loaded
         self.limit: Optional[int] = None
         self.due = 0.0
-        self.log = LogOnce()
+        self.log = LogOnce('WARNING')
 
     def poll(self) -> None:
         if time.monotonic() < self.due or not postmaster(str(self.data)) or not (self.data / BASE).exists():
@@ -82,7 +82,7 @@ class WalLimit:
         try:
             self.apply(self.measure())
             for slot in self.sql(DROP_LOST, {'MEMBERS': self.slots}).split():
-                print('dropped the lost replication slot %s' % slot, flush=True)
+                logger.warning('dropped the lost replication slot %s' % slot)
         except OSError as error:
             self.log('can\'t update the limit of retained WAL yet: %s' % error)
             self.due = time.monotonic() + RETRY_SECONDS

@@ -17,7 +17,8 @@ import sys
 import time
 from typing import Optional
 
-from pid_file import postmaster
+from ...common import logger
+from .pid_file import postmaster
 
 DEVICE = '/dev/shm/watchdog'
 # What Patroni's driver for pipes writes: arm with a timeout, keep alive, disarm.
@@ -70,7 +71,7 @@ def fence(data: str) -> None:
         if pid:
             # an immediate shutdown, which ends all sessions without a response
             os.kill(abs(pid), signal.SIGQUIT)
-    print('watchdog: Patroni hasn\'t renewed the leader lock in time: stopped the server, and restarting the container', flush=True)
+    logger.error('watchdog: Patroni hasn\'t renewed the leader lock in time: stopped the server, and restarting the container')
 
 
 if __name__ == '__main__':

@@ -5,11 +5,11 @@ import zlib
 from typing import Set
 from urllib.parse import urlsplit
 
-from dumps import Dumps
-from encryption import Unreadable
-from management import USER, Management
-from object_store import Store
-from ownership import RECORD
+from ...backup.store.dumps import Dumps
+from ...backup.store.encryption import Unreadable
+from ...backup.store.object_store import Store
+from ..controller.management import USER, Management
+from ..controller.ownership import RECORD
 
 CONFIG = '/etc/backup/config.json'
 # Identifies the bootstrap of a broker. The controller sets it when the broker is restored and provisioned.

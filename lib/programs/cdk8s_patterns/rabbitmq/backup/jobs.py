@@ -5,13 +5,12 @@ import sys
 import time
 from typing import List, Tuple
 
-import backup_job
-import backup_listing
-import definitions
-import retention
-from management import Management
-from object_store import Store
-from retries import retry
+from ...backup.job import backup_job, retention
+from ...backup.store import backup_listing
+from ...backup.store.object_store import Store
+from ...common.retries import retry
+from ..controller.management import Management
+from . import definitions
 
 # Two minutes: for a starting server, or until the members have applied a rotated password.
 ATTEMPTS, PAUSE_SECONDS = 24, 5

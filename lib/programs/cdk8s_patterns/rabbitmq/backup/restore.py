@@ -3,12 +3,12 @@ import contextlib
 import uuid
 from typing import Iterator, Optional
 
-import backup_status
-import definitions
-import path_history
-from management import Management
-from object_store import Store
-from ownership import RECORD
+from ...backup import backup_status, path_history
+from ...backup.store.object_store import Store
+from ...common import logger
+from ..controller.management import Management
+from ..controller.ownership import RECORD
+from . import definitions
 
 # The reconcile loop retries, and must not block for long.
 STORE_TIMEOUT_SECONDS = 10
@@ -72,7 +72,7 @@ def bootstrap(management: Management, config: dict, members: int) -> None:
     recovers = how == path_history.RECOVER
     summary = restore(management, config['backup' if recovers else 'restoreFrom'], recovers)
     summary += path_history.recovered_instead(config) if recovers else ''
-    print(summary, flush=True)
+    logger.info(summary)
     with contextlib.suppress(OSError):  # only for an Event
         backup_status.record(config['name'], 'restore', summary=summary)
 

@@ -2,9 +2,9 @@
 import secrets
 from typing import Dict, List, Optional
 
-from management import Management
-from ownership import Ownership, apply_limits
-from password_hash import matches, password_hash
+from .management import Management
+from .ownership import Ownership, apply_limits
+from .password_hash import matches, password_hash
 
 HASHING = 'rabbit_password_hashing_sha256'
 

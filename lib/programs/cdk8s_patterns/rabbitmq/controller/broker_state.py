@@ -1,7 +1,7 @@
 """The types of RabbitMQ's desired state, `want`, and of its observed state, `seen`."""
 from typing import Any, Dict, List, Optional, TypedDict
 
-import state
+from ...engine.controller import state
 
 
 class Link(TypedDict):

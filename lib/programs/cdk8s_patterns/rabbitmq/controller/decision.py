@@ -8,18 +8,16 @@ The management API adds and deletes replicas of quorum queues. Streams need a CL
 """
 from typing import Dict, List, Optional
 
-import hibernation
-import hooks
-import membership
-import settings
-from approval import request
-from broker_state import Cluster, Feature, Member, Queue, Seen, Want
-from diagnosis import unreachable
-from hooks import Problem, Step
-from leaders import leader_problems
-from membership import running
-from order import wait
-from scale_down import ordinal
+from ...engine import hooks
+from ...engine.approval import request
+from ...engine.controller.diagnosis import unreachable
+from ...engine.controller.order import wait
+from ...engine.hooks import Problem, Step
+from ...engine.scale_down import ordinal
+from . import hibernation, membership, settings
+from .broker_state import Cluster, Feature, Member, Queue, Seen, Want
+from .leaders import leader_problems
+from .membership import running
 
 HOLD, DRAIN, SHED, LEAVE, RETURN, END = 'hold', 'drain', 'shed', 'leave', 'return', 'end'
 

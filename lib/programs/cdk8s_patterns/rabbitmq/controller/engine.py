@@ -6,21 +6,17 @@ import contextlib
 import time
 from typing import Any, ContextManager, Dict, List, Optional, Tuple
 
-import decision
-import link
-import membership
-import provisioning
-import settings
-from broker_state import Cluster, Member, Node, Queue, Settings, Want
-from declaration import hosts, lacks_password, provisionable
-from leaders import Leaders
-from management import LONG_SECONDS, Management
-from observation import poll
-from password_hash import matches
-from pods import claimed
-from removal import Removals
-from replica_lag import ReplicaLag
-from state import Pod
+from ...engine.controller.declaration import hosts, lacks_password, provisionable
+from ...engine.controller.pods import claimed
+from ...engine.controller.state import Pod
+from ...engine.observation import poll
+from . import decision, link, membership, provisioning, settings
+from .broker_state import Cluster, Member, Node, Queue, Settings, Want
+from .leaders import Leaders
+from .management import LONG_SECONDS, Management
+from .password_hash import matches
+from .removal import Removals
+from .replica_lag import ReplicaLag
 
 ORDERS = 'orders'
 PLUGINS = {'columns': 'name,running,enabled_plugins'}
@@ -163,7 +159,7 @@ class Engine(decision.Decisions):
     def changed_source(self) -> Optional[str]:
         if not self.want.get('usesBackups'):
             return None
-        import restore  # shipped only with `backup` or `restoreFrom`
+        from ..backup import restore  # shipped only with `backup` or `restoreFrom`
         return restore.changed_source(self.management)
 
     def has_plugins(self) -> bool:
@@ -225,7 +221,7 @@ class Engine(decision.Decisions):
     def around_provisioning(self, want: Want) -> ContextManager:
         if not want.get('usesBackups'):
             return contextlib.nullcontext()
-        import restore  # shipped only with `backup` or `restoreFrom`
+        from ..backup import restore  # shipped only with `backup` or `restoreFrom`
         return restore.around_provisioning(self.management, len(want['members']))
 
     def act(self, step: str, argument: Any) -> None:

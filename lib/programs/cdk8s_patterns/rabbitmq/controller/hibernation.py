@@ -8,9 +8,9 @@ import time
 import urllib.parse
 from typing import Dict, Iterator, Tuple
 
-import kube_api
-from broker_state import Seen
-from scale_down import is_scaled_down
+from ...common import kube_api
+from ...engine.scale_down import is_scaled_down
+from .broker_state import Seen
 
 # The number of members of a hibernated StatefulSet.
 HIBERNATED = 'cdk8s-patterns/hibernated'

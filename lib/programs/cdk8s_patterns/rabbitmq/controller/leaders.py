@@ -5,9 +5,9 @@ The list of queues shows them as running, with their last leader. Only a health 
 import time
 from typing import Dict, List, Optional
 
-from broker_state import Node, Queue, Seen
-from hooks import Problem
-from management import Management
+from ...engine.hooks import Problem
+from .broker_state import Node, Queue, Seen
+from .management import Management
 
 CHECK = ('health', 'checks', 'quorum-queues-without-elected-leaders', 'all-vhosts')
 # The server waits five seconds for a leader.

@@ -4,8 +4,8 @@ Their URIs contain passwords. They are read from Secrets in each reconcile loop,
 """
 from typing import List, Optional, Tuple
 
-from broker_state import Link, Links, VirtualHost
-from management import Management
+from .broker_state import Link, Links, VirtualHost
+from .management import Management
 
 
 def observe(management: Management, virtual_hosts: List[VirtualHost]) -> Links:

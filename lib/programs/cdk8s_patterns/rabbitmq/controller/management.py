@@ -4,7 +4,7 @@ import urllib.error
 import urllib.parse
 from typing import Any, Sequence
 
-import http_client
+from ...common import http_client
 
 PORT = 15672
 USER = 'administrator'

@@ -1,11 +1,11 @@
 """Explains why members can't leave or join the cluster, with the way out. Pure functions of the observed state."""
 from typing import Collection, Dict, List, Optional
 
-from broker_state import Cluster, Seen
-from diagnosis import listed
-from hooks import Problem
-from scale_down import is_scaled_down
-from state import Pod
+from ...engine.controller.diagnosis import listed
+from ...engine.controller.state import Pod
+from ...engine.hooks import Problem
+from ...engine.scale_down import is_scaled_down
+from .broker_state import Cluster, Seen
 
 # A member that has a seed joins within seconds.
 JOIN_SECONDS = 120

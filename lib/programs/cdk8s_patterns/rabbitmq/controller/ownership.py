@@ -5,7 +5,7 @@ declared. The controller removes a setting only if it is in this record and no l
 """
 from typing import Callable, Dict, Iterable, List
 
-from management import Management
+from .management import Management
 
 RECORD = ('global-parameters', 'cdk8s-patterns-applied')
 

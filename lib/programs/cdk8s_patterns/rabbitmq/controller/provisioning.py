@@ -7,10 +7,10 @@ import json
 import urllib.error
 from typing import Iterator, List, Optional
 
-from accounts import current_grants, provision_account
-from broker_state import VirtualHost
-from management import LONG_SECONDS, USER, Management
-from ownership import Ownership, apply_limits
+from .accounts import current_grants, provision_account
+from .broker_state import VirtualHost
+from .management import LONG_SECONDS, USER, Management
+from .ownership import Ownership, apply_limits
 
 DEFAULT_QUEUE_TYPE = 'quorum'
 ALL_PERMISSIONS = {'configure': '.*', 'write': '.*', 'read': '.*'}

@@ -7,9 +7,9 @@ import json
 import time
 from typing import Any, Dict, List, Optional, Set, Tuple
 
-from broker_state import Removal
-from management import Management
-from provisioning import is_same_binding
+from .broker_state import Removal
+from .management import Management
+from .provisioning import is_same_binding
 
 IDLE_SECONDS = 15
 # A definition that was never found can still appear: a request of the previous controller may be in progress.

@@ -6,8 +6,8 @@ time, only one member has the messages, and the queue confirms none until the co
 import time
 from typing import Dict, List, Optional, Tuple
 
-from broker_state import Cluster, Queue
-from management import Management
+from .broker_state import Cluster, Queue
+from .management import Management
 
 # Each queue needs a request, and the longest queues take longest to copy.
 MAX_QUEUES = 20

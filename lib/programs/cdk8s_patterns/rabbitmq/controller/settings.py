@@ -1,9 +1,9 @@
 """Finds declared settings that the server rejects or ignores."""
 from typing import Dict, List, Optional
 
-from broker_state import Seen
-from hooks import Problem
-from management import Management
+from ...engine.hooks import Problem
+from .broker_state import Seen
+from .management import Management
 
 APPLICATIONS = {'columns': 'name,running,enabled_plugins,applications'}
 TAGS = {'columns': 'node_tags', 'disable_stats': 'true'}

@@ -9,15 +9,13 @@ import time
 from pathlib import Path
 from typing import BinaryIO, Iterator, Optional
 
-import backup_job
-import backup_listing
-import member_status
-import rdb_backups
-import resp
-import retention
-from byte_streams import MEBIBYTE
-from object_store import Store
-from retries import retry
+from ...backup.job import backup_job, retention
+from ...backup.store import backup_listing
+from ...backup.store.byte_streams import MEBIBYTE
+from ...backup.store.object_store import Store
+from ...common.retries import retry
+from .. import member_status, resp
+from . import rdb_backups
 
 # Two minutes: for a failover, or until the members have applied a rotated password.
 ATTEMPTS, PAUSE_SECONDS = 24, 5

@@ -5,10 +5,10 @@ import shutil
 import zlib
 from typing import Iterable, Iterator
 
-from byte_streams import MEBIBYTE, reader
-from dumps import Dumps
-from encryption import Unreadable
-from object_store import Store
+from ...backup.store.byte_streams import MEBIBYTE, reader
+from ...backup.store.dumps import Dumps
+from ...backup.store.encryption import Unreadable
+from ...backup.store.object_store import Store
 
 CONFIG = '/etc/backup/config.json'
 MAGIC = (b'VALKEY', b'REDIS')

@@ -4,11 +4,10 @@ import json
 import os
 import time
 
-import backup_status
-import kube_api
-import path_history
-import rdb_backups
-from object_store import Store
+from ...backup import backup_status, path_history
+from ...backup.store.object_store import Store
+from ...common import kube_api, logger
+from . import rdb_backups
 
 # The agent retries, and must not block for long.
 STORE_TIMEOUT_SECONDS = 10
@@ -41,7 +40,7 @@ def before_bootstrap(folder: str, origin: str) -> None:
     store = Store(facts['location'])
     summary = rdb_backups.dumps_in(store).restore(facts, recovers, lambda key: rdb_backups.install(store, key, folder))
     summary += path_history.recovered_instead(config) if recovers else ''
-    print(summary, flush=True)
+    logger.info(summary)
     with contextlib.suppress(OSError):  # only for an Event
         backup_status.record(config['name'], 'restore', summary=summary)
 

@@ -1,9 +1,9 @@
 """Reports members whose volume or memory is too small for the data. Pure functions."""
 from typing import Optional
 
-import state
-from hooks import Problem
-from member_status import Status
+from ...engine.controller import state
+from ...engine.hooks import Problem
+from ..member_status import Status
 
 # Of the memory limit: above the largest `maxmemory` (config.ts).
 FITTING_SHARE = 0.8

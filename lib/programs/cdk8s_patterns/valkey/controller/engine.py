@@ -2,15 +2,12 @@
 import re
 from typing import Any, Optional
 
-import capacity
-import declaration
-import diagnosis
-import hooks
-import member_status
-import observation
-import state
-from member_status import DOWN, LOADING, PRIMARY, REPLICA, Status
-from sync_loop import SyncLoop
+from ...engine import hooks, observation
+from ...engine.controller import declaration, diagnosis, state
+from .. import member_status
+from ..member_status import DOWN, LOADING, PRIMARY, REPLICA, Status
+from . import capacity
+from .sync_loop import SyncLoop
 
 # In the messages of a server that can't load its data.
 DAMAGE = 'reading the (append only file|RDB base file)|AOF manifest'
@@ -103,7 +100,7 @@ class Engine(hooks.Engine[Want, state.Seen]):
 def changed_source(want: Want, primary: Optional[Status]) -> list[hooks.Problem]:
     if not want.get('restoreFrom') or primary is None:
         return []
-    import path_history  # only a cluster with restoreFrom has it
+    from ...backup import path_history  # only a cluster with restoreFrom has it
     message = path_history.changed_source(primary['source'] or path_history.NO_SOURCE, want['restoreFrom'])
     return [hooks.Problem('RestoreSourceChanged', message)] if message else []
 

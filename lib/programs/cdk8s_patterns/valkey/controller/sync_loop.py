@@ -1,10 +1,10 @@
 """Detects full syncs that start again and again. A replica reports only that its link is down, so the primary's counters decide."""
 from typing import Optional
 
-import capacity
-import state
-from hooks import Problem
-from member_status import PRIMARY, Status
+from ...engine.controller import state
+from ...engine.hooks import Problem
+from ..member_status import PRIMARY, Status
+from . import capacity
 
 
 class SyncLoop:

@@ -6,7 +6,7 @@ when all members accept it, and rejects the previous password when no member log
 import hashlib
 from typing import Optional, TypedDict
 
-from member_status import Status
+from ..member_status import Status
 
 AGENT = 'agent'
 EVERYTHING = '~* &* +@all'

@@ -3,27 +3,22 @@
 Each loop has a thread, so that a slow API server or a silent member delays no other loop. The server and Sentinel
 continue while the agent restarts.
 """
-import http.server
 import json
 import os
-import socket
-import socketserver
-import sys
 import threading
 import time
 import traceback
 from typing import Callable
 
-import files
-import metrics
-import signals
-import switchover
-import volume_lock
-from label import Label
-from local import IDLE_SECONDS, Local
-from member import Member
-from member_status import PORT, PRIMARY, Status
-from upkeep import Upkeep
+from ...common import logger
+from ...daemon import http_server, main_loop
+from ...engine.member import signals, switchover, volume_lock
+from ..member_status import PORT, PRIMARY, Status
+from . import files, metrics
+from .label import Label
+from .local import IDLE_SECONDS, Local
+from .member import Member
+from .upkeep import Upkeep
 
 # The longest wait of a member that a scale-down removes. The server needs the rest of the grace period.
 REMOVAL_SECONDS = 60
@@ -77,45 +72,12 @@ class Agent:
         return 404, 'not found'
 
 
-def serve(agent: Agent) -> None:
-    class Handler(http.server.BaseHTTPRequestHandler):
-        timeout = 5
-
-        def do_GET(self) -> None:
-            code, text = agent.respond(self.path)
-            self.send_response(code)
-            self.send_header('Content-Type', 'text/plain; version=0.0.4; charset=utf-8')
-            self.send_header('Content-Length', str(len(text.encode())))
-            self.end_headers()
-            self.wfile.write(text.encode())
-
-        def log_message(self, *_: object) -> None:
-            pass
-
-    # not HTTPServer, which resolves its own name before it listens
-    class Server(socketserver.ThreadingTCPServer):
-        address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
-        allow_reuse_address = daemon_threads = True
-        request_queue_size = 64
-
-        def handle_error(self, *_: object) -> None:
-            if not isinstance(sys.exc_info()[1], OSError):  # a client that has given up
-                traceback.print_exc()
-
-        def server_bind(self) -> None:
-            if self.address_family == socket.AF_INET6:
-                self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
-            super().server_bind()
-
-    threading.Thread(target=Server(('', PORT), Handler).serve_forever, args=(STALL_SECONDS,), daemon=True).start()
-
-
 def repeat(loop: Loop) -> None:
     while True:
         try:
-            time.sleep(loop())
+            main_loop.run(loop, heartbeat=None)
         except Exception:
-            traceback.print_exc()
+            logger.error(traceback.format_exc())
             time.sleep(1)
 
 
@@ -124,7 +86,7 @@ def main() -> None:
     volume_lock.hold(files.VOLUME + 'lock')
     os.makedirs(files.DATA, exist_ok=True)
     agent = Agent(os.environ['HOSTNAME'])
-    serve(agent)
+    http_server.Server(PORT, agent.respond).start(STALL_SECONDS)
     for loop in agent.loops():
         threading.Thread(target=repeat, args=(loop,), daemon=True).start()
     while signals.wait() not in signals.STOP:

@@ -6,8 +6,8 @@ incomplete command before them (`aof-load-truncated`).
 """
 import os
 
-import files
-import resp
+from .. import resp
+from . import files
 
 BLOCK_BYTES = 2**16
 

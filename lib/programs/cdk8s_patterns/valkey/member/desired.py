@@ -8,12 +8,11 @@ import json
 import time
 from typing import Any, Iterable, Optional
 
-import files
-import kube_api
-import objects
-import own_limit
-import peers
-from password_rules import MIN_LENGTH, violation
+from ...common import kube_api
+from ...engine import objects
+from ...engine.member import peers
+from ...engine.password_rules import MIN_LENGTH, violation
+from . import files, own_limit
 
 COPY = files.RUN + 'desired.json'
 SYSTEM_USERS = ('backup', 'replication', 'sentinel')

@@ -5,11 +5,12 @@ A client that reconnects before the Service has moved reaches the old primary ag
 import time
 from typing import Optional
 
-import role_label
-import server
-from local import WATCH_SECONDS, Local
-from log_once import LogOnce
-from member_status import PRIMARY, REPLICA, WAITING, Status, newest_view
+from ...common import logger
+from ...common.log_once import LogOnce
+from ...engine.member import role_label
+from ..member_status import PRIMARY, REPLICA, WAITING, Status, newest_view
+from . import server
+from .local import WATCH_SECONDS, Local
 
 # A promoted server is the primary up to a second before its own Sentinel learns of it.
 PROMOTION_SECONDS = 5
@@ -84,7 +85,7 @@ class Label:
         is_new = self.check_at == 0 and self.is_just_promoted(me)
         if is_new or (self.holders() != [me['name']] and self.is_confirmed()):
             role_label.take(self.namespace, self.cluster, me['name'], lambda: self.is_primary(self.local.status()))
-            print('this member has the role label of the primary', flush=True)
+            logger.info('this member has the role label of the primary')
         self.check_at = time.monotonic() + (RETRY_SECONDS if self.is_just_promoted(me) else CHECK_SECONDS)
 
     def is_confirmed(self) -> bool:

@@ -3,17 +3,14 @@ import secrets
 import time
 from typing import Optional
 
-import files
-import member_status
-import observation
-import own_limit
-import server
-import space
-from desired import Desired
-from member_status import DOWN, PRIMARY, REPLICA, Status, View
-from record import Record
-from sentinel import Sentinel
-from start_rule import Group
+from ...engine import observation
+from .. import member_status
+from ..member_status import DOWN, PRIMARY, REPLICA, Status, View
+from . import files, own_limit, server, space
+from .desired import Desired
+from .record import Record
+from .sentinel import Sentinel
+from .start_rule import Group
 
 # Of the user `agent`. It never leaves the pod, so that no change of a Secret can lock the agent out.
 PASSWORD = files.RUN + 'agent-password'

@@ -3,13 +3,13 @@ import contextlib
 import time
 from typing import Callable, NamedTuple, Optional
 
-import hooks
-import peers
-import scale_down
-import server
-from local import Local
-from member_status import PRIMARY, REPLICA, Status, View, primary_of
-from process import ALL_ADDRESSES
+from ...common import logger
+from ...engine import hooks, scale_down
+from ...engine.member import peers
+from ..member_status import PRIMARY, REPLICA, Status, View, primary_of
+from . import server
+from .local import Local
+from .process import ALL_ADDRESSES
 
 # For a Sentinel that can switch over. The primary serves meanwhile, and a stalled Sentinel needs 30 s (TILT).
 PREPARE_SECONDS = 35
@@ -56,13 +56,13 @@ class Member(hooks.Member):
         local = self.local
         is_prepared = wait(lambda: not self.is_primary() or self.can_switch_over(), PREPARE_SECONDS, 0.3)
         if not is_prepared or not self.is_primary():
-            print('no switchover: Sentinel has no quorum or no replica to promote, or has failed over', flush=True)
+            logger.warning('no switchover: Sentinel has no quorum or no replica to promote, or has failed over')
             return
         # the other replicas, as far as the new primary needs them
         me = local.status()
         needed = min(len(me['replicas']) - 1, me['members'] // 2)
         epoch = self.last_election() + 1
-        print('switching over', flush=True)
+        logger.info('switching over')
         try:
             # the connections of the replicas and the Sentinels remain
             local.server.call('CONFIG', 'SET', 'bind', '127.0.0.1')
@@ -74,7 +74,7 @@ class Member(hooks.Member):
                 wait(lambda: self.is_replaced(needed), AGREEMENT_SECONDS, 0.2)
         finally:
             if self.is_primary():
-                print('the switchover has failed', flush=True)
+                logger.warning('the switchover has failed')
                 local.server.call('CONFIG', 'SET', 'bind', ALL_ADDRESSES)
 
     def last_election(self) -> int:
@@ -91,7 +91,7 @@ class Member(hooks.Member):
             return
         is_linked, successor = wait(lambda: local.status()['linked'], DEMOTION_SECONDS, 0.05), local.status()['upstream']
         if is_linked and successor and self.last_election() == epoch:
-            print('Sentinel hasn\'t recorded its switchover to %s' % successor, flush=True)
+            logger.warning('Sentinel hasn\'t recorded its switchover to %s' % successor)
             local.switched = View(epoch=epoch, primary=successor)
 
     def is_primary(self) -> bool:

@@ -3,8 +3,8 @@
 Each agent reads the declared number at another time, or not at all in a partition. So the fence and the elections
 follow the number that the primary has recorded, until a majority of those members confirms that it is still the primary.
 """
-from member_status import Status, newest_view
-from start_rule import Group
+from ..member_status import Status, newest_view
+from .start_rule import Group
 
 
 def reached(primary: Status, declared: int) -> int:

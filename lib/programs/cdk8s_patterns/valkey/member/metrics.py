@@ -1,8 +1,8 @@
 """The metrics of a member in the text format of Prometheus, from the fields of INFO."""
 from typing import Iterator, Mapping, Union
 
-import resp
-import server
+from .. import resp
+from . import server
 
 # The name without `valkey_`, the field of INFO, and the description. Counters end with `_total`.
 FIELDS = (

@@ -3,8 +3,8 @@ import json
 import os
 from typing import Any, Optional
 
-import files
-from member_status import Status
+from ..member_status import Status
+from . import files
 
 LIMIT = 'VALKEY_MEMORY_LIMIT'
 FITTING = files.RUN + 'fitting.json'

@@ -3,10 +3,10 @@ import contextlib
 import re
 from typing import Any, Iterable, Optional, Sequence
 
-import acl
-import files
-import resp
-from renewal import CERTIFICATES
+from ...common import logger
+from ...engine.member.renewal import CERTIFICATES
+from .. import resp
+from . import acl, files
 
 SERVER_PORT, SENTINEL_PORT = 6379, 26379
 ALL_ADDRESSES = '* -::*'
@@ -49,7 +49,7 @@ class Process:
         files.write(self.path + '.next', text)
 
     def restart(self, reason: str) -> None:
-        print('restarting the %s: %s' % (self.name, reason), flush=True)
+        logger.info('restarting the %s: %s' % (self.name, reason))
         with contextlib.suppress(OSError):  # there is no reply
             self.call('SHUTDOWN')
 

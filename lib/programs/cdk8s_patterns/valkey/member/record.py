@@ -3,9 +3,9 @@ import json
 import time
 from typing import Optional, TypedDict, cast
 
-import files
-from log_once import LogOnce
-from member_status import Position, View
+from ...common.log_once import LogOnce
+from ..member_status import Position, View
+from . import files
 
 PATH = files.VOLUME + 'member.json'
 # Data without a record of this member, as from the snapshot of another cluster. Any recorded data is newer.
@@ -37,7 +37,7 @@ class Record:
             self.content = cast(Content, {**self.content, **self.stored})
         if not persistent or not files.exists(files.MANIFEST):
             self.content['position'] = None
-        self.log, self.write_fails = LogOnce(), False
+        self.log, self.write_fails = LogOnce('WARNING'), False
         # the position of data that may be only in the memory of the server, and when it was current
         self.unstored: Optional[tuple[Position, int]] = None
 

@@ -3,11 +3,11 @@ import contextlib
 import hashlib
 from typing import Callable, NamedTuple, Optional
 
-import files
-import resp
-from desired import Desired
-from member_status import View
-from process import SENTINEL_PORT, SERVER_PORT, Line, Process
+from .. import resp
+from ..member_status import View
+from . import files
+from .desired import Desired
+from .process import SENTINEL_PORT, SERVER_PORT, Line, Process
 
 # A promotion needs several replies to INFO, which Sentinel requests once a second.
 MIN_FAILOVER_TIMEOUT_MS = 5000

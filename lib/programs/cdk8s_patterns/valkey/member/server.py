@@ -4,13 +4,12 @@ import re
 import time
 from typing import Optional
 
-import aof
-import files
-import resp
-import space
-from desired import Desired
-from member_status import DOWN, LOADING, PRIMARY, REPLICA, WAITING
-from process import SERVER_PORT, Line, Process
+from ...common import logger
+from .. import resp
+from ..member_status import DOWN, LOADING, PRIMARY, REPLICA, WAITING
+from . import aof, files, space
+from .desired import Desired
+from .process import SERVER_PORT, Line, Process
 
 # The names of the parameters that the running server has got.
 PARAMETERS = files.RUN + 'parameters.json'
@@ -53,7 +52,7 @@ class Server(Process):
         space.remove_unfinished()
         zeros = aof.trim(files.MANIFEST) if config['persistent'] else 0
         if zeros:
-            print('removed %d zero bytes from the end of the append-only file' % zeros, flush=True)
+            logger.warning('removed %d zero bytes from the end of the append-only file' % zeros)
         if not config['persistent']:
             files.remove(files.DATA + '/dump.rdb')
         return [

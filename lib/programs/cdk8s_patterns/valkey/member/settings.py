@@ -2,11 +2,9 @@
 import json
 from typing import Optional
 
-import acl
-import files
-import own_limit
-import resp
-from local import Local
+from .. import resp
+from . import acl, files, own_limit
+from .local import Local
 
 LOGINS = files.RUN + 'logins.json'
 

@@ -2,7 +2,7 @@
 import glob
 import shutil
 
-import files
+from . import files
 
 # Of a rewrite, and of a full sync. Their names have a process ID, so each killed server leaves others.
 UNFINISHED = ('temp-*.aof', 'temp-*.rdb')

@@ -6,9 +6,9 @@ unless its data is the newest, and a replica has the priority 0 unless it has be
 """
 from typing import NamedTuple, Optional, Sequence
 
-import files
-from member_status import DOWN, PRIMARY, REPLICA, WAITING, Position, Status, newest_view
-from scale_down import ordinal
+from ...engine.scale_down import ordinal
+from ..member_status import DOWN, PRIMARY, REPLICA, WAITING, Position, Status, newest_view
+from . import files
 
 FOLLOW, RESUME, BOOTSTRAP, VOLUNTEER, WAIT = 'follow', 'resume', 'bootstrap', 'volunteer', 'wait'
 # For a failover, which a stalled Sentinel delays by 30 s (TILT).

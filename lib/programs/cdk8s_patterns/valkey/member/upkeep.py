@@ -3,17 +3,15 @@ import secrets
 import time
 from typing import Callable, Optional
 
-import files
-import membership
-import server
-import start_rule
-from desired import UNREAD
-from local import Local
-from log_once import LogOnce
-from member_status import PRIMARY, REPLICA, Position, Status, View, newest_view
-from process import SERVER_PORT
-from record import UNKNOWN
-from settings import Settings
+from ...common import logger
+from ...common.log_once import LogOnce
+from ..member_status import PRIMARY, REPLICA, Position, Status, View, newest_view
+from . import files, membership, server, start_rule
+from .desired import UNREAD
+from .local import Local
+from .process import SERVER_PORT
+from .record import UNKNOWN
+from .settings import Settings
 
 PERIOD_SECONDS, STARTING_SECONDS, RESTORE_RETRY_SECONDS = 1, 0.2, 5
 # How long a comparison of the volume with the backups remains valid.
@@ -154,7 +152,7 @@ class Upkeep:
         return None
 
     def launch(self, group: start_rule.Group, primary: Optional[str]) -> None:
-        print('starting as %s' % ('a replica of ' + primary if primary else 'the primary'), flush=True)
+        logger.info('starting as %s' % ('a replica of ' + primary if primary else 'the primary'))
         self.epoch, self.was_in_sync, self.newer = self.record.content['view']['epoch'], False, []
         self.since.pop('starting', None)
         self.record.unstored, self.local.has_files = None, True
@@ -164,7 +162,7 @@ class Upkeep:
 
     def restore(self) -> bool:
         if files.exists(files.BACKUP_CONFIG):
-            import restore  # shipped only with `backup` or `restoreFrom`
+            from ..backup import restore  # shipped only with `backup` or `restoreFrom`
             if not self.ask_store(lambda: restore.before_bootstrap(files.DATA, self.origin())):
                 return False
             self.record.update(source=restore.source())
@@ -175,7 +173,7 @@ class Upkeep:
         """Returns why it must not become the primary yet. A check can be slow, so the next step decides."""
         if time.monotonic() < self.checked_until or not files.exists(files.BACKUP_CONFIG):
             return None
-        import restore
+        from ..backup import restore
         if not self.ask_store(lambda: restore.check_volume(self.record.content['current_at'])):
             return 'can\'t become the primary: %s' % self.restore_error
         self.checked_until = time.monotonic() + CHECKED_SECONDS
@@ -207,7 +205,7 @@ class Upkeep:
         if primaries == [self.local.name] and self.desired.declared < group.me['members']:
             self.begin_epoch(members=self.desired.declared)
         elif primaries:
-            print('%s is ignored, because there is a primary' % files.FORCE, flush=True)
+            logger.warning('%s is ignored, because there is a primary' % files.FORCE)
         elif not self.server.is_waiting():
             return self.server.restart('it is forced to be the primary')
         elif group.me['position'] or self.restore():

@@ -10,12 +10,11 @@ import sys
 import time
 from typing import Iterator
 
-import backup_certificate
-import backup_job
-import listing
-import psql
-import retention
-from repository import CONFIG, DATA, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
+from ....backup.job import backup_job, retention
+from ... import psql
+from .. import backup_certificate
+from ..repository import CONFIG, DATA, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
+from . import listing
 
 TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
 # An arbitrary key of an advisory lock.

@@ -3,10 +3,10 @@ import subprocess
 import sys
 import time
 
-import backup_job
-import recovery
-from backup import find_primary
-from repository import Repository, config, is_flagged, stanza_name
+from ....backup.job import backup_job
+from .. import recovery
+from ..repository import Repository, config, is_flagged, stanza_name
+from .backup import find_primary
 
 FOLDER = '/scratch/pgdata'
 # The heartbeat and archive_timeout take a minute each.

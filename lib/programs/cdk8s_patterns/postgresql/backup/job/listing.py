@@ -11,8 +11,8 @@ import time
 from pathlib import Path
 from typing import Callable, Optional
 
-from repository import Damaged, Repository, config, is_flagged
-from wal_archive import Archive
+from ..repository import Damaged, Repository, config, is_flagged
+from ..wal_archive import Archive
 
 # The search for the last commit reads at most these segments. The heartbeat commits every minute.
 MAX_SEGMENTS = 20

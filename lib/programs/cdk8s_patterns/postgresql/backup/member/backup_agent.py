@@ -6,11 +6,11 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import backup_certificate
-from log_once import LogOnce
-from psql import Sql
-from recovery import server_status
-from repository import DATA, config
+from ....common.log_once import LogOnce
+from ...psql import Sql
+from .. import backup_certificate
+from ..recovery import server_status
+from ..repository import DATA, config
 
 # The controller reads the free space of the volume from this file.
 AVAILABLE = Path('/tmp/available-bytes')
@@ -25,7 +25,7 @@ HEARTBEAT = """
 
 class BackupAgent:
     def __init__(self, sql: Sql) -> None:
-        self.sql, self.log = sql, LogOnce()
+        self.sql, self.log = sql, LogOnce('WARNING')
         self.server: Optional[subprocess.Popen] = None
         self.password: Optional[str] = None
         self.next_heartbeat = self.next_space = 0.0

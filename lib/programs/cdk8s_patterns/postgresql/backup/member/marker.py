@@ -1,7 +1,7 @@
 """Patroni's bootstrap marker, and whether it is the object with which the members ran. All functions raise OSError."""
-import kube_api
-from patroni_state import Store
-from repository import config
+from ....common import kube_api
+from ...patroni_state import Store
+from ..repository import config
 
 # Has the UID of its own ConfigMap. A copy of the ConfigMap has this annotation too, but another UID.
 SEAL = 'cdk8s-patterns/uid'

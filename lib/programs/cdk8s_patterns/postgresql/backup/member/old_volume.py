@@ -9,14 +9,14 @@ import subprocess
 from pathlib import Path
 from typing import Optional
 
-import path_history
-import signals
-from control_file import system_identifier
-from marker import is_original
-from member_report import RETRY_SECONDS, report
-from repository import Repository, config, stanza_of
-from retries import retry
-from wal_archive import Archive, History, number_of, parse_history, position
+from ....backup import path_history
+from ....common.retries import retry
+from ....engine.member import signals
+from ...member.control_file import system_identifier
+from ...member.member_report import RETRY_SECONDS, report
+from ..repository import Repository, config, stanza_of
+from ..wal_archive import Archive, History, number_of, parse_history, position
+from .marker import is_original
 
 
 def progress(folder: str, control: dict[str, str]) -> tuple[int, History, int]:

@@ -11,11 +11,11 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import store_errors
-from control_file import system_identifier
-from recovery import server_status
-from repository import DATA, Repository, config, stanza_of
-from wal_archive import name_of, number_of, parse_history
+from ...member.control_file import system_identifier
+from .. import store_errors
+from ..recovery import server_status
+from ..repository import DATA, Repository, config, stanza_of
+from ..wal_archive import name_of, number_of, parse_history
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')

@@ -17,15 +17,15 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import backup_status
-import path_history
-import routes
-from control_file import system_identifier
-from marker import is_bootstrapped
-from member_report import RETRY_SECONDS, report, withdraw
-from repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_of
-from restore_watch import AWAIT_PROVISIONING, SOURCE, STANDBY
-from retries import retry
+from ....backup import backup_status, path_history
+from ....common import logger
+from ....common.retries import retry
+from ...member.control_file import system_identifier
+from ...member.member_report import RETRY_SECONDS, report, withdraw
+from ..repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_of
+from . import routes
+from .marker import is_bootstrapped
+from .restore_watch import AWAIT_PROVISIONING, SOURCE, STANDBY
 
 SCRATCH = DATA + '.restore'
 # A failed attempt is followed by a pause as long as itself, up to this, so that a large backup isn't read all the time.
@@ -149,7 +149,7 @@ def main(programs: str, role: str) -> None:
     finally:
         shutil.rmtree(SCRATCH, ignore_errors=True)
     if summary:
-        print(summary, flush=True)
+        logger.info(summary)
         if 'backup' in config():
             with contextlib.suppress(OSError):
                 retry(lambda: backup_status.record(config()['name'], 'restore', summary=summary), attempts=3)

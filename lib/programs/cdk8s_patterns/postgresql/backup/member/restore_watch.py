@@ -6,12 +6,12 @@ import time
 from pathlib import Path
 from typing import Optional
 
-import marker
-import path_history
-import runtime_config
-from member_report import report
-from psql import Sql
-from repository import DATA, RESTORE_ID, config
+from ....backup import path_history
+from ...member import runtime_config
+from ...member.member_report import report
+from ...psql import Sql
+from ..repository import DATA, RESTORE_ID, config
+from . import marker
 
 # A file in the data directory, with `restoreFrom` as it was at the bootstrap.
 SOURCE = 'restore-source'

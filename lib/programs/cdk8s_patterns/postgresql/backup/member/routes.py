@@ -3,9 +3,10 @@ import datetime
 import subprocess
 from typing import Callable
 
-import recovery
-from repository import Damaged, Repository, is_flagged
-from wal_archive import Archive
+from ....common import logger
+from .. import recovery
+from ..repository import Damaged, Repository, is_flagged
+from ..wal_archive import Archive
 
 PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xid',
               'restore-point': 'recovery_target_name'}
@@ -55,15 +56,15 @@ def first_success(repository: Repository, backups: list[dict], is_ordered: bool,
         if is_ordered and any(isinstance(error, recovery.EndsEarly) and failed['label'] > backup['label']
                               for failed, error in failures):
             continue
-        print('restoring the backup %s' % backup['label'], flush=True)
+        logger.info('restoring the backup %s' % backup['label'])
         if is_flagged(backup):
-            print('WARNING: the backup %s has pages with invalid checksums, and no intact backup reaches the target: '
-                  'check the restored data with pg_amcheck' % backup['label'], flush=True)
+            logger.warning('the backup %s has pages with invalid checksums, and no intact backup reaches the target: '
+                           'check the restored data with pg_amcheck' % backup['label'])
         try:
             attempt(backup)
             return backup['label']
         except OSError as error:
-            print('the backup %s failed: %s' % (backup['label'], error), flush=True)
+            logger.warning('the backup %s failed: %s' % (backup['label'], error))
             failures.append((backup, error))
             repository.all_stanzas()  # raises if the store is down
     reasons = ['from %s: %s' % (backup['label'], str(error)[:300]) for backup, error in failures[:MAX_REASONS]]

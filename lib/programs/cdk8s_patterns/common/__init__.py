@@ -1,0 +1,1 @@
+"""Logging, retries, and the clients of HTTP and of the API server."""

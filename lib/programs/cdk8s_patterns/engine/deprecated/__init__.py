@@ -1,0 +1,1 @@
+"""The earlier names of modules, for custom engines."""

@@ -54,7 +54,7 @@ class WithServers(unittest.TestCase):
         database = {'name': self.name, 'owner': owner, 'source': source or self.source.binding(self.name, user)}
         one = importer.import_of('ns', config, database, tempfile.mkdtemp(dir=self.target.folder))
         self.log = []
-        one.log = lambda message, topic=None: self.log.append(message)
+        one.log = lambda message, topic=None, level=None: self.log.append(message)
         return one
 
     def until(self, goal, one=None, **options):

@@ -31,9 +31,19 @@ class Store(unittest.TestCase):
 
     def test_only_a_missing_file_ends_a_restore(self):
         for code, mode, expected in ((0, 'strict', 0), (1, 'strict', 1), (49, 'strict', 255), (49, 'standby', 1)):
-            with mock.patch.object(repository.Repository, 'stanzas', return_value=['pg']), mock.patch('sys.stderr'), \
+            with mock.patch.object(repository.Repository, 'folders', return_value=['pg']), mock.patch('sys.stderr'), \
                     mock.patch.object(repository.Repository, 'call', return_value=subprocess.CompletedProcess([], code, '', 'ERROR: down')):
                 self.assertEqual(expected, archive_get.main('backup', 'file', 'path', mode))
+
+    def test_a_restore_waits_five_minutes_for_the_store_but_not_for_a_damaged_file(self):
+        for outage, code, expected, seconds in ((300, 0, 0, 300), (300, 1, 1, 300), (999, 0, 255, 310), (0, 29, 255, 0)):
+            slept = []
+
+            def call(_, command, *__, outage=outage, code=code, slept=slept):
+                return subprocess.CompletedProcess([], 49 if sum(slept) < outage else 0 if command == 'repo-ls' else code, '{}', 'ERROR: no')
+            with mock.patch.object(repository.Repository, 'call', call), mock.patch('time.sleep', slept.append), \
+                    mock.patch('sys.stderr'), mock.patch('sys.stdout'):
+                self.assertEqual((expected, seconds), (archive_get.main('backup', 'file', 'path', 'strict', 'pg'), sum(slept)))
 
     def test_copy_of_another_member_counts_as_archived_but_no_other_failure(self):
         store = mock.Mock(**{'call.side_effect': [subprocess.CompletedProcess([], code, '', 'ERROR: no') for code in (45, 49)],

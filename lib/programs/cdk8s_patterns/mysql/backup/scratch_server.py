@@ -1,4 +1,4 @@
-"""A small temporary server without network access, for a copy of the data."""
+"""A temporary server without network access, for a copy of the data."""
 import contextlib
 import secrets
 import subprocess
@@ -7,11 +7,12 @@ import time
 from pathlib import Path
 from typing import Iterator
 
+from ...backup import container_limits
 from .. import sql
 
 OPTIONS = (
     '--skip-networking', '--loose-mysqlx=OFF', '--secure-file-priv=NULL', '--loose-innodb-numa-interleave=OFF', '--plugin-load-add=mysql_clone.so',
-    '--performance-schema=OFF', '--innodb-buffer-pool-size=64M', '--innodb-log-buffer-size=16M', '--max-connections=10',
+    '--performance-schema=OFF', '--innodb-buffer-pool-instances=1', '--innodb-log-buffer-size=16M', '--max-connections=10',
     # the copy must get no transactions of its own
     '--skip-log-bin', '--gtid-mode=ON', '--enforce-gtid-consistency=ON', '--event-scheduler=OFF', '--skip-replica-start',
     # the applier silently skips transactions with the server's own ID
@@ -19,6 +20,8 @@ OPTIONS = (
     # an interrupted run starts from the beginning
     '--innodb-flush-log-at-trx-commit=0', '--innodb-doublewrite=OFF',
 )
+# The buffer pool gets half of the memory beyond this.
+RESERVED_MEBIBYTES, MIN_POOL_MEBIBYTES = 1024, 64
 # The deadline of the Job, or the startup probe, ends a statement that hangs.
 STATEMENT_SECONDS = 7 * 86400
 
@@ -30,8 +33,9 @@ class DoesNotStart(OSError):
 class ScratchServer:
     def __init__(self, data: Path, options: dict) -> None:
         """`options`: those that the data requires, by name."""
+        pool = max((container_limits.mebibytes() - RESERVED_MEBIBYTES) // 2, MIN_POOL_MEBIBYTES)
         self.command = ['mysqld', '--no-defaults', '--datadir=%s' % data, '--tmpdir=%s' % data.parent, *OPTIONS,
-                        *('--%s=%s' % option for option in options.items())]
+                        '--innodb-buffer-pool-size=%dM' % pool, *('--%s=%s' % option for option in options.items())]
 
     def initialize(self) -> None:
         subprocess.run([*self.command, '--initialize-insecure'], check=True)

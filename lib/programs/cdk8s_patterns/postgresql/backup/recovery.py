@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
+from ...backup import container_limits
 from .. import psql
 from . import wal_archive
 from .repository import Repository, accepting
@@ -18,8 +19,10 @@ SOCKET = '/tmp'
 # Without hot standby, limits such as max_connections needn't match those of the source.
 SETTINGS = {
     'listen_addresses': '', 'unix_socket_directories': SOCKET, 'archive_mode': 'off', 'hot_standby': 'off', 'max_worker_processes': '0',
-    'max_logical_replication_workers': '0', 'autovacuum': 'off', 'shared_buffers': '32MB', 'huge_pages': 'off', 'config_file': '/dev/null',
+    'max_logical_replication_workers': '0', 'autovacuum': 'off', 'huge_pages': 'off', 'config_file': '/dev/null',
 }
+# The buffers get a quarter of the memory beyond this.
+RESERVED_MEBIBYTES, MIN_BUFFER_MEBIBYTES = 256, 32
 # Replay needs these as on the source.
 INHERITED = ('shared_preload_libraries', 'max_prepared_transactions', 'max_replication_slots', 'min_wal_size', 'max_wal_size')
 # PostgreSQL's messages for a target that the WAL after a backup doesn't have.
@@ -41,7 +44,7 @@ def restore_files(repository: Repository, folder: str, backup: dict, *options: s
     """`folder` is scratch space. The source's ALTER SYSTEM settings are discarded, with the recovery settings that pgBackRest adds to them."""
     shutil.rmtree(folder, ignore_errors=True)
     os.mkdir(folder, 0o700)
-    repository.run('restore', '--pg1-path=' + folder, '--process-max=2', '--set=' + backup['label'],
+    repository.run('restore', '--pg1-path=' + folder, '--process-max=%d' % container_limits.workers(), '--set=' + backup['label'],
                    *accepting(backup), *options)
     Path(folder, 'postgresql.auto.conf').write_text('')
 
@@ -57,7 +60,8 @@ def recovered(repository: Repository, programs: str, folder: str, parameters: di
     settings = {
         **{name: subprocess.run([*postgres, '-C', name], stdout=subprocess.PIPE, text=True, check=True).stdout.strip() for name in INHERITED},
         **SETTINGS, **parameters, 'recovery_target_action': 'promote',
-        'restore_command': 'python3 %s %s %%f %%p strict' % (Path(__file__).with_name('archive_get.py'), repository.prop),
+        'shared_buffers': '%dMB' % max((container_limits.mebibytes() - RESERVED_MEBIBYTES) // 4, MIN_BUFFER_MEBIBYTES),
+        'restore_command': 'python3 %s %s %%f %%p strict %s' % (Path(__file__).with_name('archive_get.py'), repository.prop, repository.stanza),
     }
     with log.open('w') as output:
         server = subprocess.Popen([*postgres, *('--%s=%s' % setting for setting in settings.items())], stdout=output, stderr=output)

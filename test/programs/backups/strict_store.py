@@ -27,11 +27,15 @@ class Refused(Exception):
 
 
 class StrictStore(http.server.ThreadingHTTPServer):
+    request_queue_size = 64
+
     def __init__(self, test, certificate_file=None, smallest_part=5 << 20):
         super().__init__(('127.0.0.1', 0), Handler)
         self.objects, self.uploads, self.requests, self.smallest_part = {}, {}, [], smallest_part
         # the numbers of the parts whose first attempt fails
         self.failing = set()
+        # when each unfinished upload began, and all accepted sockets
+        self.initiated, self.sockets = {}, []
         if certificate_file:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(certificate_file)
@@ -40,6 +44,10 @@ class StrictStore(http.server.ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
         test.addCleanup(self.server_close)
         test.addCleanup(self.shutdown)
+
+    def verify_request(self, request, _address):
+        self.sockets.append(request)
+        return True
 
     def handle_error(self, *_):
         """Clients that distrust the certificate drop the connection."""
@@ -86,6 +94,10 @@ class StrictStore(http.server.ThreadingHTTPServer):
             raise Refused(400, 'BadDigest')
 
     def multipart(self, method, key, query, body):
+        if method == 'GET':
+            upload = '<Upload><Key>%s</Key><UploadId>u</UploadId><Initiated>%s</Initiated></Upload>'
+            uploads = [upload % (name, self.initiated.get(name, '')) for name in self.uploads if name.startswith(query['prefix'])]
+            return 200, {}, ('<ListMultipartUploadsResult>%s</ListMultipartUploadsResult>' % ''.join(uploads)).encode()
         if 'uploads' in query:
             self.uploads[key] = {}
             return 200, {}, b'<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>'

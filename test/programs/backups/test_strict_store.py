@@ -9,7 +9,7 @@ from pathlib import Path
 from unittest import mock
 
 from backups.strict_store import MAX_PARTS, StrictStore, certificate
-from cdk8s_patterns.backup.store import object_store, s3_client
+from cdk8s_patterns.backup.store import connections, object_store, s3_client
 
 MIB, GIB, TIB = 1 << 20, 1 << 30, 1 << 40
 
@@ -83,7 +83,7 @@ class Parts(StoreTest):
 
         result = mock.Mock(status=200, headers={'ETag': 'e'}, read=lambda: b'<Result><UploadId>u</UploadId></Result>')
         store = self.store(mock.Mock(endpoint='http://127.0.0.1'))
-        store.client.connect = lambda: mock.Mock(request=discard, getresponse=lambda: result)
+        store.client.connections.new = lambda: mock.Mock(request=discard, getresponse=lambda: result)
         for size in (230 * GIB, 5 * TIB):
             tracemalloc.start()
             self.addCleanup(tracemalloc.stop)
@@ -101,7 +101,7 @@ class CertificateAuthorities(StoreTest):
         self.enter(mock.patch.dict(os.environ, SSL_CERT_FILE='/absent/cert.pem', SSL_CERT_DIR='/absent'))
 
     def list(self, bundle, **config):
-        with mock.patch.object(s3_client, 'CA_BUNDLES', ('/absent/bundle.pem', bundle)):
+        with mock.patch.object(connections, 'CA_BUNDLES', ('/absent/bundle.pem', bundle)):
             return self.store(self.server, **config).list()
 
     def test_are_those_of_the_image_if_openssl_finds_none(self):

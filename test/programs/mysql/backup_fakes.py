@@ -7,6 +7,7 @@ from mysql.test_healing import GROUP
 
 class MemoryStore:
     name = 'backups/shop'
+    workers = 1
 
     def __init__(self):
         self.objects = {}

@@ -96,6 +96,12 @@ class TerminatingMember(BackupTest):
         for status in (self.PRIMARY, {'read_only': True}, {'state': 'OFFLINE', 'primary': None}, None):
             self.assertEqual([1, 2, 3, 4], self.archived(status), status)
 
+    def test_lists_only_the_end_of_the_archive(self):
+        def watch():
+            self.store.list = mock.Mock(wraps=self.store.list)
+        self.archived(None, meanwhile=watch)
+        self.assertEqual(mock.call('binlogs/', 'binlogs/000000000001'), self.store.list.call_args_list[0])
+
     def test_does_not_repeat_the_uploads_of_a_successor(self):
         self.assertEqual([1, 2, 3, 4], self.archived(None, meanwhile=lambda: self.archive(log(0, 1, 2, 3))))
 

@@ -9,7 +9,7 @@ from unittest import mock
 
 from backups.strict_store import Refused
 from backups.test_path_history import PathTest
-from cdk8s_patterns.backup.store import object_store
+from cdk8s_patterns.backup.store import gzip_stream, object_store
 from cdk8s_patterns.valkey.backup import jobs, rdb_backups, restore
 from cdk8s_patterns.valkey.controller import engine
 from cdk8s_patterns.valkey.member import start_rule, upkeep
@@ -82,7 +82,7 @@ class HistoryTest(PathTest):
     def write_history(self, store, owner='earlier'):
         store.claim(owner)
         for day, key in enumerate(KEYS, 1):
-            store.upload(key, rdb_backups.compress([b'VALKEY %sday-%d' % (store.prefix.encode(), day)]))
+            store.upload(key, gzip_stream.compress([b'VALKEY %sday-%d' % (store.prefix.encode(), day)]))
 
     def store_is_down(self):
         return mock.patch.object(self.server, 'respond', side_effect=Refused(503, 'SlowDown'))

@@ -1,6 +1,7 @@
 """Conversions between files and iterators of bytes, in bounded memory."""
+import collections
 import io
-from typing import Any, BinaryIO, Iterable, Iterator
+from typing import Any, BinaryIO, Callable, Iterable, Iterator
 
 MEBIBYTE = 1 << 20
 
@@ -12,6 +13,22 @@ def chunks(file: BinaryIO, size: int = MEBIBYTE) -> Iterator[bytes]:
 def reader(source: Iterable[bytes]) -> BinaryIO:
     """Returns a file whose `read(size)` returns fewer bytes only at the end."""
     return io.BufferedReader(RawReader(source))
+
+
+def in_parallel(function: Callable[[Any], Any], items: Iterable, workers: int) -> Iterator:
+    """Like `map`, in threads. It reads only as many items ahead as it has workers."""
+    if workers == 1:
+        yield from map(function, items)
+        return
+    from concurrent.futures import ThreadPoolExecutor  # sidecars don't need its memory
+    with ThreadPoolExecutor(workers) as pool:
+        running: collections.deque = collections.deque()
+        for item in items:
+            running.append(pool.submit(function, item))
+            if len(running) > workers:
+                yield running.popleft().result()
+        while running:
+            yield running.popleft().result()
 
 
 class RawReader(io.RawIOBase):

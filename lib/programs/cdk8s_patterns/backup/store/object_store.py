@@ -3,13 +3,14 @@ import contextlib
 import itertools
 import json
 import tempfile
+import time
 from typing import Any, BinaryIO, Callable, Dict, Iterable, Iterator, List, Optional, Tuple
 from xml.sax.saxutils import escape
 
 from . import encryption, path_key
-from .byte_streams import MEBIBYTE, chunks, reader
+from .byte_streams import MEBIBYTE, chunks, in_parallel, reader
 from .encryption import Unreadable
-from .s3_client import Body, Rejected, S3Client, parse, read_secret
+from .s3_client import Body, Rejected, Response, S3Client, parse, read_secret
 
 # The smallest part of an upload, and the range of a download.
 PART_BYTES = 8 * MEBIBYTE
@@ -26,6 +27,8 @@ CONFIG = '/etc/backup/config.json'
 OWNER = 'owner.json'
 PARTIAL_CONTENT, PRECONDITION_FAILED, EMPTY_RANGE, NOT_IMPLEMENTED = 206, 412, 416, 501
 NAMED_PATHS = 10
+# No backup runs this long.
+ABANDONED_SECONDS = 7 * 86400
 
 # Returns keys of objects that `upload` has stored, the most telling first.
 Samples = Callable[[], Iterable[str]]
@@ -36,8 +39,12 @@ class PathInUse(OSError):
 
 
 class Store:
-    def __init__(self, config: dict, attempts: int = 4, timeout: float = 30) -> None:
-        """`config` is a BackupLocation (backup-facts.ts)."""
+    def __init__(self, config: dict, attempts: Optional[int] = None, timeout: float = 30, workers: int = 1) -> None:
+        """`config` is a BackupLocation (backup-facts.ts). Without `attempts`, a transfer outlasts an outage of minutes.
+
+        `workers`: how many parts or ranges are transferred at a time.
+        """
+        self.workers = workers
         self.config, self.client = config, S3Client(config, attempts, timeout)
         self.prefix = ''.join(part + '/' for part in config['path'].split('/') if part)
         self.name = '%s/%s' % (config['bucket'], self.prefix[:-1])
@@ -60,10 +67,12 @@ class Store:
                  **({'start-after': self.prefix + after} if after else {})}
         while True:
             page = parse(self.client.request('GET', '', query))
-            for entry in page.findall('{*}Contents'):
-                key = entry.findtext('{*}Key', '')
+            # a wildcard is several times slower
+            namespace = page.tag[:page.tag.find('}') + 1]
+            for entry in page.findall(namespace + 'Contents'):
+                key = entry.findtext(namespace + 'Key', '')
                 if not key.endswith('/'):
-                    found[key[len(self.prefix):]] = int(entry.findtext('{*}Size', '0'))
+                    found[key[len(self.prefix):]] = int(entry.findtext(namespace + 'Size', '0'))
             if page.findtext('{*}IsTruncated') == 'false':
                 return found
             query['continuation-token'] = page.findtext('{*}NextContinuationToken')
@@ -166,7 +175,7 @@ class Store:
         """Stores a stream, encrypted if there is a passphrase, and returns the stored size.
 
         Stores nothing if `source` raises. `size` is the most that `source` is expected to yield: give it if that can be
-        more than 70 GiB. `folder` has space for one part, and defaults to the temporary folder.
+        more than 70 GiB. `folder` has space for `workers` + 1 parts, and defaults to the temporary folder.
         """
         passphrases = self.passphrases()
         self.record_key(passphrases)
@@ -186,14 +195,26 @@ class Store:
             raise
 
     def upload_parts(self, key: str, upload: dict, bodies: Iterable[Tuple[Body, int]]) -> int:
-        parts, size = [], 0
-        for number, (body, length) in enumerate(bodies, 1):
-            size += length
-            etag = self.client.request('PUT', key, {**upload, 'partNumber': number}, body).headers['ETag']
-            parts.append('<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>' % (number, escape(etag)))
+        def put(part: Tuple[int, Tuple[Body, int]]) -> Tuple[str, int]:
+            number, (body, length) = part
+            with contextlib.nullcontext() if isinstance(body, bytes) else body:
+                etag = self.client.request('PUT', key, {**upload, 'partNumber': number}, body).headers['ETag']
+            return '<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>' % (number, escape(etag)), length
+
+        parts, lengths = zip(*in_parallel(put, enumerate(bodies, 1), self.workers))
         self.check_owner()
         self.client.request('POST', key, upload, ('<CompleteMultipartUpload>%s</CompleteMultipartUpload>' % ''.join(parts)).encode())
-        return size
+        return sum(lengths)
+
+    def abort_abandoned(self, prefix: str) -> None:
+        """Frees the parts that killed uploads have left. The keys may lack the permission for it."""
+        before = time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(time.time() - ABANDONED_SECONDS))
+        with contextlib.suppress(OSError):
+            page = parse(self.client.request('GET', '', {'uploads': '', 'prefix': self.prefix + prefix}))
+            for upload in page.findall('{*}Upload'):
+                key, identity, began = (upload.findtext('{*}' + name, '') for name in ('Key', 'UploadId', 'Initiated'))
+                if identity and key.startswith(self.prefix + prefix) and '' < began < before:
+                    self.client.request('DELETE', key, {'uploadId': identity})
 
     def download(self, key: str) -> Iterator[bytes]:
         """Yields the content of an object. Encrypted content is verified first."""
@@ -208,20 +229,29 @@ class Store:
 
     def ranges(self, key: str) -> Iterator[bytes]:
         """One request for each range, so that a broken connection repeats only this range."""
-        offset, same_version = 0, {}
-        while True:
-            try:
-                response = self.client.request('GET', key, headers={'range': 'bytes=%d-%d' % (offset, offset + PART_BYTES - 1), **same_version})
-            except Rejected as error:
-                if error.status == EMPTY_RANGE and offset == 0:
-                    return
-                if error.code == 'NoSuchKey':
-                    raise Unreadable('%s is missing' % key) from None
+        def get(offset: int, headers: dict) -> Response:
+            return self.client.request('GET', key, headers={'range': 'bytes=%d-%d' % (offset, offset + PART_BYTES - 1), **headers})
+
+        def next_range(offset: int) -> bytes:
+            body = get(offset, same_version).body
+            if len(body) != min(PART_BYTES, size - offset):
+                raise OSError('the store returned an incomplete range of %s' % key)
+            return body
+
+        size = 0
+        try:
+            status, headers, first = get(0, {})
+            yield first
+            if status == PARTIAL_CONTENT:
+                size, same_version = int(headers['Content-Range'].rpartition('/')[2]), {'if-match': headers['ETag']}
+                offsets = range(len(first), size, PART_BYTES)
+                del first
+                yield from in_parallel(next_range, offsets, self.workers)
+        except Rejected as error:
+            if error.code == 'NoSuchKey':
+                raise Unreadable('%s is missing' % key) from None
+            if error.status != EMPTY_RANGE or size:
                 raise
-            yield response.body
-            offset, same_version = offset + len(response.body), {'if-match': response.headers['ETag']}
-            if response.status != PARTIAL_CONTENT or offset >= int(response.headers['Content-Range'].rpartition('/')[2]):
-                return
 
     def passphrases(self) -> List[bytes]:
         """The first line encrypts. Further lines are previous passphrases, for older backups."""
@@ -241,7 +271,7 @@ def part_sizes(size: int) -> Iterator[int]:
 
 
 def split(file: BinaryIO, size: int, folder: Optional[str]) -> Iterator[Tuple[Body, int]]:
-    """Yields each part with its length. A part is valid until the next one is read."""
+    """Yields each part with its length. The caller closes a part that is a file."""
     for limit in part_sizes(size):
         if limit <= MEMORY_PART_BYTES:
             part = file.read(limit)
@@ -249,12 +279,13 @@ def split(file: BinaryIO, size: int, folder: Optional[str]) -> Iterator[Tuple[Bo
                 return
             yield part, len(part)
             continue
-        with tempfile.TemporaryFile(dir=folder) as buffer:
-            while buffer.write(file.read(min(MEBIBYTE, limit - buffer.tell()))):
-                pass
-            if not buffer.tell():
-                return
-            yield buffer, buffer.tell()
+        buffer = tempfile.TemporaryFile(dir=folder)
+        while buffer.write(file.read(min(MEBIBYTE, limit - buffer.tell()))):
+            pass
+        if not buffer.tell():
+            buffer.close()
+            return
+        yield buffer, buffer.tell()
     if file.read(1):
         raise OSError('the upload doesn\'t fit into %d parts: its size was given as %d bytes' % (MAX_PARTS, size))
 

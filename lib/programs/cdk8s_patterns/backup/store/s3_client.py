@@ -4,7 +4,7 @@ import hashlib
 import hmac
 import http.client
 import os
-import ssl
+import socket
 import time
 from typing import BinaryIO, Dict, Iterator, NamedTuple, Optional, Union
 from urllib.parse import quote, urlsplit
@@ -12,13 +12,14 @@ from xml.etree import ElementTree
 
 from ...common.retries import retry
 from .byte_streams import chunks
+from .connections import Connections
 
 RETRY_SECONDS = 2
+# The pauses after failures, in RETRY_SECONDS: six minutes. A store that has never responded gets only the first ones.
+BACK_OFF = (1, 1, 1, 2, 5, 5, *[15] * 11)
+FIRST_ATTEMPTS = 4
 # Error codes that are temporary, although their status is 4xx.
 TEMPORARY_CODES = ('RequestTimeout', 'ConditionalRequestConflict')
-# The CAs of the image: on Oracle Linux and RHEL, on Debian and Ubuntu, on Alpine, and on SUSE.
-CA_BUNDLES = ('/etc/pki/tls/cert.pem', '/etc/ssl/certs/ca-certificates.crt', '/etc/ssl/cert.pem',
-              '/etc/ssl/ca-bundle.pem')
 KEYS_ADVICE = 'correct the keys in the Secret of the store\'s credentials'
 # What to do about an error code.
 ADVICE = {
@@ -49,19 +50,28 @@ class Response(NamedTuple):
 
 
 class S3Client:
-    def __init__(self, config: dict, attempts: int, timeout: float) -> None:
+    def __init__(self, config: dict, attempts: Optional[int], timeout: float) -> None:
         self.config, self.attempts, self.timeout = config, attempts, timeout
         url = urlsplit(config['endpoint'])
-        self.tls = url.scheme == 'https'
         self.host, self.root = (url.netloc, '/' + config['bucket']) if config.get('pathStyle') else (config['bucket'] + '.' + url.netloc, '')
+        self.connections = Connections(self.host, url.scheme == 'https', config.get('caFile'), timeout)
+        self.has_responded = False
 
     def request(self, method: str, key: str, query: Optional[dict] = None, body: Body = b'',
                 headers: Optional[dict] = None) -> Response:
         """Retries temporary failures. Raises Unavailable or Rejected."""
         path = quote(self.root + '/' + key if key else self.root or '/')
         encoded = '&'.join('%s=%s' % (name, quote(str(value), safe='')) for name, value in sorted((query or {}).items()))
-        return retry(lambda: checked(method, path, self.send(method, path, encoded, body, headers or {})),
-                     attempts=self.attempts, seconds=RETRY_SECONDS, errors=Unavailable)
+        attempts = self.attempts or (len(BACK_OFF) + 1 if self.has_responded else FIRST_ATTEMPTS)
+        factors = iter(BACK_OFF)
+        try:
+            response = retry(lambda: checked(method, path, self.send(method, path, encoded, body, headers or {})), attempts=attempts,
+                             seconds=RETRY_SECONDS, pause=lambda seconds: time.sleep(seconds * next(factors, 1)), errors=Unavailable)
+        except Unavailable:
+            self.has_responded = False
+            raise
+        self.has_responded = True
+        return response
 
     def send(self, method: str, path: str, query: str, body: Body, headers: Dict[str, str]) -> Response:
         keys = self.credentials()
@@ -73,21 +83,30 @@ class S3Client:
         if body:
             # not signed, because proxies may change it. Without it, the body would be sent in chunks, which S3 rejects.
             headers['content-length'] = str(len(body) if isinstance(body, bytes) else body.seek(0, os.SEEK_END))
-        connection = self.connect()
-        try:
-            connection.request(method, path + ('?' + query if query else ''), pieces(body) if body else None, headers)
-            response = connection.getresponse()
-            return Response(response.status, response.headers, response.read())
-        except (OSError, http.client.HTTPException) as error:
-            raise Unavailable('can\'t reach the store %s: %s' % (self.host, str(error) or repr(error))) from None
-        finally:
-            connection.close()
+        message = (method, path + ('?' + query if query else ''), body, headers)
+        # the store may have closed a kept connection, and all but a POST can be repeated
+        kept = None if method == 'POST' else self.connections.kept()
+        if kept:
+            try:
+                return self.exchange(kept, *message)
+            except Unavailable as error:
+                if isinstance(error.__context__, socket.timeout):
+                    raise
+        return self.exchange(self.connections.new(), *message)
 
-    def connect(self) -> http.client.HTTPConnection:
-        if not self.tls:
-            return http.client.HTTPConnection(self.host, timeout=self.timeout)
-        context = tls_context(self.config.get('caFile'))
-        return http.client.HTTPSConnection(self.host, timeout=self.timeout, context=context)
+    def exchange(self, connection: http.client.HTTPConnection, method: str, target: str, body: Body, headers: Dict[str, str]) -> Response:
+        try:
+            connection.request(method, target, pieces(body) if body else None, headers)
+            response = connection.getresponse()
+            content = response.read()
+        except (OSError, http.client.HTTPException) as error:
+            connection.close()
+            raise Unavailable('can\'t reach the store %s: %s' % (self.host, str(error) or repr(error))) from None
+        if response.status < 500:
+            self.connections.keep(connection)
+        else:
+            connection.close()
+        return Response(response.status, response.headers, content)
 
     def credentials(self) -> Dict[str, str]:
         """Read for each request, so that rotated keys need no restart."""
@@ -107,22 +126,6 @@ def read_secret(path: str) -> bytes:
     except FileNotFoundError:
         raise FileNotFoundError('the Secret with the key %s is missing, or lacks this key: create it in this namespace'
                                 % os.path.basename(path)) from None
-
-
-def tls_context(ca_file: Optional[str]) -> ssl.SSLContext:
-    """Trusts only `ca_file`, or else the CAs of the image."""
-    try:
-        context = ssl.create_default_context(cafile=ca_file)
-    except OSError as error:
-        raise OSError('can\'t load the CA of the store from %s: %s' % (ca_file, error)) from None
-    if not ca_file and not context.cert_store_stats()['x509']:
-        # a bundled OpenSSL, such as that of mysqlsh, looks for them where the machine that built it had them
-        for bundle in filter(os.path.isfile, CA_BUNDLES):
-            context.load_verify_locations(bundle)
-            break
-    # Python 3.13 requires extensions that many private CAs lack
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    return context
 
 
 def pieces(body: Body) -> Iterator[bytes]:

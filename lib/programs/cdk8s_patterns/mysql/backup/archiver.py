@@ -22,7 +22,7 @@ from ..bootstrap_marker import Marker
 from ..member import accounts
 from ..member_status import Status
 from . import binlog
-from .repository import HEARTBEAT, SEGMENTS, Repository, number_of, read_config
+from .repository import HEARTBEAT, SEGMENTS, Repository, read_config
 
 INDEX = Path('/data/mysql/binlog.index')
 ALIVE = Path('/tmp/archiver-beat')  # checked by the liveness probe
@@ -37,12 +37,11 @@ WRITE = 'replace into %s values (1, unix_timestamp())' % HEARTBEAT
 class Archive:
     """The end of the archive, and the matching position in this member's files."""
 
-    def __init__(self, repository: Repository) -> None:
+    def __init__(self, repository: Repository, known: int = 0) -> None:
         self.repository = repository
-        names = repository.names(SEGMENTS)
-        last = repository.last_described(names) or {'after': '', 'gap': ''}
+        self.number, last = repository.last_segment(known)
         # `gap`: the set that a full backup needs, because some of it was never archived
-        self.number, self.archived, self.gap = number_of(names[-1]) if names else 0, last['after'], last['gap']
+        self.archived, self.gap = last.get('after', ''), last.get('gap', '')
         self.file: Optional[Path] = None
         self.position = 0
 
@@ -133,7 +132,7 @@ class Archiver:
             return
         try:
             # a successor may have continued the archive
-            archive = Archive(self.archive.repository)
+            archive = Archive(self.archive.repository, self.archive.number)
             archive.append(log_files(), self.as_primary['purged'])
             self.log('archived up to ' + archive.archived)
         except (OSError, ValueError) as error:

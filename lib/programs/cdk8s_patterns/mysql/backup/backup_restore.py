@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 from typing import Optional
 
-from ...backup import backup_status, path_history
+from ...backup import backup_status, container_limits, path_history
 from ...backup.store.object_store import CONFIG, Store
 from ...common import kube_api
 from ...common.log_once import LogOnce
@@ -70,7 +70,7 @@ def attempt(config: dict) -> Optional[str]:
         return None
     recovers, declared = how == path_history.RECOVER, settings.options(settings.DECLARED)
     source = {**config['backup'], 'targetType': 'latest'} if recovers else config['restoreFrom']
-    repository, target = Repository(Store(source['location'])), Target.of(source)
+    repository, target = Repository(Store(source['location'], workers=container_limits.workers())), Target.of(source)
     backups = recovery.candidates(repository, target, source.get('backup'), declared_options(declared))
     marker = Marker(kube_api.read('namespace'), config['name'])
     marker.read()

@@ -3,6 +3,7 @@ import json
 import time
 from pathlib import Path
 
+from ...backup import container_limits
 from ...backup.job import backup_job
 from ...backup.store.object_store import configured
 from ..sql import identifier
@@ -19,7 +20,7 @@ TABLES = "select json_arrayagg(json_array(table_schema, table_name)) from inform
 
 def drill() -> str:
     began, target = time.time(), Target()
-    repository = Repository(configured('backup'))
+    repository = Repository(configured('backup', workers=container_limits.workers()))
     repository.claim(read_config()['name'])
     with recovery.recovered(repository, recovery.candidates(repository, target, None, {}), target, DATA) as result:
         summary = 'restored %s and the archive: %s' % (result.backup, verify(result.server, began))

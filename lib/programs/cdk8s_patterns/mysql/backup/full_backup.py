@@ -6,6 +6,7 @@ import sys
 import time
 from pathlib import Path
 
+from ...backup import container_limits
 from ...backup.job import backup_job, retention
 from ...backup.store import backup_listing
 from ...backup.store.object_store import configured
@@ -33,8 +34,10 @@ ATTEMPTS, PAUSE_SECONDS = 4, 15
 
 def back_up() -> str:
     config = read_config()
-    repository = Repository(configured('backup'))
+    repository = Repository(configured('backup', workers=container_limits.workers()))
     repository.claim(config['name'])
+    for folder in (BACKUPS, SEGMENTS):
+        repository.store.abort_abandoned(folder)
     donor, options = retry(lambda: clone(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     finished = time.time()
     with ScratchServer(DATA, options).running() as server:

@@ -1,23 +1,22 @@
 """What a path holds, and to which times it can be restored (backup_listing.py). It reads no whole backup."""
 import math
-from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
 from ...backup.store.backup_listing import timestamp
+from ...backup.store.byte_streams import in_parallel
 from ...backup.store.object_store import Store
 from .. import gtids
 from .repository import BACKUPS, DAMAGE, SEGMENTS, Repository, damage, names_in, number_of, time_of
 
 # A day has 2,880 descriptions.
-THREADS = 16
+THREADS = 32
 MAX_PROBLEMS = 20
 
 
 def read(store: Store) -> dict:
     repository, sizes = Repository(store), {**store.sizes(BACKUPS), **store.sizes(SEGMENTS)}
     names = names_in(sizes)
-    with ThreadPoolExecutor(THREADS) as pool:
-        described = dict(zip(names, pool.map(repository.describe, names)))
+    described = dict(zip(names, in_parallel(repository.describe, names, THREADS)))
     problems = {name: stored_problem(name, described[name], sizes) for name in names}
     backups, segments = ([name for name in names if name.startswith(folder)] for folder in (BACKUPS, SEGMENTS))
     problems.update({name: problems[name] or read_problem(repository, name) for name in backups})

@@ -26,6 +26,7 @@ from typing import BinaryIO, Iterable, Iterator, Optional, cast
 
 from ...backup.store.byte_streams import reader
 from ...backup.store.encryption import Unreadable
+from ...backup.store.gzip_stream import compress
 from ...backup.store.object_store import CONFIG, Store
 from ...common import kube_api
 from .. import gtids
@@ -40,7 +41,6 @@ FIELDS: dict[str, dict] = {BACKUPS: {'gtids': str, 'finished': (int, float), 'op
                            SEGMENTS: {'number': int, 'before': str, 'after': str, 'gap': str}}
 # The primary writes the time into this table before each segment, and a drill reads it.
 HEARTBEAT = 'mysql.cdk8s_patterns_heartbeat'
-GZIP_FORMAT = 31
 # What reading a damaged or missing object raises, unlike an unavailable store.
 DAMAGE = (Unreadable, gzip.BadGzipFile, EOFError, zlib.error, ValueError)
 
@@ -119,9 +119,16 @@ class Repository:
     def ends(self) -> tuple[str, str]:
         """Returns the GTID sets of the newest full backup and of the archive, as far as they are described."""
         backup = self.last_described(self.names(BACKUPS)) or {}
-        recent = self.names(SEGMENTS, '%s%012d' % (SEGMENTS, backup.get('segment', 0)))
-        segment = self.last_described(recent) or self.last_described(self.names(SEGMENTS)) or {}
+        _, segment = self.last_segment(backup.get('segment', 0))
         return backup.get('gtids', ''), segment.get('after', '')
+
+    def last_segment(self, known: int) -> tuple[int, dict]:
+        """Returns the last number and the last description. The list starts at a `known` number, because a retention has thousands."""
+        names = self.names(SEGMENTS, '%s%012d' % (SEGMENTS, known))
+        described = self.last_described(names)
+        if known and not described:
+            return self.last_segment(0)
+        return number_of(names[-1]) if names else 0, described or {}
 
     def undescribed_end(self) -> str:
         """Returns the GTIDs of the last segments that have no description. A restore applies them too."""
@@ -142,7 +149,7 @@ class Repository:
         `size` and `folder` are those of `Store.upload`.
         """
         name += '-' + secrets.token_hex(4)
-        stored = self.store.upload(name + '.gz', compressed(content), size, folder)
+        stored = self.store.upload(name + '.gz', compress(content, self.store.workers), size, folder)
         description = {**description, 'bytes': stored}
         self.store.put_json(name + '.json', {**description, 'checksum': checksum(description)})
         return stored
@@ -171,9 +178,3 @@ class Repository:
             for key in reversed(self.store.list(folder)):
                 if key < min(names, default=''):
                     self.store.delete(key)
-
-
-def compressed(content: Iterable[bytes]) -> Iterator[bytes]:
-    compressor = zlib.compressobj(zlib.Z_BEST_SPEED, wbits=GZIP_FORMAT)
-    yield from map(compressor.compress, content)
-    yield compressor.flush()

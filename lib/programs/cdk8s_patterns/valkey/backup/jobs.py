@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import BinaryIO, Iterator, Optional
 
 from ...backup.job import backup_job, retention
-from ...backup.store import backup_listing
+from ...backup.store import backup_listing, gzip_stream
 from ...backup.store.byte_streams import MEBIBYTE
 from ...backup.store.object_store import Store
 from ...common.retries import retry
@@ -32,6 +32,7 @@ def back_up(config: dict) -> str:
     dumps = rdb_backups.dumps_in(store)
     host, origin = retry(lambda: source(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     dumps.claim(origin)
+    store.abort_abandoned(dumps.prefix)
     client = resp.Client((host, PORT), 'backup', os.environ['BACKUP_PASSWORD'], TIMEOUT_SECONDS, tls_context())
     with contextlib.closing(client):
         info = resp.info(retry(lambda: client.call('INFO'), attempts=ATTEMPTS, seconds=PAUSE_SECONDS))
@@ -41,7 +42,7 @@ def back_up(config: dict) -> str:
         header = sync_header(client.stream)
         # the server has forked, so a restore to a time has no later write
         key = dumps.key_at(time.time())
-        size = store.upload(key, rdb_backups.compress(payload(client.stream, header)), 2 * int(info['used_memory']))
+        size = store.upload(key, gzip_stream.compress(payload(client.stream, header)), 2 * int(info['used_memory']))
     # older backups are deleted only if this one can be read
     for _ in rdb_backups.download(store, key):
         pass

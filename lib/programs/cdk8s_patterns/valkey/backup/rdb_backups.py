@@ -12,8 +12,6 @@ from ...backup.store.object_store import Store
 
 CONFIG = '/etc/backup/config.json'
 MAGIC = (b'VALKEY', b'REDIS')
-# The server has compressed the long values. gzip adds a checksum that Python can verify quickly.
-LEVEL, GZIP_FORMAT = 1, 31
 # With `appendonly yes` the server ignores dump.rdb, so a backup becomes the base file of the append-only file.
 BASE, MANIFEST = 'appendonly.aof.1.base.rdb', 'appendonly.aof.manifest'
 # Pages that aren't written yet count towards the memory limit of the container.
@@ -22,12 +20,6 @@ SYNC_BYTES = 16 * MEBIBYTE
 
 def dumps_in(store: Store) -> Dumps:
     return Dumps(store, 'rdb/', '.rdb.gz')
-
-
-def compress(source: Iterable[bytes]) -> Iterator[bytes]:
-    compressor = zlib.compressobj(LEVEL, wbits=GZIP_FORMAT)
-    yield from map(compressor.compress, source)
-    yield compressor.flush()
 
 
 def download(store: Store, key: str) -> Iterator[bytes]:

@@ -109,12 +109,12 @@ describe('an import', () => {
     expect(changed(anUpgrade({}), anUpgrade()).filter((name) => name.startsWith('StatefulSet'))).toEqual([]);
   });
 
-  test('is no data store for diff, which warns only about its removal', () => {
+  test('is no data store for diff, which warns only about its cut-over and its removal', () => {
     const steps = [anUpgrade({}), anUpgrade({ cutOver: true }), anUpgrade()].map(objectsOf);
     const findings = steps.slice(1).map((after, i) => analyzeUpdate(steps[i], after).findings
       .filter(({ severity }) => severity !== 'note').map(({ severity, rule }) => `${severity} ${rule}`));
 
-    expect(findings).toEqual([[], ['warning traffic-denied', 'warning pods-stopped']]);
+    expect(findings).toEqual([['warning irreversible'], ['warning traffic-denied', 'warning pods-stopped']]);
   });
 
   test('is no part of the copy that prove tests', () => {

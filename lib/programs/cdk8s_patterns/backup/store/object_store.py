@@ -68,7 +68,7 @@ class Store:
         while True:
             page = parse(self.client.request('GET', '', query))
             # a wildcard is several times slower
-            namespace = page.tag[:page.tag.find('}') + 1]
+            namespace = ''.join(page.tag.rpartition('}')[:2])
             for entry in page.findall(namespace + 'Contents'):
                 key = entry.findtext(namespace + 'Key', '')
                 if not key.endswith('/'):

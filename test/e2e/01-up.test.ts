@@ -1,8 +1,8 @@
-import { UP } from './time-budgets';
-import { exec, get } from './cluster';
-import { engine, memberHost, memberPods } from './engine';
-import { CLIENT } from './load';
-import { print, scenario } from './scenario';
+import { UP } from './helpers/time-budgets';
+import { exec, get } from './helpers/cluster';
+import { engine, memberHost, memberPods } from './helpers/engine';
+import { CLIENT } from './helpers/load';
+import { print, scenario } from './helpers/scenario';
 
 describe('first apply to an empty namespace', () => {
   scenario('all pods are ready within 60 seconds', async () => {

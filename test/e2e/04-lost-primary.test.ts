@@ -1,12 +1,12 @@
-import type { TimeBudget } from './time-budgets';
-import { KubeObject, get, waitFor } from './cluster';
-import { engine, replaced, settled } from './engine';
-import { deleteByForce, deleteGracefully } from './faults';
-import { Gap, rowSummary } from './ledger';
-import { expectShortPause, losePrimary } from './lost-primary';
-import { resetBackOff } from './restart-back-off';
-import { REPEATS, gaps, print, scenario } from './scenario';
-import { underLoad } from './under-load';
+import type { TimeBudget } from './helpers/time-budgets';
+import { KubeObject, get, waitFor } from './helpers/cluster';
+import { engine, replaced, settled } from './helpers/engine';
+import { deleteByForce, deleteGracefully } from './helpers/faults';
+import { Gap, rowSummary } from './helpers/ledger';
+import { expectShortPause, losePrimary } from './helpers/lost-primary';
+import { resetBackOff } from './helpers/restart-back-off';
+import { REPEATS, gaps, print, scenario } from './helpers/scenario';
+import { underLoad } from './helpers/under-load';
 
 /** A dead server is detected within one reconcile loop. If the primary is the same after this time, there was no failover. */
 const DETECTED_SECONDS = 15;

@@ -1,11 +1,11 @@
-import { PARTITION_SECONDS } from './time-budgets';
-import { sleep } from './cluster';
-import { engine, settled } from './engine';
-import { CLUSTER_TOOL, whilePartitioned } from './faults';
-import { Ledger, expectNoLoss } from './ledger';
-import { gaps, print, scenarioIf } from './scenario';
-import { findings } from './under-load';
-import { Watchers, doubleCommits, watchSummary } from './watchers';
+import { PARTITION_SECONDS } from './helpers/time-budgets';
+import { sleep } from './helpers/cluster';
+import { engine, settled } from './helpers/engine';
+import { CLUSTER_TOOL, whilePartitioned } from './helpers/faults';
+import { Ledger, expectNoLoss } from './helpers/ledger';
+import { gaps, print, scenarioIf } from './helpers/scenario';
+import { findings } from './helpers/under-load';
+import { Watchers, doubleCommits, watchSummary } from './helpers/watchers';
 
 const { identifiesWriter } = engine.clients;
 const { partition: pause } = engine.pauses;

@@ -1,14 +1,14 @@
-import { OUTAGE_BUDGET } from './time-budgets';
-import { apply, kubectl, waitFor } from './cluster';
-import { MEMBERS, engine, memberName, memberPods, noPods, replaced, scale, settled } from './engine';
-import { Settled } from './engine-under-test';
-import { deleteByForce } from './faults';
-import { Ledger, expectNoLoss } from './ledger';
-import { resetBackOff } from './restart-back-off';
-import { print, scenario } from './scenario';
-import { expectNoFailover } from './switchovers';
-import { PodSignaller } from './pod-signaller';
-import { deleteWithClaim } from './volumes';
+import { OUTAGE_BUDGET } from './helpers/time-budgets';
+import { apply, kubectl, waitFor } from './helpers/cluster';
+import { MEMBERS, engine, memberName, memberPods, noPods, replaced, scale, settled } from './helpers/engine';
+import { Settled } from './helpers/engine-under-test';
+import { deleteByForce } from './helpers/faults';
+import { Ledger, expectNoLoss } from './helpers/ledger';
+import { resetBackOff } from './helpers/restart-back-off';
+import { print, scenario } from './helpers/scenario';
+import { expectNoFailover } from './helpers/switchovers';
+import { PodSignaller } from './helpers/pod-signaller';
+import { deleteWithClaim } from './helpers/volumes';
 
 const MAJORITY = Math.floor(MEMBERS / 2) + 1;
 

@@ -1,9 +1,9 @@
-import { engine, restore } from './engine';
-import type { Change } from './engine-under-test';
-import { gaps, print, scenario } from './scenario';
-import { switchoverCount } from './switchovers';
-import { underLoad } from './under-load';
-import { expectUpdated, update } from './update';
+import { engine, restore } from './helpers/engine';
+import type { Change } from './helpers/engine-under-test';
+import { gaps, print, scenario } from './helpers/scenario';
+import { switchoverCount } from './helpers/switchovers';
+import { underLoad } from './helpers/under-load';
+import { expectUpdated, update } from './helpers/update';
 
 const { update: pause } = engine.pauses;
 

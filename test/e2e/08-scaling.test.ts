@@ -1,8 +1,8 @@
-import { find } from './cluster';
-import { engine, memberName, restore, switchOver } from './engine';
-import { expectResized, resize } from './resize';
-import { gaps, print, scenario } from './scenario';
-import { underLoad } from './under-load';
+import { find } from './helpers/cluster';
+import { engine, memberName, restore, switchOver } from './helpers/engine';
+import { expectResized, resize } from './helpers/resize';
+import { gaps, print, scenario } from './helpers/scenario';
+import { underLoad } from './helpers/under-load';
 
 const FEW = 3;
 const MANY = 5;

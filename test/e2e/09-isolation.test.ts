@@ -1,8 +1,8 @@
-import { OUTSIDE } from './cluster';
-import { LISTENER, Endpoints, allOpen, expectBlocked, reach } from './reachability';
-import { engine, memberHost, memberName, settled } from './engine';
-import { LOAD_LABELS, CLIENT, startPod, stopPod } from './load';
-import { print, scenario } from './scenario';
+import { OUTSIDE } from './helpers/cluster';
+import { LISTENER, Endpoints, allOpen, expectBlocked, reach } from './helpers/reachability';
+import { engine, memberHost, memberName, settled } from './helpers/engine';
+import { LOAD_LABELS, CLIENT, startPod, stopPod } from './helpers/load';
+import { print, scenario } from './helpers/scenario';
 
 const UNRELATED = 'e2e-unrelated';
 const OTHER_NAMESPACE = 'e2e-other-namespace';

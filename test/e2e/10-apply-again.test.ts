@@ -1,7 +1,7 @@
-import { changedObjects } from './apply-output';
-import { KubeObject, apply, kubectl, tryKubectl } from './cluster';
-import { engine, memberPods, restore } from './engine';
-import { print, scenario } from './scenario';
+import { changedObjects } from './helpers/apply-output';
+import { KubeObject, apply, kubectl, tryKubectl } from './helpers/cluster';
+import { engine, memberPods, restore } from './helpers/engine';
+import { print, scenario } from './helpers/scenario';
 
 /** The app's objects in the cluster, without the fields that the API server or a controller sets. */
 async function declared(): Promise<object[]> {

@@ -1,8 +1,8 @@
-import { REJOINED } from './time-budgets';
-import { underBusyLoad } from './busy-nodes';
-import { FullStop, Stop, WRITABLE, deleted, expectRejoined, scaled, stopAll } from './full-shutdown';
-import { rowSummary } from './ledger';
-import { print, repeats, scenario, withinBudget } from './scenario';
+import { REJOINED } from './helpers/time-budgets';
+import { underBusyLoad } from './helpers/busy-nodes';
+import { FullStop, Stop, WRITABLE, deleted, expectRejoined, scaled, stopAll } from './helpers/full-shutdown';
+import { rowSummary } from './helpers/ledger';
+import { print, repeats, scenario, withinBudget } from './helpers/scenario';
 
 const TIMES = repeats(10);
 /** Inserts per second of each of the two loads. */

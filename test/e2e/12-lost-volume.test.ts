@@ -1,11 +1,11 @@
-import { LOST_VOLUME } from './time-budgets';
-import { Kill, KillResult, expectConfirmationNeeded, expectRecovery, killAll, standbysFirst, allAtOnce } from './kill-all';
-import { underBusyLoad } from './busy-nodes';
-import { engine, memberName, settled } from './engine';
-import { Settled } from './engine-under-test';
-import { rowSummary } from './ledger';
-import { print, repeats, scenario, withinBudget } from './scenario';
-import { spreadMembers } from './volumes';
+import { LOST_VOLUME } from './helpers/time-budgets';
+import { Kill, KillResult, expectConfirmationNeeded, expectRecovery, killAll, standbysFirst, allAtOnce } from './helpers/kill-all';
+import { underBusyLoad } from './helpers/busy-nodes';
+import { engine, memberName, settled } from './helpers/engine';
+import { Settled } from './helpers/engine-under-test';
+import { rowSummary } from './helpers/ledger';
+import { print, repeats, scenario, withinBudget } from './helpers/scenario';
+import { spreadMembers } from './helpers/volumes';
 
 const TIMES = repeats(10);
 const PER_SECOND = 500;

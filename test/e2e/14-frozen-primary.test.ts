@@ -1,11 +1,11 @@
-import { CATCHES_UP, FROZEN_SECONDS } from './time-budgets';
-import { KubeObject, list, sleep, waitFor } from './cluster';
-import { MEMBERS, SELECTOR, engine, memberPods, settled } from './engine';
-import { Ledger, expectNoLoss, rowSummary } from './ledger';
-import { gaps, print, repeats, scenario } from './scenario';
-import { PodSignaller } from './pod-signaller';
-import { findings } from './under-load';
-import { MARGIN_SECONDS, Watchers, doubleCommits, doublePrimaries, watchSummary } from './watchers';
+import { CATCHES_UP, FROZEN_SECONDS } from './helpers/time-budgets';
+import { KubeObject, list, sleep, waitFor } from './helpers/cluster';
+import { MEMBERS, SELECTOR, engine, memberPods, settled } from './helpers/engine';
+import { Ledger, expectNoLoss, rowSummary } from './helpers/ledger';
+import { gaps, print, repeats, scenario } from './helpers/scenario';
+import { PodSignaller } from './helpers/pod-signaller';
+import { findings } from './helpers/under-load';
+import { MARGIN_SECONDS, Watchers, doubleCommits, doublePrimaries, watchSummary } from './helpers/watchers';
 
 const TIMES = repeats(3);
 const { primaryLabel, freezableProcess } = engine;

@@ -1,12 +1,12 @@
-import { CATCHES_UP, OUTAGE_BUDGET, NO_PAUSE } from './time-budgets';
-import { start } from './start-app';
-import { list, resetNamespaces, sleep, waitFor } from './cluster';
-import { SELECTOR, engine, settled } from './engine';
-import { Settled } from './engine-under-test';
-import { Ledger, expectNoLoss, rowSummary } from './ledger';
-import { gaps, print, scenariosWith } from './scenario';
-import { withOwnApp } from './shared-app';
-import { SMALL_CLASS, SmallDisks } from './small-disks';
+import { CATCHES_UP, OUTAGE_BUDGET, NO_PAUSE } from './helpers/time-budgets';
+import { start } from './helpers/start-app';
+import { list, resetNamespaces, sleep, waitFor } from './helpers/cluster';
+import { SELECTOR, engine, settled } from './helpers/engine';
+import { Settled } from './helpers/engine-under-test';
+import { Ledger, expectNoLoss, rowSummary } from './helpers/ledger';
+import { gaps, print, scenariosWith } from './helpers/scenario';
+import { withOwnApp } from './helpers/shared-app';
+import { SMALL_CLASS, SmallDisks } from './helpers/small-disks';
 
 const { smallDisk, primaryLabel } = engine;
 const scenario = scenariosWith(smallDisk, 'smallDisk');

@@ -1,8 +1,8 @@
-import { CATCHES_UP, PARTITION_SECONDS, UNREADY, NO_PAUSE } from './time-budgets';
-import { partitionReplica, expectNoPause } from './replica-partition';
-import { CLUSTER_TOOL } from './faults';
-import { rowSummary } from './ledger';
-import { gaps, print, scenarioIf } from './scenario';
+import { CATCHES_UP, PARTITION_SECONDS, UNREADY, NO_PAUSE } from './helpers/time-budgets';
+import { partitionReplica, expectNoPause } from './helpers/replica-partition';
+import { CLUSTER_TOOL } from './helpers/faults';
+import { rowSummary } from './helpers/ledger';
+import { gaps, print, scenarioIf } from './helpers/scenario';
 
 describe('network partition of a replica\'s node', () => {
   scenarioIf(Boolean(CLUSTER_TOOL), 'CLUSTER_TOOL is not set', 'writes continue, and the replica catches up', async () => {

@@ -1,11 +1,11 @@
-import { drain } from './drain';
-import { engine, memberPods, rollout, settled } from './engine';
-import { uncordon } from './faults';
-import { expectNoLoss, rowSummary } from './ledger';
-import { gaps, print, scenario } from './scenario';
-import { countSwitchovers, switchoverCount } from './switchovers';
-import { underLoad } from './under-load';
-import { spreadMembers } from './volumes';
+import { drain } from './helpers/drain';
+import { engine, memberPods, rollout, settled } from './helpers/engine';
+import { uncordon } from './helpers/faults';
+import { expectNoLoss, rowSummary } from './helpers/ledger';
+import { gaps, print, scenario } from './helpers/scenario';
+import { countSwitchovers, switchoverCount } from './helpers/switchovers';
+import { underLoad } from './helpers/under-load';
+import { spreadMembers } from './helpers/volumes';
 
 const { update: pause } = engine.pauses;
 

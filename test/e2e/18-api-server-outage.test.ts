@@ -1,9 +1,9 @@
-import { API_OUTAGE_SECONDS, NO_PAUSE } from './time-budgets';
-import { NO_API_STOP, canStopApiServer } from './api-server';
-import { rowSummary } from './ledger';
-import { gaps, print, scenarioIf } from './scenario';
-import { watchSummary } from './watchers';
-import { killWithoutApiServer, expectNoDisruption, expectBoundedPause, withoutApiServer } from './without-api-server';
+import { API_OUTAGE_SECONDS, NO_PAUSE } from './helpers/time-budgets';
+import { NO_API_STOP, canStopApiServer } from './helpers/api-server';
+import { rowSummary } from './helpers/ledger';
+import { gaps, print, scenarioIf } from './helpers/scenario';
+import { watchSummary } from './helpers/watchers';
+import { killWithoutApiServer, expectNoDisruption, expectBoundedPause, withoutApiServer } from './helpers/without-api-server';
 
 describe('outage of the API server', () => {
   // for PostgreSQL, this is Patroni's failsafe_mode: the primary keeps its role as long as it reaches all members

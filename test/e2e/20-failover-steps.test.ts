@@ -1,15 +1,15 @@
-import type { TimeBudget } from './time-budgets';
-import { KubeObject } from './cluster';
-import { engine } from './engine';
-import type { Steps } from './engine-under-test';
-import { deleteByForce, deleteGracefully } from './faults';
-import { Gap, rowSummary } from './ledger';
-import { expectShortPause, losePrimary } from './lost-primary';
-import { resetBackOff, primaryInBackOff } from './restart-back-off';
-import { ONCE, gaps, print, repeats, scenario, scenarioIf } from './scenario';
-import { PodSignaller } from './pod-signaller';
-import { underLoad } from './under-load';
-import { spreadMembers } from './volumes';
+import type { TimeBudget } from './helpers/time-budgets';
+import { KubeObject } from './helpers/cluster';
+import { engine } from './helpers/engine';
+import type { Steps } from './helpers/engine-under-test';
+import { deleteByForce, deleteGracefully } from './helpers/faults';
+import { Gap, rowSummary } from './helpers/ledger';
+import { expectShortPause, losePrimary } from './helpers/lost-primary';
+import { resetBackOff, primaryInBackOff } from './helpers/restart-back-off';
+import { ONCE, gaps, print, repeats, scenario, scenarioIf } from './helpers/scenario';
+import { PodSignaller } from './helpers/pod-signaller';
+import { underLoad } from './helpers/under-load';
+import { spreadMembers } from './helpers/volumes';
 
 const { killed, lockExpiry, forced, graceful } = engine.pauses;
 const TIMES = repeats(10);

@@ -1,13 +1,13 @@
-import { POWER_FAILURE } from './time-budgets';
-import { restartApp } from './start-app';
-import { MEMBERS, memberPods, settled } from './engine';
-import { Settled } from './engine-under-test';
-import { Ledger, rowSummary } from './ledger';
-import { PowerFailure, NO_POWER_FAILURE, POWER_CLASS, canFailPower, failPowerUnderLoad, expectSurvival } from './power-failure';
-import { resetBackOff } from './restart-back-off';
-import { print, repeats, scenarioIf, withinBudget } from './scenario';
-import { withOwnApp } from './shared-app';
-import { spreadMembers } from './volumes';
+import { POWER_FAILURE } from './helpers/time-budgets';
+import { restartApp } from './helpers/start-app';
+import { MEMBERS, memberPods, settled } from './helpers/engine';
+import { Settled } from './helpers/engine-under-test';
+import { Ledger, rowSummary } from './helpers/ledger';
+import { PowerFailure, NO_POWER_FAILURE, POWER_CLASS, canFailPower, failPowerUnderLoad, expectSurvival } from './helpers/power-failure';
+import { resetBackOff } from './helpers/restart-back-off';
+import { print, repeats, scenarioIf, withinBudget } from './helpers/scenario';
+import { withOwnApp } from './helpers/shared-app';
+import { spreadMembers } from './helpers/volumes';
 
 const TIMES = repeats(10);
 const PER_SECOND = 500;

@@ -1,13 +1,13 @@
-import { apply, get, list, resetNamespaces, sleep } from './cluster';
-import { engine, memberPods, restore, rollout } from './engine';
+import { apply, get, list, resetNamespaces, sleep } from './helpers/cluster';
+import { engine, memberPods, restore, rollout } from './helpers/engine';
 import { IS_DEFAULT_SERIES } from './engines/images';
-import { Ledger } from './ledger';
-import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './previous-version';
-import { gaps, print, scenarioIf } from './scenario';
-import { withOwnApp } from './shared-app';
-import { switchoverCount } from './switchovers';
-import { startManifests } from './start-app';
-import { expectUpdated, update } from './update';
+import { Ledger } from './helpers/ledger';
+import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './helpers/previous-version';
+import { gaps, print, scenarioIf } from './helpers/scenario';
+import { withOwnApp } from './helpers/shared-app';
+import { switchoverCount } from './helpers/switchovers';
+import { startManifests } from './helpers/start-app';
+import { expectUpdated, update } from './helpers/update';
 
 const { update: pause } = engine.pauses;
 const CONTROLLER = `${engine.cluster}-controller`;

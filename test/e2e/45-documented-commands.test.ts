@@ -1,6 +1,6 @@
-import { settled } from './engine';
-import { documentedCommands, runDocumented } from './documented-commands';
-import { print, scenarioIf } from './scenario';
+import { settled } from './helpers/engine';
+import { documentedCommands, runDocumented } from './helpers/documented-commands';
+import { print, scenarioIf } from './helpers/scenario';
 
 const blocks = documentedCommands('how-to/connect-dump-inspect.md', process.env.E2E_ENGINE ?? 'postgresql');
 

@@ -1,11 +1,11 @@
 import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
-import { apply, exec, kubectl, resetNamespaces, waitFor } from './cluster';
-import { engine, memberName, memberPods, restore, settled } from './engine';
+import { apply, exec, kubectl, resetNamespaces, waitFor } from './helpers/cluster';
+import { engine, memberName, memberPods, restore, settled } from './helpers/engine';
 import { IMAGES } from './engines/images';
-import { installPrograms, startPod } from './load';
-import { print, scenarioIf } from './scenario';
-import { discardApp } from './shared-app';
-import { waitForNoReason, waitForReason } from './wait-reason';
+import { installPrograms, startPod } from './helpers/load';
+import { print, scenarioIf } from './helpers/scenario';
+import { discardApp } from './helpers/shared-app';
+import { waitForNoReason, waitForReason } from './helpers/wait-reason';
 
 const { driver } = engine.clients;
 /** A program that the members need, and how many of them an update replaces before it stops. */

@@ -34,10 +34,10 @@ module.exports = {
   reporters: SUITE ? ['default', ['<rootDir>/suite-report.js', { file: process.env.E2E_RESULTS }]] : ['default'],
   // `npm run typecheck` checks the types
   transform: { '^.+\\.ts$': ['ts-jest', { tsconfig: { ...compilerOptions, isolatedModules: true } }] },
-  globalSetup: ['updates', 'status', 'deploy', 'readme', 'recipes'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/set-up.ts',
-  globalTeardown: '<rootDir>/tear-down.ts',
+  globalSetup: ['updates', 'status', 'deploy', 'readme', 'recipes'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/helpers/set-up.ts',
+  globalTeardown: '<rootDir>/helpers/tear-down.ts',
   // the files share one app
-  setupFilesAfterEnv: OWN_APPS.includes(APART) ? [] : ['<rootDir>/before-each-file.ts'],
+  setupFilesAfterEnv: OWN_APPS.includes(APART) ? [] : ['<rootDir>/helpers/before-each-file.ts'],
   maxWorkers: 1,
   testSequencer: '<rootDir>/file-order.js',
   // ten repetitions of a fault with a slow recovery take an hour

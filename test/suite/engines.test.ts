@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'fs';
 import { join } from 'path';
 import { parseAllDocuments } from 'yaml';
 import { ENGINES } from '../e2e/engines/list';
-import { LOAD_LABELS } from '../e2e/load';
+import { LOAD_LABELS } from '../e2e/helpers/load';
 import { sampleOf } from '../sweep';
 
 const E2E = join(__dirname, '../e2e');

@@ -3,7 +3,7 @@ import { execFileSync } from 'child_process';
 import { checkHistory } from '../../lib/cli/prove/ledger/check-history';
 import { LoadRecord } from '../../lib/cli/prove/ledger/load-record';
 import { folderWith } from '../cli/invoke';
-import { loadPrograms } from '../e2e/load';
+import { loadPrograms } from '../e2e/helpers/load';
 
 const { connectToFirst, retrying } = jest.requireActual('../e2e/load/retry');
 const sql = jest.requireActual('../e2e/load/sql');

@@ -1,7 +1,7 @@
-import { get, kubectl, list, tryKubectl, waitFor } from '../cluster';
-import { restore, rollout } from '../engine';
-import { print, scenario } from '../scenario';
-import { API, applyShop, request } from '../shop';
+import { get, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
+import { restore, rollout } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
+import { API, applyShop, request } from '../helpers/shop';
 import { Traffic, trafficSummary } from './traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from './change-under-traffic';
 

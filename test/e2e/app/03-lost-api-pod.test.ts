@@ -1,9 +1,9 @@
-import { UNREADY } from '../time-budgets';
-import { isReady, list } from '../cluster';
-import { rollout } from '../engine';
-import { deleteByForce, prepareSignal, removeSignaller } from '../faults';
-import { print, scenario } from '../scenario';
-import { API } from '../shop';
+import { UNREADY } from '../helpers/time-budgets';
+import { isReady, list } from '../helpers/cluster';
+import { rollout } from '../helpers/engine';
+import { deleteByForce, prepareSignal, removeSignaller } from '../helpers/faults';
+import { print, scenario } from '../helpers/scenario';
+import { API } from '../helpers/shop';
 import { ApiFault, expectRemoved, loseApiPod } from './lost-api-pod';
 import { trafficSummary, underTraffic } from './traffic';
 

@@ -1,9 +1,9 @@
-import { NAMESPACE, OUTSIDE, get, isReady, list } from '../cluster';
-import { LISTENER, Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../reachability';
-import { settled } from '../engine';
-import { LOAD_LABELS, startPod, stopPod } from '../load';
-import { print, scenario } from '../scenario';
-import { API, databasePods } from '../shop';
+import { NAMESPACE, OUTSIDE, get, isReady, list } from '../helpers/cluster';
+import { LISTENER, Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
+import { settled } from '../helpers/engine';
+import { LOAD_LABELS, startPod, stopPod } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
+import { API, databasePods } from '../helpers/shop';
 
 const UNRELATED = 'e2e-unrelated';
 const OTHER_NAMESPACE = 'e2e-other-namespace';

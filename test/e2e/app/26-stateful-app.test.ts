@@ -1,8 +1,8 @@
 import { PodManagementPolicy } from '../../../lib';
-import { isReady, kubectl, sleep, waitFor } from '../cluster';
-import { LISTENER, Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../reachability';
-import { CLIENT, startPod, stopPod } from '../load';
-import { print, scenario } from '../scenario';
+import { isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { LISTENER, Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
+import { CLIENT, startPod, stopPod } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
 import { Members, first, last, versionOf } from './members';
 
 const UNRELATED = 'e2e-unrelated';

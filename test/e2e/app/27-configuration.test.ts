@@ -1,9 +1,9 @@
 import { AppConfig, AppSecret, FileSource, Variable, Worker } from '../../../lib';
-import { NAMESPACE, apply, exec, kubectl, list, run, waitFor } from '../cluster';
-import { documentedCommands } from '../documented-commands';
-import { LOAD_IMAGE } from '../load';
-import { print, scenario } from '../scenario';
-import { applyShop } from '../shop';
+import { NAMESPACE, apply, exec, kubectl, list, run, waitFor } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
+import { LOAD_IMAGE } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
+import { applyShop } from '../helpers/shop';
 import { PULL, applyWith, podsOf, removeExtra, running } from './additional-workloads';
 
 const SECRET = 'e2e-configuration';

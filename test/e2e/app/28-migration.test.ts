@@ -1,8 +1,8 @@
 import { Migration } from '../../../lib';
-import { KubeObject, get, isReady, kubectl, list, sleep, tryKubectl, waitFor } from '../cluster';
-import { restore, rollout } from '../engine';
-import { print, scenario } from '../scenario';
-import { API } from '../shop';
+import { KubeObject, get, isReady, kubectl, list, sleep, tryKubectl, waitFor } from '../helpers/cluster';
+import { restore, rollout } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
+import { API } from '../helpers/shop';
 import { TOOLS_IMAGE, applyWith, program, removeExtra } from './additional-workloads';
 import { Traffic, trafficSummary } from './traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from './change-under-traffic';

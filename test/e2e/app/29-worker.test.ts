@@ -1,8 +1,8 @@
 import { Worker } from '../../../lib';
-import { kubectl, sleep, waitFor } from '../cluster';
-import { PodSignaller } from '../pod-signaller';
-import { print, scenario } from '../scenario';
-import { applyShop, query } from '../shop';
+import { kubectl, sleep, waitFor } from '../helpers/cluster';
+import { PodSignaller } from '../helpers/pod-signaller';
+import { print, scenario } from '../helpers/scenario';
+import { applyShop, query } from '../helpers/shop';
 import { applyWith, program, removeExtra, running } from './additional-workloads';
 
 const HOST = 'orders-primary';

@@ -1,7 +1,7 @@
 import { OneOffJob, ScheduledJob } from '../../../lib';
-import { get, list, waitFor } from '../cluster';
-import { print, scenario } from '../scenario';
-import { applyShop, query } from '../shop';
+import { get, list, waitFor } from '../helpers/cluster';
+import { print, scenario } from '../helpers/scenario';
+import { applyShop, query } from '../helpers/shop';
 import { applyWith, program, removeExtra } from './additional-workloads';
 
 const HOST = 'orders-primary';

@@ -1,10 +1,10 @@
 import { ApiObject } from 'cdk8s';
 import { Connection, ForeignWorkload, Health, Port, StatelessWebApp, Worker } from '../../../lib';
-import { NAMESPACE, OUTSIDE } from '../cluster';
-import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../reachability';
-import { LOAD_LABELS, IDLE, LOAD_IMAGE, startPod, stopPod } from '../load';
-import { print, scenario } from '../scenario';
-import { applyShop } from '../shop';
+import { NAMESPACE, OUTSIDE } from '../helpers/cluster';
+import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
+import { LOAD_LABELS, IDLE, LOAD_IMAGE, startPod, stopPod } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
+import { applyShop } from '../helpers/shop';
 import { PULL, applyWith, removeExtra, running } from './additional-workloads';
 
 const UNRELATED = 'e2e-unrelated';

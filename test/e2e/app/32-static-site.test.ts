@@ -1,8 +1,8 @@
 import { FileSource, Peer, StaticSite } from '../../../lib';
-import { exec, kubectl } from '../cluster';
-import { LOAD_LABELS, CLIENT } from '../load';
-import { print, scenario } from '../scenario';
-import { applyShop } from '../shop';
+import { exec, kubectl } from '../helpers/cluster';
+import { LOAD_LABELS, CLIENT } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
+import { applyShop } from '../helpers/shop';
 import { PULL, applyWith, removeExtra, running } from './additional-workloads';
 
 /** An image with nginx, and files in /srv/shop/html. */

@@ -1,8 +1,8 @@
 import { FILE, FRONT, LEDGER, handwritten, fromLibrary, isAdopted } from './adoption';
-import { ROLLOUT_SECONDS } from '../time-budgets';
-import { changedObjects } from '../apply-output';
-import { KubeObject, apply, exec, get, isReady, kubectl, list, waitFor } from '../cluster';
-import { print, scenario } from '../scenario';
+import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
+import { changedObjects } from '../helpers/apply-output';
+import { KubeObject, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { print, scenario } from '../helpers/scenario';
 import { Traffic, trafficSummary } from './traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from './change-under-traffic';
 

@@ -1,7 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import { AwsEbsOptions, Health, PatternApp, Port, StatefulApp, StorageClass, Volume } from '../../../lib';
-import { NAMESPACE, apply, find, get, kubectl, waitFor } from '../cluster';
-import { scenario } from '../scenario';
+import { NAMESPACE, apply, find, get, kubectl, waitFor } from '../helpers/cluster';
+import { scenario } from '../helpers/scenario';
 
 const CLASS = `${NAMESPACE}-replaceable`;
 const CLAIM = 'pvc/data-archive-0';

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Shop } from '../../../apps/shop/shop';
 import { FileSource, ImagePull, ImagePullPolicy } from '../../../lib';
-import { KubeObject, apply, isReady, kubectl, list, tryKubectl, waitFor } from '../cluster';
-import { LOAD_IMAGE } from '../load';
-import { synth } from '../shop-under-test';
+import { KubeObject, apply, isReady, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
+import { LOAD_IMAGE } from '../helpers/load';
+import { synth } from '../helpers/shop-under-test';
 
 /** An image with Python that is on the nodes. */
 export const TOOLS_IMAGE = 'docker.io/percona/percona-distribution-postgresql:17.12';

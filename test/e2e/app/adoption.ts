@@ -1,8 +1,8 @@
 import { App, Chart, Duration, Size } from 'cdk8s';
 import { Health, Peer, PodManagementPolicy, Port, ProgramProps, Rollout, StatefulApp, StatelessWebApp, UpdateStrategy, Volume } from '../../../lib';
-import { NAMESPACE } from '../cluster';
+import { NAMESPACE } from '../helpers/cluster';
 import { PULL } from './additional-workloads';
-import { LOAD_LABELS, LOAD_IMAGE } from '../load';
+import { LOAD_LABELS, LOAD_IMAGE } from '../helpers/load';
 
 /** Has the same HTTP API as the shop, and appends each order to FILE if it is set. */
 const PROGRAM = `

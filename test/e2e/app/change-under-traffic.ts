@@ -1,4 +1,4 @@
-import { sleep } from '../cluster';
+import { sleep } from '../helpers/cluster';
 import { Traffic, TrafficWindow } from './traffic';
 
 /** Undisturbed load before and after a change. */

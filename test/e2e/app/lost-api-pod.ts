@@ -1,7 +1,7 @@
-import { ENDPOINTS_UPDATED_SECONDS, UNREADY } from '../time-budgets';
-import { KubeObject, find, isReady, list, sleep, waitFor } from '../cluster';
-import { rollout } from '../engine';
-import { API } from '../shop';
+import { ENDPOINTS_UPDATED_SECONDS, UNREADY } from '../helpers/time-budgets';
+import { KubeObject, find, isReady, list, sleep, waitFor } from '../helpers/cluster';
+import { rollout } from '../helpers/engine';
+import { API } from '../helpers/shop';
 import { Traffic, TrafficWindow } from './traffic';
 
 const STEADY_SECONDS = 3;

@@ -1,8 +1,8 @@
 import { App, Chart, Duration, Size } from 'cdk8s';
 import { FileSource, Health, Peer, PodManagementPolicy, Port, Probe, StatefulApp, UpdateStrategy, Volume } from '../../../lib';
-import { ROLLOUT_SECONDS } from '../time-budgets';
-import { KubeObject, NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../cluster';
-import { LOAD_LABELS, LOAD_IMAGE } from '../load';
+import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
+import { KubeObject, NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { LOAD_LABELS, LOAD_IMAGE } from '../helpers/load';
 
 /** Options of the members. */
 export interface MembersOptions {

@@ -1,5 +1,5 @@
-import { sleep } from '../cluster';
-import { Load } from '../load';
+import { sleep } from '../helpers/cluster';
+import { Load } from '../helpers/load';
 
 /** A time window of a load. */
 export interface TrafficWindow {

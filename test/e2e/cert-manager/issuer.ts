@@ -1,5 +1,5 @@
 import { ServerTls } from '../../../lib';
-import { apply } from '../cluster';
+import { apply } from '../helpers/cluster';
 
 const ofCertManager = (kind: string, name: string, spec: object) => ({ apiVersion: 'cert-manager.io/v1', kind, metadata: { name }, spec });
 const items = [

@@ -1,9 +1,9 @@
 import { median } from '../../../bench/measure';
-import { apply, sleep } from '../cluster';
-import { expectNoLoss, rowSummary } from '../ledger';
+import { apply, sleep } from '../helpers/cluster';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
 import { deleteClusters } from '../operators/cloudnative-pg';
 import { prepareNamespaces } from '../real/set-up';
-import { p95, print, repeats, scenario } from '../scenario';
+import { p95, print, repeats, scenario } from '../helpers/scenario';
 import { Contender, OURS, THEIRS } from './contenders';
 import { FAULTS, POINT, firstWrite, idleUsage, pauses, pgbench, startPgbench } from './measurements';
 

@@ -3,9 +3,9 @@ import type { Construct } from 'constructs';
 import { CloudNativePgDatabase, Peer, ReplicatedDatabase } from '../../../lib';
 import { aDatabase } from '../../given';
 import { anOperatorDatabase, postgresqlWith } from '../../replicated/cloudnative-pg/given';
-import { KubeObject, NAMESPACE, get, waitFor } from '../cluster';
-import { settled } from '../engine';
-import { LOAD_LABELS } from '../load';
+import { KubeObject, NAMESPACE, get, waitFor } from '../helpers/cluster';
+import { settled } from '../helpers/engine';
+import { LOAD_LABELS } from '../helpers/load';
 import { HEALTHY_SECONDS, healthyPrimary } from '../operators/cloudnative-pg';
 
 /** One of the two databases that are compared. */

@@ -1,12 +1,12 @@
-import { KubeObject, NAMESPACE, apply, exec, find, get, kubectl, list, sleep, waitFor } from '../cluster';
-import { replaced } from '../engine';
+import { KubeObject, NAMESPACE, apply, exec, find, get, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { replaced } from '../helpers/engine';
 import { IMAGES } from '../engines/images';
-import { deleteByForce, deleteGracefully } from '../faults';
-import { Ledger, Rows } from '../ledger';
-import { CLIENT, LOAD_LABELS, startPod } from '../load';
+import { deleteByForce, deleteGracefully } from '../helpers/faults';
+import { Ledger, Rows } from '../helpers/ledger';
+import { CLIENT, LOAD_LABELS, startPod } from '../helpers/load';
 import { HEALTHY_SECONDS } from '../operators/cloudnative-pg';
 import { killPostgres } from '../postgresql/kill-postgres';
-import { print } from '../scenario';
+import { print } from '../helpers/scenario';
 import type { Contender } from './contenders';
 
 export const POINT = 72;

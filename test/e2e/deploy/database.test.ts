@@ -1,8 +1,8 @@
 import { Size } from 'cdk8s';
 import { DatabaseEngine, PostgresVersion, ReplicatedDatabase } from '../../../lib';
 import { statusesOf } from '../../../lib/analysis/status';
-import { NAMESPACE } from '../cluster';
-import { HAS_STORE, backupStore, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../object-store';
+import { NAMESPACE } from '../helpers/cluster';
+import { HAS_STORE, backupStore, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
 import { Build, NO_PROGRAM, Project, print, web, worker } from './project';
 
 const RUNS = 5;

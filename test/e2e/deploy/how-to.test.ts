@@ -2,10 +2,10 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection, FileSource, Migration, OneOffJob } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
-import { NAMESPACE, resetNamespaces } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
+import { NAMESPACE, resetNamespaces } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { HELM } from '../helm/release';
-import { scenario, scenarioIf } from '../scenario';
+import { scenario, scenarioIf } from '../helpers/scenario';
 import { NO_PROGRAM, Project, worker } from './project';
 
 const project = new Project(NAMESPACE);

@@ -6,7 +6,7 @@ import { Chart, Duration } from 'cdk8s';
 import { Health, PatternApp, PatternDefaults, Rollout, Stage, StatelessWebApp, StatelessWebAppProps, Worker, WorkerProps } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
 import { warningsOf } from '../../given';
-import { NAMESPACE, kubectl, list, tryKubectl, waitFor } from '../cluster';
+import { NAMESPACE, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
 
 export type Build = (chart: Chart) => unknown;
 

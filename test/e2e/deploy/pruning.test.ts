@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ApiObject, App, Chart } from 'cdk8s';
 import { Expose, FileSource, Peer } from '../../../lib';
-import { apply, waitFor } from '../cluster';
+import { apply, waitFor } from '../helpers/cluster';
 import { Build, NO_PROGRAM, inProject, print, web, worker } from './project';
 
 /** The default of `rollout.revisions`, the current version, and the one that the next deploy deletes. */

@@ -3,7 +3,7 @@ import { AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { ApiObject, JsonPatch } from 'cdk8s';
 import { RandomSecret } from '../../../lib';
-import { NAMESPACE, find, kubectl } from '../cluster';
+import { NAMESPACE, find, kubectl } from '../helpers/cluster';
 import { Build, Project, inProject, worker } from './project';
 
 const project = new Project(NAMESPACE);

@@ -1,8 +1,8 @@
 import { Duration } from 'cdk8s';
 import { Connection, Health, Migration, OneOffJob, Peer, Rollout } from '../../../lib';
 import { PYTHON, REGISTRY_PORT } from '../../analysis/status/cases';
-import { NAMESPACE } from '../cluster';
-import { LOAD_LABELS, Load, installPrograms } from '../load';
+import { NAMESPACE } from '../helpers/cluster';
+import { LOAD_LABELS, Load, installPrograms } from '../helpers/load';
 import { startRegistry } from '../status/registry';
 import { Build, NO_PROGRAM, Project, inProject, print, web, worker } from './project';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { NAMESPACE, createNamespaces } from '../cluster';
+import { NAMESPACE, createNamespaces } from '../helpers/cluster';
 
 const ROOT = join(__dirname, '../../..');
 

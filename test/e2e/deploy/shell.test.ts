@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { aBroker, aDatabase, aKeyValueStore, mysql, rabbitmq } from '../../given';
-import { NAMESPACE } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
+import { NAMESPACE } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { ON_TERMINAL, Project, shows } from './project';
 
 const project = new Project(NAMESPACE);

@@ -1,4 +1,4 @@
-import type { EngineUnderTest } from '../engine-under-test';
+import type { EngineUnderTest } from '../helpers/engine-under-test';
 import { mysql } from './mysql';
 import { nats } from './nats';
 import { postgresql } from './postgresql';

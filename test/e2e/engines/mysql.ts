@@ -1,8 +1,8 @@
-import type { TimeBudget } from '../time-budgets';
-import { KubeObject, exec, get, isReady, kubectl, waitFor } from '../cluster';
-import { Endpoints, serviceIp } from '../reachability';
-import type { Change, EngineUnderTest, Settled } from '../engine-under-test';
-import { CLIENT } from '../load';
+import type { TimeBudget } from '../helpers/time-budgets';
+import { KubeObject, exec, get, isReady, kubectl, waitFor } from '../helpers/cluster';
+import { Endpoints, serviceIp } from '../helpers/reachability';
+import type { Change, EngineUnderTest, Settled } from '../helpers/engine-under-test';
+import { CLIENT } from '../helpers/load';
 import { BLOG_IMAGE, BlogOptions, synth } from '../mysql/blog-under-test';
 import { asSuperuser, group, killServer, memberPods, runSql } from '../mysql/members';
 

@@ -1,11 +1,11 @@
 import { Durability } from '../../../lib';
-import { STREAM_GAP, UPDATE_GAP } from '../time-budgets';
-import { KubeObject, isReady, kubectl, list, sleep, waitFor } from '../cluster';
-import { Endpoints, serviceIp } from '../reachability';
-import type { Change, EngineUnderTest, Settled } from '../engine-under-test';
+import { STREAM_GAP, UPDATE_GAP } from '../helpers/time-budgets';
+import { KubeObject, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { Endpoints, serviceIp } from '../helpers/reachability';
+import type { Change, EngineUnderTest, Settled } from '../helpers/engine-under-test';
 import { NatsOptions, synth } from '../nats/events-under-test';
 import { STREAM, Stream, api, ledBy, monitored, system } from '../nats/monitor';
-import { PodSignaller } from '../pod-signaller';
+import { PodSignaller } from '../helpers/pod-signaller';
 
 const MEMBERS = 'app.kubernetes.io/instance=events,app.kubernetes.io/component=broker';
 const WORKER = 'app.kubernetes.io/instance=worker,app.kubernetes.io/component=worker';

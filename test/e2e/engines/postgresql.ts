@@ -1,13 +1,13 @@
-import { FORCE_DELETED_GAP, FROZEN_GAP, FULL_DISK_GAP, GRACEFUL_GAP, LOCK_EXPIRY_GAP, PARTITION_GAP, KILLED_GAP, UPDATE_GAP } from '../time-budgets';
-import { KubeObject, NAMESPACE, exec, get, waitFor } from '../cluster';
-import type { Change, EngineUnderTest } from '../engine-under-test';
+import { FORCE_DELETED_GAP, FROZEN_GAP, FULL_DISK_GAP, GRACEFUL_GAP, LOCK_EXPIRY_GAP, PARTITION_GAP, KILLED_GAP, UPDATE_GAP } from '../helpers/time-budgets';
+import { KubeObject, NAMESPACE, exec, get, waitFor } from '../helpers/cluster';
+import type { Change, EngineUnderTest } from '../helpers/engine-under-test';
 import { killPostgres } from '../postgresql/kill-postgres';
 import { clusterView, patroni, settledView } from '../postgresql/patroni';
 import { failOverManually } from '../postgresql/manual-failover';
 import { asSuperuser, valueOf, writeWal } from '../postgresql/superuser';
 import { recorder } from '../postgresql/failover-recorder';
-import { databasePods, shopEndpoints, query, request } from '../shop';
-import { ShopOptions, synth } from '../shop-under-test';
+import { databasePods, shopEndpoints, query, request } from '../helpers/shop';
+import { ShopOptions, synth } from '../helpers/shop-under-test';
 
 const CONNECTIONS = '123';
 const MEMORY_MI = 1536;

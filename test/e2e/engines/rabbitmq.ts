@@ -1,11 +1,11 @@
-import type { TimeBudget } from '../time-budgets';
-import { KubeObject, exec, waitFor } from '../cluster';
-import { Endpoints, serviceIp } from '../reachability';
-import type { Change, EngineUnderTest, Settled } from '../engine-under-test';
-import { CLIENT } from '../load';
+import type { TimeBudget } from '../helpers/time-budgets';
+import { KubeObject, exec, waitFor } from '../helpers/cluster';
+import { Endpoints, serviceIp } from '../helpers/reachability';
+import type { Change, EngineUnderTest, Settled } from '../helpers/engine-under-test';
+import { CLIENT } from '../helpers/load';
 import { Copy, anyMember, copies, createLedger, lead, memberPods, nodes } from '../rabbitmq/members';
 import { PIPELINE_IMAGE, synth } from '../rabbitmq/pipeline-under-test';
-import { PodSignaller } from '../pod-signaller';
+import { PodSignaller } from '../helpers/pod-signaller';
 
 const [CLIENTS, EPMD, MANAGEMENT, METRICS, DISTRIBUTION] = [5672, 4369, 15672, 15692, 25672];
 /** More than the default. */

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { Faults } from '../../../lib/cli/prove/faults';
-import { KubeObject, exec, kubectl, waitFor } from '../cluster';
-import type { Change, EngineUnderTest, Settled } from '../engine-under-test';
-import { CLIENT } from '../load';
-import { Endpoints, serviceIp } from '../reachability';
-import { SETTLED_SECONDS, TimeBudget } from '../time-budgets';
+import { KubeObject, exec, kubectl, waitFor } from '../helpers/cluster';
+import type { Change, EngineUnderTest, Settled } from '../helpers/engine-under-test';
+import { CLIENT } from '../helpers/load';
+import { Endpoints, serviceIp } from '../helpers/reachability';
+import { SETTLED_SECONDS, TimeBudget } from '../helpers/time-budgets';
 import { JOBS_IMAGE, JobsOptions, synth } from '../valkey/jobs-under-test';
 import { AGENT_PORT, PORT, SENTINEL_PORT, command, follows, memberPods, setting, stateOf } from '../valkey/members';
 

@@ -1,15 +1,15 @@
 import { App, Chart, Size } from 'cdk8s';
 import { Health, StatefulApp, StorageClass, Volume, VolumeExpansion } from '../../../lib';
-import { NAMESPACE, apply, get, kubectl, resetNamespaces } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { engine, memberName, memberPods, settled } from '../engine';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { LOAD_IMAGE } from '../load';
-import { gaps, print, scenario } from '../scenario';
-import { startManifests } from '../start-app';
-import { NO_PAUSE } from '../time-budgets';
-import { SHARED_CLASS, deleteWithClaim } from '../volumes';
+import { NAMESPACE, apply, get, kubectl, resetNamespaces } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { engine, memberName, memberPods, settled } from '../helpers/engine';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { LOAD_IMAGE } from '../helpers/load';
+import { gaps, print, scenario } from '../helpers/scenario';
+import { startManifests } from '../helpers/start-app';
+import { NO_PAUSE } from '../helpers/time-budgets';
+import { SHARED_CLASS, deleteWithClaim } from '../helpers/volumes';
 import { waitForCapacities, waitForNoProblem, waitForProblem } from './claims';
 
 /** A copy of a class whose driver expands volumes, so that the test can forbid that. */

@@ -1,13 +1,13 @@
 import { Size } from 'cdk8s';
 import { StorageClass } from '../../../lib';
-import { apply, resetNamespaces, waitFor } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
-import { MEMBERS, engine, settled } from '../engine';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { print, scenariosWith } from '../scenario';
-import { SMALL_CLASS, SmallDisks } from '../small-disks';
-import { startManifests } from '../start-app';
-import { NO_PAUSE, OUTAGE_BUDGET } from '../time-budgets';
+import { apply, resetNamespaces, waitFor } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
+import { MEMBERS, engine, settled } from '../helpers/engine';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenariosWith } from '../helpers/scenario';
+import { SMALL_CLASS, SmallDisks } from '../helpers/small-disks';
+import { startManifests } from '../helpers/start-app';
+import { NO_PAUSE, OUTAGE_BUDGET } from '../helpers/time-budgets';
 import { waitForCapacities, waitForNoProblem, waitForProblem } from './claims';
 
 const { smallDisk } = engine;

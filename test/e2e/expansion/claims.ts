@@ -1,5 +1,5 @@
-import { get, kubectl, list, waitFor } from '../cluster';
-import { SETTLED_SECONDS } from '../time-budgets';
+import { get, kubectl, list, waitFor } from '../helpers/cluster';
+import { SETTLED_SECONDS } from '../helpers/time-budgets';
 
 /** Waits until the claims of a workload have these capacities, in the order of their names. */
 export const waitForCapacities = (workload: string, ...sizes: string[]): Promise<true> =>

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CommandResult, NAMESPACE, run } from '../cluster';
+import { CommandResult, NAMESPACE, run } from '../helpers/cluster';
 
 export const HELM = process.env.HELM_PROGRAM;
 const RELEASE = 'e2e';

@@ -1,15 +1,15 @@
 import { Size } from 'cdk8s';
 import { ClaimRetention } from '../../../lib';
-import { apply, kubectl, list, resetNamespaces, sleep, waitFor } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { SELECTOR, engine, settled } from '../engine';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { HAS_STORE, backupStore, deleteObjects, installStoreSecret, newPrefix, runBackupJob } from '../object-store';
-import { print, repeats, scenario } from '../scenario';
-import { startManifests } from '../start-app';
-import { OUTAGE_BUDGET, SETTLED_SECONDS } from '../time-budgets';
-import { waitForNoReason } from '../wait-reason';
+import { apply, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { SELECTOR, engine, settled } from '../helpers/engine';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { HAS_STORE, backupStore, deleteObjects, installStoreSecret, newPrefix, runBackupJob } from '../helpers/object-store';
+import { print, repeats, scenario } from '../helpers/scenario';
+import { startManifests } from '../helpers/start-app';
+import { OUTAGE_BUDGET, SETTLED_SECONDS } from '../helpers/time-budgets';
+import { waitForNoReason } from '../helpers/wait-reason';
 
 const hasBackup = HAS_STORE && engine.component === 'database';
 const prefix = newPrefix();

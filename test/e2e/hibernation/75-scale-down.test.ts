@@ -1,14 +1,14 @@
 import { Size } from 'cdk8s';
 import { ClaimRetention } from '../../../lib';
-import { apply, get, kubectl, list, resetNamespaces, sleep, waitFor } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
-import { SELECTOR, engine, memberName, memberPods, noPods, settled, switchOver } from '../engine';
-import { cordon, uncordon } from '../faults';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { startManifests } from '../start-app';
-import { OUTAGE_BUDGET, SETTLED_SECONDS } from '../time-budgets';
-import { waitForNoReason } from '../wait-reason';
+import { apply, get, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
+import { SELECTOR, engine, memberName, memberPods, noPods, settled, switchOver } from '../helpers/engine';
+import { cordon, uncordon } from '../helpers/faults';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { startManifests } from '../helpers/start-app';
+import { OUTAGE_BUDGET, SETTLED_SECONDS } from '../helpers/time-budgets';
+import { waitForNoReason } from '../helpers/wait-reason';
 
 /** For the garbage collector, and several loops of the controller. */
 const DELETION_SECONDS = 15;

@@ -1,6 +1,6 @@
-import { exec, get, kubectl, resetNamespaces, waitFor } from '../cluster';
-import { print, scenario } from '../scenario';
-import { SETTLED_SECONDS } from '../time-budgets';
+import { exec, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
+import { print, scenario } from '../helpers/scenario';
+import { SETTLED_SECONDS } from '../helpers/time-budgets';
 import {
   FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, podsOf, sql, startSource,
   waitForMembers, waitForOutput, waitForPhase,

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { AppSecret, Connection, Peer, ReplicatedDatabase } from '../../../lib';
-import { kubectl, resetNamespaces, waitFor } from '../cluster';
-import { print, scenario } from '../scenario';
-import { SETTLED_SECONDS } from '../time-budgets';
+import { kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
+import { print, scenario } from '../helpers/scenario';
+import { SETTLED_SECONDS } from '../helpers/time-budgets';
 import {
   FIRST_ROWS, NEW, OLD, Step, annotation, applyStep, documented, followWriter, outcome, sql, startSource, waitForOutput, waitForPhase,
 } from './stock';

@@ -4,9 +4,9 @@ import { App, Chart, Duration, Size } from 'cdk8s';
 import {
   DataImport, DatabaseEngine, DatabasePrivileges, Health, IConnectable, PostgresImage, PostgresVersion, Probe, ReplicatedDatabase, Worker,
 } from '../../../lib';
-import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
+import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
 export const [OLD, NEW] = ['stock', 'stock-v18'];
 export const FIRST_ROWS = 200_000;

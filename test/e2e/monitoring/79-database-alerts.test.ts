@@ -1,11 +1,11 @@
 import { App, Chart, Duration } from 'cdk8s';
 import { HostSpread, Metrics, Peer, ReplicatedDatabase } from '../../../lib';
-import { NAMESPACE, apply, isReady, resetNamespaces, waitFor } from '../cluster';
-import { engine, memberPods, settled } from '../engine';
-import { LOAD_LABELS } from '../load';
-import { HAS_PROMETHEUS, dashboardQueries, loadedRules, values, waitForData } from '../prometheus';
-import { print, scenarioIf } from '../scenario';
-import { startManifests } from '../start-app';
+import { NAMESPACE, apply, isReady, resetNamespaces, waitFor } from '../helpers/cluster';
+import { engine, memberPods, settled } from '../helpers/engine';
+import { LOAD_LABELS } from '../helpers/load';
+import { HAS_PROMETHEUS, dashboardQueries, loadedRules, values, waitForData } from '../helpers/prometheus';
+import { print, scenarioIf } from '../helpers/scenario';
+import { startManifests } from '../helpers/start-app';
 import { HISTORY, MYSQL } from './mysql-incidents';
 import { POSTGRESQL } from './postgresql-incidents';
 

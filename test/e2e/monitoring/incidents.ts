@@ -1,8 +1,8 @@
 import type { Size } from 'cdk8s';
 import type { Engine } from '../../../lib';
-import { exec, get } from '../cluster';
-import { documentedCommands } from '../documented-commands';
-import { engine } from '../engine';
+import { exec, get } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
+import { engine } from '../helpers/engine';
 
 /** How the scenario causes and resolves the alerts of one engine. `primary` is the name of a pod. */
 export interface Incidents {

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { DatabaseEngine } from '../../../lib';
-import { exec, waitFor } from '../cluster';
-import { runDocumented } from '../documented-commands';
+import { exec, waitFor } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
 import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
 import { asSuperuser } from '../mysql/members';
 import { DEADLOCKS, Incidents, MYSQL_COMMANDS, withPassword } from './incidents';

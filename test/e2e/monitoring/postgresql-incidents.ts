@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { DatabaseEngine } from '../../../lib';
-import { waitFor } from '../cluster';
-import { runDocumented } from '../documented-commands';
+import { waitFor } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
 import { POSTGRES_VERSION } from '../engines/images';
 import { asSuperuser, valueOf } from '../postgresql/superuser';
 import { DEADLOCKS, Incidents, POSTGRESQL_COMMANDS, withPassword } from './incidents';

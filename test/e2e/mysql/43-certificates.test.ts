@@ -1,9 +1,9 @@
-import { deleteCertificate, doubt, putCertificate } from '../certificates';
-import { NAMESPACE, apply, waitFor } from '../cluster';
-import { engine, memberHosts, memberPods, restore, rolled } from '../engine';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { deleteCertificate, doubt, putCertificate } from '../helpers/certificates';
+import { NAMESPACE, apply, waitFor } from '../helpers/cluster';
+import { engine, memberHosts, memberPods, restore, rolled } from '../helpers/engine';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { synth } from './blog-under-test';
 
 const SECRET = `${engine.cluster}-tls`;

@@ -1,7 +1,7 @@
-import { engine, memberPods, settled } from '../engine';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { engine, memberPods, settled } from '../helpers/engine';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { asOwner, asSuperuser, incarnations } from './members';
 
 /** Statements of the kinds that migrations of frameworks and WordPress plugins run. */

@@ -1,8 +1,8 @@
 import { DatabasePrivileges } from '../../../lib';
-import { apply, sleep, waitFor } from '../cluster';
-import { restore, rolled, settled, switchOver } from '../engine';
-import { print, scenario } from '../scenario';
-import { waitForNoReason } from '../wait-reason';
+import { apply, sleep, waitFor } from '../helpers/cluster';
+import { restore, rolled, settled, switchOver } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
+import { waitForNoReason } from '../helpers/wait-reason';
 import { BinlogConsumer } from './binlog-consumer';
 import { synth } from './blog-under-test';
 import { asOwner, killServer } from './members';

@@ -1,7 +1,7 @@
 import { DatabasePrivileges, DatabaseUser } from '../../../lib';
-import { apply, kubectl, waitFor } from '../cluster';
-import { restore, rollout, settled } from '../engine';
-import { print, scenario } from '../scenario';
+import { apply, kubectl, waitFor } from '../helpers/cluster';
+import { restore, rollout, settled } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
 import { synth } from './blog-under-test';
 import { asSuperuser, asUser } from './members';
 

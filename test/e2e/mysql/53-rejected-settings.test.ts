@@ -1,7 +1,7 @@
-import { apply, list, sleep, waitFor } from '../cluster';
-import { memberPods, restore, settled } from '../engine';
-import { print, scenario } from '../scenario';
-import { waitForNoReason, waitForReason } from '../wait-reason';
+import { apply, list, sleep, waitFor } from '../helpers/cluster';
+import { memberPods, restore, settled } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
+import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 import { BlogOptions, synth } from './blog-under-test';
 
 /** Several reconcile loops of the controller. */

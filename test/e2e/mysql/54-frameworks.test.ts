@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { NAMESPACE, apply, get, run, waitFor } from '../cluster';
-import { restore, rollout, settled } from '../engine';
-import { print, scenario, scenarioIf } from '../scenario';
-import { waitForNoReason, waitForReason } from '../wait-reason';
+import { NAMESPACE, apply, get, run, waitFor } from '../helpers/cluster';
+import { restore, rollout, settled } from '../helpers/engine';
+import { print, scenario, scenarioIf } from '../helpers/scenario';
+import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 import { synth } from './blog-under-test';
 import { asOwner, asSuperuser, asUser } from './members';
 

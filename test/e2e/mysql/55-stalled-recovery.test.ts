@@ -1,8 +1,8 @@
-import { kubectl, waitFor } from '../cluster';
-import { engine, settled } from '../engine';
-import { runOperation } from '../operation';
-import { scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { kubectl, waitFor } from '../helpers/cluster';
+import { engine, settled } from '../helpers/engine';
+import { runOperation } from '../helpers/operation';
+import { scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { asSuperuser } from './members';
 
 const RESTARTED_SECONDS = 180;

@@ -1,9 +1,9 @@
-import { kubectl } from '../cluster';
-import { MEMBERS, noPods, scale, settled } from '../engine';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { OUTAGE_BUDGET } from '../time-budgets';
-import { underLoad } from '../under-load';
+import { kubectl } from '../helpers/cluster';
+import { MEMBERS, noPods, scale, settled } from '../helpers/engine';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { OUTAGE_BUDGET } from '../helpers/time-budgets';
+import { underLoad } from '../helpers/under-load';
 
 describe('a group that has stopped cleanly', () => {
   const ledger = underLoad();

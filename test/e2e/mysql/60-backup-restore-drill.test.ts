@@ -1,12 +1,12 @@
 import { RecoveryTarget } from '../../../lib';
-import { apply, kubectl, resetNamespaces } from '../cluster';
-import { settled } from '../engine';
+import { apply, kubectl, resetNamespaces } from '../helpers/cluster';
+import { settled } from '../helpers/engine';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, putObject,
   scenarioWithStore,
-} from '../object-store';
-import { print } from '../scenario';
-import { withOwnApp } from '../shared-app';
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
 import { JOB_SECONDS, archived, now, result, runJob, since, withoutStoreAccess } from './backups';
 import { BlogOptions, synth } from './blog-under-test';
 import { asOwner, killServer } from './members';

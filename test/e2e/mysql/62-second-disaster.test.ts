@@ -1,13 +1,13 @@
 import { RecoveryTarget } from '../../../lib';
-import { remountSecrets } from '../accounts';
-import { apply, createNamespaces, get, kubectl, waitFor } from '../cluster';
+import { remountSecrets } from '../helpers/accounts';
+import { apply, createNamespaces, get, kubectl, waitFor } from '../helpers/cluster';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix,
   putObject, scenarioWithStore,
-} from '../object-store';
-import { print } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { waitForReason } from '../wait-reason';
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { waitForReason } from '../helpers/wait-reason';
 import { JOB_SECONDS, archived, now, result, runJob, withoutStoreAccess } from './backups';
 import { BlogOptions, synth } from './blog-under-test';
 import { asOwner } from './members';

@@ -1,6 +1,6 @@
-import { get, kubectl, sleep, waitFor } from '../cluster';
-import { STORE_POD_PORT } from '../object-store';
-import { print } from '../scenario';
+import { get, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { STORE_POD_PORT } from '../helpers/object-store';
+import { print } from '../helpers/scenario';
 
 export const JOB_SECONDS = 900;
 

@@ -1,5 +1,5 @@
-import { exec, find, sleep, waitFor } from '../cluster';
-import { LOAD_LABELS, startPod, stopPod } from '../load';
+import { exec, find, sleep, waitFor } from '../helpers/cluster';
+import { LOAD_LABELS, startPod, stopPod } from '../helpers/load';
 import { asOwner } from './members';
 
 const POD = 'e2e-binlog';

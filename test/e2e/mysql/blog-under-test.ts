@@ -1,11 +1,11 @@
 import { App, Size } from 'cdk8s';
 import { Blog } from '../../../apps/blog/blog';
 import { AppSecret, Database, DatabaseEngine, HostSpread, Peer, ReplicatedDatabaseProps, ServerTls, StorageClass } from '../../../lib';
-import { transformManifests } from '../transform';
-import { NAMESPACE } from '../cluster';
-import type { AppOptions } from '../engine-under-test';
+import { transformManifests } from '../helpers/transform';
+import { NAMESPACE } from '../helpers/cluster';
+import type { AppOptions } from '../helpers/engine-under-test';
 import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
-import { LOAD_LABELS } from '../load';
+import { LOAD_LABELS } from '../helpers/load';
 
 /** Options of the blog. */
 export interface BlogOptions extends AppOptions, Pick<ReplicatedDatabaseProps, 'backup' | 'restoreFrom'> {

@@ -1,5 +1,5 @@
-import { KubeObject, exec, get, list } from '../cluster';
-import { faults } from '../faults';
+import { KubeObject, exec, get, list } from '../helpers/cluster';
+import { faults } from '../helpers/faults';
 
 const MEMBERS = 'app.kubernetes.io/instance=posts,app.kubernetes.io/component=database';
 const CLIENT = 'mysql --no-defaults --socket=/run/mysqld/mysqld.sock --ssl-mode=REQUIRED --default-character-set=utf8mb4 --batch --skip-column-names';

@@ -1,10 +1,10 @@
 import { App, Size } from 'cdk8s';
 import { Events } from '../../../apps/events/events';
 import { Durability, HostSpread, Peer, StorageClass } from '../../../lib';
-import { transformManifests } from '../transform';
-import { NAMESPACE } from '../cluster';
-import type { AppOptions } from '../engine-under-test';
-import { LOAD_LABELS, LOAD_IMAGE } from '../load';
+import { transformManifests } from '../helpers/transform';
+import { NAMESPACE } from '../helpers/cluster';
+import type { AppOptions } from '../helpers/engine-under-test';
+import { LOAD_LABELS, LOAD_IMAGE } from '../helpers/load';
 
 /** Options of the app with events. */
 export interface NatsOptions extends AppOptions {

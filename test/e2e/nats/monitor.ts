@@ -1,5 +1,5 @@
-import { exec, get } from '../cluster';
-import { CLIENT } from '../load';
+import { exec, get } from '../helpers/cluster';
+import { CLIENT } from '../helpers/load';
 
 /** The stream that the load writes to: see load/jetstream.js. */
 export const STREAM = 'LEDGER';

@@ -1,12 +1,12 @@
-import { NO_PAUSE } from '../time-budgets';
-import { apply, get, kubectl, sleep } from '../cluster';
-import { engine, memberName, memberPods, restore, rolled, switchOver } from '../engine';
-import { cordon, deleteByForce, uncordon } from '../faults';
-import { runOperation } from '../operation';
-import { ENFORCED_SECONDS, removePolicy, rejectPods } from '../policy';
-import { repeats, scenario } from '../scenario';
-import { underLoad } from '../under-load';
-import { deleteLeftClaims } from '../volumes';
+import { NO_PAUSE } from '../helpers/time-budgets';
+import { apply, get, kubectl, sleep } from '../helpers/cluster';
+import { engine, memberName, memberPods, restore, rolled, switchOver } from '../helpers/engine';
+import { cordon, deleteByForce, uncordon } from '../helpers/faults';
+import { runOperation } from '../helpers/operation';
+import { ENFORCED_SECONDS, removePolicy, rejectPods } from '../helpers/policy';
+import { repeats, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
+import { deleteLeftClaims } from '../helpers/volumes';
 
 /** Whether to test all combinations. */
 const ALL_COMBINATIONS = repeats(1) > 1;

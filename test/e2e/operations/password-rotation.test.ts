@@ -1,15 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { Credentials, DatabasePrivileges } from '../../../lib';
-import { OWNER_SECRET, SYSTEM_SECRET, decoded, encoded, entries, patch, remountSecrets } from '../accounts';
-import { apply, exec, find, kubectl, tryKubectl, waitFor } from '../cluster';
-import { engine, memberPods, replaced, restore, rollout, settled } from '../engine';
-import { deleteGracefully } from '../faults';
-import { CLIENT } from '../load';
-import { runOperation } from '../operation';
-import { scenarioIf, scenariosWith } from '../scenario';
-import { NO_PAUSE } from '../time-budgets';
-import { underLoad } from '../under-load';
-import { waitForNoReason, waitForReason } from '../wait-reason';
+import { OWNER_SECRET, SYSTEM_SECRET, decoded, encoded, entries, patch, remountSecrets } from '../helpers/accounts';
+import { apply, exec, find, kubectl, tryKubectl, waitFor } from '../helpers/cluster';
+import { engine, memberPods, replaced, restore, rollout, settled } from '../helpers/engine';
+import { deleteGracefully } from '../helpers/faults';
+import { CLIENT } from '../helpers/load';
+import { runOperation } from '../helpers/operation';
+import { scenarioIf, scenariosWith } from '../helpers/scenario';
+import { NO_PAUSE } from '../helpers/time-budgets';
+import { underLoad } from '../helpers/under-load';
+import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 
 const { clients, lifecycle } = engine;
 /** The kubelet updates a mounted Secret within a minute and a half. */

@@ -1,12 +1,12 @@
-import { OWNER_SECRET, SYSTEM_SECRET, canQuery, entries, ownerAccount } from '../accounts';
-import { UP } from '../time-budgets';
-import { apply, find, kubectl, list, sleep, waitFor } from '../cluster';
-import { MEMBERS, SELECTOR, engine, memberName, memberPods, noPods, restore, settled, switchOver } from '../engine';
-import type { AppOptions } from '../engine-under-test';
-import { deleteByForce } from '../faults';
-import { ENFORCED_SECONDS, removePolicy, rejectPods } from '../policy';
-import { print, scenariosWith } from '../scenario';
-import { waitForReason, waitForNoReason } from '../wait-reason';
+import { OWNER_SECRET, SYSTEM_SECRET, canQuery, entries, ownerAccount } from '../helpers/accounts';
+import { UP } from '../helpers/time-budgets';
+import { apply, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { MEMBERS, SELECTOR, engine, memberName, memberPods, noPods, restore, settled, switchOver } from '../helpers/engine';
+import type { AppOptions } from '../helpers/engine-under-test';
+import { deleteByForce } from '../helpers/faults';
+import { ENFORCED_SECONDS, removePolicy, rejectPods } from '../helpers/policy';
+import { print, scenariosWith } from '../helpers/scenario';
+import { waitForReason, waitForNoReason } from '../helpers/wait-reason';
 
 const { lifecycle, primaryLabel } = engine;
 const MARKERS = lifecycle?.bootstrapMarkers ?? [];

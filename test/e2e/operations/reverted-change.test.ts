@@ -1,8 +1,8 @@
-import { apply, isReady, sleep } from '../cluster';
-import { MEMBERS, engine, memberPods, restore, rolled, settled } from '../engine';
-import type { AppOptions } from '../engine-under-test';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { print, repeats, scenario } from '../scenario';
+import { apply, isReady, sleep } from '../helpers/cluster';
+import { MEMBERS, engine, memberPods, restore, rolled, settled } from '../helpers/engine';
+import type { AppOptions } from '../helpers/engine-under-test';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, repeats, scenario } from '../helpers/scenario';
 
 const TIMES = repeats(5);
 /** Seconds between a change and its revert: before the first pod is replaced, while it starts, and after it has failed. */

@@ -1,15 +1,15 @@
 import { Credentials, Database } from '../../../lib';
-import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch, remountSecrets } from '../accounts';
-import { NO_PAUSE } from '../time-budgets';
-import { apply, exec, find, get, kubectl, list, tryKubectl, waitFor } from '../cluster';
-import { engine, restore, rolled, rollout, settled } from '../engine';
-import { deleteGracefully } from '../faults';
-import { CLIENT } from '../load';
-import { runOperation } from '../operation';
-import { scenariosWith } from '../scenario';
-import { restoreSystemSecret } from '../system-secret';
-import { underLoad } from '../under-load';
-import { waitForReason, waitForNoReason } from '../wait-reason';
+import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch, remountSecrets } from '../helpers/accounts';
+import { NO_PAUSE } from '../helpers/time-budgets';
+import { apply, exec, find, get, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
+import { engine, restore, rolled, rollout, settled } from '../helpers/engine';
+import { deleteGracefully } from '../helpers/faults';
+import { CLIENT } from '../helpers/load';
+import { runOperation } from '../helpers/operation';
+import { scenariosWith } from '../helpers/scenario';
+import { restoreSystemSecret } from '../helpers/system-secret';
+import { underLoad } from '../helpers/under-load';
+import { waitForReason, waitForNoReason } from '../helpers/wait-reason';
 
 const { lifecycle, cluster, clients } = engine;
 const CONTROLLER = `app.kubernetes.io/instance=${cluster},app.kubernetes.io/component=controller`;

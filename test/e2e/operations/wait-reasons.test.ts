@@ -1,12 +1,12 @@
-import { TimeBudget, NO_PAUSE } from '../time-budgets';
-import { get, kubectl, sleep } from '../cluster';
-import { MEMBERS, engine, memberName, restore, rolled, switchOver } from '../engine';
-import { cordon, deleteByForce, deleteGracefully, uncordon } from '../faults';
-import { scenario } from '../scenario';
-import { underLoad } from '../under-load';
-import { runOperation } from '../operation';
-import { ENFORCED_SECONDS, REJECTION, removePolicy, reject, rejectPods } from '../policy';
-import { waitForReason, waitForNoReason } from '../wait-reason';
+import { TimeBudget, NO_PAUSE } from '../helpers/time-budgets';
+import { get, kubectl, sleep } from '../helpers/cluster';
+import { MEMBERS, engine, memberName, restore, rolled, switchOver } from '../helpers/engine';
+import { cordon, deleteByForce, deleteGracefully, uncordon } from '../helpers/faults';
+import { scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
+import { runOperation } from '../helpers/operation';
+import { ENFORCED_SECONDS, REJECTION, removePolicy, reject, rejectPods } from '../helpers/policy';
+import { waitForReason, waitForNoReason } from '../helpers/wait-reason';
 
 const FINALIZER = 'e2e.cdk8s-patterns/kept';
 /** The primary in all scenarios, and a replica. */

@@ -1,13 +1,13 @@
 import type { Construct } from 'constructs';
 import { CloudNativePgDatabase, CloudNativePgDatabaseProps, DatabasePrivileges, Peer } from '../../../lib';
-import { changedObjects } from '../apply-output';
-import { NAMESPACE, OUTSIDE, apply, exec, get, list, tryKubectl, waitFor } from '../cluster';
-import { rollout } from '../engine';
-import { CLIENT, IDLE, LOAD_LABELS, startPod, stopPod } from '../load';
-import { allOpen, expectBlocked, reach, serviceIp } from '../reachability';
-import { print, scenario } from '../scenario';
-import { request } from '../shop';
-import { synth } from '../shop-under-test';
+import { changedObjects } from '../helpers/apply-output';
+import { NAMESPACE, OUTSIDE, apply, exec, get, list, tryKubectl, waitFor } from '../helpers/cluster';
+import { rollout } from '../helpers/engine';
+import { CLIENT, IDLE, LOAD_LABELS, startPod, stopPod } from '../helpers/load';
+import { allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
+import { print, scenario } from '../helpers/scenario';
+import { request } from '../helpers/shop';
+import { synth } from '../helpers/shop-under-test';
 import { deleteClusters, healthyPrimary, instancesOf, placeOrder } from './cloudnative-pg';
 import { MORE_MEMORY_MI, measurePauses } from './pauses';
 

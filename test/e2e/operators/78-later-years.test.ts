@@ -4,13 +4,13 @@ import { CloudNativePgDatabaseProps, DataImport, Metrics, PostgresVersion, Stora
 import { aDatabase } from '../../given';
 import { anOperatorDatabase, postgresqlWith } from '../../replicated/cloudnative-pg/given';
 import { ISSUED, installIssuer } from '../cert-manager/issuer';
-import { NAMESPACE, apply, exec, list, resetNamespaces, waitFor } from '../cluster';
+import { NAMESPACE, apply, exec, list, resetNamespaces, waitFor } from '../helpers/cluster';
 import { NEW, OLD, sql, waitForPhase } from '../import/stock';
-import { IDLE, LOAD_IMAGE } from '../load';
-import { HAS_PROMETHEUS, dashboardQueries, loadedRules, unhealthyRules, waitForData } from '../prometheus';
-import { print, scenario, scenarioIf } from '../scenario';
-import { SETTLED_SECONDS } from '../time-budgets';
-import { SHARED_CLASS } from '../volumes';
+import { IDLE, LOAD_IMAGE } from '../helpers/load';
+import { HAS_PROMETHEUS, dashboardQueries, loadedRules, unhealthyRules, waitForData } from '../helpers/prometheus';
+import { print, scenario, scenarioIf } from '../helpers/scenario';
+import { SETTLED_SECONDS } from '../helpers/time-budgets';
+import { SHARED_CLASS } from '../helpers/volumes';
 import { deleteClusters, healthyPrimary, instancesOf } from './cloudnative-pg';
 
 const NAMES = ['stock', 'audit'];

@@ -1,5 +1,5 @@
-import { KubeObject, get, isReady, kubectl, list, waitFor } from '../cluster';
-import { request } from '../shop';
+import { KubeObject, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { request } from '../helpers/shop';
 
 const CLUSTERS = 'clusters.postgresql.cnpg.io';
 export const HEALTHY_SECONDS = 600;

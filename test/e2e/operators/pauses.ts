@@ -1,8 +1,8 @@
-import { KubeObject, apply, waitFor } from '../cluster';
-import { replaced } from '../engine';
-import { deleteByForce, deleteGracefully } from '../faults';
-import { Ledger, LedgerOptions, expectNoLoss, rowSummary } from '../ledger';
-import { print, repeats } from '../scenario';
+import { KubeObject, apply, waitFor } from '../helpers/cluster';
+import { replaced } from '../helpers/engine';
+import { deleteByForce, deleteGracefully } from '../helpers/faults';
+import { Ledger, LedgerOptions, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, repeats } from '../helpers/scenario';
 import { HEALTHY_SECONDS } from './cloudnative-pg';
 
 /** A database whose pauses are compared with those of another. */

@@ -1,13 +1,13 @@
 import { Peer } from '../../../lib';
-import { KubeObject, get, waitFor } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
-import { engine, replaced } from '../engine';
-import { deleteByForce, deleteGracefully } from '../faults';
-import { Gap, Ledger, rowSummary } from '../ledger';
-import { expectShortPause, losePrimary } from '../lost-primary';
-import { REPEATS, print, scenario } from '../scenario';
-import { startManifests } from '../start-app';
-import { SETTLED_SECONDS, TimeBudget } from '../time-budgets';
+import { KubeObject, get, waitFor } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
+import { engine, replaced } from '../helpers/engine';
+import { deleteByForce, deleteGracefully } from '../helpers/faults';
+import { Gap, Ledger, rowSummary } from '../helpers/ledger';
+import { expectShortPause, losePrimary } from '../helpers/lost-primary';
+import { REPEATS, print, scenario } from '../helpers/scenario';
+import { startManifests } from '../helpers/start-app';
+import { SETTLED_SECONDS, TimeBudget } from '../helpers/time-budgets';
 
 const { service, port } = engine.clients;
 /** One connection, which no timeout rescues: the defaults of drivers are ten seconds or more. */

@@ -1,16 +1,16 @@
 import { median } from '../../../bench/measure';
-import { KubeObject, NAMESPACE, apply, exec, get, kubectl, resetNamespaces, sleep, waitFor } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
+import { KubeObject, NAMESPACE, apply, exec, get, kubectl, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
 import { OURS } from '../comparison/contenders';
 import { FAULTS } from '../comparison/measurements';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { memberPods, rollout } from '../engine';
-import { deleteGracefully } from '../faults';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { Load } from '../load';
-import { PodSignaller } from '../pod-signaller';
-import { print, repeats, scenario } from '../scenario';
-import { startManifests } from '../start-app';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { memberPods, rollout } from '../helpers/engine';
+import { deleteGracefully } from '../helpers/faults';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { Load } from '../helpers/load';
+import { PodSignaller } from '../helpers/pod-signaller';
+import { print, repeats, scenario } from '../helpers/scenario';
+import { startManifests } from '../helpers/start-app';
 import { inClient, synthPooled } from './pooled-database';
 
 const SESSIONS = 200;

@@ -1,7 +1,7 @@
 import { PoolMode } from '../../../lib';
-import { apply, resetNamespaces, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { scenario } from '../scenario';
+import { apply, resetNamespaces, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { scenario } from '../helpers/scenario';
 import { inClient, synthPooled } from './pooled-database';
 
 const query = async (sql: string, options = ''): Promise<string> => (await inClient(`PGOPTIONS='${options}' psql "$POOLED" -qAtc '${sql}'`)).trim();

@@ -1,9 +1,9 @@
 import { Chart, Size } from 'cdk8s';
 import { DatabasePrivileges, Peer, PoolMode, ReplicatedDatabase, Worker } from '../../../lib';
-import { exec } from '../cluster';
-import { synthCluster } from '../cluster-under-test';
+import { exec } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
-import { LOAD_LABELS } from '../load';
+import { LOAD_LABELS } from '../helpers/load';
 
 /** The database with a pooler, and a client that has the URIs `$DIRECT`, `$POOLED` and `$REPORTS`. */
 export function synthPooled(props: Parameters<typeof synthCluster>[0] = {}): string {

@@ -1,7 +1,7 @@
-import { REINITIALISED } from '../time-budgets';
-import { rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { REINITIALISED } from '../helpers/time-budgets';
+import { rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { expectReinitialised, forkTimeline, breakMember, removeWal } from './broken-member';
 
 describe('a replica that can\'t rejoin the cluster is reinitialised', () => {

@@ -1,10 +1,10 @@
-import { FORCE_DELETED_GAP } from '../time-budgets';
-import { KubeObject } from '../cluster';
-import { memberName, replaced, restore, settled, switchOver } from '../engine';
-import { deleteByForce } from '../faults';
-import { Gap, expectNoLoss, rowSummary } from '../ledger';
-import { gaps, print, scenarioIf } from '../scenario';
-import { underLoad } from '../under-load';
+import { FORCE_DELETED_GAP } from '../helpers/time-budgets';
+import { KubeObject } from '../helpers/cluster';
+import { memberName, replaced, restore, settled, switchOver } from '../helpers/engine';
+import { deleteByForce } from '../helpers/faults';
+import { Gap, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { gaps, print, scenarioIf } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { NO_CLOCK, ageOfCluster, ahead, applyWithClock, canSetClock } from './clock';
 
 const WRONG = memberName(0);

@@ -1,14 +1,14 @@
 import { HostSpread } from '../../../lib';
-import { SCHEDULED, UPDATE_GAP } from '../time-budgets';
-import { memberName, restore, rolled, settled, switchOver } from '../engine';
-import { Ledger, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { applyShop, databasePods } from '../shop';
-import { underLoad } from '../under-load';
-import { spreadMembers, moveToNodeOf } from '../volumes';
+import { SCHEDULED, UPDATE_GAP } from '../helpers/time-budgets';
+import { memberName, restore, rolled, settled, switchOver } from '../helpers/engine';
+import { Ledger, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { applyShop, databasePods } from '../helpers/shop';
+import { underLoad } from '../helpers/under-load';
+import { spreadMembers, moveToNodeOf } from '../helpers/volumes';
 import { SchedulingFault, aReplica, makeUnschedulable, expectScheduled, theLastPrimary, theNewVolume } from './unschedulable-member';
-import { runOperation } from '../operation';
-import { runNamedCommand } from '../wait-reason';
+import { runOperation } from '../helpers/operation';
+import { runNamedCommand } from '../helpers/wait-reason';
 
 describe('a member that can\'t be scheduled, because another one with a new volume occupies its node', () => {
   let ledger: Ledger;

@@ -1,12 +1,12 @@
-import { UNREADY } from '../time-budgets';
-import { KubeObject, get, waitFor } from '../cluster';
-import { evict } from '../drain';
-import { MEMBERS, settled } from '../engine';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { gaps, print, scenario } from '../scenario';
-import { readyEndpoints, whileSampling } from '../endpoints';
-import { databasePods } from '../shop';
-import { underLoad } from '../under-load';
+import { UNREADY } from '../helpers/time-budgets';
+import { KubeObject, get, waitFor } from '../helpers/cluster';
+import { evict } from '../helpers/drain';
+import { MEMBERS, settled } from '../helpers/engine';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { gaps, print, scenario } from '../helpers/scenario';
+import { readyEndpoints, whileSampling } from '../helpers/endpoints';
+import { databasePods } from '../helpers/shop';
+import { underLoad } from '../helpers/under-load';
 import { signalReplay, valueOf, writeWal } from './superuser';
 
 /** 1.5 times the allowed lag: `maximumReplicaLag` has the default of 64 MiB. */

@@ -1,14 +1,14 @@
-import { EXTRA_SECONDS, FULL_SHUTDOWN, OUTAGE_BUDGET } from '../time-budgets';
-import { get, kubectl, list, waitFor } from '../cluster';
-import { MEMBERS, memberName, noPods, replaced, settled, switchOver } from '../engine';
-import { Settled } from '../engine-under-test';
-import { cordon, deleteByForce, deleteGracefully, uncordon } from '../faults';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { CONTROLLER, databasePods } from '../shop';
-import { PodSignaller } from '../pod-signaller';
-import { underLoad } from '../under-load';
-import { spreadMembers, deleteWithClaim } from '../volumes';
+import { EXTRA_SECONDS, FULL_SHUTDOWN, OUTAGE_BUDGET } from '../helpers/time-budgets';
+import { get, kubectl, list, waitFor } from '../helpers/cluster';
+import { MEMBERS, memberName, noPods, replaced, settled, switchOver } from '../helpers/engine';
+import { Settled } from '../helpers/engine-under-test';
+import { cordon, deleteByForce, deleteGracefully, uncordon } from '../helpers/faults';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { CONTROLLER, databasePods } from '../helpers/shop';
+import { PodSignaller } from '../helpers/pod-signaller';
+import { underLoad } from '../helpers/under-load';
+import { spreadMembers, deleteWithClaim } from '../helpers/volumes';
 import { fork } from './fork';
 import { killPostgres } from './kill-postgres';
 

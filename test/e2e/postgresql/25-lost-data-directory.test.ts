@@ -1,12 +1,12 @@
-import { REINITIALISED, FORCE_DELETED_GAP, LOCK_EXPIRY_GAP, TimeBudget } from '../time-budgets';
-import { exec } from '../cluster';
-import { MEMBERS, replaced, settled } from '../engine';
-import { Settled } from '../engine-under-test';
-import { deleteByForce } from '../faults';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { gaps, print, scenario } from '../scenario';
-import { databasePods } from '../shop';
-import { underLoad } from '../under-load';
+import { REINITIALISED, FORCE_DELETED_GAP, LOCK_EXPIRY_GAP, TimeBudget } from '../helpers/time-budgets';
+import { exec } from '../helpers/cluster';
+import { MEMBERS, replaced, settled } from '../helpers/engine';
+import { Settled } from '../helpers/engine-under-test';
+import { deleteByForce } from '../helpers/faults';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { gaps, print, scenario } from '../helpers/scenario';
+import { databasePods } from '../helpers/shop';
+import { underLoad } from '../helpers/under-load';
 import { valueOf } from './superuser';
 
 /** Deletes a running member's data files, and restarts the member with the same volume. */

@@ -1,11 +1,11 @@
-import { get, kubectl, waitFor } from '../cluster';
-import { MEMBERS, settled } from '../engine';
-import { cordon, uncordon } from '../faults';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { REINITIALISED } from '../time-budgets';
-import { underLoad } from '../under-load';
-import { waitForNoReason, waitForReason } from '../wait-reason';
+import { get, kubectl, waitFor } from '../helpers/cluster';
+import { MEMBERS, settled } from '../helpers/engine';
+import { cordon, uncordon } from '../helpers/faults';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { REINITIALISED } from '../helpers/time-budgets';
+import { underLoad } from '../helpers/under-load';
+import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 import { asSuperuser, valueOf } from './superuser';
 
 /** Members measure their volumes every 30 seconds. */

@@ -1,8 +1,8 @@
-import { exec, get, waitFor } from '../cluster';
-import { engine, settled } from '../engine';
-import { runOperation } from '../operation';
-import { scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { exec, get, waitFor } from '../helpers/cluster';
+import { engine, settled } from '../helpers/engine';
+import { runOperation } from '../helpers/operation';
+import { scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { killPostgres } from './kill-postgres';
 import { asSuperuser, signalReplay, valueOf } from './superuser';
 

@@ -1,13 +1,13 @@
 import { HostSpread } from '../../../lib';
-import { get, kubectl, list, sleep, waitFor } from '../cluster';
-import { MEMBERS, memberPods, settled } from '../engine';
-import { deleteGracefully } from '../faults';
-import { print, scenarioIf } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import type { ShopOptions } from '../shop-under-test';
-import { restartApp } from '../start-app';
-import { waitForReason } from '../wait-reason';
-import { NO_SHARED_CLASS, SHARED_CLASS, hasSharedClass, spreadMembers } from '../volumes';
+import { get, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { MEMBERS, memberPods, settled } from '../helpers/engine';
+import { deleteGracefully } from '../helpers/faults';
+import { print, scenarioIf } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import type { ShopOptions } from '../helpers/shop-under-test';
+import { restartApp } from '../helpers/start-app';
+import { waitForReason } from '../helpers/wait-reason';
+import { NO_SHARED_CLASS, SHARED_CLASS, hasSharedClass, spreadMembers } from '../helpers/volumes';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const TAINT = 'e2e.cdk8s-patterns/maintenance=true:NoSchedule';

@@ -1,11 +1,11 @@
 import { DatabasePrivileges } from '../../../lib';
-import { apply, exec, waitFor } from '../cluster';
-import { replaced, rolled, rollout, settled, switchOver } from '../engine';
-import { deleteByForce } from '../faults';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { discardApp } from '../shared-app';
-import { underLoad } from '../under-load';
+import { apply, exec, waitFor } from '../helpers/cluster';
+import { replaced, rolled, rollout, settled, switchOver } from '../helpers/engine';
+import { deleteByForce } from '../helpers/faults';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { discardApp } from '../helpers/shared-app';
+import { underLoad } from '../helpers/under-load';
 import { TOOLS, psql, startTools, synthDatabase, uriOf } from './database-under-test';
 import { valueOf } from './superuser';
 

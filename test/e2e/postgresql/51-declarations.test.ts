@@ -1,10 +1,10 @@
 import { DatabasePrivileges, PostgresqlEngineProps } from '../../../lib';
-import { apply, exec, kubectl, sleep, waitFor } from '../cluster';
-import { engine, memberPods, restore, rolled, rollout, settled } from '../engine';
-import { runOperation } from '../operation';
-import { print, scenario, scenarioIf } from '../scenario';
-import { underLoad } from '../under-load';
-import { waitForNoReason, waitForReason } from '../wait-reason';
+import { apply, exec, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { engine, memberPods, restore, rolled, rollout, settled } from '../helpers/engine';
+import { runOperation } from '../helpers/operation';
+import { print, scenario, scenarioIf } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
+import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 import { primaryOf, psql, startTools, synthDatabase } from './database-under-test';
 import { DJANGO_PYTHON, djangoAdmin } from './django';
 import { patroni } from './patroni';

@@ -1,12 +1,12 @@
 import { PostgresLogicalSlot, PostgresVersion } from '../../../lib';
-import { apply, kubectl, resetNamespaces, waitFor } from '../cluster';
-import { engine, replaced, settled, switchOver } from '../engine';
-import { deleteByForce } from '../faults';
-import { runOperation } from '../operation';
-import { scenarioIf } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { startManifests } from '../start-app';
-import { underLoad } from '../under-load';
+import { apply, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
+import { engine, replaced, settled, switchOver } from '../helpers/engine';
+import { deleteByForce } from '../helpers/faults';
+import { runOperation } from '../helpers/operation';
+import { scenarioIf } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { startManifests } from '../helpers/start-app';
+import { underLoad } from '../helpers/under-load';
 import { primaryOf, synthDatabase } from './database-under-test';
 import { asSuperuser, valueOf } from './superuser';
 

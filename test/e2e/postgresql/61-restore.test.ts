@@ -1,10 +1,10 @@
 import { Credentials, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
-import { apply, exec, get, isReady, kubectl, sleep, waitFor } from '../cluster';
-import { settled } from '../engine';
-import { Ledger } from '../ledger';
-import { HAS_STORE, listObjects, scenarioWithStore } from '../object-store';
-import { print } from '../scenario';
-import { restartApp } from '../start-app';
+import { apply, exec, get, isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { settled } from '../helpers/engine';
+import { Ledger } from '../helpers/ledger';
+import { HAS_STORE, listObjects, scenarioWithStore } from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { restartApp } from '../helpers/start-app';
 import { Location, SECONDS, deleteDatabase, enableBackups, firstBackup, reportOf, runForCopy, runJob, withBackup } from './backups';
 import { primaryOf, psql, synthDatabase } from './database-under-test';
 import { valueOf } from './superuser';

@@ -1,8 +1,8 @@
-import { apply, exec, get, waitFor } from '../cluster';
-import { STORE_SECRET, backupStore, installStoreSecret, newPrefix, scenarioWithStore } from '../object-store';
-import { alertState } from '../prometheus';
-import { print } from '../scenario';
-import { transformManifests } from '../transform';
+import { apply, exec, get, waitFor } from '../helpers/cluster';
+import { STORE_SECRET, backupStore, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
+import { alertState } from '../helpers/prometheus';
+import { print } from '../helpers/scenario';
+import { transformManifests } from '../helpers/transform';
 import { Location, SECONDS, blockedStore, deleteDatabase, firstBackup, reportOf, withBackup } from './backups';
 import { writeWal } from './superuser';
 

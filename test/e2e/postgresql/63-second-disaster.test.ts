@@ -1,10 +1,10 @@
 import { AppSecret, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
-import { decoded, entries, remountSecrets } from '../accounts';
-import { apply, exec, find, get, isReady, kubectl, list, waitFor } from '../cluster';
+import { decoded, entries, remountSecrets } from '../helpers/accounts';
+import { apply, exec, find, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 import {
   HAS_STORE, backupStore, deleteObject, deleteObjects, installStoreSecret, listObjects, newPrefix, scenarioWithStore,
-} from '../object-store';
-import { print } from '../scenario';
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
 import { SECONDS, blockedStore, firstBackup, reportOf } from './backups';
 import { synthDatabase } from './database-under-test';
 

@@ -1,9 +1,9 @@
 import { AppSecret, BackupStore, Peer, ReplicatedDatabaseProps } from '../../../lib';
-import { apply, find, get, kubectl, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { rolled } from '../engine';
-import { STORE, STORE_POD_PORT, STORE_SECRET, backupStore, installStoreSecret, newPrefix } from '../object-store';
-import { METRICS } from '../prometheus';
+import { apply, find, get, kubectl, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { rolled } from '../helpers/engine';
+import { STORE, STORE_POD_PORT, STORE_SECRET, backupStore, installStoreSecret, newPrefix } from '../helpers/object-store';
+import { METRICS } from '../helpers/prometheus';
 import { primaryOf, startTools, synthDatabase } from './database-under-test';
 import { valueOf } from './superuser';
 

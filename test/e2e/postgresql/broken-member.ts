@@ -1,10 +1,10 @@
-import { REINITIALISED, UNREADY } from '../time-budgets';
-import { kubectl, sleep, waitFor } from '../cluster';
-import { MEMBERS, memberName, settled, switchOver } from '../engine';
-import { Gap, Ledger, Rows, expectNoLoss } from '../ledger';
-import { readyEndpoints } from '../endpoints';
-import { CONTROLLER } from '../shop';
-import { deleteWithClaim } from '../volumes';
+import { REINITIALISED, UNREADY } from '../helpers/time-budgets';
+import { kubectl, sleep, waitFor } from '../helpers/cluster';
+import { MEMBERS, memberName, settled, switchOver } from '../helpers/engine';
+import { Gap, Ledger, Rows, expectNoLoss } from '../helpers/ledger';
+import { readyEndpoints } from '../helpers/endpoints';
+import { CONTROLLER } from '../helpers/shop';
+import { deleteWithClaim } from '../helpers/volumes';
 import { fork } from './fork';
 import { patroni } from './patroni';
 import { asSuperuser, valueOf } from './superuser';

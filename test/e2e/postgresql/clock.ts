@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { NAMESPACE, apply, get } from '../cluster';
-import { memberName, replaced, rolled } from '../engine';
-import { deleteGracefully } from '../faults';
-import { applyShop } from '../shop';
+import { NAMESPACE, apply, get } from '../helpers/cluster';
+import { memberName, replaced, rolled } from '../helpers/engine';
+import { deleteGracefully } from '../helpers/faults';
+import { applyShop } from '../helpers/shop';
 import { valueOf } from './superuser';
 
 /** A libfaketimeMT.so.1 for the C library of the image, because all pods of a node share the kernel's clock. */

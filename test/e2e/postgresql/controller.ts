@@ -1,5 +1,5 @@
-import { kubectl } from '../cluster';
-import { CONTROLLER } from '../shop';
+import { kubectl } from '../helpers/cluster';
+import { CONTROLLER } from '../helpers/shop';
 
 /** Stops the controller, so that it doesn't revert changes at run time. */
 export async function withoutController(): Promise<void> {

@@ -1,9 +1,9 @@
 import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, HostSpread, Peer, PostgresqlEngineProps, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
-import { decoded, entries } from '../accounts';
-import { NAMESPACE, exec, get, list } from '../cluster';
+import { decoded, entries } from '../helpers/accounts';
+import { NAMESPACE, exec, get, list } from '../helpers/cluster';
 import { POSTGRES_VERSION } from '../engines/images';
-import { LOAD_LABELS, startPod } from '../load';
+import { LOAD_LABELS, startPod } from '../helpers/load';
 
 /** A client pod with the programs of the members' image. */
 export const TOOLS = 'e2e-tools';

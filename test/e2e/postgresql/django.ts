@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { NAMESPACE, run, waitFor } from '../cluster';
+import { NAMESPACE, run, waitFor } from '../helpers/cluster';
 import { uriOf } from './database-under-test';
 
 /** A Python with the packages `django` and `psycopg`. */

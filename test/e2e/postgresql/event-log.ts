@@ -1,7 +1,7 @@
 import { ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { KubeObject, NAMESPACE, tryKubectl, waitFor } from '../cluster';
-import { DATABASE, databasePods } from '../shop';
+import { KubeObject, NAMESPACE, tryKubectl, waitFor } from '../helpers/cluster';
+import { DATABASE, databasePods } from '../helpers/shop';
 
 /** An observed change or log line, with its time in milliseconds. */
 export interface LoggedEvent {

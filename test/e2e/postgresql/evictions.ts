@@ -1,5 +1,5 @@
-import { databasePods } from '../shop';
-import { evict } from '../drain';
+import { databasePods } from '../helpers/shop';
+import { evict } from '../helpers/drain';
 
 /** Evicts all members at the same time, like several drains; returns the number of allowed evictions. */
 export async function evictTogether(): Promise<number> {

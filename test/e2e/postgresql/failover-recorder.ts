@@ -1,6 +1,6 @@
-import { KILLED_GAP } from '../time-budgets';
-import { get, waitFor } from '../cluster';
-import type { FailoverRecorder } from '../engine-under-test';
+import { KILLED_GAP } from '../helpers/time-budgets';
+import { get, waitFor } from '../helpers/cluster';
+import type { FailoverRecorder } from '../helpers/engine-under-test';
 import { EventLog, firstLine } from './event-log';
 
 /** Records the steps of a failover from Patroni's leader lock, labels, containers, the Service and the members' logs. */

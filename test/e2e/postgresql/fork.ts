@@ -1,6 +1,6 @@
-import { NAMESPACE, apply, get, kubectl, waitFor } from '../cluster';
-import { stopPod } from '../load';
-import { databasePods } from '../shop';
+import { NAMESPACE, apply, get, kubectl, waitFor } from '../helpers/cluster';
+import { stopPod } from '../helpers/load';
+import { databasePods } from '../helpers/shop';
 import { valueOf } from './superuser';
 
 const NAME = 'e2e-fork';

@@ -1,4 +1,4 @@
-import { exec } from '../cluster';
+import { exec } from '../helpers/cluster';
 
 /** Needs only the shell, because CloudNativePG's image has no Python. */
 const SCRIPT = `pid=$(cat /var/lib/postgresql/pgdata/postmaster.pid "$PGDATA/postmaster.pid" 2> /dev/null | head -n 1)

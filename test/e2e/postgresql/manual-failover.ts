@@ -1,5 +1,5 @@
-import { exec } from '../cluster';
-import { databasePods } from '../shop';
+import { exec } from '../helpers/cluster';
+import { databasePods } from '../helpers/shop';
 import { patroni } from './patroni';
 
 /**

@@ -1,5 +1,5 @@
-import { KubeObject, exec } from '../cluster';
-import type { Settled } from '../engine-under-test';
+import { KubeObject, exec } from '../helpers/cluster';
+import type { Settled } from '../helpers/engine-under-test';
 
 /** A member as Patroni reports it. */
 export interface Member {

@@ -1,4 +1,4 @@
-import { exec } from '../cluster';
+import { exec } from '../helpers/cluster';
 
 /** Uses Patroni's database driver and the socket, which needs no password. */
 const PROGRAM = `

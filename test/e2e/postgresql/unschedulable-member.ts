@@ -1,11 +1,11 @@
-import { SCHEDULED } from '../time-budgets';
-import { find, get, kubectl, list, waitFor } from '../cluster';
-import { MEMBERS, memberName, noPods, settled, switchOver } from '../engine';
-import { Settled } from '../engine-under-test';
-import { Gap, Ledger, Rows, expectNoLoss } from '../ledger';
-import { databasePods } from '../shop';
-import { deleteClaim, deleteWithClaim, onlyOn } from '../volumes';
-import { runNamedCommand } from '../wait-reason';
+import { SCHEDULED } from '../helpers/time-budgets';
+import { find, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { MEMBERS, memberName, noPods, settled, switchOver } from '../helpers/engine';
+import { Settled } from '../helpers/engine-under-test';
+import { Gap, Ledger, Rows, expectNoLoss } from '../helpers/ledger';
+import { databasePods } from '../helpers/shop';
+import { deleteClaim, deleteWithClaim, onlyOn } from '../helpers/volumes';
+import { runNamedCommand } from '../helpers/wait-reason';
 
 /** The member whose volume is lost: the first one that the StatefulSet controller creates, so that it can be scheduled before the others. */
 const LOST = memberName(0);

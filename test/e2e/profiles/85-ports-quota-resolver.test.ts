@@ -1,9 +1,9 @@
 import { NetworkPlugin, Peer } from '../../../lib';
 import { Traffic, trafficSummary } from '../app/traffic';
-import { apply, exec, get, kubectl, list, sleep, waitFor } from '../cluster';
-import { startPod, stopPod } from '../load';
+import { apply, exec, get, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { startPod, stopPod } from '../helpers/load';
 import { up } from '../real/application';
-import { print, scenario } from '../scenario';
+import { print, scenario } from '../helpers/scenario';
 import { relay } from './relay';
 
 const SECONDS = 240;

@@ -1,10 +1,10 @@
 import { ClusterProfile } from '../../../lib';
-import { apply, exec, get, isReady, kubectl, list, sleep, waitFor } from '../cluster';
-import { HAS_STORE, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../object-store';
-import { ENFORCED_SECONDS } from '../policy';
+import { apply, exec, get, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { HAS_STORE, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
+import { ENFORCED_SECONDS } from '../helpers/policy';
 import { firstBackup, runJob } from '../postgresql/backups';
 import { up } from '../real/application';
-import { print, scenario } from '../scenario';
+import { print, scenario } from '../helpers/scenario';
 import { ADMISSION, ASSIGNED_ID, REJECTION, engines, site } from './assigned-ids';
 
 const SECONDS = 420;

@@ -1,9 +1,9 @@
 import { Size } from 'cdk8s';
 import { BrokerEngine, ClusterProfile, DatabaseEngine, MessageBroker, OneOffJob, ReplicatedDatabase, StaticSite } from '../../../lib';
-import { NAMESPACE } from '../cluster';
+import { NAMESPACE } from '../helpers/cluster';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
-import { LOAD_IMAGE } from '../load';
-import { backupStore } from '../object-store';
+import { LOAD_IMAGE } from '../helpers/load';
+import { backupStore } from '../helpers/object-store';
 import { manifestsFor } from './manifests';
 
 /** The first ID of a namespace's range on OpenShift. No image has a user with it. */

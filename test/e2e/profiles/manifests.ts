@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { ClusterProfile, PatternApp, PatternDefaults } from '../../../lib';
-import { NAMESPACE } from '../cluster';
+import { NAMESPACE } from '../helpers/cluster';
 
 /** The manifests of a chart for a cluster profile. */
 export function manifestsFor(cluster: ClusterProfile, fill: (chart: Chart) => unknown): string {

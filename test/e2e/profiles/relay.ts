@@ -1,6 +1,6 @@
 import { Chart, Duration } from 'cdk8s';
 import { ClusterProfile, ClusterProfileProps, Peer, Rollout, StatelessWebApp } from '../../../lib';
-import { LOAD_IMAGE, LOAD_LABELS } from '../load';
+import { LOAD_IMAGE, LOAD_LABELS } from '../helpers/load';
 import { manifestsFor } from './manifests';
 
 /** Responds itself, or with the status of BACKEND. Each request to it has a new connection, to which the current policies apply. */

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';
 import { AppSecret, BackupStore, Credentials, DatabaseEngine, ReplicatedDatabase } from '../../../lib';
 import { FORMATS, Report } from '../../../lib/cli/prove/report';
-import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../cluster';
-import { engine } from '../engine';
+import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../helpers/cluster';
+import { engine } from '../helpers/engine';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
-import { CLIENT } from '../load';
-import { print, scenario, scenarioIf } from '../scenario';
-import { ROLLOUT_SECONDS } from '../time-budgets';
+import { CLIENT } from '../helpers/load';
+import { print, scenario, scenarioIf } from '../helpers/scenario';
+import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 /** The namespace of the runs, and a StorageClass that retains its volumes. */
 const OWN = `${NAMESPACE}-prove`;

@@ -2,12 +2,12 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';
 import { AppSecret, BackupStore, BrokerEngine, DatabaseEngine, MessageBroker, ReplicatedDatabase } from '../../../lib';
-import { NAMESPACE, apply, find, kubectl, list, resetNamespaces, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
+import { NAMESPACE, apply, find, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
-import { STORE, STORE_PODS, STORE_POD_PORT, STORE_SECRET, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../object-store';
-import { print } from '../scenario';
-import { ROLLED_SECONDS } from '../time-budgets';
+import { STORE, STORE_PODS, STORE_POD_PORT, STORE_SECRET, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { ROLLED_SECONDS } from '../helpers/time-budgets';
 
 const PRODUCT = process.env.E2E_ENGINE ?? 'postgresql';
 const MAIN = process.env.E2E_CLI ?? join(__dirname, '../../../lib/cli/main.ts');

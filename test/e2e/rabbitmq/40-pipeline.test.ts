@@ -1,7 +1,7 @@
-import { apply, isReady, kubectl, list, sleep, waitFor } from '../cluster';
-import { restore, rollout } from '../engine';
-import { deleteByForce } from '../faults';
-import { print, scenario } from '../scenario';
+import { apply, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { restore, rollout } from '../helpers/engine';
+import { deleteByForce } from '../helpers/faults';
+import { print, scenario } from '../helpers/scenario';
 import { Ordered, missing, order } from './orders';
 import { synth } from './pipeline-under-test';
 

@@ -1,6 +1,6 @@
-import { restore } from '../engine';
-import { scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { restore } from '../helpers/engine';
+import { scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { alarmed } from './alarm';
 
 describe('resource alarms of one member', () => {

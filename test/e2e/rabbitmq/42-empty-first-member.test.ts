@@ -1,11 +1,11 @@
 import { queueReplicas } from '../../../lib/cli/prove/rabbitmq-api';
-import { find, get, isReady, kubectl, sleep, waitFor } from '../cluster';
-import { memberName, replaced, settled } from '../engine';
-import { cordon, deleteByForce, uncordon } from '../faults';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { underLoad } from '../under-load';
-import { spreadMembers, deleteWithClaim } from '../volumes';
+import { find, get, isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { memberName, replaced, settled } from '../helpers/engine';
+import { cordon, deleteByForce, uncordon } from '../helpers/faults';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
+import { spreadMembers, deleteWithClaim } from '../helpers/volumes';
 import { nodes, withChannel } from './members';
 
 /** Long enough for a wrong bootstrap. */

@@ -1,12 +1,12 @@
 import { MessageBrokerProps, RabbitmqQueueType } from '../../../lib';
-import { apply, list, resetNamespaces, sleep, waitFor } from '../cluster';
-import { withoutController } from '../controller-outage';
-import { settled } from '../engine';
-import { print, scenario } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { startManifests } from '../start-app';
-import { transformManifests } from '../transform';
-import { waitForNoReason } from '../wait-reason';
+import { apply, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { withoutController } from '../helpers/controller-outage';
+import { settled } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { startManifests } from '../helpers/start-app';
+import { transformManifests } from '../helpers/transform';
+import { waitForNoReason } from '../helpers/wait-reason';
 import { callApi, getApi, memberPods, withChannel } from './members';
 import { synthBroker } from './pipeline-under-test';
 

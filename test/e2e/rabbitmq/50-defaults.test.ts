@@ -1,7 +1,7 @@
-import { memberName, settled } from '../engine';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { print, scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { memberName, settled } from '../helpers/engine';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 import { getApi, inMember, memberPods, withChannel } from './members';
 
 /** The CLI waits this long for a member that can't reach it. */

@@ -1,8 +1,8 @@
 import { RabbitmqQueueType, RabbitmqTag } from '../../../lib';
-import { apply, kubectl, waitFor } from '../cluster';
-import { memberName, restore, rollout } from '../engine';
-import { print, scenario } from '../scenario';
-import { waitForReason } from '../wait-reason';
+import { apply, kubectl, waitFor } from '../helpers/cluster';
+import { memberName, restore, rollout } from '../helpers/engine';
+import { print, scenario } from '../helpers/scenario';
+import { waitForReason } from '../helpers/wait-reason';
 import { callApi, getApi } from './members';
 import { synthBroker } from './pipeline-under-test';
 

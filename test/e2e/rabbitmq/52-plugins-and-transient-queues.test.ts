@@ -1,14 +1,14 @@
 import { Duration } from 'cdk8s';
 import { RabbitmqEngineProps, RabbitmqExchangeType, RabbitmqImage, RabbitmqProtocol, RabbitmqQueueType } from '../../../lib';
-import { asClient } from '../clients';
-import { apply, exec, get, sleep, waitFor } from '../cluster';
-import { memberName, replaced, rolled, settled } from '../engine';
+import { asClient } from '../helpers/clients';
+import { apply, exec, get, sleep, waitFor } from '../helpers/cluster';
+import { memberName, replaced, rolled, settled } from '../helpers/engine';
 import { RABBITMQ_IMAGE } from '../engines/images';
-import { deleteByForce, deleteGracefully } from '../faults';
-import { startPod } from '../load';
-import { print, scenario } from '../scenario';
-import { discardApp } from '../shared-app';
-import { waitForReason } from '../wait-reason';
+import { deleteByForce, deleteGracefully } from '../helpers/faults';
+import { startPod } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
+import { discardApp } from '../helpers/shared-app';
+import { waitForReason } from '../helpers/wait-reason';
 import { getApi, memberPods, withChannel } from './members';
 import { synthBroker } from './pipeline-under-test';
 

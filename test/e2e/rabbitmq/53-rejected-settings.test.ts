@@ -1,9 +1,9 @@
 import { RabbitmqImage } from '../../../lib';
-import { apply, list, sleep, waitFor } from '../cluster';
-import { memberPods, restore, settled } from '../engine';
+import { apply, list, sleep, waitFor } from '../helpers/cluster';
+import { memberPods, restore, settled } from '../helpers/engine';
 import { RABBITMQ_IMAGE } from '../engines/images';
-import { print, scenario } from '../scenario';
-import { waitForNoReason, waitForReason } from '../wait-reason';
+import { print, scenario } from '../helpers/scenario';
+import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 import { synthBroker } from './pipeline-under-test';
 
 /** Several loops of the controller and of the members. */

@@ -1,14 +1,14 @@
 import { MessageBrokerProps, RecoveryTarget } from '../../../lib';
-import { apply, resetNamespaces, waitFor } from '../cluster';
-import { memberName } from '../engine';
+import { apply, resetNamespaces, waitFor } from '../helpers/cluster';
+import { memberName } from '../helpers/engine';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, putObject,
   runBackupJob, scenarioWithStore,
-} from '../object-store';
-import { print } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { startManifests } from '../start-app';
-import { waitForReason } from '../wait-reason';
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { startManifests } from '../helpers/start-app';
+import { waitForReason } from '../helpers/wait-reason';
 import { callApi, getApi, withChannel } from './members';
 import { synthBroker } from './pipeline-under-test';
 

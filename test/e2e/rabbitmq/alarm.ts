@@ -1,7 +1,7 @@
-import { exec, sleep, waitFor } from '../cluster';
-import { settled } from '../engine';
-import { Ledger, expectNoLoss, rowSummary } from '../ledger';
-import { print } from '../scenario';
+import { exec, sleep, waitFor } from '../helpers/cluster';
+import { settled } from '../helpers/engine';
+import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { print } from '../helpers/scenario';
 import { Node, anyMember, nodes } from './members';
 import { order } from './orders';
 

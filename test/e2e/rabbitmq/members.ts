@@ -1,6 +1,6 @@
 import { QueueReplica, managementRequest, memberOf, queueReplicas } from '../../../lib/cli/prove/rabbitmq-api';
-import { KubeObject, exec, isReady, kubectl, list } from '../cluster';
-import { CLIENT } from '../load';
+import { KubeObject, exec, isReady, kubectl, list } from '../helpers/cluster';
+import { CLIENT } from '../helpers/load';
 
 const MEMBERS = 'app.kubernetes.io/instance=events,app.kubernetes.io/component=broker';
 /** The queue that the load writes to: see load/rabbitmq.js. */

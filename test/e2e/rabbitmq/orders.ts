@@ -1,5 +1,5 @@
-import { exec } from '../cluster';
-import { CLIENT } from '../load';
+import { exec } from '../helpers/cluster';
+import { CLIENT } from '../helpers/load';
 
 /** The results of orders that were sent to the web app. */
 export interface Ordered {

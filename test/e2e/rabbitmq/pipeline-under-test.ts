@@ -3,10 +3,10 @@ import { Pipeline } from '../../../apps/pipeline/pipeline';
 import {
   BrokerEngine, HostSpread, MessageBroker, MessageBrokerProps, Peer, RabbitmqEngineProps, StorageClass,
 } from '../../../lib';
-import { transformManifests } from '../transform';
-import { NAMESPACE } from '../cluster';
-import type { AppOptions } from '../engine-under-test';
-import { LOAD_LABELS } from '../load';
+import { transformManifests } from '../helpers/transform';
+import { NAMESPACE } from '../helpers/cluster';
+import type { AppOptions } from '../helpers/engine-under-test';
+import { LOAD_LABELS } from '../helpers/load';
 import { RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
 
 /** The image of the pipeline, which has a RabbitMQ client. */

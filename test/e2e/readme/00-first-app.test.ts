@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { blocksOf } from '../../markdown';
-import { find, kubectl, list, run, waitFor } from '../cluster';
-import { print } from '../scenario';
+import { find, kubectl, list, run, waitFor } from '../helpers/cluster';
+import { print } from '../helpers/scenario';
 
 const ROOT = join(__dirname, '../../..');
 const NAMESPACE = 'news';

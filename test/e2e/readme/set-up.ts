@@ -1,4 +1,4 @@
-import { kubectl } from '../cluster';
+import { kubectl } from '../helpers/cluster';
 
 /** The README's commands create everything themselves. */
 export default async function setUp(): Promise<void> {

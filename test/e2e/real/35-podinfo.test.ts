@@ -1,10 +1,10 @@
 import { Podinfo } from '../../../apps/real/podinfo/podinfo';
 import { Peer } from '../../../lib';
-import { NAMESPACE, OUTSIDE, apply, isReady, kubectl, list, waitFor } from '../cluster';
-import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../reachability';
-import { LOAD_LABELS, CLIENT, IDLE, startPod, stopPod } from '../load';
-import { print, scenario } from '../scenario';
-import { request } from '../shop';
+import { NAMESPACE, OUTSIDE, apply, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
+import { LOAD_LABELS, CLIENT, IDLE, startPod, stopPod } from '../helpers/load';
+import { print, scenario } from '../helpers/scenario';
+import { request } from '../helpers/shop';
 import { addressOf, manifests, priorityClass, up } from './application';
 import { Traffic, trafficSummary } from '../app/traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from '../app/change-under-traffic';

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Netbox } from '../../../apps/real/netbox/netbox';
 import { Peer } from '../../../lib';
-import { NAMESPACE, OUTSIDE, apply, exec, get, isReady, kubectl, list, waitFor } from '../cluster';
-import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../reachability';
-import { LOAD_LABELS, CLIENT, IDLE, startPod, stopPod } from '../load';
+import { NAMESPACE, OUTSIDE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
+import { LOAD_LABELS, CLIENT, IDLE, startPod, stopPod } from '../helpers/load';
 import { asSuperuser } from '../postgresql/superuser';
-import { print, scenario } from '../scenario';
+import { print, scenario } from '../helpers/scenario';
 import { addressOf, replacedWorkloads, identities, manifests, priorityClass, up } from './application';
 
 const UNRELATED = 'e2e-unrelated';

@@ -1,10 +1,10 @@
 import { Alertmanager } from '../../../apps/real/alertmanager/alertmanager';
 import { Peer } from '../../../lib';
-import { NAMESPACE, apply, get, waitFor } from '../cluster';
-import { CLIENT, LOAD_LABELS } from '../load';
-import { expectBlocked, reach } from '../reachability';
-import { print, scenario } from '../scenario';
-import { request } from '../shop';
+import { NAMESPACE, apply, get, waitFor } from '../helpers/cluster';
+import { CLIENT, LOAD_LABELS } from '../helpers/load';
+import { expectBlocked, reach } from '../helpers/reachability';
+import { print, scenario } from '../helpers/scenario';
+import { request } from '../helpers/shop';
 import { addressOf, identities, manifests, putSecret, remove, replacedWorkloads } from './application';
 
 const UP_SECONDS = 300;

@@ -1,11 +1,11 @@
 import { createHash } from 'crypto';
 import { Registry } from '../../../apps/real/registry/registry';
 import { Peer } from '../../../lib';
-import { NAMESPACE, apply, exec, kubectl, waitFor } from '../cluster';
-import { CLIENT, LOAD_LABELS } from '../load';
-import { expectBlocked, reach } from '../reachability';
-import { print, scenario } from '../scenario';
-import { request } from '../shop';
+import { NAMESPACE, apply, exec, kubectl, waitFor } from '../helpers/cluster';
+import { CLIENT, LOAD_LABELS } from '../helpers/load';
+import { expectBlocked, reach } from '../helpers/reachability';
+import { print, scenario } from '../helpers/scenario';
+import { request } from '../helpers/shop';
 import { addressOf, manifests, putSecret, remove, up } from './application';
 
 const UP_SECONDS = 300;

@@ -1,7 +1,7 @@
 import { App } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { PatternApp, PatternDefaults, Stage } from '../../../lib';
-import { apply, get, isReady, kubectl, list, waitFor } from '../cluster';
+import { apply, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 
 /** Kinds for which the test cluster may have no controller. */
 const CUSTOM_RESOURCES = ['CiliumNetworkPolicy', 'ExternalSecret', 'HTTPRoute', 'Ingress', 'Middleware', 'PodMonitor', 'PrometheusRule'];

@@ -1,8 +1,8 @@
 import { Chart, Size } from 'cdk8s';
 import { FileSource, Health, PatternApp, PatternDefaults, Port, RandomSecret, Stage, StatefulApp, Volume } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
-import { NAMESPACE, apply, exec, find, isReady, kubectl, resetNamespaces, waitFor } from '../cluster';
-import { scenario } from '../scenario';
+import { NAMESPACE, apply, exec, find, isReady, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
+import { scenario } from '../helpers/scenario';
 
 /** Like the entry points of official images: it prepares folders as root, and serves as another user. */
 const ENTRY_POINT = `

@@ -2,9 +2,9 @@ import { Chart, Size } from 'cdk8s';
 import {
   DatabaseEngine, KeyValueEngine, KeyValueStore, PatternApp, PatternDefaults, ReplicatedDatabase, Stage, ValkeyPurpose, Worker,
 } from '../../../lib';
-import { NAMESPACE, apply, exec, kubectl, resetNamespaces, waitFor } from '../cluster';
+import { NAMESPACE, apply, exec, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { IMAGES, MYSQL_IMAGE, MYSQL_VERSION, VALKEY_IMAGE, VALKEY_VERSION } from '../engines/images';
-import { scenario } from '../scenario';
+import { scenario } from '../helpers/scenario';
 
 const START_SECONDS = 480;
 const SMALL = { storage: { size: Size.gibibytes(5) }, resources: { cpu: '100m' } };

@@ -7,7 +7,7 @@ import {
   Worker,
 } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
-import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../cluster';
+import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
 
 const { image } = PYTHON;
 const SECONDS = 180;

@@ -2,7 +2,7 @@ import { Chart, Size } from 'cdk8s';
 import {
   Migration, OneOffJob, PatternApp, Peer, ProgramProps, RandomSecret, SecretFormat, Variable, Volume, Worker,
 } from '../../../lib';
-import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../cluster';
+import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
 
 const SECONDS = 300;
 const IMAGES = {

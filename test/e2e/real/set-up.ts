@@ -1,5 +1,5 @@
-import { createNamespaces, find, kubectl } from '../cluster';
-import { LOAD_LABELS, CLIENT, IDLE, installPrograms, startPod } from '../load';
+import { createNamespaces, find, kubectl } from '../helpers/cluster';
+import { LOAD_LABELS, CLIENT, IDLE, installPrograms, startPod } from '../helpers/load';
 
 /** Creates the namespaces and the client pod; each test deploys its own application. With E2E_KEEP, existing ones are reused. */
 export default async function setUp(): Promise<void> {

@@ -1,5 +1,5 @@
-import { exec } from '../cluster';
-import { CLIENT } from '../load';
+import { exec } from '../helpers/cluster';
+import { CLIENT } from '../helpers/load';
 
 /** Sends the request that it reads as JSON, and prints the response. It follows no redirect. */
 const SEND = `

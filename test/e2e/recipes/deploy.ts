@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Chart } from 'cdk8s';
 import { PatternDefaults, Peer, Stage, StatelessWebApp } from '../../../lib';
-import { NAMESPACE, apply, get, kubectl, resetNamespaces, run } from '../cluster';
-import { CLIENT, LOAD_LABELS, installPrograms, startPod } from '../load';
+import { NAMESPACE, apply, get, kubectl, resetNamespaces, run } from '../helpers/cluster';
+import { CLIENT, LOAD_LABELS, installPrograms, startPod } from '../helpers/load';
 import { manifests } from '../real/application';
 
 const CLI = join(__dirname, '../../../lib/cli/main.ts');

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { django } from '../../../apps/recipes/django';
-import { exec } from '../cluster';
+import { exec } from '../helpers/cluster';
 import { fieldOf } from './browser';
 import { keepsItsData } from './keeps-its-data';
 

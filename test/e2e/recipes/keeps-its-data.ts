@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { KubeObject, kubectl, list, waitFor } from '../cluster';
-import { print, scenario } from '../scenario';
+import { KubeObject, kubectl, list, waitFor } from '../helpers/cluster';
+import { print, scenario } from '../helpers/scenario';
 import { Browser } from './browser';
 import { Deployed, deploy, waitForStatus } from './deploy';
 

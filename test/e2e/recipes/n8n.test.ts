@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { n8n } from '../../../apps/recipes/n8n';
-import { kubectl } from '../cluster';
+import { kubectl } from '../helpers/cluster';
 import { keepsItsData } from './keeps-its-data';
 
 describe('n8n in queue mode, with a job that a worker runs', () => keepsItsData({

@@ -1,4 +1,4 @@
-import { kubectl } from '../cluster';
+import { kubectl } from '../helpers/cluster';
 
 /** Each scenario creates its namespaces. */
 export default async function setUp(): Promise<void> {

@@ -1,10 +1,10 @@
 import { App, Chart, Size } from 'cdk8s';
 import { BackupStore, FolderBackup, Health, Metrics, PersistentFolder, SnapshotBackup, StatefulApp, StorageClass, Volume, Worker } from '../../../lib';
-import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../cluster';
-import { LOAD_IMAGE } from '../load';
-import { print } from '../scenario';
+import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { LOAD_IMAGE } from '../helpers/load';
+import { print } from '../helpers/scenario';
 import { SNAPSHOT_CLASS, backUp, backupsOf, runJob, runSection, scenarioWithSnapshots } from './jobs';
-import { ROLLOUT_SECONDS } from '../time-budgets';
+import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 const MEMBERS = ['queue-0', 'queue-1'];
 const HOSTNAME = 'kubernetes.io/hostname';

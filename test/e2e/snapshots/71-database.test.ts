@@ -1,11 +1,11 @@
 import { App, Chart, Size } from 'cdk8s';
 import { BackupStore, DatabaseEngine, Engine, HostSpread, ReplicatedDatabase, StorageClass } from '../../../lib';
-import { NAMESPACE, apply, kubectl, list, waitFor } from '../cluster';
-import { MEMBERS, engine, memberPods, settled, switchOver } from '../engine';
+import { NAMESPACE, apply, kubectl, list, waitFor } from '../helpers/cluster';
+import { MEMBERS, engine, memberPods, settled, switchOver } from '../helpers/engine';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
-import { print, scenarioIf } from '../scenario';
+import { print, scenarioIf } from '../helpers/scenario';
 import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, backUp, runSection } from './jobs';
-import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
+import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
 const ENGINES: Record<string, Engine | undefined> = {
   postgresql: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),

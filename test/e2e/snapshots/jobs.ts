@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { KubeObject, get, kubectl, list, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { scenarioIf } from '../scenario';
-import { ROLLOUT_SECONDS } from '../time-budgets';
+import { KubeObject, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { scenarioIf } from '../helpers/scenario';
+import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 /** The name of a VolumeSnapshotClass, and of a StorageClass of the same driver whose volumes any node can mount. */
 export const SNAPSHOT_CLASS = process.env.E2E_SNAPSHOT_CLASS ?? 'csi';

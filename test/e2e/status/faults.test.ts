@@ -5,7 +5,7 @@ import { StatusReader } from '../../../lib/cli/status/reader';
 import { reportOf } from '../../../lib/cli/status/text';
 import { FAULTS, WAITS, manifestsOf } from '../../analysis/status/cases';
 import { writeRecording } from '../../analysis/status/recording';
-import { NAMESPACE, apply, kubectl, sleep } from '../cluster';
+import { NAMESPACE, apply, kubectl, sleep } from '../helpers/cluster';
 import { startRegistry } from './registry';
 
 const AIM_SECONDS = 30;

@@ -1,5 +1,5 @@
 import { PYTHON, REGISTRY_PORT } from '../../analysis/status/cases';
-import { OUTSIDE, apply, get, kubectl } from '../cluster';
+import { OUTSIDE, apply, get, kubectl } from '../helpers/cluster';
 
 const REGISTRY = `
 import http.server

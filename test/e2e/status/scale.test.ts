@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { Worker } from '../../../lib';
 import { bin } from '../../../package.json';
 import { PYTHON, manifestsOf } from '../../analysis/status/cases';
-import { NAMESPACE, kubectl, run, waitFor } from '../cluster';
+import { NAMESPACE, kubectl, run, waitFor } from '../helpers/cluster';
 
 const CLI = process.env.E2E_CLI ?? join(__dirname, '../../..', bin['cdk8s-patterns']);
 /** The pods of the other workloads can't be scheduled, so a small cluster is enough, and each needs a diagnosis. */

@@ -1,11 +1,11 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
-import { putCertificate } from '../certificates';
-import { apply, exec, kubectl, list, waitFor } from '../cluster';
-import { CLIENT } from '../load';
-import { expectBlocked, reach } from '../reachability';
+import { putCertificate } from '../helpers/certificates';
+import { apply, exec, kubectl, list, waitFor } from '../helpers/cluster';
+import { CLIENT } from '../helpers/load';
+import { expectBlocked, reach } from '../helpers/reachability';
 import { addressOf, up } from '../real/application';
-import { print, scenario } from '../scenario';
+import { print, scenario } from '../helpers/scenario';
 import { SECRET, exposedApps, hostOf } from './exposed-apps';
 
 const UP_SECONDS = 300;

@@ -4,7 +4,7 @@ import {
   AppSecret, BackendTls, ClusterProfile, Expose, Exposure, FileSource, GatewayController, IngressController, PatternApp, PatternDefaults, PlainHttp,
   Port, StatelessWebApp, StaticSite, Tls,
 } from '../../../lib';
-import { NAMESPACE } from '../cluster';
+import { NAMESPACE } from '../helpers/cluster';
 
 export const hostOf = (name: string): string => `${name}.${NAMESPACE}.test`;
 export const SECRET = 'wildcard';

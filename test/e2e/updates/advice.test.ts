@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { UPDATES } from '../../analysis/updates/cases/all';
-import { OUTSIDE, apply, kubectl } from '../cluster';
-import { runDocumented } from '../documented-commands';
+import { OUTSIDE, apply, kubectl } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
 
 const IN_NAMESPACE = ['-n', OUTSIDE];
 const KINDS = ['ConfigMap', 'CronJob', 'DaemonSet', 'Deployment', 'Ingress', 'Job', 'NetworkPolicy', 'PersistentVolumeClaim', 'PodDisruptionBudget',

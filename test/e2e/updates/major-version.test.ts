@@ -1,10 +1,10 @@
 import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, DatabasePrivileges, PostgresVersion, ReplicatedDatabase } from '../../../lib';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
-import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../cluster';
-import { runDocumented } from '../documented-commands';
-import { scenario } from '../scenario';
-import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
+import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
+import { scenario } from '../helpers/scenario';
+import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
 const { V17, V18 } = PostgresVersion;
 const COUNT = 'select count(*) from items where id <= 100';

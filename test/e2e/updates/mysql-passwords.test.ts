@@ -1,9 +1,9 @@
 import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, ReplicatedDatabase } from '../../../lib';
-import { NAMESPACE, apply, exec, get, kubectl, waitFor } from '../cluster';
+import { NAMESPACE, apply, exec, get, kubectl, waitFor } from '../helpers/cluster';
 import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
-import { scenarioIf } from '../scenario';
-import { ROLLED_SECONDS, SETTLED_SECONDS } from '../time-budgets';
+import { scenarioIf } from '../helpers/scenario';
+import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
 /** The user, its host, and the Secret and key of its password. */
 const ACCOUNTS = [

@@ -1,9 +1,9 @@
 import { App, Chart, Duration, Size } from 'cdk8s';
 import { FileSource, Health, PodManagementPolicy, Port, Probe, StatefulApp, StatelessWebApp, UpdateStrategy } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
-import { KubeObject, NAMESPACE, apply, isReady, kubectl, list, sleep, waitFor } from '../cluster';
-import { scenario } from '../scenario';
-import { ROLLOUT_SECONDS } from '../time-budgets';
+import { KubeObject, NAMESPACE, apply, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { scenario } from '../helpers/scenario';
+import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 const WORKLOADS = ['web', 'parallel', 'ordered'];
 const PODS = 2;

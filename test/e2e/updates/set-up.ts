@@ -1,4 +1,4 @@
-import { createNamespaces } from '../cluster';
+import { createNamespaces } from '../helpers/cluster';
 
 /** Creates only the namespaces: these scenarios need no app and no client pod. */
 export default createNamespaces;

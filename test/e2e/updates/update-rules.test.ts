@@ -4,7 +4,7 @@ import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { folderWith, invoke } from '../../cli/invoke';
 import { aBroker, aDatabase, aMigration, aScheduledJob, aStatefulApp, aWebApp, rabbitmq } from '../../given';
 import { UPDATES } from '../../analysis/updates/cases/all';
-import { OUTSIDE, apply, kubectl, list, sleep, tryKubectl, waitFor } from '../cluster';
+import { OUTSIDE, apply, kubectl, list, sleep, tryKubectl, waitFor } from '../helpers/cluster';
 
 const IN_NAMESPACE = ['-n', OUTSIDE];
 const ROLLED = ['DaemonSet', 'Deployment', 'StatefulSet'];

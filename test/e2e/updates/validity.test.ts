@@ -1,5 +1,5 @@
 import { VALIDITY } from '../../analysis/updates/cases/validity';
-import { OUTSIDE, tryKubectl } from '../cluster';
+import { OUTSIDE, tryKubectl } from '../helpers/cluster';
 
 describe('the API server rejects the objects for which diff names a field, and no others', () => {
   test.each(VALIDITY.map(([create, fields, field]) => [create().kind, fields, create, field] as const))('a %s with %j', async (_, fields, create, field) => {

@@ -1,8 +1,8 @@
-import { KubeObject, kubectl, sleep, waitFor } from '../cluster';
-import { engine, replaced, rolled, settled } from '../engine';
-import { deleteByForce, deleteGracefully, faults } from '../faults';
-import { print, scenario } from '../scenario';
-import { SETTLED_SECONDS } from '../time-budgets';
+import { KubeObject, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { engine, replaced, rolled, settled } from '../helpers/engine';
+import { deleteByForce, deleteGracefully, faults } from '../helpers/faults';
+import { print, scenario } from '../helpers/scenario';
+import { SETTLED_SECONDS } from '../helpers/time-budgets';
 import { JobClients } from './job-clients';
 
 /** Longer than the clients' timeouts, so that they have to recover while the primary is frozen. */

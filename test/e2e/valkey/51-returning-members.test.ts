@@ -1,10 +1,10 @@
-import { KubeObject, exec, sleep } from '../cluster';
-import { engine, memberPods, settled } from '../engine';
-import { expectNoLoss, rowSummary } from '../ledger';
-import { PodSignaller } from '../pod-signaller';
-import { resetBackOff } from '../restart-back-off';
-import { gaps, print, scenario } from '../scenario';
-import { underLoad } from '../under-load';
+import { KubeObject, exec, sleep } from '../helpers/cluster';
+import { engine, memberPods, settled } from '../helpers/engine';
+import { expectNoLoss, rowSummary } from '../helpers/ledger';
+import { PodSignaller } from '../helpers/pod-signaller';
+import { resetBackOff } from '../helpers/restart-back-off';
+import { gaps, print, scenario } from '../helpers/scenario';
+import { underLoad } from '../helpers/under-load';
 
 /** Longer than the loss that the fault may cause, so that a return to the copy is detected. */
 const STALE_SECONDS = 8;

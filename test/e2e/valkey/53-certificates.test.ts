@@ -1,15 +1,15 @@
 import { AppSecret, ServerTls } from '../../../lib';
-import { doubt, putCertificate } from '../certificates';
-import { NAMESPACE, exec, resetNamespaces, waitFor } from '../cluster';
-import { documentedCommands, runDocumented } from '../documented-commands';
-import { engine, memberPods, settled } from '../engine';
-import { CLIENT } from '../load';
+import { doubt, putCertificate } from '../helpers/certificates';
+import { NAMESPACE, exec, resetNamespaces, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { engine, memberPods, settled } from '../helpers/engine';
+import { CLIENT } from '../helpers/load';
 import {
   HAS_STORE, backupStore, deleteObjects, installStoreSecret, newPrefix, runBackupJob, scenarioWithStore,
-} from '../object-store';
-import { print, scenario } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { startManifests } from '../start-app';
+} from '../helpers/object-store';
+import { print, scenario } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { startManifests } from '../helpers/start-app';
 import { switchOverAndFailOver } from './failovers';
 import { synthStore } from './jobs-under-test';
 import { PORT, SENTINEL_PORT } from './members';

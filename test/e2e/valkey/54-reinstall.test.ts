@@ -1,11 +1,11 @@
-import { OWNER_SECRET, SYSTEM_SECRET, entries } from '../accounts';
-import { apply, exec, kubectl, waitFor } from '../cluster';
-import { SELECTOR, engine, noPods, settled } from '../engine';
-import { CLIENT } from '../load';
-import { serviceIp } from '../reachability';
-import { print, scenario } from '../scenario';
-import { discardApp } from '../shared-app';
-import { SETTLED_SECONDS } from '../time-budgets';
+import { OWNER_SECRET, SYSTEM_SECRET, entries } from '../helpers/accounts';
+import { apply, exec, kubectl, waitFor } from '../helpers/cluster';
+import { SELECTOR, engine, noPods, settled } from '../helpers/engine';
+import { CLIENT } from '../helpers/load';
+import { serviceIp } from '../helpers/reachability';
+import { print, scenario } from '../helpers/scenario';
+import { discardApp } from '../helpers/shared-app';
+import { SETTLED_SECONDS } from '../helpers/time-budgets';
 import { command } from './members';
 
 const KEY = 'reinstalled';

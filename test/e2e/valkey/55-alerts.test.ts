@@ -1,14 +1,14 @@
 import { Duration } from 'cdk8s';
 import { AppSecret, ServerTls } from '../../../lib';
 import { Faults } from '../../../lib/cli/prove/faults';
-import { putCertificate } from '../certificates';
-import { NAMESPACE, exec, kubectl, resetNamespaces, sleep } from '../cluster';
-import { engine, settled } from '../engine';
-import { CLIENT } from '../load';
-import { HAS_PROMETHEUS, METRICS, alertState, unhealthyRules } from '../prometheus';
-import { print, scenarioIf } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { startManifests } from '../start-app';
+import { putCertificate } from '../helpers/certificates';
+import { NAMESPACE, exec, kubectl, resetNamespaces, sleep } from '../helpers/cluster';
+import { engine, settled } from '../helpers/engine';
+import { CLIENT } from '../helpers/load';
+import { HAS_PROMETHEUS, METRICS, alertState, unhealthyRules } from '../helpers/prometheus';
+import { print, scenarioIf } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { startManifests } from '../helpers/start-app';
 import { synthStore } from './jobs-under-test';
 import { command } from './members';
 

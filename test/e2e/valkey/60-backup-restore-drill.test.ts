@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { KeyValueStoreProps, RecoveryTarget } from '../../../lib';
-import { NAMESPACE, apply, resetNamespaces, run, sleep, waitFor } from '../cluster';
-import { MEMBERS, memberPods, noPods, scale, settled } from '../engine';
+import { NAMESPACE, apply, resetNamespaces, run, sleep, waitFor } from '../helpers/cluster';
+import { MEMBERS, memberPods, noPods, scale, settled } from '../helpers/engine';
 import {
   HAS_STORE, STORE_SECRET, backupStore, deleteObject, deleteObjects, getObject, installStoreSecret, listObjects,
   newPrefix, putObject,
   runBackupJob, scenarioWithStore,
-} from '../object-store';
-import { print } from '../scenario';
-import { withOwnApp } from '../shared-app';
-import { waitForReason } from '../wait-reason';
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { withOwnApp } from '../helpers/shared-app';
+import { waitForReason } from '../helpers/wait-reason';
 import { synthStore } from './jobs-under-test';
 import { command } from './members';
 

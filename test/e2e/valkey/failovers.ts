@@ -1,10 +1,10 @@
-import type { KubeObject } from '../cluster';
-import { engine, replaced } from '../engine';
-import { deleteGracefully } from '../faults';
-import { Gap, Ledger, LedgerOptions, rowSummary } from '../ledger';
-import { expectShortPause, losePrimary } from '../lost-primary';
-import { resetBackOff } from '../restart-back-off';
-import { gaps, print } from '../scenario';
+import type { KubeObject } from '../helpers/cluster';
+import { engine, replaced } from '../helpers/engine';
+import { deleteGracefully } from '../helpers/faults';
+import { Gap, Ledger, LedgerOptions, rowSummary } from '../helpers/ledger';
+import { expectShortPause, losePrimary } from '../helpers/lost-primary';
+import { resetBackOff } from '../helpers/restart-back-off';
+import { gaps, print } from '../helpers/scenario';
 
 export const deletion = (pod: KubeObject) => deleteGracefully(pod.metadata.name).then(() => replaced(pod));
 

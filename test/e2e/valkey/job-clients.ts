@@ -1,7 +1,7 @@
 import { blocksOf } from '../../markdown';
-import { asClient } from '../clients';
-import { get, kubectl, waitFor } from '../cluster';
-import { PodOptions, startPod, stopPod } from '../load';
+import { asClient } from '../helpers/clients';
+import { get, kubectl, waitFor } from '../helpers/cluster';
+import { PodOptions, startPod, stopPod } from '../helpers/load';
 
 const CELERY_IMAGE = 'ghcr.io/cdk8s-patterns/e2e-celery:1.0.0';
 /** The longest time between two jobs while nothing fails. */

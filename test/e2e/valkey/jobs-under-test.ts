@@ -3,11 +3,11 @@ import { Jobs } from '../../../apps/jobs/jobs';
 import {
   HostSpread, KeyValueEngine, KeyValueStore, KeyValueStoreProps, Peer, StorageClass, ValkeyEngineProps, ValkeyPurpose,
 } from '../../../lib';
-import { NAMESPACE } from '../cluster';
-import type { AppOptions } from '../engine-under-test';
+import { NAMESPACE } from '../helpers/cluster';
+import type { AppOptions } from '../helpers/engine-under-test';
 import { VALKEY_IMAGE, VALKEY_VERSION } from '../engines/images';
-import { LOAD_LABELS } from '../load';
-import { transformManifests } from '../transform';
+import { LOAD_LABELS } from '../helpers/load';
+import { transformManifests } from '../helpers/transform';
 import { PORT, SENTINEL_PORT } from './members';
 
 /** The image of the example's worker, which has ioredis and BullMQ. */

@@ -1,4 +1,4 @@
-import { KubeObject, exec, list } from '../cluster';
+import { KubeObject, exec, list } from '../helpers/cluster';
 
 export const [PORT, SENTINEL_PORT, AGENT_PORT] = [6379, 26379, 9121];
 

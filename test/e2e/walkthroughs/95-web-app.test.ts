@@ -2,9 +2,9 @@ import * as cdk8s from 'cdk8s';
 import * as library from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
 import { blocksOf } from '../../markdown';
-import { NAMESPACE, get, resetNamespaces } from '../cluster';
-import { documentedCommands } from '../documented-commands';
-import { scenario } from '../scenario';
+import { NAMESPACE, get, resetNamespaces } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
+import { scenario } from '../helpers/scenario';
 import { failing, follow } from './steps';
 
 const [PROGRAM] = blocksOf('docs/how-to/web-app.md', 'Declare the app', 'ts');

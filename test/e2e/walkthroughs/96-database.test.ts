@@ -1,9 +1,9 @@
 import { DatabaseEngine } from '../../../lib';
-import { exec, get, kubectl, list, resetNamespaces, waitFor } from '../cluster';
-import { documentedCommands } from '../documented-commands';
+import { exec, get, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
 import { POSTGRES_VERSION } from '../engines/images';
-import { scenario } from '../scenario';
-import { ROLLED_SECONDS } from '../time-budgets';
+import { scenario } from '../helpers/scenario';
+import { ROLLED_SECONDS } from '../helpers/time-budgets';
 import { applyDatabase, failing, follow } from './steps';
 
 const operations = (heading: string): string[] => documentedCommands('how-to/operations.md', heading);

@@ -1,8 +1,8 @@
 import { RecoveryTarget } from '../../../lib';
-import { exec, find, resetNamespaces, waitFor } from '../cluster';
-import { documentedCommands } from '../documented-commands';
-import { STORE_SECRET, backupStore, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../object-store';
-import { ROLLED_SECONDS } from '../time-budgets';
+import { exec, find, resetNamespaces, waitFor } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
+import { STORE_SECRET, backupStore, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
+import { ROLLED_SECONDS } from '../helpers/time-budgets';
 import { applyDatabase, failing, follow } from './steps';
 
 const steps = (heading: string): string[] => documentedCommands('how-to/restore.md', heading);

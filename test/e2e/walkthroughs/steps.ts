@@ -1,9 +1,9 @@
 import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
-import { NAMESPACE, apply } from '../cluster';
-import { runDocumented } from '../documented-commands';
+import { NAMESPACE, apply } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
 import { POSTGRES_VERSION } from '../engines/images';
-import { print, scenarioNumber } from '../scenario';
+import { print, scenarioNumber } from '../helpers/scenario';
 
 /** Runs blocks of a page with these manifests in `dist`, and prints their output, from which the page quotes. */
 export async function follow(blocks: string[], manifests = ''): Promise<string> {

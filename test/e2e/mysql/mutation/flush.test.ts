@@ -1,8 +1,8 @@
-import { restartApp } from '../../start-app';
-import { expectPasses, expectDetected } from '../../mutation';
-import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../power-failure';
-import { scenarioIf } from '../../scenario';
-import { withOwnApp } from '../../shared-app';
+import { restartApp } from '../../helpers/start-app';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../helpers/power-failure';
+import { scenarioIf } from '../../helpers/scenario';
+import { withOwnApp } from '../../helpers/shared-app';
 
 /** Flushes the logs once per second or less. */
 const withoutFlush = (object: any): void => {

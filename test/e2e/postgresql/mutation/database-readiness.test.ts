@@ -1,10 +1,10 @@
-import { UNREADY } from '../../time-budgets';
-import { waitFor } from '../../cluster';
-import { expectPasses, expectDetected } from '../../mutation';
-import { restore, rolled, settled } from '../../engine';
-import { scenario } from '../../scenario';
-import { readyEndpoints } from '../../endpoints';
-import { applyShop } from '../../shop';
+import { UNREADY } from '../../helpers/time-budgets';
+import { waitFor } from '../../helpers/cluster';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { restore, rolled, settled } from '../../helpers/engine';
+import { scenario } from '../../helpers/scenario';
+import { readyEndpoints } from '../../helpers/endpoints';
+import { applyShop } from '../../helpers/shop';
 import { signalReplay, writeWal } from '../superuser';
 
 /** 1.5 times the allowed lag of a replica. */

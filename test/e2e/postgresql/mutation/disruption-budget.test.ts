@@ -1,8 +1,8 @@
-import { kubectl } from '../../cluster';
-import { expectPasses, expectDetected } from '../../mutation';
-import { settled } from '../../engine';
-import { scenario } from '../../scenario';
-import { applyShop } from '../../shop';
+import { kubectl } from '../../helpers/cluster';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { settled } from '../../helpers/engine';
+import { scenario } from '../../helpers/scenario';
+import { applyShop } from '../../helpers/shop';
 import { evictTogether, expectOneAtATime } from '../evictions';
 
 describe('mutation: eviction of all members at the same time', () => {

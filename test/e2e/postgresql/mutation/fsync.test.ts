@@ -1,12 +1,12 @@
-import { restartApp } from '../../start-app';
-import { startClient } from '../../clients';
-import { waitFor } from '../../cluster';
-import { expectPasses, expectDetected } from '../../mutation';
-import { memberHosts, settled } from '../../engine';
-import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../power-failure';
-import { scenarioIf } from '../../scenario';
-import { withOwnApp } from '../../shared-app';
-import { query } from '../../shop';
+import { restartApp } from '../../helpers/start-app';
+import { startClient } from '../../helpers/clients';
+import { waitFor } from '../../helpers/cluster';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { memberHosts, settled } from '../../helpers/engine';
+import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../helpers/power-failure';
+import { scenarioIf } from '../../helpers/scenario';
+import { withOwnApp } from '../../helpers/shared-app';
+import { query } from '../../helpers/shop';
 import { withoutController } from '../controller';
 import { patroni } from '../patroni';
 

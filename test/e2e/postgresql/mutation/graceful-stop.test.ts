@@ -1,10 +1,10 @@
 import { underTraffic } from '../../app/traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from '../../app/change-under-traffic';
-import { kubectl } from '../../cluster';
-import { expectPasses, expectDetected } from '../../mutation';
-import { restore, rollout } from '../../engine';
-import { scenario } from '../../scenario';
-import { applyShop } from '../../shop';
+import { kubectl } from '../../helpers/cluster';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { restore, rollout } from '../../helpers/engine';
+import { scenario } from '../../helpers/scenario';
+import { applyShop } from '../../helpers/shop';
 
 /** Removes the `preStop` hook and almost all of the grace period. */
 const withoutGrace = (object: any): void => {

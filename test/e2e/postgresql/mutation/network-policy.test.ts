@@ -1,9 +1,9 @@
-import { isReady, kubectl, list, waitFor } from '../../cluster';
-import { expectPasses, expectDetected } from '../../mutation';
-import { LISTENER, Endpoints, expectBlocked, reach, serviceIp } from '../../reachability';
-import { startPod, stopPod } from '../../load';
-import { scenario } from '../../scenario';
-import { API, applyShop, shopEndpoints } from '../../shop';
+import { isReady, kubectl, list, waitFor } from '../../helpers/cluster';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { LISTENER, Endpoints, expectBlocked, reach, serviceIp } from '../../helpers/reachability';
+import { startPod, stopPod } from '../../helpers/load';
+import { scenario } from '../../helpers/scenario';
+import { API, applyShop, shopEndpoints } from '../../helpers/shop';
 
 const UNRELATED = 'e2e-unrelated';
 /** How long the network plugin may take to apply a changed policy. */

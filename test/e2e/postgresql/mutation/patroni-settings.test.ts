@@ -1,10 +1,10 @@
-import { NO_API_STOP, canStopApiServer } from '../../api-server';
-import { expectPasses, expectDetected } from '../../mutation';
-import { partitionReplica, expectNoPause } from '../../replica-partition';
-import { restore, settled } from '../../engine';
-import { CLUSTER_TOOL } from '../../faults';
-import { scenarioIf } from '../../scenario';
-import { expectNoDisruption, withoutApiServer } from '../../without-api-server';
+import { NO_API_STOP, canStopApiServer } from '../../helpers/api-server';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { partitionReplica, expectNoPause } from '../../helpers/replica-partition';
+import { restore, settled } from '../../helpers/engine';
+import { CLUSTER_TOOL } from '../../helpers/faults';
+import { scenarioIf } from '../../helpers/scenario';
+import { expectNoDisruption, withoutApiServer } from '../../helpers/without-api-server';
 import { withoutController } from '../controller';
 import { patroni } from '../patroni';
 

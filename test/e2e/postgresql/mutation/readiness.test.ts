@@ -1,10 +1,10 @@
 import { expectRemoved, loseApiPod } from '../../app/lost-api-pod';
 import { underTraffic } from '../../app/traffic';
-import { expectPasses, expectDetected } from '../../mutation';
-import { restore, rollout } from '../../engine';
-import { prepareSignal, removeSignaller } from '../../faults';
-import { scenario } from '../../scenario';
-import { applyShop } from '../../shop';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { restore, rollout } from '../../helpers/engine';
+import { prepareSignal, removeSignaller } from '../../helpers/faults';
+import { scenario } from '../../helpers/scenario';
+import { applyShop } from '../../helpers/shop';
 
 const withoutReadiness = (object: any): void => {
   if (object.kind === 'Deployment' && object.metadata.name === 'api') delete object.spec.template.spec.containers[0].readinessProbe;

@@ -1,10 +1,10 @@
-import { expectPasses, expectDetected } from '../../mutation';
-import { MEMBERS, memberName, restore, switchOver } from '../../engine';
-import { Ledger } from '../../ledger';
-import { scenario } from '../../scenario';
-import { applyShop } from '../../shop';
-import { synth } from '../../shop-under-test';
-import { expectUpdated, update } from '../../update';
+import { expectPasses, expectDetected } from '../../helpers/mutation';
+import { MEMBERS, memberName, restore, switchOver } from '../../helpers/engine';
+import { Ledger } from '../../helpers/ledger';
+import { scenario } from '../../helpers/scenario';
+import { applyShop } from '../../helpers/shop';
+import { synth } from '../../helpers/shop-under-test';
+import { expectUpdated, update } from '../../helpers/update';
 import { withoutController } from '../controller';
 
 /** Updates members in the order of their ordinals, which is the default of a StatefulSet. */

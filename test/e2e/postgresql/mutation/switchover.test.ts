@@ -1,3 +1,3 @@
-import { testMissingPreStop } from '../../missing-pre-stop';
+import { testMissingPreStop } from '../../helpers/missing-pre-stop';
 
 testMissingPreStop();

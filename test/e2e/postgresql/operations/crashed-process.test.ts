@@ -1,10 +1,10 @@
-import { waitFor } from '../../cluster';
-import { engine, settled } from '../../engine';
-import { runOperation } from '../../operation';
-import { PodSignaller } from '../../pod-signaller';
-import { scenario } from '../../scenario';
-import { CATCHES_UP } from '../../time-budgets';
-import { underLoad } from '../../under-load';
+import { waitFor } from '../../helpers/cluster';
+import { engine, settled } from '../../helpers/engine';
+import { runOperation } from '../../helpers/operation';
+import { PodSignaller } from '../../helpers/pod-signaller';
+import { scenario } from '../../helpers/scenario';
+import { CATCHES_UP } from '../../helpers/time-budgets';
+import { underLoad } from '../../helpers/under-load';
 
 describe('a crash of one process of the primary', () => {
   const ledger = underLoad({});

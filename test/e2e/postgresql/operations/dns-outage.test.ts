@@ -1,11 +1,11 @@
-import { SETTLED_SECONDS } from '../../time-budgets';
-import { sleep } from '../../cluster';
-import { memberName, restore, rolled, settled, switchOver } from '../../engine';
-import { deleteByForce } from '../../faults';
-import { scenario } from '../../scenario';
-import { applyShop } from '../../shop';
-import { underLoad } from '../../under-load';
-import { runOperation } from '../../operation';
+import { SETTLED_SECONDS } from '../../helpers/time-budgets';
+import { sleep } from '../../helpers/cluster';
+import { memberName, restore, rolled, settled, switchOver } from '../../helpers/engine';
+import { deleteByForce } from '../../helpers/faults';
+import { scenario } from '../../helpers/scenario';
+import { applyShop } from '../../helpers/shop';
+import { underLoad } from '../../helpers/under-load';
+import { runOperation } from '../../helpers/operation';
 
 /** Length of the DNS outage, and its time before the fault. */
 const AWAY_SECONDS = 40;

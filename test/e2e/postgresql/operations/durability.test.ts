@@ -1,14 +1,14 @@
 import { Durability } from '../../../../lib';
-import { NO_PAUSE } from '../../time-budgets';
-import { list, waitFor } from '../../cluster';
-import { restore } from '../../engine';
-import { scenario } from '../../scenario';
-import { DATABASE, applyShop, databasePods } from '../../shop';
-import { underLoad } from '../../under-load';
-import { runOperation } from '../../operation';
+import { NO_PAUSE } from '../../helpers/time-budgets';
+import { list, waitFor } from '../../helpers/cluster';
+import { restore } from '../../helpers/engine';
+import { scenario } from '../../helpers/scenario';
+import { DATABASE, applyShop, databasePods } from '../../helpers/shop';
+import { underLoad } from '../../helpers/under-load';
+import { runOperation } from '../../helpers/operation';
 import { patroni } from '../patroni';
 import { valueOf } from '../superuser';
-import { waitForNoReason } from '../../wait-reason';
+import { waitForNoReason } from '../../helpers/wait-reason';
 
 /** Time for the start of the new controller and a few reconcile loops. */
 const COUNTS_SECONDS = 120;

@@ -1,10 +1,10 @@
-import { UP } from '../../time-budgets';
-import { apply, exec, get, kubectl, resetNamespaces, waitFor } from '../../cluster';
-import { MEMBERS, engine, memberPods, settled } from '../../engine';
-import { deleteByForce } from '../../faults';
-import { print, scenario } from '../../scenario';
-import { withOwnApp } from '../../shared-app';
-import { transformManifests } from '../../transform';
+import { UP } from '../../helpers/time-budgets';
+import { apply, exec, get, kubectl, resetNamespaces, waitFor } from '../../helpers/cluster';
+import { MEMBERS, engine, memberPods, settled } from '../../helpers/engine';
+import { deleteByForce } from '../../helpers/faults';
+import { print, scenario } from '../../helpers/scenario';
+import { withOwnApp } from '../../helpers/shared-app';
+import { transformManifests } from '../../helpers/transform';
 import { synthDatabase } from '../database-under-test';
 
 const DATA = '/var/lib/postgresql/pgdata';

@@ -1,10 +1,10 @@
-import { TimeBudget, REINITIALISED, NO_PAUSE, UPDATE_GAP } from '../../time-budgets';
-import { exec, kubectl, waitFor } from '../../cluster';
-import { MEMBERS, memberName, restore, settled, switchOver } from '../../engine';
-import { scenario } from '../../scenario';
-import { underLoad } from '../../under-load';
+import { TimeBudget, REINITIALISED, NO_PAUSE, UPDATE_GAP } from '../../helpers/time-budgets';
+import { exec, kubectl, waitFor } from '../../helpers/cluster';
+import { MEMBERS, memberName, restore, settled, switchOver } from '../../helpers/engine';
+import { scenario } from '../../helpers/scenario';
+import { underLoad } from '../../helpers/under-load';
 import { killPostgres } from '../kill-postgres';
-import { runOperation } from '../../operation';
+import { runOperation } from '../../helpers/operation';
 import { asSuperuser } from '../superuser';
 
 /** A file that each new session reads. Existing sessions don't need it. */

@@ -1,16 +1,16 @@
-import { TimeBudget, REINITIALISED, NO_PAUSE, UPDATE_GAP } from '../../time-budgets';
-import { exec, find, get, kubectl, sleep, tryKubectl, waitFor } from '../../cluster';
-import { MEMBERS, memberName, restore, rolled, rollout, settled, switchOver } from '../../engine';
-import { deleteByForce, deleteGracefully } from '../../faults';
-import { CLIENT } from '../../load';
-import { scenario } from '../../scenario';
-import { applyShop, databasePods } from '../../shop';
-import { underLoad } from '../../under-load';
-import { deleteWithClaim } from '../../volumes';
-import { runOperation } from '../../operation';
+import { TimeBudget, REINITIALISED, NO_PAUSE, UPDATE_GAP } from '../../helpers/time-budgets';
+import { exec, find, get, kubectl, sleep, tryKubectl, waitFor } from '../../helpers/cluster';
+import { MEMBERS, memberName, restore, rolled, rollout, settled, switchOver } from '../../helpers/engine';
+import { deleteByForce, deleteGracefully } from '../../helpers/faults';
+import { CLIENT } from '../../helpers/load';
+import { scenario } from '../../helpers/scenario';
+import { applyShop, databasePods } from '../../helpers/shop';
+import { underLoad } from '../../helpers/under-load';
+import { deleteWithClaim } from '../../helpers/volumes';
+import { runOperation } from '../../helpers/operation';
 import { patroni } from '../patroni';
-import { ENFORCED_SECONDS, REJECTION, removePolicy, reject } from '../../policy';
-import { waitForReason, waitForNoReason } from '../../wait-reason';
+import { ENFORCED_SECONDS, REJECTION, removePolicy, reject } from '../../helpers/policy';
+import { waitForReason, waitForNoReason } from '../../helpers/wait-reason';
 
 const [PRIMARY, REPLICA] = [memberName(0), memberName(MEMBERS - 1)];
 const CLAIM = `persistentvolumeclaim/data-${REPLICA}`;

@@ -1,10 +1,10 @@
-import { decoded, OWNER_SECRET, entries } from '../../accounts';
-import { NAMESPACE, apply, exec, get, kubectl, sleep, waitFor } from '../../cluster';
+import { decoded, OWNER_SECRET, entries } from '../../helpers/accounts';
+import { NAMESPACE, apply, exec, get, kubectl, sleep, waitFor } from '../../helpers/cluster';
 import { idleUsage } from '../../comparison/measurements';
-import { MEMBERS, SELECTOR, engine, memberName, restore, rolled, settled } from '../../engine';
+import { MEMBERS, SELECTOR, engine, memberName, restore, rolled, settled } from '../../helpers/engine';
 import { IMAGES } from '../../engines/images';
-import { LOAD_LABELS, startPod, stopPod } from '../../load';
-import { print, repeats, scenario } from '../../scenario';
+import { LOAD_LABELS, startPod, stopPod } from '../../helpers/load';
+import { print, repeats, scenario } from '../../helpers/scenario';
 import { switchOverAndFailOver } from '../failovers';
 import { PORT, setting } from '../members';
 

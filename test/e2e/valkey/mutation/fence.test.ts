@@ -1,11 +1,11 @@
-import { sleep } from '../../cluster';
-import { settled } from '../../engine';
-import { CLUSTER_TOOL, whilePartitioned } from '../../faults';
-import { expectDetected } from '../../mutation';
-import { scenarioIf } from '../../scenario';
-import { withOwnApp } from '../../shared-app';
-import { restartApp } from '../../start-app';
-import { Watchers, doubleCommits } from '../../watchers';
+import { sleep } from '../../helpers/cluster';
+import { settled } from '../../helpers/engine';
+import { CLUSTER_TOOL, whilePartitioned } from '../../helpers/faults';
+import { expectDetected } from '../../helpers/mutation';
+import { scenarioIf } from '../../helpers/scenario';
+import { withOwnApp } from '../../helpers/shared-app';
+import { restartApp } from '../../helpers/start-app';
+import { Watchers, doubleCommits } from '../../helpers/watchers';
 
 /** Enough for a failover. */
 const PARTITION_SECONDS = 20;

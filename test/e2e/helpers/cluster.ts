@@ -1,8 +1,8 @@
-import { isReady } from '../../lib/cli/prove/members';
-import { CommandResult, RunOptions, run } from '../../lib/cli/prove/process';
-import { Condition, Waiting } from '../../lib/cli/prove/waiting';
+import { isReady } from '../../../lib/cli/prove/members';
+import { CommandResult, RunOptions, run } from '../../../lib/cli/prove/process';
+import { Condition, Waiting } from '../../../lib/cli/prove/waiting';
 import { listDirectly } from './api-reader';
-import { IMAGES, POSTGRES_VERSION } from './engines/images';
+import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 
 export { isReady, run };
 export type { CommandResult, RunOptions };

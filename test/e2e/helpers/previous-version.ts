@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { KubeObject, NAMESPACE, list } from './cluster';
 
-const ROOT = join(__dirname, '../..');
+const ROOT = join(__dirname, '../../..');
 const MOST_BYTES = 64 * 1024 * 1024;
 /** The releases that have the engine: the first had only PostgreSQL, and Valkey came with the fourth. */
 const RELEASES = { postgresql: ['d211080', '447f567', '15708ba', '3786d1e'], valkey: ['3786d1e'] }[process.env.E2E_ENGINE ?? 'postgresql']

@@ -1,14 +1,14 @@
 import { App, Chart, Size } from 'cdk8s';
-import { NatsEngine } from '../../apps/events/nats-engine';
+import { NatsEngine } from '../../../apps/events/nats-engine';
 import {
   BrokerEngine, DatabaseEngine, HostSpread, KeyValueEngine, KeyValueStore, MessageBroker, Peer, ReplicatedDatabase,
   ReplicatedDatabaseProps, ReplicatedWorkload, ServerTls, ValkeyPurpose,
-} from '../../lib';
+} from '../../../lib';
 import { NAMESPACE } from './cluster';
 import { engine } from './engine';
 import {
   MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION, VALKEY_IMAGE, VALKEY_VERSION,
-} from './engines/images';
+} from '../engines/images';
 import { LOAD_LABELS } from './load';
 
 /** `parameters` are for PostgreSQL. */

@@ -1,4 +1,4 @@
-import { Metrics } from '../../lib';
+import { Metrics } from '../../../lib';
 import { NAMESPACE, get, waitFor } from './cluster';
 
 /** The URL of a Prometheus in the namespace `monitoring` that selects all PodMonitors and PrometheusRules. */

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash, createHmac } from 'node:crypto';
 import { request } from 'node:https';
-import { AppSecret, BackupStore, Peer } from '../../lib';
+import { AppSecret, BackupStore, Peer } from '../../../lib';
 import { NAMESPACE, apply, get, kubectl, waitFor } from './cluster';
 import { engine } from './engine';
 import { print, scenarioIf } from './scenario';

@@ -1,10 +1,10 @@
 import { App, Size } from 'cdk8s';
-import { Shop } from '../../apps/shop/shop';
-import { Database, Durability, HostSpread, ImagePullPolicy, Peer, StorageClass } from '../../lib';
+import { Shop } from '../../../apps/shop/shop';
+import { Database, Durability, HostSpread, ImagePullPolicy, Peer, StorageClass } from '../../../lib';
 import { transformManifests } from './transform';
 import { NAMESPACE } from './cluster';
 import type { AppOptions } from './engine-under-test';
-import { POSTGRES_VERSION } from './engines/images';
+import { POSTGRES_VERSION } from '../engines/images';
 import { LOAD_LABELS } from './load';
 
 /**

@@ -1,4 +1,4 @@
-import type { Database } from '../../lib';
+import type { Database } from '../../../lib';
 import type { TimeBudget } from './time-budgets';
 import type { KubeObject } from './cluster';
 import type { Endpoints } from './reachability';

@@ -1,4 +1,4 @@
-import { Faults } from '../../lib/cli/prove/faults';
+import { Faults } from '../../../lib/cli/prove/faults';
 import { KubeObject, OUTSIDE, exec, kubectl, run } from './cluster';
 import { IDLE, startPod, stopPod } from './load';
 

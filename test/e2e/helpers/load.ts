@@ -7,10 +7,10 @@ import { ExecSession } from './exec-session';
 /** Default image of the load programs: any with Node 20 and the package `pg` in /app/node_modules. */
 export const LOAD_IMAGE = process.env.E2E_LOAD_IMAGE ?? 'ghcr.io/cdk8s-patterns/shop-api:1.0.0';
 
-const PROGRAMS = join(__dirname, 'load');
+const PROGRAMS = join(__dirname, '../load');
 /** The NATS client of the example's worker. */
-const NATS = join(__dirname, '../../apps/events/worker/nats.js');
-const LEDGER = join(__dirname, '../../lib/cli/prove/ledger');
+const NATS = join(__dirname, '../../../apps/events/worker/nats.js');
+const LEDGER = join(__dirname, '../../../lib/cli/prove/ledger');
 const CONFIG_MAP = 'e2e-load';
 /** The client pod of the tests. */
 export const CLIENT = 'e2e-client';

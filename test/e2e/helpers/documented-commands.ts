@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { blocksOf } from '../markdown';
+import { blocksOf } from '../../markdown';
 import { NAMESPACE, run } from './cluster';
 
-const ROOT = join(__dirname, '../..');
+const ROOT = join(__dirname, '../../..');
 const SOURCES = `-r ${require.resolve('ts-node/register/transpile-only')} ${ROOT}/lib/cli/main.ts`;
 /** `npx --no-install cdk8s-patterns`, from the sources or E2E_CLI. Commands get the namespace that a user has in the context. */
 const NPX = `npx() {

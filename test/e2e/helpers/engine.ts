@@ -1,7 +1,7 @@
 import { ROLLED_SECONDS, ROLLOUT_SECONDS, SETTLED_SECONDS } from './time-budgets';
 import { KubeObject, NAMESPACE, apply, find, get, isReady, kubectl, list, waitFor } from './cluster';
 import type { EngineUnderTest, Settled } from './engine-under-test';
-import { ENGINES } from './engines/list';
+import { ENGINES } from '../engines/list';
 
 const NAME = process.env.E2E_ENGINE ?? 'postgresql';
 if (!ENGINES[NAME]) throw new Error(`E2E_ENGINE must be one of ${Object.keys(ENGINES).join(', ')}, got '${NAME}'`);

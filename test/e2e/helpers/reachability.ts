@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NAMESPACE, exec, get } from './cluster';
 
-const REACH = readFileSync(join(__dirname, 'load/reach.js'), 'utf8');
+const REACH = readFileSync(join(__dirname, '../load/reach.js'), 'utf8');
 /** An HTTP server, so that a blocked connection proves a NetworkPolicy and not a closed port. */
 export const LISTENER = ['node', '-e', `require('node:http').createServer((_, response) => response.end()).listen(8080)`];
 

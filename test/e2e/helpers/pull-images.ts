@@ -1,5 +1,5 @@
 import { parseAllDocuments } from 'yaml';
-import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
+import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
 import { OUTSIDE, apply, kubectl } from './cluster';
 
 const NAME = 'pull-images';

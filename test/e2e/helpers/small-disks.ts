@@ -1,4 +1,4 @@
-import { parseQuantity } from '../../lib/analysis/objects';
+import { parseQuantity } from '../../../lib/analysis/objects';
 import { KubeObject, NAMESPACE, OUTSIDE, apply, exec, find, isReady, kubectl, list, sleep, waitFor } from './cluster';
 import { MEMBERS, memberName } from './engine';
 import { LOAD_IMAGE, stopPod } from './load';

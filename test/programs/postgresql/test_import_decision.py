@@ -46,6 +46,8 @@ STEPS = [
     ('a changed schema', given(staging={'outdated': True}), 'copying release'),
     ('an unchecked schema', given(schema_is_due=True), 'ready check_schema'),
     ('another database is behind', given(others_ready=False), 'ready'),
+    ('rows that no round has compared', given(is_compared=False), 'catching-up compare'),
+    ('the next round', given(comparison_is_due=True, cut_over=False), 'ready compare'),
     ('caught up', given(), 'cutting-over fence'),
     ('an interrupted fence', given({'stopped_seconds': 0}), 'cutting-over fence'),
     ('changes are missing', given(FENCED, {'confirmed': 99}), 'cutting-over'),

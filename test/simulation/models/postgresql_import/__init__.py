@@ -10,7 +10,7 @@ from typing import Any
 
 from cdk8s_patterns.postgresql.importer.database_import import DatabaseImport
 from simulation.model import Model as Model
-from simulation.models.postgresql_import.servers import Source, Target, Transfer, require
+from simulation.models.postgresql_import.servers import Comparison, Source, Target, Transfer, require
 from simulation.world import Restart, World
 
 FAULTS = ('error', 'restart', 'second_pod', 'source_failover', 'target_failover', 'lossy_failover', 'migration', 'changed_props', 'blocker', 'lag')
@@ -89,7 +89,7 @@ class History:
         self.process = self.start()
 
     def start(self) -> DatabaseImport:
-        remotes: Any = [Remote(self, one) for one in (self.source, self.target, self.transfer)]
+        remotes: Any = [Remote(self, one) for one in (self.source, self.target, self.transfer, Comparison(self.source, self.target))]
         return DatabaseImport('orders', {'offline': self.transfer.offline, 'cutOver': self.cut_over}, *remotes)
 
     def loop(self) -> None:

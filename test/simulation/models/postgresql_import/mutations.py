@@ -8,7 +8,7 @@ SEEDS = 500
 MUTATIONS = [
     Mutation('writes are stopped without cutOver', DECISION, 'may_stop = now.cut_over and', 'may_stop =', invariant='outage'),
     Mutation('the database is opened without the seal', DECISION, "equal', 'seal')", "equal', 'open')", invariant='two writers'),
-    Mutation('the tables are not compared', STEPS, "self.transfer.compare(claim['attempt'])", '[]',
+    Mutation('the tables are not compared', STEPS, "self.comparison.finish(claim['attempt'])", '[]',
              invariant='loss', faults=('lossy_failover',), props=FOLLOWING),
     Mutation('the schema is not compared', STEPS, 'if self.check_schema(target, staging):', 'if True:',
              invariant='loss', faults=('migration',), props=FOLLOWING),

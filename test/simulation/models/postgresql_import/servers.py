@@ -154,9 +154,6 @@ class Transfer:
     def copy_rest(self, attempt: str) -> None:
         self.target.find(attempt).data.sequence = self.source.data.sequence
 
-    def compare(self, attempt: str) -> list[str]:
-        return [] if self.target.find(attempt).data.rows == self.source.data.rows else ['items']
-
     def replicate(self) -> None:
         """The source never sends a confirmed change again."""
         for attempt, staging in self.target.copies.items():
@@ -164,3 +161,24 @@ class Transfer:
                 first = self.source.slots[attempt] + 1
                 staging.data.rows |= self.source.data.rows >> first << first
                 self.source.slots[attempt] = self.source.position
+
+
+class Comparison:
+    def __init__(self, source: Source, target: Target) -> None:
+        self.source, self.target = source, target
+
+    def is_outdated(self, attempt: str) -> bool:
+        """A round takes no time here."""
+        return False
+
+    def advance(self, attempt: str) -> tuple[bool, list[str]]:
+        """A round finds what is missing of the confirmed rows."""
+        confirmed = (2 << self.source.slots.get(attempt, 0)) - 1
+        missing = self.source.data.rows & confirmed & ~self.target.find(attempt).data.rows
+        return attempt in self.source.slots and not missing, ['items'] if missing else []
+
+    def finish(self, attempt: str) -> list[str]:
+        return [] if self.target.find(attempt).data.rows == self.source.data.rows else ['items']
+
+    def forget(self, attempt: str) -> None:
+        self.target.find(attempt)

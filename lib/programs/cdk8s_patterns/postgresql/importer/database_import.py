@@ -5,6 +5,7 @@ import time
 from typing import Any, Callable, Optional
 
 from ...common.log_once import LogOnce
+from .import_comparison import Comparison
 from .import_decision import MAX_LAG_SECONDS, Claim, Situation, SourceState, Staging, Step, TargetState, decide, is_stopped
 from .import_source import Source
 from .import_target import Target
@@ -14,18 +15,20 @@ PAUSE_SECONDS = 2.0
 # While writes are stopped, or are about to be.
 SHORT_PAUSE_SECONDS = 0.25
 SCHEMA_CHECK_SECONDS = 60
+# Between two rounds of the comparison, once it has caught up.
+COMPARISON_SECONDS = 30
 # Doubled after each further failure, because a copy loads the source, and a cut-over stops its writes.
 FIRST_BACK_OFF_SECONDS, MAX_BACK_OFF_SECONDS = 15, 3600
 # How often a step may fail before the back-off, in which the source accepts writes. Other steps are repeated in each loop.
-TRIES = {'claim': 2, 'copy': 1, 'fence': 3, 'verify': 3}
+TRIES = {'claim': 2, 'copy': 1, 'compare': 3, 'fence': 3, 'verify': 3}
 # An import that starts again more often backs off too, as with a source whose schema keeps changing.
 FREE_RESTARTS = 3
 
 
 class DatabaseImport:
-    def __init__(self, name: str, config: dict, source: Source, target: Target, transfer: Transfer) -> None:
+    def __init__(self, name: str, config: dict, source: Source, target: Target, transfer: Transfer, comparison: Comparison) -> None:
         self.name, self.offline, self.cut_over = name, config['offline'], config['cutOver']
-        self.source, self.target, self.transfer = source, target, transfer
+        self.source, self.target, self.transfer, self.comparison = source, target, transfer, comparison
         self.step = Step('waiting', 'the import is starting')
         self.error: Optional[str] = None
         self.last_seen: Optional[SourceState] = None
@@ -33,7 +36,8 @@ class DatabaseImport:
         self.positions: collections.deque = collections.deque(maxlen=int(MAX_LAG_SECONDS / SHORT_PAUSE_SECONDS))
         self.failures: collections.Counter = collections.Counter()
         self.back_off_seconds, self.back_off_until = FIRST_BACK_OFF_SECONDS, 0.0
-        self.next_schema_check = 0.0
+        self.next_schema_check = self.next_comparison = 0.0
+        self.is_compared = False
         self.restarts, self.is_retry = 0, False
         # whether this declaration of the import has finished before, or is removed
         self.has_ended = False
@@ -67,7 +71,7 @@ class DatabaseImport:
             self.positions.append((at, source['position']))
             lag = min((at - then for then, position in self.positions if position <= source['slot']['confirmed']), default=None)
         now = Situation(self.name, self.offline, self.cut_over, target, source, lag, others_ready,
-                        at < self.back_off_until, at >= self.next_schema_check, self.has_ended)
+                        at < self.back_off_until, at >= self.next_schema_check, self.has_ended, self.is_compared, at >= self.next_comparison)
         return now, source_error or target_error
 
     def attempt(self, action: str, now: Situation) -> bool:
@@ -98,6 +102,7 @@ class DatabaseImport:
 
     def copy(self, source: SourceState, target: TargetState, claim: Claim, **_: Any) -> None:
         attempt = claim['attempt']
+        self.is_compared = False
         original = self.source.describe()
         self.target.create(attempt, original)
         schema, seconds = self.transfer.copy(attempt, original)
@@ -115,6 +120,19 @@ class DatabaseImport:
         self.next_schema_check = time.monotonic() + SCHEMA_CHECK_SECONDS
         return is_current
 
+    def compare(self, target: TargetState, staging: Staging, **_: Any) -> None:
+        """The import stops being ready before a round that reads whole tables."""
+        if self.is_compared and self.comparison.is_outdated(staging['attempt']):
+            self.is_compared = False
+        else:
+            self.run_round(target, staging)
+
+    def run_round(self, target: TargetState, staging: Staging) -> None:
+        self.is_compared, different = self.comparison.advance(staging['attempt'])
+        self.next_comparison = time.monotonic() + COMPARISON_SECONDS
+        if different:
+            self.target.record(target['server'], {**staging, 'different': different})
+
     def fence(self, target: TargetState, claim: Claim, staging: Staging, **_: Any) -> None:
         """Roles and settings are in no dump, and may have changed since the copy."""
         if not is_stopped(claim) and self.offline:
@@ -123,13 +141,16 @@ class DatabaseImport:
             if not self.check_schema(target, staging):
                 return
             self.transfer.copy_access(claim['attempt'], self.source.describe())
+            self.run_round(target, staging)
+            if not self.is_compared:
+                return
         self.source.stop_sessions(claim)
         self.source.fence(claim)
 
     def verify(self, target: TargetState, claim: Claim, staging: Staging, **_: Any) -> None:
         if self.check_schema(target, staging):
             self.transfer.copy_rest(claim['attempt'])
-            different = self.transfer.compare(claim['attempt'])
+            different = self.comparison.finish(claim['attempt'])
             result: Staging = {'different': different} if different else {'verified': [claim['fence'], target['server']]}
             self.target.record(target['server'], {**staging, **result})
 
@@ -141,6 +162,7 @@ class DatabaseImport:
         self.target.unsubscribe(claim['attempt'])
         self.source.unpublish()
         self.transfer.reset_keys(claim['attempt'])
+        self.comparison.forget(claim['attempt'])
         self.target.open(target['server'], claim['attempt'])
         self.source.reset_keys()
 

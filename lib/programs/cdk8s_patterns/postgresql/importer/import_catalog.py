@@ -30,9 +30,25 @@ RELATIONS = """
             where attrelid = r.oid and attnum > 0 and not attisdropped) a
         where relkind = 'r')
 """
+# The name, the equality and the type of each column of a unique index that has all rows. No operator accepts a domain over an enum.
+KEY = """
+    select json_agg(json_build_array(quote_ident(attname), format('operator(%s.%s)', oprnamespace::regnamespace, oprname),
+        format_type(atttypid, atttypmod)) order by attnum)
+      from pg_index, unnest(indkey::int2[], indclass::oid[]) k (number, class), pg_attribute, pg_type y, pg_opclass c, pg_amop, pg_operator o
+      where indrelid = tables.oid and is_followed and indisunique and indisvalid and indpred is null and indexprs is null
+        and (attrelid, attnum) = (indrelid, number) and y.oid = atttypid and c.oid = class and o.oid = amopopr
+        and (amopfamily, amoplefttype, amoprighttype, amopstrategy) = (opcfamily, opcintype, opcintype, 3)
+      group by indexrelid, indisprimary, indclass
+      having bool_and(attnotnull and (typtype, typcategory) <> ('d', 'E')) and count(*) = cardinality(indclass::oid[])
+      order by indisprimary desc, indexrelid limit 1"""
+# It changes with what can change rows without sending them: a failover, a rewrite, a column that is replaced, or another publication.
+STAMP = """
+    select concat_ws(' ', pg_postmaster_start_time(), relfilenode, relnatts, (select p.xmin || ' ' || r.xmin
+        from pg_publication p join pg_publication_rel r on prpubid = p.oid where pubname = 'cdk8s_import' and prrelid = c.oid))
+      from pg_class c where c.oid = tables.oid"""
 TABLES = RELATIONS + """
-    select coalesce(json_agg(t order by name), '[]') from (select name, columns, condition, is_followed,
-      exists (select from pg_constraint where confrelid = tables.oid) as is_referenced from tables) t"""
+    select coalesce(json_agg(t order by name), '[]') from (select oid, name, columns, condition, is_followed, (%s) as key, (%s) as stamp,
+      exists (select from pg_constraint where confrelid = tables.oid) as is_referenced from tables) t""" % (KEY, STAMP)
 SEQUENCES = RELATIONS + r"""
     select format('select format(%L, %L, last_value, is_called) from %s', 'select setval(%L, %s, %L);', name, name)
       from relations where relkind = 'S' \gexec

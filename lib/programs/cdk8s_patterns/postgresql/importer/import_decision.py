@@ -86,6 +86,9 @@ class Situation(NamedTuple):
     schema_is_due: bool = False
     # whether this declaration of the import has finished before, or is removed
     has_ended: bool = False
+    # whether the pause would have only the last changes to compare
+    is_compared: bool = True
+    comparison_is_due: bool = False
 
 
 class Step(NamedTuple):
@@ -176,6 +179,9 @@ def following(now: Situation, source: SourceState, staging: Staging) -> Step:
         return Step('waiting', 'the subscription isn\'t connected (see the log of the primary): ' + lag, check or 'reconnect')
     if now.lag_seconds is None or now.lag_seconds > MAX_LAG_SECONDS:
         return Step('catching-up', lag, check)
+    if not now.is_compared:
+        return Step('catching-up', 'the tables are compared while the source accepts writes; ' + lag, check or 'compare')
+    check = check or ('compare' if now.comparison_is_due else None)
     return Step('ready', '%s; the cut-over stops writes for about %d s' % (lag, staging['comparison_seconds']), check)
 
 

@@ -26,6 +26,7 @@ NEWER_SETTINGS = r"""select count(set_config(name, '0', false)) from pg_settings
 """
 # The details of an error can have the values of a row, which don't belong in an Event.
 PSQL = ('psql', '-XAtq', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse')
+EXPORT_SNAPSHOT = "begin isolation level repeatable read; select '', '', pg_export_snapshot();"
 MAX_ERROR_LENGTH = 500
 ERROR = re.compile(r'(\S+: )?(error|ERROR|FATAL|PANIC): ')
 
@@ -61,6 +62,14 @@ class Session:
     def run(self, *command: str, **options: Any) -> bytes:
         with self.process(*command, **options) as process:
             return process.communicate()[0]
+
+    @contextlib.contextmanager
+    def snapshot(self, command: str = EXPORT_SNAPSHOT) -> Iterator[str]:
+        """Yields the name of a snapshot for other sessions, which the command prints in its third column."""
+        with self.process(*PSQL) as psql:
+            psql.stdin.write((NEWER_SETTINGS + command + '\n').encode())
+            _, _, name, *_ = psql.stdout.readline().decode().strip().split('|')
+            yield name
 
     @contextlib.contextmanager
     def process(self, program: str, *arguments: str, connects: bool = True, stdout: Any = subprocess.PIPE,
@@ -100,6 +109,11 @@ def first_error(lines: Iterable[str]) -> str:
 
 def conninfo(parameters: dict[str, str]) -> str:
     return ' '.join("%s='%s'" % (name, value.replace('\\', '\\\\').replace("'", "\\'")) for name, value in parameters.items())
+
+
+def literal(text: str) -> str:
+    """For texts that are too long for a variable."""
+    return "'%s'" % text.replace("'", "''")
 
 
 def require(query: str, message: str) -> str:

@@ -1,15 +1,16 @@
 """What the import changes in the source. It needs the privileges of the owners, and no superuser."""
-import contextlib
 import json
-from typing import Iterator, Optional
+import time
+from typing import ContextManager, Optional
 
 from . import import_findings
 from .import_catalog import DATABASE, FACTS, RELATIONS, USABLE_KEYS
-from .import_decision import Claim, SourceState
-from .import_session import NEWER_SETTINGS, PSQL, Session, require
+from .import_decision import CATCH_UP_SECONDS, Claim, SourceState
+from .import_session import Session, require
 from .import_target import Target
 
 OLDEST = 10
+POLL_SECONDS = 0.1
 LOCK = "select pg_advisory_xact_lock(hashtext('cdk8s_import')) \\gset\n"
 # The claim is the comment of the schema. A table would break the subscribers of all tables, and the dumps of users that may not read it.
 CLAIM_VIEW = """
@@ -99,6 +100,8 @@ PUBLISH = with_claim() + RELATIONS + r"""
     select 'create publication cdk8s_import' || coalesce(' for table ' || string_agg('only ' || name, ', '), '') from tables where is_followed \gexec
     commit;
 """
+BARRIER = with_claim() + "select pg_current_wal_insert_lsn() - '0/0';" + update_claim('') + 'commit;'
+HAS_CONFIRMED = "select confirmed_flush_lsn - '0/0' >= :position from pg_replication_slots where slot_name = :'slot' and active"
 STOP_SESSIONS = with_claim() + update_claim("""'stopped_at', now(), 'was_read_only', exists (
         select from pg_db_role_setting join pg_database d on d.oid = setdatabase, unnest(setconfig) setting
           where datname = current_database() and setrole = 0 and setting ~* '^default_transaction_read_only=(on|t|y|1)')
@@ -145,21 +148,27 @@ class Source:
     def synchronizes_slots(self) -> bool:
         return self.session.sql("select current_setting('sync_replication_slots', true)") == 'on'
 
-    @contextlib.contextmanager
-    def snapshot(self, slot: Optional[str]) -> Iterator[str]:
-        """Yields a snapshot for pg_dump. With `slot`, it creates the publication, and the slot that has exactly the later changes."""
-        session, command = self.session, "begin isolation level repeatable read; select '', '', pg_export_snapshot();"
-        if slot:
-            session.sql(SET_KEYS, None, attempt=slot)
-            session.sql(PUBLISH, attempt=slot)
-            options = "(SNAPSHOT 'export', FAILOVER)" if self.synchronizes_slots() else 'EXPORT_SNAPSHOT'
-            # it waits for the running transactions, and blocks none
-            command = 'set lock_timeout = 0;\nCREATE_REPLICATION_SLOT %s LOGICAL pgoutput %s;' % (slot, options)
-            session = session.using(replication='database')
-        with session.process(*PSQL) as psql:
-            psql.stdin.write((NEWER_SETTINGS + command + '\n').encode())
-            _, _, name, *_ = psql.stdout.readline().decode().strip().split('|')
-            yield name
+    def snapshot(self, slot: Optional[str]) -> ContextManager[str]:
+        """Returns a snapshot for pg_dump. With `slot`, it creates the publication, and the slot that has exactly the later changes."""
+        if not slot:
+            return self.session.snapshot()
+        self.session.sql(SET_KEYS, None, attempt=slot)
+        self.session.sql(PUBLISH, attempt=slot)
+        options = "(SNAPSHOT 'export', FAILOVER)" if self.synchronizes_slots() else 'EXPORT_SNAPSHOT'
+        # it waits for the running transactions, and blocks none
+        command = 'set lock_timeout = 0;\nCREATE_REPLICATION_SLOT %s LOGICAL pgoutput %s;' % (slot, options)
+        return self.session.using(replication='database').snapshot(command)
+
+    def barrier(self, attempt: str) -> int:
+        """Commits a transaction, which flushes all earlier ones and waits for the standbys. Returns a WAL position after those."""
+        return int(self.session.sql(BARRIER, attempt=attempt))
+
+    def wait_for_copy(self, attempt: str) -> bool:
+        """Returns whether the subscriber has confirmed all that is committed now, without a disconnection or a long lag."""
+        position, deadline = self.barrier(attempt), time.monotonic() + CATCH_UP_SECONDS
+        while (answer := self.session.sql(HAS_CONFIRMED, slot=attempt, position=position)) == 'f' and time.monotonic() < deadline:
+            time.sleep(POLL_SECONDS)
+        return answer == 't'
 
     def unpublish(self) -> None:
         self.session.sql(UNPUBLISH)

@@ -1,15 +1,14 @@
-"""Copies the source into the staging database, and compares both. Rows pass through pipes: only the schema is stored in the pod."""
+"""Copies the source into the staging database. Rows pass through pipes: only the schema is stored in the pod."""
 import hashlib
 import math
 import os
 import pathlib
 import re
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 from . import import_catalog
 from .import_access import Access
-from .import_findings import MAX_NAMES
+from .import_comparison import Comparison
 from .import_session import NAME, NETWORK, NEWER_SETTINGS, PSQL, Session, conninfo
 from .import_settings import copy_settings
 from .import_source import Source
@@ -47,11 +46,8 @@ RECONNECT = r"""
 """
 # The short timeout of this library's members would disconnect a busy subscriber.
 SENDER_OPTIONS = '-c wal_sender_timeout=60s -c role=none'
-# A sum doesn't depend on the order of the rows, and needs no memory.
-CHECKSUM = "select count(*), sum(('x' || left(md5(convert_to(row(%s)::text, 'UTF8')), 16))::bit(64)::bigint) from only %s %s;\n"
-LARGE_OBJECTS = {'name': 'pg_largeobject_metadata', 'columns': 'oid', 'condition': ''}
-# Before this version, the last digits of a floating-point number were printed differently.
-SHORTEST_FLOATS = 12
+# A cut-over observes the servers after each of its steps, and runs statements for each table that take about as long.
+OBSERVATIONS_IN_PAUSE = 12
 
 
 class Transfer:
@@ -91,15 +87,21 @@ class Transfer:
         staging.sql('set lock_timeout = 0; analyze', None)
         if self.offline:
             return schema, 0
-        # the work of the cut-over, for its duration and its errors
-        began = time.monotonic()
-        if self.dump_schema() == schema:
-            self.copy_rest(attempt)
-        self.checksums(staging, staging.json(import_catalog.TABLES))
-        seconds = math.ceil(time.monotonic() - began)
+        seconds = self.expected_pause(attempt, schema)
         failover = ', failover = true' if self.source.synchronizes_slots() else ''
         staging.sql(SUBSCRIBE % failover, connection=self.connection(), slot=attempt)
         return schema, seconds
+
+    def expected_pause(self, attempt: str, schema: str) -> int:
+        """Does the work of the cut-over, for its duration and its errors."""
+        began = time.monotonic()
+        if self.dump_schema() == schema:
+            self.copy_rest(attempt)
+        Comparison(self.source, self.target).rehearse(attempt)
+        for _ in range(OBSERVATIONS_IN_PAUSE):
+            self.source.observe()
+            self.target.observe()
+        return math.ceil(time.monotonic() - began)
 
     def restore_section(self, attempt: str, section: str) -> None:
         """Leaves materialized views empty: their refresh needs the privileges of their owners, and the settings of the database."""
@@ -177,17 +179,6 @@ class Transfer:
 
     def reset_keys(self, attempt: str) -> None:
         self.staging(attempt).sql('begin; %s commit;' % self.source.key_resets())
-
-    def compare(self, attempt: str) -> list[str]:
-        """Returns the first tables whose rows differ."""
-        tables = [*self.source.session.json(import_catalog.TABLES), LARGE_OBJECTS]
-        with ThreadPoolExecutor() as pool:
-            original, copy = pool.map(lambda session: self.checksums(session, tables), (self.source.session, self.staging(attempt)))
-        return [table['name'] for index, table in enumerate(tables) if original[index] != copy[index]][:MAX_NAMES]
-
-    def checksums(self, session: Session, tables: list[dict]) -> list[str]:
-        digits = 'set extra_float_digits = 0;' if self.source.major < SHORTEST_FLOATS else ''
-        return session.sql(digits + ''.join(CHECKSUM % (one['columns'] or '', one['name'], one['condition']) for one in tables), None).splitlines()
 
 
 def without_column_versions(script: str) -> str:

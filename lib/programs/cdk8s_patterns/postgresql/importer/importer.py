@@ -14,6 +14,7 @@ from ...daemon import main_loop
 from ...daemon.status_report import MAX_LENGTH, StatusReport, annotate
 from . import import_target
 from .database_import import DatabaseImport
+from .import_comparison import Comparison
 from .import_decision import LEFT_OPEN
 from .import_session import Session
 from .import_source import Source
@@ -50,7 +51,7 @@ def import_of(namespace: str, config: dict, database: dict, folder: str) -> Data
                                   config.get('declaresLocale', False))
     source = Source(Session(config['programs'], lambda: parameters_of(database['source'])), target, config)
     name = '/'.join((namespace, config['name'], database['name']))
-    return DatabaseImport(name, config, source, target, Transfer(source, target, config['offline'], folder))
+    return DatabaseImport(name, config, source, target, Transfer(source, target, config['offline'], folder), Comparison(source, target))
 
 
 class Importer:

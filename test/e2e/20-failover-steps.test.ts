@@ -6,7 +6,7 @@ import { deleteByForce, deleteGracefully } from './helpers/faults';
 import { Gap, rowSummary } from './helpers/ledger';
 import { expectShortPause, losePrimary } from './helpers/lost-primary';
 import { resetBackOff, primaryInBackOff } from './helpers/restart-back-off';
-import { ONCE, gaps, print, repeats, scenario, scenarioIf } from './helpers/scenario';
+import { ONCE, gaps, print, repeats, scenario, scenarioWhere } from './helpers/scenario';
 import { PodSignaller } from './helpers/pod-signaller';
 import { underLoad } from './helpers/under-load';
 import { spreadMembers } from './helpers/volumes';
@@ -91,11 +91,11 @@ describe('steps of a failover, after a kill and after a deletion of the primary'
   scenario('no acknowledged row is lost when all processes of the pod are killed at once', () => lose('kill of all processes', killed, killAllProcesses));
 
   const dependsOnRestart = lockExpiry !== killed;
-  scenarioIf(!ONCE || dependsOnRestart, 'the failover doesn\'t wait for a restart',
+  scenarioWhere(!ONCE || dependsOnRestart, 'the failover doesn\'t wait for a restart',
     'no acknowledged row is lost when the kubelet delays the restart, and the leader lock has to expire', () =>
       lose('kill of all processes, restart delayed', lockExpiry, killAllProcesses, { times: WORN_TIMES, before: primaryInBackOff }));
 
-  const forComparison = (name: string, body: () => Promise<void>): void => scenarioIf(!ONCE, '04 has this fault', name, body);
+  const forComparison = (name: string, body: () => Promise<void>): void => scenarioWhere(!ONCE, '04 has this fault', name, body);
 
   forComparison('no acknowledged row is lost when the pod is force-deleted', () => lose('force deletion', forced, deletion(deleteByForce)));
 

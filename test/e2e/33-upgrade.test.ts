@@ -3,7 +3,7 @@ import { engine, memberPods, restore, rollout } from './helpers/engine';
 import { IS_DEFAULT_SERIES } from './engines/images';
 import { Ledger } from './helpers/ledger';
 import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './helpers/previous-version';
-import { gaps, print, scenarioIf } from './helpers/scenario';
+import { gaps, print, scenario, scenarioWhere } from './helpers/scenario';
 import { withOwnApp } from './helpers/shared-app';
 import { switchoverCount } from './helpers/switchovers';
 import { startManifests } from './helpers/start-app';
@@ -15,16 +15,13 @@ const CONTROLLER = `${engine.cluster}-controller`;
 const OBSERVED_SECONDS = 15;
 
 /** The apps of releases before 3786d1e ignore E2E_SERIES. */
-const HAS_SERIES = IS_DEFAULT_SERIES || !PREVIOUS.some((ref) => /^(d211080|447f567|15708ba)/.test(ref));
+const RELEASES = PREVIOUS.filter((ref) => IS_DEFAULT_SERIES || !/^(d211080|447f567|15708ba)/.test(ref));
 
-if (HAS_SERIES && PREVIOUS.length > 0) withOwnApp();
+if (RELEASES.length > 0) withOwnApp();
 
 describe('an upgrade of the library', () => {
-  const scenario = (name: string, body: () => Promise<void>): void =>
-    scenarioIf(HAS_SERIES, 'the apps of the releases have the default series', name, body);
-
   // afterwards the app has the current version
-  PREVIOUS.forEach((previous) => scenario(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
+  RELEASES.forEach((previous) => scenario(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
     const [before, now] = [synthPrevious(previous), engine.synth({})];
     expect(namesIn(now)).toEqual(expect.arrayContaining(namesIn(before)));
     await resetNamespaces();
@@ -48,7 +45,7 @@ describe('an upgrade of the library', () => {
     }
   }));
 
-  scenarioIf(engine.synth({}).includes(CONTROLLER), 'the engine has no controller', 'that changes only the preStop hook restarts no member', async () => {
+  scenarioWhere(engine.synth({}).includes(CONTROLLER), 'the engine has no controller', 'that changes only the preStop hook restarts no member', async () => {
     const running = async () => (await memberPods()).map(({ metadata }) => [metadata.uid, metadata.deletionTimestamp]);
     const revision = async () => (await get(`statefulset/${engine.cluster}`)).status.updateRevision;
     const [pods, before] = [await running(), await revision()];

@@ -1,11 +1,11 @@
 import { settled } from './helpers/engine';
 import { documentedCommands, runDocumented } from './helpers/documented-commands';
-import { print, scenarioIf } from './helpers/scenario';
+import { print, scenarioWhere } from './helpers/scenario';
 
 const blocks = documentedCommands('how-to/connect-dump-inspect.md', process.env.E2E_ENGINE ?? 'postgresql');
 
 describe('the commands of "Connect, dump, inspect"', () => {
-  scenarioIf(blocks.length > 0, 'the page has no section for the engine', 'succeed in their order', async () => {
+  scenarioWhere(blocks.length > 0, 'the page has no section for the engine', 'succeed in their order', async () => {
     await settled();
     const began = Date.now();
     await runDocumented(blocks);

@@ -3,7 +3,7 @@ import { apply, exec, kubectl, resetNamespaces, waitFor } from './helpers/cluste
 import { engine, memberName, memberPods, restore, settled } from './helpers/engine';
 import { IMAGES } from './engines/images';
 import { installPrograms, startPod } from './helpers/load';
-import { print, scenarioIf } from './helpers/scenario';
+import { print, scenarioWhere } from './helpers/scenario';
 import { discardApp } from './helpers/shared-app';
 import { waitForNoReason, waitForReason } from './helpers/wait-reason';
 
@@ -26,7 +26,7 @@ const without = (path: string): string => engine.synth({
 });
 
 describe('an image that lacks a program', () => {
-  const scenario = (name: string, body: () => Promise<void>): void => scenarioIf(driver in CASES, 'the engine doesn\'t check its image', name, body);
+  const scenario = (name: string, body: () => Promise<void>): void => scenarioWhere(driver in CASES, 'the engine doesn\'t check its image', name, body);
   const { program, replaced } = CASES[driver] ?? {};
   const sentence = `the image lacks ${program}: use the default image, or add this to yours`;
   const uids = async (): Promise<string[]> => (await memberPods()).map(({ metadata }) => metadata.uid);

@@ -2,12 +2,12 @@ import { SYSTEM_SECRET, entries } from './helpers/accounts';
 import { kubectl } from './helpers/cluster';
 import { withoutController } from './helpers/controller-outage';
 import { engine, settled } from './helpers/engine';
-import { print, scenarioIf } from './helpers/scenario';
+import { print, scenarioWhere } from './helpers/scenario';
 import { restoreCommand, restoreSystemSecret } from './helpers/system-secret';
 import { waitForNoReason, waitForReason } from './helpers/wait-reason';
 
 describe('a system Secret that is deleted while the controller is down', () => {
-  scenarioIf(restoreCommand !== undefined, 'the page has no command for the engine', 'is restored by the documented command', async () => {
+  scenarioWhere(restoreCommand !== undefined, 'the page has no command for the engine', 'is restored by the documented command', async () => {
     await settled();
     const before = await entries(SYSTEM_SECRET);
     await withoutController(() => kubectl(['delete', SYSTEM_SECRET]));

@@ -7,7 +7,7 @@ import { synthCluster } from '../helpers/cluster-under-test';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { SELECTOR, engine, memberPods, noPods } from '../helpers/engine';
 import { IDLE, LOAD_IMAGE } from '../helpers/load';
-import { print, scenarioIf } from '../helpers/scenario';
+import { print, scenarioIf, scenarioWhere } from '../helpers/scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 import { HELM, helm, release } from './release';
 
@@ -110,7 +110,7 @@ describe('helm --wait', () => {
     await expectRunning('rollback', helm('rollback', [], ROLLED_SECONDS));
   });
 
-  scenarioIf(HELM !== undefined && IS_POSTGRESQL, 'it needs Helm and PostgreSQL', 'fails for a setting that the server rejects', async () => {
+  (HELM === undefined ? scenarioIf : scenarioWhere)(HELM !== undefined && IS_POSTGRESQL, 'it needs Helm and PostgreSQL', 'fails for a setting that the server rejects', async () => {
     const failure = async () => (await get(`statefulset/${engine.cluster}`)).metadata.annotations!['cdk8s-patterns/apply-failed'];
     expectTimeout(await upgrade({ parameters: { shared_preload_libraries: 'nowhere' } }, FAILING_SECONDS));
 

@@ -34,7 +34,7 @@ export const scenarioNumber = (): string => basename(expect.getState().testPath!
 /** A test that prints the cluster's state when it fails. Scenarios that don't apply to the engine are skipped with the reason in their name. */
 export function scenario(name: string, body: () => Promise<void>): void {
   const reason = engine.skips[scenarioNumber()];
-  (reason ? test.skip : test)(reason ? `${name} (skipped: ${reason})` : name, () => explained(body));
+  (reason ? test.skip : test)(reason ? `${name} (not applicable: ${reason})` : name, () => explained(body));
 }
 
 /** A scenario that depends on the environment; it is skipped with the missing requirement in its name. */
@@ -43,9 +43,15 @@ export function scenarioIf(possible: boolean, missing: string, name: string, bod
   else test.skip(`${name} (skipped: ${missing})`, () => explained(body));
 }
 
+/** A scenario that applies only to some engines or runs. For the others, it is no gap in the record. */
+export function scenarioWhere(applies: boolean, reason: string, name: string, body: () => Promise<void>): void {
+  if (applies) scenario(name, body);
+  else test.skip(`${name} (not applicable: ${reason})`, body);
+}
+
 /** Scenarios that need an optional property of the engine. */
 export const scenariosWith = (known: unknown, what: string) => (name: string, body: () => Promise<void>): void =>
-  scenarioIf(known !== undefined, `the engine has no ${what}`, name, body);
+  scenarioWhere(known !== undefined, `the engine has no ${what}`, name, body);
 
 /** The 95th percentile by nearest rank: of five values, the largest. */
 export function p95(values: number[]): number {

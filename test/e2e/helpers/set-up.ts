@@ -1,5 +1,5 @@
 import { start } from './start-app';
-import { createNamespaces, find, kubectl, list, printDiagnostics } from './cluster';
+import { createNamespaces, find, kubectl, printDiagnostics } from './cluster';
 import { engine } from './engine';
 import { POWER_CLASS } from './power-failure';
 import { pullImages } from './pull-images';
@@ -11,8 +11,11 @@ export default async function setUp(): Promise<void> {
   await kubectl(['version']); // fails fast if there is no cluster
   if (await find(`storageclass/${POWER_CLASS}`)) process.env.E2E_CAN_CUT_POWER = 'yes';
   if (await find(`storageclass/${SHARED_CLASS}`)) process.env.E2E_HAS_SHARED_CLASS = 'yes';
-  const schedulable = (await list('nodes')).filter(({ spec }) => !spec.unschedulable);
-  process.env.E2E_SCHEDULABLE_NODES = schedulable.map(({ metadata }) => metadata.name).join(',');
+  // with .ci/suite, a file starts the app only if it needs it. 01 measures this start
+  if (process.env.E2E_FILE && !process.env.E2E_FILE.startsWith('01-')) {
+    if (await isDiscarded()) await pullImages(engine.synth({}));
+    return;
+  }
   const kept = process.env.E2E_KEEP && await find(`statefulset/${engine.cluster}`) && !await isDiscarded();
   if (!kept) {
     await createNamespaces();

@@ -6,7 +6,7 @@ import { engine, memberPods, replaced, restore, rollout, settled } from '../help
 import { deleteGracefully } from '../helpers/faults';
 import { CLIENT } from '../helpers/load';
 import { runOperation } from '../helpers/operation';
-import { scenarioIf, scenariosWith } from '../helpers/scenario';
+import { scenarioWhere, scenariosWith } from '../helpers/scenario';
 import { NO_PAUSE } from '../helpers/time-budgets';
 import { underLoad } from '../helpers/under-load';
 import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
@@ -67,7 +67,7 @@ const containerIds = async (): Promise<string[]> =>
 describe('password rotation under constant writes', () => {
   const isSupported = clients.driver in CONNECT_BY_URI;
   const ledger = isSupported ? underLoad({ after: restore }) : undefined;
-  const scenario = (name: string, body: () => Promise<void>): void => scenarioIf(isSupported, 'the engine has no controller', name, body);
+  const scenario = (name: string, body: () => Promise<void>): void => scenarioWhere(isSupported, 'the engine has no controller', name, body);
 
   scenario('all passwords are rotated without a restart, and clients log in by the uri', () =>
     runOperation(ledger!(), 'all passwords rotated', NO_PAUSE, async () => {

@@ -7,7 +7,7 @@ import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../helpers/clust
 import { engine } from '../helpers/engine';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 import { CLIENT } from '../helpers/load';
-import { print, scenario, scenarioIf } from '../helpers/scenario';
+import { print, scenario, scenarioWhere } from '../helpers/scenario';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 /** The namespace of the runs, and a StorageClass that retains its volumes. */
@@ -47,7 +47,7 @@ const FROM_MANIFESTS = ['-', `--namespace=${OWN}`, `--image=${IMAGES.postgresql}
 describe('cdk8s-patterns prove', () => {
   afterEach(async () => expect([await find(`namespace/${OWN}`), await volumes()]).toEqual([undefined, []]));
 
-  scenarioIf(driver in IMAGES, 'it supports only the built-in engines', 'passes with the defaults', async () => {
+  scenarioWhere(driver in IMAGES, 'it supports only the built-in engines', 'passes with the defaults', async () => {
     const { code, report } = await prove([`--engine=${driver}`, `--namespace=${OWN}`, `--image=${IMAGES[driver]}`]).result;
     print(80, FORMATS.text(report));
     expect([code, report.writes!.lost]).toEqual([0, 0]);

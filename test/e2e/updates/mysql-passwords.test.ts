@@ -2,7 +2,7 @@ import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, waitFor } from '../helpers/cluster';
 import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
-import { scenarioIf } from '../helpers/scenario';
+import { scenarioWhere } from '../helpers/scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
 /** The user, its host, and the Secret and key of its password. */
@@ -20,7 +20,7 @@ async function runAs([user, , secret, key]: string[], sql: string): Promise<stri
 
 const allLogIn = async () => (await Promise.all(ACCOUNTS.map((account) => runAs(account, 'select 1')))).every((row) => row === '1');
 
-scenarioIf(process.env.E2E_ENGINE === 'mysql', 'it needs MySQL', 'the passwords that a dump brings along are replaced, without a restart', async () => {
+scenarioWhere(process.env.E2E_ENGINE === 'mysql', 'it needs MySQL', 'the passwords that a dump brings along are replaced, without a restart', async () => {
   jest.spyOn(console, 'warn').mockImplementation();
   const chart = new Chart(new App(), 'blog', { namespace: NAMESPACE });
   const engine = DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE });

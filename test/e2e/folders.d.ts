@@ -1,0 +1,3 @@
+export const SMOKE: string[];
+export const OWN_APPS: string[];
+export function sortKey(path: string): string;

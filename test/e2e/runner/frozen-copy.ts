@@ -1,0 +1,87 @@
+import { execSync, spawnSync } from 'node:child_process';
+import { closeSync, cpSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { deleteNamespaces, list, resetNamespaces } from '../helpers/cluster';
+import { CLUSTER_TOOL, uncordon } from '../helpers/faults';
+import { removePolicy } from '../helpers/policy';
+import { discardApp } from '../helpers/shared-app';
+import { ROOT, Run } from './plan';
+import { Outcome, outcomeOf } from './record';
+
+const LOGS = join(ROOT, 'dist/e2e');
+const MAX_FILE_SECONDS = 3600;
+/** Rates that a machine with two cores reaches. */
+const DEFAULTS = { E2E_PER_SECOND: '50', E2E_MAX_REQUESTS: '20', E2E_BUSY: '0', E2E_STORE_OUTAGE_SECONDS: '60', E2E_HISTORIES: LOGS };
+
+export const logOf = ({ name }: Run): string => join(LOGS, `${name.replace(/[ /]/g, '_')}.log`);
+
+/** Runs files on the cluster from a copy of the checkout, so that the checkout can change during a round. */
+export class FrozenCopy {
+  static async of(files: Iterable<string>): Promise<FrozenCopy> {
+    const nodes = (await list('nodes')).filter(({ spec }) => !spec.unschedulable).map(({ metadata }) => metadata.name);
+    const folder = mkdtempSync(join(tmpdir(), 'e2e-'));
+    for (const name of files) cpSync(join(ROOT, name), join(folder, name));
+    for (const name of ['node_modules', '.git']) symlinkSync(join(ROOT, name), join(folder, name));
+    mkdirSync(LOGS, { recursive: true });
+    return new FrozenCopy(folder, nodes);
+  }
+
+  /** The variables of each need, or undefined if it can't be provided. */
+  private readonly provided = new Map<string, Record<string, string> | undefined>();
+  /** The target whose app is running. */
+  private app?: string;
+
+  private constructor(private readonly folder: string, private readonly nodes: string[]) {}
+
+  async prepare(run: Run): Promise<boolean> {
+    const missing = run.needs.find((need) => !this.provide(need));
+    if (missing) {
+      console.log(`${run.name} is left out, because ".ci/provide ${missing}" has failed`);
+    } else if (!run.sharesApp || this.app !== run.target) {
+      this.app = undefined;
+      await resetNamespaces();
+      await discardApp();
+    }
+    return !missing;
+  }
+
+  async execute(run: Run, seconds: number): Promise<Outcome> {
+    const [E2E_ENGINE, E2E_SERIES] = run.target.split('-');
+    const own = { E2E: 'suite', E2E_FILE: run.file, E2E_ENGINE, E2E_SERIES };
+    const env = Object.assign({}, DEFAULTS, ...run.needs.map((need) => this.provide(need)), process.env, own);
+    const [report, log] = [join(this.folder, 'report.json'), openSync(logOf(run), 'w')];
+    rmSync(report, { force: true });
+    spawnSync('node_modules/.bin/jest', ['--config=test/e2e/jest.config.js', '--forceExit', '--json', `--outputFile=${report}`],
+      { cwd: this.folder, env, stdio: ['ignore', log, log], timeout: Math.ceil(Math.min(seconds, MAX_FILE_SECONDS)) * 1000 });
+    closeSync(log);
+    const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
+    this.app = run.sharesApp && !outcome.failed.length ? run.target : undefined;
+    if (outcome.failed.length) await this.repairCluster(env.E2E_API_START);
+    return outcome;
+  }
+
+  async close(): Promise<void> {
+    rmSync(this.folder, { recursive: true });
+    await resetNamespaces();
+    await deleteNamespaces();
+  }
+
+  private provide(need: string): Record<string, string> | undefined {
+    if (!this.provided.has(need)) {
+      const { status, stdout } = spawnSync(join(ROOT, '.ci/provide'), [need], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+      this.provided.set(need, status === 0 ? Object.fromEntries([...stdout.matchAll(/^(\w+)=(.*)$/gm)].map((match) => match.slice(1))) : undefined);
+    }
+    return this.provided.get(need);
+  }
+
+  /** Undoes what a scenario that failed or was stopped can leave outside of its namespaces. */
+  private async repairCluster(startApiServer?: string): Promise<void> {
+    if (startApiServer) execSync(`${startApiServer} || true`);
+    for (const node of this.nodes) {
+      if (CLUSTER_TOOL) spawnSync(CLUSTER_TOOL, ['heal', node]);
+      await uncordon(node);
+    }
+    await removePolicy();
+  }
+}

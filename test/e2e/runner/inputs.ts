@@ -1,0 +1,45 @@
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ROOT, Run } from './plan';
+
+const ENGINE_FOLDER = /^lib\/(?:engines|programs\/cdk8s_patterns)\/(postgresql|mysql|rabbitmq|valkey)\//;
+/** What every run reads: the library with its default images, the example apps, and the suite's set-up and load. */
+const COMMON = /^(lib|apps|imports|test\/e2e\/load)\/|^test\/e2e\/helpers\/set-up/;
+
+/** The files of a checkout, as they were at one moment. */
+export class Inputs {
+  /** Includes changes that aren't committed. */
+  static ofCheckout(): Inputs {
+    const names = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT, encoding: 'utf8' }).split('\0');
+    const files = names.filter((name) => statSync(join(ROOT, name), { throwIfNoEntry: false })?.isFile());
+    return new Inputs(new Map(files.map((name) => [name, readFileSync(join(ROOT, name), 'utf8')])));
+  }
+
+  constructor(readonly files: Map<string, string>) {}
+
+  /** It changes with the files that the run reads, but not with other scenarios or with engines that it doesn't start. */
+  digest({ file, needs, target }: Run): string {
+    // the example of RabbitMQ has a database
+    const engines = [...needs.map((need) => need.split('-')[0]), ...target.startsWith('rabbitmq') ? ['postgresql'] : []];
+    const isUsed = (name: string): boolean => engines.includes(ENGINE_FOLDER.exec(name)?.[1] ?? engines[0]);
+    const folders = needs.map((need) => `test/e2e/${need.replace('recipe:', 'stand-ins/')}/`);
+    const isProvided = (name: string): boolean => needs.includes(name) || folders.some((folder) => name.startsWith(folder));
+    const common = [...this.files.keys()].filter((name) => (COMMON.test(name) && isUsed(name)) || isProvided(name));
+    const names = new Set([`test/e2e/${file}`, `test/e2e/series/${target}.image`, ...common]);
+    for (const name of names) {
+      if (name.startsWith('test/')) this.namedBy(name).filter(isUsed).forEach((named) => names.add(named));
+    }
+    const hash = createHash('sha256');
+    [...names].sort().forEach((name) => hash.update(`${name}\0${this.files.get(name)}\0`));
+    return hash.digest('hex').slice(0, 12);
+  }
+
+  /** The modules, programs and pages of the manual whose paths are strings in a file. */
+  private namedBy(name: string): string[] {
+    const paths = [...(this.files.get(name) ?? '').matchAll(/'([\w./-]*[./][\w./-]+)'/g)].map(([, path]) => path);
+    return paths.flatMap((path) => [path, `docs/${path}`, ...['', '.ts', '.js', '/index.ts'].map((end) => join(dirname(name), path + end))])
+      .filter((candidate) => this.files.has(candidate));
+  }
+}

@@ -1,0 +1,69 @@
+// The command line of .ci/suite.
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { FrozenCopy, logOf } from './frozen-copy';
+import { Inputs } from './inputs';
+import { PAGE, withResults } from './page';
+import { ROOT, Run, plan } from './plan';
+import { Results, STATES, readRecord, stateOf, writeRecord } from './record';
+import { due, round } from './round';
+
+const [ALL, inputs] = [plan(), Inputs.ofCheckout()];
+const digest = (run: Run): string => inputs.digest(run);
+
+function select(patterns: string[], shard = '1/1'): Run[] {
+  const [number, shards] = shard.split('/').map(Number);
+  if (!(number >= 1 && number <= shards)) throw new Error(`--shard must be like 2/8, got '${shard}'`);
+  const named = ALL.filter(({ name }) => patterns.every((pattern) => new RegExp(pattern).test(name)));
+  if (!named.length) throw new Error(`no file matches all of ${patterns.join(', ')}: see --status`);
+  return named.filter((_, index) => Math.floor(index * shards / named.length) === number - 1);
+}
+
+function publish(results: Results): void {
+  writeRecord(ALL, results);
+  writeFileSync(PAGE, withResults(readFileSync(PAGE, 'utf8'), ALL, results));
+}
+
+/** Returns whether nothing is due. */
+function printStatus(runs: Run[], results: Results): boolean {
+  const states = runs.map((run) => stateOf(results[run.name], digest(run)));
+  runs.forEach(({ name }, index) => console.log(`${states[index].padEnd(15)}${name}`));
+  console.log(STATES.map((state) => `${states.filter((one) => one === state).length} ${state}`).join(', '));
+  return due(runs, results, digest).length === 0;
+}
+
+/** Returns whether something has run, if anything was due, and nothing has failed. */
+async function runAll(runs: Run[], minutes: number): Promise<boolean> {
+  const copy = await FrozenCopy.of(inputs.files.keys());
+  const obtained = await round(runs, readRecord(), minutes * 60, {
+    commit: execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim(),
+    digest,
+    now: () => performance.now() / 1000,
+    prepare: (run) => copy.prepare(run),
+    execute: (run, seconds) => copy.execute(run, seconds),
+    save: (run, result) => {
+      publish({ ...readRecord(), [run.name]: result });
+      console.log(`${stateOf(result).padEnd(15)}${run.name} (${result.seconds} s)${result.failed.length ? `, see ${logOf(run)}` : ''}`);
+    },
+  }).finally(() => copy.close());
+  const failures = obtained.filter(({ failed }) => failed.length).length;
+  console.log(`${obtained.length} of ${runs.length} files have run, and ${failures} have failed`);
+  return failures === 0 && (obtained.length > 0 || runs.length === 0);
+}
+
+async function main(): Promise<boolean> {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { minutes: { type: 'string' }, shard: { type: 'string' }, again: { type: 'boolean' }, status: { type: 'boolean' } },
+  });
+  const [runs, results, minutes] = [select(positionals, values.shard), readRecord(), Number(values.minutes ?? Infinity)];
+  if (!(minutes > 0)) throw new Error(`--minutes must be a positive number, got '${values.minutes}'`);
+  publish(results);
+  return values.status ? printStatus(runs, results) : runAll(values.again ? runs : due(runs, results, digest), minutes);
+}
+
+main().then((isFine) => process.exit(isFine ? 0 : 1), (error: Error) => {
+  console.error(error.message);
+  process.exit(2);
+});

@@ -1,0 +1,101 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Inputs } from '../e2e/runner/inputs';
+import { PAGE, withResults } from '../e2e/runner/page';
+import { ROOT, Run, plan } from '../e2e/runner/plan';
+import { Results, following, outcomeOf, readRecord, stateOf } from '../e2e/runner/record';
+import { due, round } from '../e2e/runner/round';
+
+const ALL = plan();
+const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, commit: 'c', digest: 'now' };
+const FAILED = { ...PASSED, failed: ['loses no row'] };
+const runsOf = (results: Results) => Object.keys(results).map((name) => ({ ...ALL[0], name }));
+
+describe('the result of a file', () => {
+  const report = (success: boolean, ...scenarios: string[][]) =>
+    ({ success, testResults: [{ assertionResults: scenarios.map(([status, title = 'x']) => ({ status, title })) }] });
+
+  test.each([
+    ['passed', report(true, ['passed'], ['pending', 'x (not applicable: y)'])],
+    ['not applicable', report(true, ['pending', 'x (not applicable: y)'])],
+    ['never run', report(true, ['passed'], ['pending', 'x (skipped: no store)'])],
+    ['never run', report(true, ['pending'])],
+    ['failed', report(false, ['passed'], ['failed'], ['pending'])],
+    ['failed', report(false, ['passed'])],
+    ['failed', undefined],
+  ])('is "%s" for %j', (state, json) => {
+    expect(stateOf({ ...PASSED, ...outcomeOf(json) })).toBe(state);
+  });
+
+  test('stays flaky until its inputs change', () => {
+    const flaky = following(following(FAILED, PASSED), PASSED);
+    const changed = { ...PASSED, digest: 'next' };
+
+    expect([flaky, following(flaky, changed), following(FAILED, changed)].map((result) => stateOf(result))).toEqual(['flaky', 'passed', 'passed']);
+  });
+});
+
+describe('a round', () => {
+  test('continues with what has failed, has never run, is stale, and has lacked a requirement', () => {
+    const results = { passed: PASSED, partial: { ...PASSED, skipped: ['x'] }, stale: { ...PASSED, digest: 'old' }, never: undefined, failed: FAILED };
+
+    expect(due(runsOf(results), results, () => 'now').map(({ name }) => name)).toEqual(['failed', 'never', 'stale', 'partial']);
+  });
+
+  test('starts nothing that doesn\'t fit or lacks a need, and records nothing that its end has stopped', async () => {
+    const results = { first: PASSED, long: { ...PASSED, seconds: 900 }, unprovided: PASSED, second: PASSED, stopped: PASSED, late: PASSED };
+    const [started, save] = [[] as unknown[], jest.fn()];
+    let time = 0;
+    const execute = async ({ name }: Run, seconds: number) => {
+      started.push([name, seconds]);
+      time += Math.min(seconds, 200);
+      return FAILED;
+    };
+
+    await round(runsOf(results), results, 550,
+      { commit: 'd', digest: () => 'next', now: () => time, prepare: async ({ name }) => name !== 'unprovided', execute, save });
+
+    expect(started).toEqual([['first', 550], ['second', 350], ['stopped', 150]]);
+    expect(save.mock.calls.map(([{ name }, result]) => [name, result]))
+      .toEqual(['first', 'second'].map((name) => [name, { ...FAILED, seconds: 200, commit: 'd', digest: 'next' }]));
+  });
+});
+
+describe('the digest of a run', () => {
+  const files = {
+    'test/e2e/04-lost-primary.test.ts': 'import { a } from \'./helpers/a\';',
+    'test/e2e/helpers/a.ts': 'import \'../../given\'; documentedCommands(\'how-to/used.md\'); read(\'program.py\')',
+  };
+  const run = ALL.find(({ name }) => name === 'mysql-8.4 04-lost-primary')!;
+  const digestWith = (name: string, text: string) => new Inputs(new Map(Object.entries({ ...files, [name]: text }))).digest(run);
+
+  test.each([
+    ...[...Object.keys(files), 'test/given.ts', 'test/e2e/helpers/program.py', 'docs/how-to/used.md', 'test/e2e/series/mysql-8.4.image',
+      'lib/engines/mysql/config.ts', 'lib/programs/cdk8s_patterns/common/x.py', 'apps/blog/blog.ts'].map((name) => [name, true] as const),
+    ...['lib/engines/valkey/config.ts', 'lib/programs/cdk8s_patterns/postgresql/x.py', 'test/e2e/05-partition.test.ts', 'docs/how-to/other.md',
+      'test/e2e/record.json'].map((name) => [name, false] as const),
+  ])('depends on %s: %s', (name, depends) => {
+    expect(digestWith(name, 'one') !== digestWith(name, 'two')).toBe(depends);
+  });
+});
+
+test('the images that the plan names have a description', () => {
+  expect(ALL.flatMap(({ needs }) => needs).filter((need) => need.endsWith('.image') && !existsSync(join(ROOT, need)))).toEqual([]);
+});
+
+describe('"What is tested"', () => {
+  const page = readFileSync(PAGE, 'utf8');
+
+  test('has the record (.ci/suite --status writes it)', () => {
+    expect(page).toBe(withResults(page, ALL, readRecord()));
+  });
+
+  test('names what has failed and what has never run', () => {
+    const runs = ALL.filter(({ target }) => target === 'postgresql-16').slice(0, 3);
+
+    expect(withResults(page, runs, { [runs[0].name]: PASSED, [runs[1].name]: FAILED })).toContain([
+      '| **all** | 1 | 0 | 1 | 1 | 0 |', '', '| result | series | files |', '|---|---|---|',
+      '| failed | postgresql-16 | `04-lost-primary` (loses no row) |', '| never run | postgresql-16 | `09-isolation` |',
+    ].join('\n'));
+  });
+});

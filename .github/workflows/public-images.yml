@@ -22,11 +22,5 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
-        with: { node-version: 20, package-manager-cache: false }
-      # the pods share the runner's limits, and its AppArmor profile for mysqld: https://kind.sigs.k8s.io/docs/user/known-issues/
-      - run: sudo sysctl fs.inotify.max_user_watches=524288 fs.inotify.max_user_instances=512
-      - run: sudo apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true
-      - uses: helm/kind-action@v1.14.0
-        with: { cluster_name: kind, config: .ci/kind.yaml }
-      - run: npm ci && .ci/smoke ${{ matrix.target }}
+      - uses: ./.github/actions/kind
+      - run: .ci/smoke ${{ matrix.target }}

@@ -23,6 +23,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster
       - run: npm run test:outdated
+      - run: test/consumers/registries
       - run: npx jsii-pacmak --target java go
       - name: Collect the files of the release
         run: |
@@ -62,13 +63,16 @@ jobs:
     permissions: { id-token: write }
     steps:
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 24, registry-url: 'https://registry.npmjs.org' }
       - uses: actions/download-artifact@v5
         with: { name: packages }
       - run: npm publish ./js/*.tgz --provenance --access public
+        env:
+          # only for the first release: npm takes a trusted publisher only for a package that exists
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
   pypi:
-    needs: attest
+    needs: npm
     runs-on: ubuntu-24.04
     environment: release
     permissions: { id-token: write }
@@ -79,7 +83,7 @@ jobs:
         with: { packages-dir: python, attestations: true }
 
   maven:
-    needs: attest
+    needs: npm
     runs-on: ubuntu-24.04
     environment: release
     steps:
@@ -94,7 +98,7 @@ jobs:
           MAVEN_GPG_PRIVATE_KEY_PASSPHRASE: ${{ secrets.MAVEN_GPG_PRIVATE_KEY_PASSPHRASE }}
 
   go:
-    needs: attest
+    needs: npm
     runs-on: ubuntu-24.04
     environment: release
     steps:

@@ -1,0 +1,13 @@
+// `npm version` runs it: writes the new version into the files that quote it.
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+
+const SNAPSHOTS = 'test/snapshots/__snapshots__';
+const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+
+function replace(file, pattern) {
+  writeFileSync(file, readFileSync(file, 'utf8').replace(pattern, version));
+}
+
+replace('README.md', /(?<=cdk8s-patterns-)\S+(?=\.tgz)/g);
+replace('CHANGELOG.md', /(?<=^## \[).+(?=\] - unreleased$)/m);
+for (const name of readdirSync(SNAPSHOTS)) replace(`${SNAPSHOTS}/${name}`, /(?<=Programs of cdk8s-patterns )\S+(?=\. )/g);

@@ -10,6 +10,7 @@ export const WARNING_IDS = [
   'autoscaling-without-cpu-request',
   'backend-protocol',
   'backend-tls',
+  'backup-deadline-too-short',
   'bucket-with-dot',
   'certificate-not-renewed',
   'cidr-inside-cluster',
@@ -120,6 +121,7 @@ export type WarningId = typeof WARNING_IDS[number];
 
 /** Printed, but no errors with `strict`: their input can work, and strict programs of a release have it. */
 export const ADVISORY_IDS: WarningId[] = [
+  'backup-deadline-too-short',
   'default-memory-limit',
   'image-volume-not-persistent',
   'import-omits-settings',

@@ -1,4 +1,5 @@
 /** @jest-environment node */
+import { Size } from 'cdk8s';
 import { Account, DatabaseEngine, MysqlVersion, ReplicatedDatabaseProps } from '../../lib';
 import { selects } from '../../lib/analysis/objects';
 import { COMPLETE, MINIMAL, PASSPHRASE, aCluster, aStore } from '../backup/given';
@@ -68,6 +69,11 @@ async function planned(manifests: string, ...args: string[]): Promise<{ pod: any
   const { items } = JSON.parse(stdout);
   return { items, pod: items.find(({ kind }: any) => kind === 'Pod') };
 }
+
+test.each([[200, '256Mi'], [900, '900Mi']])('with %d MiB in backup.resources, the pod has %s', async (mebibytes, expected) => {
+  const { pod } = await planned(database({ backup: { ...backup, resources: { memory: Size.mebibytes(mebibytes) } } }));
+  expect(pod.spec.containers[0].resources.limits.memory).toBe(expected);
+});
 
 describe('the pod needs only the Secrets of the store', () => {
   const engine = DatabaseEngine.mysql({ version: MysqlVersion.V9_7 });

@@ -1,4 +1,4 @@
-import { KubeObject, podTemplateOf } from '../../analysis/objects';
+import { KubeObject, parseQuantity, podTemplateOf } from '../../analysis/objects';
 import { InputError } from '../command';
 import { PRODUCTS } from '../prove/products';
 import { Location, STORE_VOLUME } from './location';
@@ -40,7 +40,13 @@ export async function listerOf({ name, user, cronJob, neighbours }: Location): P
   const store = BackupStore.s3({ bucket: 'backups', region: 'us-east-1', credentials, cidrs: ['203.0.113.0/24'] });
   const stock = defaultInstance(product, 'default', { store });
   const job = stock.find((object) => object.kind === 'CronJob' && object.metadata.name.endsWith('-backup'))!;
-  return { pod, host, ...programOf(job), objects: [...neighbours, ...stock.filter(({ kind }) => kind === 'ConfigMap')] };
+  const program = programOf(job);
+  const resources = cronJob && memoryOf(host.resources) > memoryOf(program.resources) ? host.resources : program.resources;
+  return { pod, host, ...program, resources, objects: [...neighbours, ...stock.filter(({ kind }) => kind === 'ConfigMap')] };
+}
+
+function memoryOf(resources: any): number {
+  return parseQuantity(resources?.limits?.memory) ?? 0;
 }
 
 /** Without the scratch volume, which is as large as the data. */

@@ -33,6 +33,19 @@ test.each(Object.keys(WAITS))('the recorded wait %s is waiting until it is done'
   expect(ofNamespace).toEqual(states);
 });
 
+test('a member shows the progress of its restore until it is ready', () => {
+  const snapshot = last('cpu');
+  const member = memberOf(snapshot);
+  const restoring = () => appOf(snapshot).diagnoses.filter(({ cause }) => cause === 'restoring');
+  member.metadata.annotations = { 'cdk8s-patterns/restore-progress': 'replaying WAL' };
+  member.spec.nodeName = 'node-1';
+  member.status = { phase: 'Running', conditions: [] };
+
+  expect(restoring()).toMatchObject([{ state: 'waiting', message: 'the backup is being restored: replaying WAL' }]);
+  member.status.conditions.push({ type: 'Ready', status: 'True' });
+  expect(restoring()).toEqual([]);
+});
+
 describe('a failure is only a wait', () => {
   const event = (snapshot: any, reason: string) => snapshot.live.push({
     apiVersion: 'v1', kind: 'Event', metadata: { name: reason }, involvedObject: memberOf(snapshot).metadata, reason, message: reason,

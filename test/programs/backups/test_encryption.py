@@ -16,7 +16,7 @@ def decrypt(data, passphrases=(b'secret',)):
     return b''.join(encryption.decrypt([data], passphrases, 'backup'))
 
 
-@mock.patch.multiple(encryption, FRAME_BYTES=FRAME, ITERATIONS=1, by_command=encryption.by_library)
+@mock.patch.multiple(encryption, FRAME_BYTES=FRAME, ITERATIONS=1)
 class EncryptedStreams(unittest.TestCase):
     def test_data_of_any_length_is_decrypted(self):
         for length in range(3 * FRAME + 2):

@@ -84,7 +84,7 @@ def tampered(stored, other, rng):
     yield 'with a foreign header', other[:HEADER] + stored[HEADER:]
 
 
-@mock.patch.multiple(encryption, FRAME_BYTES=FRAME, ITERATIONS=1, by_command=encryption.by_library)
+@mock.patch.multiple(encryption, FRAME_BYTES=FRAME, ITERATIONS=1)
 class Tampering(unittest.TestCase):
     def test_is_detected_before_any_wrong_byte_is_returned(self):
         for seed in range(300):

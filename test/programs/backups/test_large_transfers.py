@@ -1,6 +1,7 @@
 import contextlib
 import gzip
 import itertools
+import queue
 import random
 import socket
 import subprocess
@@ -11,8 +12,8 @@ from unittest import mock
 
 from backups.strict_store import Refused, StrictStore, certificate
 from backups.test_strict_store import MIB, StoreTest
-from cdk8s_patterns.backup import container_limits
-from cdk8s_patterns.backup.store import byte_streams, connections, gzip_stream, object_store, s3_client
+from cdk8s_patterns.backup import container_limits, progress_report, restore_progress
+from cdk8s_patterns.backup.store import byte_streams, connections, encryption, gzip_stream, object_store, s3_client
 
 
 class Outage(StoreTest):
@@ -45,6 +46,62 @@ class Outage(StoreTest):
             with self.outage(request, 10**6):
                 self.assertRaises(s3_client.Unavailable, self.path.upload, 'a', [bytes(200)])
             self.assertEqual(seconds, sum(self.slept))
+
+    def test_that_loses_the_response_to_the_completion_ends_no_upload_that_is_stored(self):
+        multipart = self.server.multipart
+
+        def repeated(method, key, query, body):
+            if method != 'POST' or 'uploadId' not in query:
+                return multipart(method, key, query, body)
+            if key.endswith('stored'):
+                multipart(method, key, query, body)
+            raise Refused(404, 'NoSuchUpload')
+        self.enter(mock.patch.object(self.server, 'multipart', repeated))
+        self.assertEqual(200, self.path.upload('stored', [bytes(200)]))
+        self.assertRaisesRegex(OSError, 'NoSuchUpload', self.path.upload, 'aborted', [bytes(200)])
+
+
+class Decompression(StoreTest):
+    def unpacked(self, stored):
+        return list(byte_streams.read_ahead(gzip_stream.decompress(byte_streams.read_ahead([stored[:5], b'', stored[5:]]))))
+
+    def test_reads_what_gzip_writes_in_bounded_pieces(self):
+        for content in (b'', b'x', bytes(4 * MIB), bytes(9 * MIB + 1), random.Random(1).randbytes(MIB + 1)):
+            pieces = self.unpacked(gzip.compress(content, 1) * 2)
+            self.assertTrue(content * 2 == b''.join(pieces))
+            self.assertLessEqual(max(map(len, pieces), default=0), 4 * MIB)
+
+    def test_finds_each_truncation_a_wrong_checksum_and_appended_bytes(self):
+        stored = gzip.compress(b'some content')
+        for damaged in (*(stored[:size] for size in range(len(stored))), stored[:-8] + bytes(4) + stored[-4:], stored + b'more'):
+            self.assertRaises((EOFError, zlib.error), self.unpacked, damaged)
+
+
+class Cipher(StoreTest):
+    def test_is_the_command_only_if_python_cannot_call_the_library(self):
+        self.addCleanup(encryption.has_library.cache_clear)
+        with mock.patch.object(encryption, 'by_command', side_effect=AssertionError):
+            expected = encryption.aes_ctr(b'key', b'data')
+        for lack in (mock.patch.dict('sys.modules', ctypes=None), mock.patch('ctypes.CDLL', return_value=object())):
+            encryption.has_library.cache_clear()
+            with lack:
+                self.assertEqual(expected, encryption.aes_ctr(b'key', b'data'))
+
+
+class Progress(StoreTest):
+    def test_of_a_download_is_published_despite_api_errors_and_removed_at_the_end(self):
+        store, texts = self.store(StrictStore(self)), queue.Queue()
+        self.enter(mock.patch.object(object_store, 'PART_BYTES', 5 * MIB))
+        store.upload('a', [bytes(20 * MIB)])
+
+        def annotate(text):
+            texts.put(text)
+            raise OSError('the API server is down')
+        with mock.patch.multiple(progress_report, INTERVAL_SECONDS=0.01, annotate=annotate), progress_report.published():
+            list(itertools.islice(store.ranges('orders/a'), 3))
+            restore_progress.step(lambda: restore_progress.download('a', *store.downloaded))
+            self.assertEqual(['downloading a, 15 of 20 MiB (75%)'] * 2, [texts.get(timeout=60), texts.get(timeout=60)])
+        self.assertIsNone(texts.queue[-1])
 
 
 class Connections(StoreTest):

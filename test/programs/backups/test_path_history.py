@@ -54,7 +54,7 @@ class PathTest(StoreTest):
     def setUp(self):
         super().setUp()
         self.server = StrictStore(self)
-        self.enter(mock.patch.multiple(encryption, ITERATIONS=1, by_command=encryption.by_library))
+        self.enter(mock.patch.multiple(encryption, ITERATIONS=1))
         self.addCleanup(encryption.master_key.cache_clear)
         encryption.master_key.cache_clear()
 

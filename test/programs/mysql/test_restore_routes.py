@@ -1,5 +1,6 @@
 import json
 import random
+from unittest import mock
 
 from cdk8s_patterns.mysql.backup import inventory, repository
 from mysql.stored_history import HistoryTest, upto
@@ -139,3 +140,21 @@ class Inventory(HistoryTest):
                 self.assertRegex(' '.join([*found['problems'], *(one.get('problem', '') for one in found['backups'])]).strip(), problem)
                 for second in (second for window in windows for second in window):
                     self.assertEqual(second, self.restored(time=second * SECOND)[1])
+
+    def test_has_the_same_result_with_joined_segments(self):
+        for number in range(1, 13):
+            self.archive(number, number)
+        for number in (1, 4, 9):
+            self.back_up(number)
+        intact = dict(self.server.objects)
+        for number in range(1, 13):
+            self.server.objects = dict(intact)
+            self.delete('segment %d.%s' % (number, 'gz' if number % 3 else 'json'))
+            with mock.patch.object(inventory, 'shortened', list):
+                expected = inventory.read(self.repository.store)
+            with mock.patch.multiple(inventory, LAST_SEGMENTS=1, BATCH=4):
+                self.assertEqual(expected, inventory.read(self.repository.store))
+
+    def test_walks_through_a_full_retention_in_a_few_steps(self):
+        chain = [{'name': str(number), 'before': upto(number), 'after': upto(number + 1)} for number in range(1, 40_321)]
+        self.assertEqual(2 + inventory.LAST_SEGMENTS, len(inventory.shortened(chain)))

@@ -60,9 +60,8 @@ class Path:
 
     info = describe
 
-    def files(self, _):
-        names = ['%s-%s' % (name, 'a' * 40) for name in self.segments] + ['%08X.history' % one for one in self.histories]
-        return dict.fromkeys(names, {})
+    def names(self, _):
+        return ['%s-%s' % (name, 'a' * 40) for name in self.segments] + ['%08X.history' % one for one in self.histories]
 
     def run(self, _, file):
         history = self.histories[int(file[-16:-8], 16)]

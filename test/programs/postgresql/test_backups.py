@@ -36,12 +36,13 @@ class Store(unittest.TestCase):
                 self.assertEqual(expected, archive_get.main('backup', 'file', 'path', mode))
 
     def test_a_restore_waits_five_minutes_for_the_store_but_not_for_a_damaged_file(self):
-        for outage, code, expected, seconds in ((300, 0, 0, 300), (300, 1, 1, 300), (999, 0, 255, 310), (0, 29, 255, 0)):
+        for outage, code, expected, seconds in ((300, 0, 0, 300), (300, 1, 1, 300), (999, 0, 255, 360), (0, 29, 255, 0)):
             slept = []
 
             def call(_, command, *__, outage=outage, code=code, slept=slept):
                 return subprocess.CompletedProcess([], 49 if sum(slept) < outage else 0 if command == 'repo-ls' else code, '{}', 'ERROR: no')
             with mock.patch.object(repository.Repository, 'call', call), mock.patch('time.sleep', slept.append), \
+                    mock.patch('time.monotonic', lambda slept=slept: sum(slept)), \
                     mock.patch('sys.stderr'), mock.patch('sys.stdout'):
                 self.assertEqual((expected, seconds), (archive_get.main('backup', 'file', 'path', 'strict', 'pg'), sum(slept)))
 

@@ -104,7 +104,7 @@ class InvalidPageChecksums(unittest.TestCase):
     def restored(self, kinds, target='latest', failures=(), version=(2, 60)):
         """Returns the options of each restore. `failures`: the results of the first replays."""
         store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds)},
-                             'files.return_value': files_of('1:1-9')})
+                             'names.return_value': files_of('1:1-9')})
         store.stanza = 'pg'
         value = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(time.time() - 1.5 * 86400))
         with tempfile.TemporaryDirectory() as folder, mock.patch.object(routes, 'check_version'), \

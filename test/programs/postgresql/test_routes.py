@@ -94,7 +94,7 @@ class Archives(unittest.TestCase):
                            if number != missing)
             backup = backup_at(first, size=size)
             store = mock.Mock(stanza='pg', **{
-                'files.return_value': {**files_of(wal, size), '17-1/00000002.history': {}},
+                'names.return_value': {**files_of(wal, size), '17-1/00000002.history': {}},
                 'run.return_value': '# 3\t0/0\n\n1\t%s\tno recovery target specified\n' % lsn(promotion * size + 7)})
             expected = 'the archive lacks the WAL segment ' + segment(1 + (missing >= promotion), missing, size)
             self.assertEqual(expected if missing >= first else None,
@@ -109,12 +109,13 @@ def manifest(**files):
 class Listing(unittest.TestCase):
     def test_splits_the_windows_at_holes(self):
         archive = archive_of('1:1-3 1:5-7 2:8-9', THREE, {1: 8})
-        found = listing.windows(THREE, archive, lambda names: archive.segments[names[-1]]['time'])
+        found = listing.windows(THREE, archive, lambda names: int(names[-1][16:], 16) * 10 + 5)
         self.assertEqual([('00:21', '00:35'), ('00:51', '01:35')],
                          [(one['from'][14:19], one['to'][14:19]) for one in found])
 
     def test_knows_that_a_new_archive_has_no_commit_yet(self):
         archive, store = archive_of('1:1-30', THREE, {}), mock.Mock(**{'content.return_value': b''})
+        store.files.return_value = {name + '-0.zst': {} for name in archive.segments}
         archive.size, names = 1, sorted(archive.segments)
         zstd = mock.Mock(**{'ZSTD_decompress.return_value': 1})
         for count, stdout, stderr, expected in (

@@ -1,5 +1,6 @@
 import gzip
 import io
+import itertools
 import os
 import random
 import time
@@ -89,12 +90,12 @@ class HistoryTest(PathTest):
 
 
 class BackupJob(HistoryTest):
-    def back_up(self, sent):
-        client = mock.Mock(call=lambda *_: 'valkey_version:9.1.0\r\nused_memory:9\r\ndb0:keys=2\r\ndb3:keys=5',
-            stream=io.BytesIO(sent))
+    def back_up(self, *transfers):
+        info = 'valkey_version:9.1.0\r\nused_memory:9\r\ndb0:keys=2\r\ndb3:keys=5'
+        clients = (mock.Mock(call=lambda *_: info, stream=io.BytesIO(sent)) for sent in itertools.cycle(transfers))
         with mock.patch.object(jobs, 'source', return_value=('a', 'id')), \
                 mock.patch.dict(os.environ, BACKUP_PASSWORD='x'), \
-                mock.patch.object(jobs.resp, 'Client', return_value=client):
+                mock.patch.object(jobs.resp, 'Client', side_effect=clients):
             return jobs.back_up(self.config)
 
     def test_deletes_expired_backups_only_after_a_complete_and_readable_one(self):
@@ -105,6 +106,11 @@ class BackupJob(HistoryTest):
         self.assertEqual(KEYS, self.own.list('rdb/')[:3])
         self.assertIn('7 keys from a', self.back_up(b'$6\r\nVALKEY'))
         self.assertEqual(2, len(self.own.list('rdb/')))
+
+    def test_takes_a_new_file_if_the_member_has_dropped_the_transfer(self):
+        self.back_up(b'$99\r\nVALKEY old', b'$10\r\nVALKEY new')
+        [key] = self.own.list('rdb/')
+        self.assertEqual(b'VALKEY new', b''.join(rdb_backups.download(self.own, key)))
 
     def test_writes_nothing_to_the_path_of_another_cluster(self):
         self.write_history(self.own)

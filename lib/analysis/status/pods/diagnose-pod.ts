@@ -8,12 +8,19 @@ import { probeProblem } from './probes';
 import { referenceProblem } from './references';
 import { schedulingProblem } from './scheduling';
 
+/** A member writes it while it restores a backup (progress_report.py). */
+const RESTORE_PROGRESS = 'cdk8s-patterns/restore-progress';
+
 /** Returns the reasons why a pod isn't ready, or doesn't stay ready. */
 export function diagnosePod(context: PodContext): Diagnosis[] {
   const { pod } = context;
   const ofPod = schedulingProblem(context) ?? referenceProblem(context);
   const found = ofPod ? [ofPod] : containersIn(context).flatMap((container) =>
     imageProblem(container) ?? creationProblem(container) ?? crashProblem(container) ?? probeProblem(container) ?? hangingJob(container) ?? []);
+  const progress = pod.metadata.annotations?.[RESTORE_PROGRESS];
+  if (progress && !ofPod && !isReady(pod) && !hasEnded(pod)) {
+    found.push(waiting('restoring', `the backup is being restored: ${progress}`));
+  }
   if (found.length === 0 && !isReady(pod) && !hasEnded(pod)) {
     found.push(waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
   }

@@ -4,6 +4,7 @@ import io
 from typing import Any, BinaryIO, Callable, Iterable, Iterator
 
 MEBIBYTE = 1 << 20
+CHUNKS_AHEAD = 4
 
 
 def chunks(file: BinaryIO, size: int = MEBIBYTE) -> Iterator[bytes]:
@@ -29,6 +30,17 @@ def in_parallel(function: Callable[[Any], Any], items: Iterable, workers: int) -
                 yield running.popleft().result()
         while running:
             yield running.popleft().result()
+
+
+def read_ahead(source: Iterable[bytes]) -> Iterator[bytes]:
+    """Produces the next chunks in a thread, while the caller works on the previous chunk."""
+    from concurrent.futures import ThreadPoolExecutor
+    rest = filter(None, source)
+    with ThreadPoolExecutor(1) as pool:
+        running = collections.deque(pool.submit(next, rest, b'') for _ in range(CHUNKS_AHEAD))
+        for chunk in iter(lambda: running.popleft().result(), b''):
+            running.append(pool.submit(next, rest, b''))
+            yield chunk
 
 
 class RawReader(io.RawIOBase):

@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import os
 import ssl
+import threading
 import time
 import weakref
 from typing import List, Optional, Tuple
@@ -20,6 +21,8 @@ class Connections:
     def __init__(self, host: str, tls: bool, ca_file: Optional[str], timeout: float) -> None:
         self.host, self.tls, self.ca_file, self.timeout = host, tls, ca_file, timeout
         self.context: Optional[ssl.SSLContext] = None
+        self.ca_version = b''
+        self.loading = threading.Lock()
         # each with the time at which it expires; `pop` and `append` are safe for threads
         self.idle: Idle = []
         weakref.finalize(self, close_all, self.idle)
@@ -27,9 +30,11 @@ class Connections:
     def new(self) -> http.client.HTTPConnection:
         if not self.tls:
             return http.client.HTTPConnection(self.host, timeout=self.timeout)
-        # the store's own CA is small, and may be replaced
-        if self.ca_file or self.context is None:
-            self.context = tls_context(self.ca_file)
+        with self.loading:
+            version = version_of(self.ca_file)
+            if self.context is None or version != self.ca_version:
+                self.context = tls_context(self.ca_file)
+                self.ca_version = version
         return http.client.HTTPSConnection(self.host, timeout=self.timeout, context=self.context)
 
     def keep(self, connection: http.client.HTTPConnection) -> None:
@@ -43,6 +48,13 @@ class Connections:
                     return connection
                 connection.close()
         return None
+
+
+def version_of(ca_file: Optional[str]) -> bytes:
+    """The store's own CA may be replaced. `tls_context` reports a missing file."""
+    with contextlib.suppress(OSError), open(ca_file or os.devnull, 'rb') as file:
+        return file.read()
+    return b''
 
 
 def close_all(idle: Idle) -> None:

@@ -9,7 +9,6 @@ import hashlib
 import hmac
 import itertools
 import os
-import shutil
 import subprocess
 from typing import Iterable, Iterator, List
 
@@ -73,9 +72,19 @@ def tag(key: bytes, ciphertext: bytes) -> bytes:
 
 
 def aes_ctr(key: bytes, data: bytes) -> bytes:
-    """Python has no AES. Images of databases have the command `openssl`, and the image of Python has only its library."""
+    """Python has no AES. OpenSSL's library is several times faster than its command, which starts for each frame."""
     secret = hmac.digest(key, b'encryption', 'sha256').hex()
-    return data and (by_command if shutil.which('openssl') else by_library)(secret, data)
+    return data and (by_library if has_library() else by_command)(secret, data)
+
+
+@functools.lru_cache()
+def has_library() -> bool:
+    """An embedded Python, such as that of mysqlsh, may lack ctypes, or hide the functions of its OpenSSL."""
+    try:
+        by_library('probe', b'probe')
+    except (ImportError, AttributeError, OSError):
+        return False
+    return True
 
 
 def by_command(secret: str, data: bytes) -> bytes:

@@ -52,6 +52,8 @@ class Store:
         self.identity: Optional[str] = None
         self.recorded: Optional[List[bytes]] = None
         self.samples: Samples = tuple
+        # of the latest download: the bytes that have arrived, and the size of the object
+        self.downloaded = (0, 0)
 
     def at(self, path: str) -> 'Store':
         return Store({**self.config, 'path': self.prefix + path}, self.client.attempts, self.client.timeout)
@@ -203,7 +205,13 @@ class Store:
 
         parts, lengths = zip(*in_parallel(put, enumerate(bodies, 1), self.workers))
         self.check_owner()
-        self.client.request('POST', key, upload, ('<CompleteMultipartUpload>%s</CompleteMultipartUpload>' % ''.join(parts)).encode())
+        try:
+            self.client.request('POST', key, upload, ('<CompleteMultipartUpload>%s</CompleteMultipartUpload>' % ''.join(parts)).encode())
+        except Rejected as error:
+            # an attempt whose response was lost may have completed the upload
+            name = key[len(self.prefix):]
+            if error.code != 'NoSuchUpload' or self.sizes(name).get(name) != sum(lengths):
+                raise
         return sum(lengths)
 
     def abort_abandoned(self, prefix: str) -> None:
@@ -239,6 +247,7 @@ class Store:
             return body
 
         size = 0
+        self.downloaded = (0, 0)
         try:
             status, headers, first = get(0, {})
             yield first
@@ -246,7 +255,9 @@ class Store:
                 size, same_version = int(headers['Content-Range'].rpartition('/')[2]), {'if-match': headers['ETag']}
                 offsets = range(len(first), size, PART_BYTES)
                 del first
-                yield from in_parallel(next_range, offsets, self.workers)
+                for body, offset in zip(in_parallel(next_range, offsets, self.workers), offsets):
+                    self.downloaded = (offset + len(body), size)
+                    yield body
         except Rejected as error:
             if error.code == 'NoSuchKey':
                 raise Unreadable('%s is missing' % key) from None

@@ -56,6 +56,8 @@ class S3Client:
         self.host, self.root = (url.netloc, '/' + config['bucket']) if config.get('pathStyle') else (config['bucket'] + '.' + url.netloc, '')
         self.connections = Connections(self.host, url.scheme == 'https', config.get('caFile'), timeout)
         self.has_responded = False
+        # a short program with many requests sets the result of `credentials`
+        self.fixed_keys: Optional[Dict[str, str]] = None
 
     def request(self, method: str, key: str, query: Optional[dict] = None, body: Body = b'',
                 headers: Optional[dict] = None) -> Response:
@@ -74,7 +76,7 @@ class S3Client:
         return response
 
     def send(self, method: str, path: str, query: str, body: Body, headers: Dict[str, str]) -> Response:
-        keys = self.credentials()
+        keys = self.fixed_keys or self.credentials()
         headers = {**headers, 'host': self.host, **content_headers(method, body),
                    'x-amz-date': time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}
         if 'session-token' in keys:

@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 from typing import Optional
 
-from ...backup import backup_status, container_limits, path_history
+from ...backup import backup_status, container_limits, path_history, progress_report
 from ...backup.store.object_store import CONFIG, Store
 from ...common import kube_api
 from ...common.log_once import LogOnce
@@ -40,7 +40,8 @@ def restore(data: Path) -> None:
         began, version = time.monotonic(), VERSION.resolve()
         try:
             config = read_config()
-            summary = attempt(config)
+            with progress_report.published():
+                summary = attempt(config)
             break
         except FAILURES as error:
             log('cannot restore the backup: %s' % error, level='WARNING')

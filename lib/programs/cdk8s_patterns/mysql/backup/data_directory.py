@@ -5,7 +5,7 @@ import tarfile
 from pathlib import Path
 from typing import BinaryIO, Iterator
 
-from ...backup.store.byte_streams import chunks
+from ...backup.store.byte_streams import MEBIBYTE, chunks
 
 # The identity of a server, and files that it creates again.
 SKIPPED = ('auto.cnf', '*.pem', '#innodb_temp', '#clone', 'relay.*', 'relay-*')
@@ -39,7 +39,7 @@ def packed_size(data: Path) -> int:
 
 def unpack(source: BinaryIO, data: Path) -> None:
     data.mkdir()
-    with tarfile.open(fileobj=source, mode='r|') as archive:
+    with tarfile.open(fileobj=source, mode='r|', bufsize=MEBIBYTE) as archive:
         for entry in archive:
             path = (data / entry.name).resolve()
             if data.resolve() not in path.parents or not (entry.isdir() or entry.isfile()):
@@ -48,7 +48,7 @@ def unpack(source: BinaryIO, data: Path) -> None:
             content = archive.extractfile(entry)
             if content is not None:
                 with open(path, 'wb') as file:
-                    shutil.copyfileobj(content, file)
+                    shutil.copyfileobj(content, file, MEBIBYTE)
                     file.flush()
                     os.fsync(file.fileno())
     source.read()  # gzip verifies its checksum at the end

@@ -24,8 +24,8 @@ REPLAY_SETTINGS = ('innodb_ft_min_token_size', 'innodb_ft_max_token_size', 'inno
                    'innodb_ft_user_stopword_table', 'ngram_token_size', 'innodb_default_row_format', 'innodb_file_per_table',
                    'default_week_format', 'div_precision_increment')
 OPTIONS = 'select json_object(%s)' % ', '.join("'%s', @@global.%s" % (name, name) for name in CLONE_SETTINGS + REPLAY_SETTINGS)
-# A donor that falls behind would make flow control throttle the primary.
-MEBIBYTES_PER_SECOND = 100
+# A donor that falls behind would make flow control throttle the primary. The limit is for each worker, so it grows with `backup.resources`.
+MEBIBYTES_PER_SECOND = 50
 # After a complete clone, a server without a supervisor shuts down with this error.
 CLONED = 'ERROR 3707'
 # A donor serves one clone at a time, and may be replaced in a rolling update.
@@ -66,9 +66,10 @@ def clone(hosts: list[str]) -> tuple[str, dict]:
     shutil.rmtree(DATA, ignore_errors=True)
     server = ScratchServer(DATA, options)
     server.initialize()
+    bandwidth = MEBIBYTES_PER_SECOND * container_limits.workers()
     with server.running():
         try:
-            server.rows('set global clone_max_data_bandwidth = %d, clone_donor_timeout_after_network_failure = 1;' % MEBIBYTES_PER_SECOND
+            server.rows('set global clone_max_data_bandwidth = %d, clone_donor_timeout_after_network_failure = 1;' % bandwidth
                         + group.clone_from(donor, os.environ['REPLICATION_PASSWORD']))
         except OSError as error:
             if CLONED not in str(error):

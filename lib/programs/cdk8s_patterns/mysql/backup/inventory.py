@@ -9,14 +9,16 @@ from .. import gtids
 from .repository import BACKUPS, DAMAGE, SEGMENTS, Repository, damage, names_in, number_of, time_of
 
 # A day has 2,880 descriptions.
-THREADS = 32
+THREADS, BATCH = 32, 20
+# The search for the last transaction skips at most this many damaged segments one by one.
+LAST_SEGMENTS = 20
 MAX_PROBLEMS = 20
 
 
 def read(store: Store) -> dict:
     repository, sizes = Repository(store), {**store.sizes(BACKUPS), **store.sizes(SEGMENTS)}
     names = names_in(sizes)
-    described = dict(zip(names, in_parallel(repository.describe, names, THREADS)))
+    described = descriptions(repository, names)
     problems = {name: stored_problem(name, described[name], sizes) for name in names}
     backups, segments = ([name for name in names if name.startswith(folder)] for folder in (BACKUPS, SEGMENTS))
     problems.update({name: problems[name] or read_problem(repository, name) for name in backups})
@@ -25,6 +27,7 @@ def read(store: Store) -> dict:
     # without a description, only the content shows what a segment adds
     chain = [one for name in segments if not problems[name]
              for one in [described[name] or from_content(repository, name)] if one]
+    chain = shortened(chain)
     spans = [span(repository, backup, chain) for name in backups for backup in [described[name]]
              if backup and not problems[name]]
     general += ['the archive has a hole before ' + hole for _, _, hole in spans if hole]
@@ -35,6 +38,28 @@ def read(store: Store) -> dict:
         'windows': [{'from': timestamp(first), 'to': timestamp(last)} for first, last in joined(spans)],
         'problems': list(dict.fromkeys(filter(None, general)))[:MAX_PROBLEMS],
     }
+
+
+def descriptions(repository: Repository, names: list[str]) -> dict[str, Optional[dict]]:
+    client = repository.store.client
+    client.fixed_keys = client.credentials()
+    batches = (names[start:start + BATCH] for start in range(0, len(names), BATCH))
+    found = in_parallel(lambda batch: {name: repository.describe(name) for name in batch}, batches, THREADS)
+    return {name: description for batch in found for name, description in batch.items()}
+
+
+def shortened(chain: list[dict]) -> list[dict]:
+    """Joins the middle of each run of segments that continue each other, so that not every backup walks through thousands."""
+    runs: list[list[dict]] = []
+    for segment in chain:
+        if not runs or segment.get('before') != runs[-1][-1]['after']:
+            runs.append([])
+        runs[-1].append(segment)
+    for run in runs:
+        middle = run[1:-LAST_SEGMENTS]
+        if middle:
+            run[1:-LAST_SEGMENTS] = [{**middle[-1], 'before': middle[0]['before']}]
+    return [segment for run in runs for segment in run]
 
 
 def stored_problem(name: str, described: Optional[dict], sizes: dict[str, int]) -> Optional[str]:

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple, Optional
 
+from ...backup import restore_progress
 from .. import gtids, sql
 from . import data_directory
 from .relay_logs import NoRoute, RelayLogs, Target
@@ -78,6 +79,7 @@ def recovered(repository: Repository, backups: list[dict], target: Target, data:
             check(backup['options'])
             try:
                 expected = download(repository, backup, backups, target, data)
+                restore_progress.step(lambda: 'starting a server on the restored data')
                 server = stack.enter_context(ScratchServer(data, backup['options']).running())
                 break
             except NoRoute as error:  # an older backup needs the same segments
@@ -108,6 +110,7 @@ def download(repository: Repository, backup: dict, backups: list[dict], target: 
     if not target.follows(backup):
         raise AfterTarget('the target is before it')
     logs = RelayLogs(repository, backup, target, data)
+    restore_progress.step(lambda: 'downloading the binary log, %d segments so far' % logs.files)
     try:
         logs.write()
     except NoRoute:
@@ -122,6 +125,7 @@ def download(repository: Repository, backup: dict, backups: list[dict], target: 
 def unpack(repository: Repository, backup: dict, data: Path) -> None:
     """Adds the `gtids` of a backup that has no description."""
     shutil.rmtree(data, ignore_errors=True)
+    restore_progress.step(lambda: restore_progress.download(backup['name'], *repository.store.downloaded))
     data_directory.unpack(repository.open(backup['name']), data)
     if not backup['gtids']:
         with ScratchServer(data, backup['options']).running() as server:
@@ -145,9 +149,16 @@ def remove_relay_logs(data: Path) -> None:
 
 
 def replay(server: ScratchServer, expected: str) -> None:
+    before = applied = count(server.executed())
+    restore_progress.step(lambda: 'replaying the binary log, %d of %d transactions' % (applied - before, count(expected) - before))
     server.rows("change replication source to source_host = 'archive', relay_log_file = 'relay.000001', relay_log_pos = 4; start replica sql_thread")
     while server.value('select wait_for_executed_gtid_set(%s, 5)' % sql.quoted(expected)) != '0':
+        applied = count(server.executed())
         status = ' '.join(server.rows("show replica status for channel ''")).split('\t')
         if status[RUNNING] != 'Yes':
             raise OSError('an archived transaction failed with the error %s: see the log' % status[ERROR_NUMBER])
     server.rows('stop replica; reset replica all')
+
+
+def count(executed: str) -> int:
+    return sum(last - first + 1 for intervals in gtids.parse(executed).values() for first, last in intervals)

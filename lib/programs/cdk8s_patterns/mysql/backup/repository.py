@@ -13,7 +13,6 @@ A cluster that recovers from the path continues it. Its group has a new name, so
 """
 import calendar
 import contextlib
-import gzip
 import hashlib
 import io
 import itertools
@@ -22,11 +21,11 @@ import re
 import secrets
 import time
 import zlib
-from typing import BinaryIO, Iterable, Iterator, Optional, cast
+from typing import BinaryIO, Iterable, Iterator, Optional
 
-from ...backup.store.byte_streams import reader
+from ...backup.store.byte_streams import read_ahead, reader
 from ...backup.store.encryption import Unreadable
-from ...backup.store.gzip_stream import compress
+from ...backup.store.gzip_stream import compress, decompress
 from ...backup.store.object_store import CONFIG, Store
 from ...common import kube_api
 from .. import gtids
@@ -42,7 +41,7 @@ FIELDS: dict[str, dict] = {BACKUPS: {'gtids': str, 'finished': (int, float), 'op
 # The primary writes the time into this table before each segment, and a drill reads it.
 HEARTBEAT = 'mysql.cdk8s_patterns_heartbeat'
 # What reading a damaged or missing object raises, unlike an unavailable store.
-DAMAGE = (Unreadable, gzip.BadGzipFile, EOFError, zlib.error, ValueError)
+DAMAGE = (Unreadable, EOFError, zlib.error, ValueError)
 
 
 def read_config() -> dict:
@@ -103,7 +102,7 @@ class Repository:
             if isinstance(found, dict) and all(isinstance(found.get(key), kind) for key, kind in fields.items()):
                 if found.get('checksum') not in (None, checksum(found)):
                     return None
-                gtids.compact(*(found[key] for key, kind in fields.items() if kind is str))
+                gtids.parse(gtids.union(*(found[key] for key, kind in fields.items() if kind is str)))
                 return dict(found, name=name)
         return None
 
@@ -155,7 +154,11 @@ class Repository:
         return stored
 
     def open(self, name: str) -> BinaryIO:
-        return cast(BinaryIO, gzip.GzipFile(fileobj=reader(self.store.download(name + '.gz')), mode='rb'))
+        stored = self.store.download(name + '.gz')
+        if self.store.workers == 1 or name.startswith(SEGMENTS):
+            return reader(decompress(stored))
+        # only one thread can decompress, so others decrypt and write
+        return reader(read_ahead(decompress(read_ahead(stored))))
 
     def segments_after(self, backup: dict, names: Optional[list[str]] = None) -> list[str]:
         """Returns the segments that a backup needs. Two earlier ones are included, because two primaries can write the same number."""

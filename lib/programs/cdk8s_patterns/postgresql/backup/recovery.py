@@ -2,6 +2,7 @@
 import contextlib
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -9,9 +10,9 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
-from ...backup import container_limits
+from ...backup import container_limits, restore_progress
 from .. import psql
-from . import wal_archive
+from . import outage, prefetch, wal_archive
 from .repository import Repository, accepting
 
 SOCKET = '/tmp'
@@ -28,6 +29,7 @@ INHERITED = ('shared_preload_libraries', 'max_prepared_transactions', 'max_repli
 # PostgreSQL's messages for a target that the WAL after a backup doesn't have.
 ENDED = 'recovery ended before configured recovery target'
 TOO_EARLY = 'recovery stop point is before consistent recovery point'
+LOG_TAIL_BYTES = 1 << 18
 
 Query = Callable[[str], str]
 
@@ -42,11 +44,51 @@ class EndsEarly(Unreachable):
 
 def restore_files(repository: Repository, folder: str, backup: dict, *options: str) -> None:
     """`folder` is scratch space. The source's ALTER SYSTEM settings are discarded, with the recovery settings that pgBackRest adds to them."""
+    def attempt() -> None:
+        resuming = prepare(folder)
+        repository.run('restore', '--pg1-path=' + folder, '--process-max=%d' % container_limits.workers(), '--set=' + backup['label'],
+                       *accepting(backup), *options, *resuming)
+
+    restore_progress.step(lambda: restore_progress.download(backup['label'], bytes_in(folder), backup['info']['size']))
+    outage.outlast(repository, attempt)
+    Path(folder, 'postgresql.auto.conf').write_text('')
+
+
+def prepare(folder: str) -> list[str]:
+    """Returns the options with which pgBackRest keeps those files of an earlier attempt that have the backup's checksums."""
+    if any(Path(folder, name).exists() for name in ('backup.manifest', 'PG_VERSION')):
+        Path(folder, 'postmaster.pid').unlink(missing_ok=True)
+        os.chmod(folder, 0o700)
+        return ['--delta']
     shutil.rmtree(folder, ignore_errors=True)
     os.mkdir(folder, 0o700)
-    repository.run('restore', '--pg1-path=' + folder, '--process-max=%d' % container_limits.workers(), '--set=' + backup['label'],
-                   *accepting(backup), *options)
-    Path(folder, 'postgresql.auto.conf').write_text('')
+    return []
+
+
+def bytes_in(folder: str) -> int:
+    return sum(os.lstat(os.path.join(parent, name)).st_size for parent, _, names in os.walk(folder) for name in names)
+
+
+def replay_progress(log: Path, last_archived: Optional[str]) -> str:
+    """The server accepts no queries yet. It logs each segment, and the time that it has reached at each restartpoint."""
+    with log.open('rb') as file:
+        file.seek(max(0, log.stat().st_size - LOG_TAIL_BYTES))
+        text = file.read().decode(errors='replace')
+    segments = re.findall(r'restored log file "([0-9A-F]{24})"', text)
+    times = re.findall(r'completed transaction was at log time (.+?)\.?\n', text)
+    parts = ['replaying WAL', segments and 'at ' + segments[-1], times and 'past ' + times[-1], last_archived and 'up to ' + last_archived]
+    return ', '.join(str(part) for part in parts if part)
+
+
+def restore_command(repository: Repository, folder: str) -> str:
+    """Starting Python can take longer than replaying a segment, so archive_get.py runs only after an error. The code 1 means a missing file."""
+    options = shlex.join(['--config=/dev/null', '--pg1-path=' + folder, *prefetch.options(repository, folder)])
+    return '; '.join([
+        'mv %s/%%f %%p 2>/dev/null && exit' % prefetch.queue(repository),
+        'pgbackrest archive-get %s %%f %%p 2>/dev/null' % options,
+        'case $? in 0) exit 0;; 1) exit 1;; esac',
+        'exec python3 %s %s %%f %%p strict %s' % (Path(__file__).with_name('archive_get.py'), repository.prop, repository.stanza),
+    ])
 
 
 @contextlib.contextmanager
@@ -61,10 +103,12 @@ def recovered(repository: Repository, programs: str, folder: str, parameters: di
         **{name: subprocess.run([*postgres, '-C', name], stdout=subprocess.PIPE, text=True, check=True).stdout.strip() for name in INHERITED},
         **SETTINGS, **parameters, 'recovery_target_action': 'promote',
         'shared_buffers': '%dMB' % max((container_limits.mebibytes() - RESERVED_MEBIBYTES) // 4, MIN_BUFFER_MEBIBYTES),
-        'restore_command': 'python3 %s %s %%f %%p strict %s' % (Path(__file__).with_name('archive_get.py'), repository.prop, repository.stanza),
+        'restore_command': restore_command(repository, folder),
     }
     with log.open('w') as output:
-        server = subprocess.Popen([*postgres, *('--%s=%s' % setting for setting in settings.items())], stdout=output, stderr=output)
+        server = subprocess.Popen([*postgres, *('--%s=%s' % setting for setting in settings.items())], stdout=output, stderr=output,
+                                  env=repository.environment())
+    restore_progress.step(lambda: replay_progress(log, last_archived))
 
     def query(text: str) -> str:
         return psql.run(programs + '/psql', 'host=%s user=postgres dbname=postgres' % SOCKET, text).strip()
@@ -77,13 +121,14 @@ def recovered(repository: Repository, programs: str, folder: str, parameters: di
                 reason = '; '.join(re.findall(r'(?:(?:FATAL|PANIC):  |(?=can.t fetch ))(.+)', text)[:2])
                 kind = EndsEarly if ENDED in reason else Unreachable if TOO_EARLY in reason else OSError
                 raise kind('the recovery failed: ' + reason)
-            time.sleep(0.5)
+            time.sleep(0.1)
         if last_archived:
             check_complete(last_archived, last_history(folder).read_text(), int(query('select bytes_per_wal_segment from pg_control_init()')))
         yield query
     finally:
         server.send_signal(signal.SIGINT)  # a fast shutdown
         server.wait()
+        prefetch.discard(folder)
 
 
 def last_history(folder: str) -> Path:

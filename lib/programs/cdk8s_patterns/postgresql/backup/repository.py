@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any, Iterator, Optional
 
 from . import store_errors
 
@@ -23,6 +23,8 @@ BUNDLES = '/tmp'
 OPTIONS = {
     'log-level-file': 'off', 'log-level-console': 'off', 'log-level-stderr': 'warn', 'lock-path': '/tmp/pgbackrest', 'spool-path': '/tmp/pgbackrest',
     'compress-type': 'zst', 'repo1-bundle': 'y', 'archive-mode-check': 'n', 'io-timeout': '30',
+    # the default of 3 takes nearly twice the CPU time, which a member spends
+    'compress-level': '1',
     'pg1-path': DATA, 'pg1-socket-path': '/run/postgresql', 'pg1-user': 'postgres',
 }
 # The releases of pgBackRest that introduced these options.
@@ -43,6 +45,10 @@ INFO_READABLE = (0, 2)
 
 class Damaged(OSError):
     """A file in the store is missing or has the wrong content, so another attempt would fail too."""
+
+
+class Unavailable(OSError):
+    """The store is overloaded or unreachable, so another attempt can succeed."""
 
 
 def config() -> dict:
@@ -128,7 +134,7 @@ class Repository:
         message = 'unable to load info file' in done.stderr and self.info_problem()
         if message:
             return OSError(message)
-        kind = Damaged if done.returncode in DAMAGE_CODES else OSError
+        kind = Unavailable if store_errors.is_outage(done.stderr) else Damaged if done.returncode in DAMAGE_CODES else OSError
         return kind(store_errors.with_advice(store_errors.message(done), self.prop))
 
     def info_problem(self) -> Optional[str]:
@@ -156,6 +162,22 @@ class Repository:
         """Returns the `size` and the `time` of all files below a folder."""
         found = self.query('repo-ls', '--recurse', path)
         return {name: entry for name, entry in found.items() if entry['type'] == 'file'}
+
+    def names(self, path: str) -> Iterator[str]:
+        """Yields the files and folders below a folder while pgBackRest lists them, because an archive can have millions."""
+        command = ['pgbackrest', '--config=/dev/null', 'repo-ls', '--recurse', path]
+        with subprocess.Popen(command, env=self.environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              encoding='utf-8', errors='replace') as process:
+            for line in process.stdout or ():
+                yield line.rstrip('\n')
+            _, errors = process.communicate()
+        if process.returncode != 0:
+            raise self.error(subprocess.CompletedProcess(command, process.returncode, '', errors))
+
+    def fingerprint(self) -> str:
+        """Changes with the store, the path and the keys, which a background process of pgBackRest keeps from its start."""
+        options = sorted(option for option in self.environment().items() if option[0].startswith('PGBACKREST_REPO'))
+        return hashlib.sha256(ascii(options).encode()).hexdigest()[:8]
 
     def stanzas(self, *options: str) -> list[str]:
         return self.folders('archive', *options)
@@ -202,8 +224,9 @@ class Repository:
         except ValueError:  # its message has undecrypted bytes
             status = {'code': None, 'message': 'pgBackRest can\'t read its info files'}
         if status['code'] not in INFO_READABLE:
-            raise OSError(self.info_problem() or 'the path %s can\'t be read: %s'
-                          % (self.location['path'], store_errors.printable(status['message'])))
+            kind = Unavailable if store_errors.is_outage(status['message']) else OSError
+            raise kind(self.info_problem() or 'the path %s can\'t be read: %s'
+                       % (self.location['path'], store_errors.printable(status['message'])))
         return info
 
     def info(self) -> dict:

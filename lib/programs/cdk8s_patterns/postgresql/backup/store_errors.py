@@ -18,6 +18,11 @@ ADVICE = {
     r'unable to get address|unable to connect|timeout (connecting|after)':
         'check the endpoint of %s.store, and that NetworkPolicies allow it',
 }
+# The failures of a store that is overloaded or unreachable.
+OUTAGE = (r'\[(5\d\d|408|429)\] |failed with (5\d\d|408|429)|unable to (get address|connect to \')|timeout (connecting|after)|'
+          r'(?i:unexpected eof)|TLS (syscall )?error')
+# Those of the connection to a member look alike, and have its port or its protocol.
+OF_MEMBER = r':8432\b|remote-\d|unable to find (primary|standby)'
 
 
 class InfoFile(NamedTuple):
@@ -28,6 +33,10 @@ class InfoFile(NamedTuple):
 def message(done: subprocess.CompletedProcess) -> str:
     text = done.stderr[max(0, done.stderr.find('ERROR:')):]
     return printable(text) or 'pgbackrest ended with code %d' % done.returncode
+
+
+def is_outage(output: str) -> bool:
+    return bool(re.search(OUTAGE, output)) and not re.search(OF_MEMBER, output)
 
 
 def printable(text: str) -> str:

@@ -3,15 +3,17 @@
 pgBackRest reports only the first and the last segment, and PostgreSQL takes a missing segment for the end.
 """
 import re
-from typing import Iterable, Optional
+from typing import Iterable, Iterator, Optional
 
 from .repository import Repository
 
-SEGMENT_FILE = r'(?:^|/)([0-9A-F]{24})-[0-9a-f]{40}(?:\.\w+)?$'
+SEGMENT_FILE = re.compile(r'([0-9A-F]{24})-[0-9a-f]{40}(?:\.\w+)?')
 DEFAULT_SEGMENT_SIZE = 16 << 20
 SEGMENT_SIZES = [1 << bits for bits in range(20, 31)]
 # The bytes of WAL whose segments have the same first 16 digits.
 LOG_SIZE = 1 << 32
+# How many names `replayable` returns at most.
+LAST_SEGMENTS = 100
 
 # The position at which each earlier timeline ended.
 History = dict[int, int]
@@ -50,21 +52,55 @@ def segment_size(backups: list[dict], segments: Iterable[str]) -> int:
     return DEFAULT_SEGMENT_SIZE if is_open else max(sizes, default=DEFAULT_SEGMENT_SIZE)
 
 
+class Segments:
+    """A set of segments with one bit for each, because a retention can have millions."""
+
+    def __init__(self) -> None:
+        # both by the first 16 digits
+        self.bits: dict[str, int] = {}
+        self.folders: dict[str, str] = {}
+
+    def add(self, name: str, folder: str) -> None:
+        index = int(name[16:], 16)
+        if index < LOG_SIZE // SEGMENT_SIZES[0]:
+            self.bits[name[:16]] = self.bits.get(name[:16], 0) | 1 << index
+            self.folders[name[:16]] = folder
+
+    def __contains__(self, name: str) -> bool:
+        return bool(self.bits.get(name[:16], 0) >> int(name[16:], 16) & 1)
+
+    def __iter__(self) -> Iterator[str]:
+        for start, bits in self.bits.items():
+            yield from ('%s%08X' % (start, index) for index in range(bits.bit_length()) if bits >> index & 1)
+
+    def last_of_folders(self) -> list[str]:
+        return ['%s%08X' % (start, bits.bit_length() - 1) for start, bits in self.bits.items()]
+
+
 class Archive:
-    def __init__(self, files: dict[str, dict], backups: list[dict], size: Optional[int] = None) -> None:
+    def __init__(self, files: Iterable[str], backups: list[dict], size: Optional[int] = None) -> None:
         """`files`: those below the stanza's archive. A backup proves that its last segment existed."""
-        matches = ((re.search(SEGMENT_FILE, file), file) for file in files)
-        self.segments = {match[1]: {**files[file], 'file': file} for match, file in matches if match}
-        self.size = size or segment_size(backups, self.segments)
-        self.last = max([*self.segments, *(backup['archive']['stop'] for backup in backups)], default=None)
+        self.segments = Segments()
+        histories = {}
+        for file in files:
+            folder, _, name = file.rpartition('/')
+            if SEGMENT_FILE.fullmatch(name):
+                self.segments.add(name[:24], folder)
+            elif name.endswith('.history'):
+                histories[name] = file
+        ends = self.segments.last_of_folders()
+        self.size = size or segment_size(backups, ends)
+        self.last = max([*ends, *(backup['archive']['stop'] for backup in backups)], default=None)
         self.timeline = timeline_of(self.last) if self.last else 1
-        self.history_file = next((file for file in files if file.endswith('%08X.history' % self.timeline)), None)
+        self.history_file = histories.get('%08X.history' % self.timeline)
+        # the numbers that `first_missing` has found without a hole, by its `timeline`
+        self.runs: dict[Optional[int], list[range]] = {}
         self.history: History = {}
 
     @classmethod
     def read(cls, repository: Repository, backups: list[dict], size: Optional[int] = None) -> 'Archive':
         folder = 'archive/' + repository.stanza
-        archive = cls(repository.files(folder), backups, size)
+        archive = cls(repository.names(folder), backups, size)
         if archive.history_file:
             archive.history = parse_history(repository.run('repo-get', '%s/%s' % (folder, archive.history_file)))
         return archive
@@ -80,23 +116,42 @@ class Archive:
         timeline = timeline_of(backup['archive']['stop'])
         return timeline == self.timeline or position(backup['lsn']['stop']) <= self.history.get(timeline, -1)
 
+    def stored(self, repository: Repository, name: str) -> dict:
+        """Returns the `file` of a segment, and the `time` of its upload."""
+        folder = 'archive/%s/%s' % (repository.stanza, self.segments.folders[name[:16]])
+        for file, entry in repository.files(folder).items():
+            if file.startswith(name + '-'):
+                return {**entry, 'file': '%s/%s' % (folder, file)}
+        raise OSError('the WAL segment %s has expired meanwhile: try again' % name)
+
+    def first_missing(self, first: int, timeline: Optional[int] = None) -> int:
+        """Returns the number at which a recovery from `first` ends. Hundreds of backups can share a run of segments."""
+        runs = self.runs.setdefault(timeline, [])
+        number = next((run.stop for run in runs if first in run), first)
+        known = {run.start: run.stop for run in runs if run}
+        while self.name(number, timeline) in self.segments:
+            number = known.get(number, number + 1)
+        runs.append(range(first, number))
+        return number
+
     def replayable(self, backup: dict) -> list[str]:
-        """Returns the segments from the start of a backup to the first hole. Empty if the backup itself lacks one."""
+        """Returns the last of the segments from the start of a backup to the first hole. Empty if the backup itself lacks one."""
         own = None if self.descends_from(backup) else timeline_of(backup['archive']['stop'])
         first = number_of(backup['archive']['start'], self.size)
-        names: list[str] = []
-        while self.name(first + len(names), own) in self.segments:
-            names.append(self.name(first + len(names), own))
-        return names if first + len(names) > number_of(backup['archive']['stop'], self.size) else []
+        end = self.first_missing(first, own)
+        if end <= number_of(backup['archive']['stop'], self.size):
+            return []
+        return [self.name(number, own) for number in range(first, end)[-LAST_SEGMENTS:]]
 
     def hole(self, backup: dict) -> Optional[str]:
         """Returns what is missing between a backup and the end of the archive, or None."""
         if not self.descends_from(backup):
             return 'the timeline %d doesn\'t continue it' % self.timeline if self.history else (
                 'the archive lacks %08X.history' % self.timeline)
-        numbers = range(number_of(backup['archive']['start'], self.size), number_of(self.last or '', self.size) + 1)
-        missing = next((name for name in map(self.name, numbers) if name not in self.segments), None)
-        return missing and 'the archive lacks the WAL segment ' + missing
+        missing = self.first_missing(number_of(backup['archive']['start'], self.size))
+        if missing > number_of(self.last or '', self.size):
+            return None
+        return 'the archive lacks the WAL segment ' + self.name(missing)
 
     def target_timeline(self, backup: dict) -> str:
         """With 'latest', PostgreSQL would stop searching at the first missing history file."""

@@ -8,6 +8,7 @@ Arguments: the directory of PostgreSQL's programs, and those that Patroni append
 import contextlib
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -56,6 +57,8 @@ def main() -> None:
     options = dict(argument.split('=', 1) for argument in sys.argv[2:])
     connection = options['--connstring']
     source = re.findall(r'\bhost=([^. ]+)', connection)[0]
+    # another member has finished the restore that this member had begun (restore.py)
+    shutil.rmtree(options['--datadir'] + '.restore', ignore_errors=True)
     if not copy(sys.argv[1], options['--datadir'], connection, lambda: has_successor(source)):
         logger.warning('the copy has failed, or %s is no longer the primary' % source)
         time.sleep(RETRY_SECONDS)

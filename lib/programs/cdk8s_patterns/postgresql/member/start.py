@@ -85,7 +85,8 @@ def await_other_volumes(folder: str) -> None:
 
 
 def prepare(folder):
-    shutil.rmtree(folder + '.restore', ignore_errors=True)  # of an interrupted restore (restore.py)
+    if not os.path.exists('/etc/backup'):  # otherwise restore.py resumes an interrupted restore
+        shutil.rmtree(folder + '.restore', ignore_errors=True)
     pending = PendingBootstrap(folder, lambda: until_success(bootstrap_marker))
     if unfinished(folder):
         system = system_identifier(folder)

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 from typing import BinaryIO, Iterator, Optional
 
+from ...backup import container_limits
 from ...backup.job import backup_job, retention
 from ...backup.store import backup_listing, gzip_stream
 from ...backup.store.byte_streams import MEBIBYTE
@@ -21,6 +22,8 @@ from . import rdb_backups
 ATTEMPTS, PAUSE_SECONDS = 24, 5
 # Like the server's `repl-timeout`. It sends line breaks while it prepares the file.
 TIMEOUT_SECONDS = 60
+# The member drops a transfer that waits longer for the store, and frees the memory of its fork. A new transfer follows the outage.
+TRANSFERS = 3
 PORT = 6379
 # The drill's server (drill.sh) starts when this folder has data, and creates `exited` when it ends.
 SCRATCH = '/scratch/'
@@ -28,9 +31,21 @@ SCRATCH = '/scratch/'
 
 def back_up(config: dict) -> str:
     settings = config['backup']
-    store = Store(settings['location'])
+    store = Store(settings['location'], workers=container_limits.workers())
     dumps = rdb_backups.dumps_in(store)
-    host, origin = retry(lambda: source(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
+    key, summary = retry(lambda: upload(store, config['hosts']), attempts=TRANSFERS, seconds=0, errors=(ConnectionError, ssl.SSLEOFError))
+    # older backups are deleted only if this one can be read
+    for _ in rdb_backups.download(store, key):
+        pass
+    for expired in retention.expired(dumps.times(), settings.get('retentionDays'), settings['retentionCount']):
+        store.delete(expired)
+    return summary
+
+
+def upload(store: Store, hosts: list[str]) -> tuple[str, str]:
+    """Streams a new RDB file into the store. Returns its key, and a summary."""
+    dumps = rdb_backups.dumps_in(store)
+    host, origin = retry(lambda: source(hosts), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     dumps.claim(origin)
     store.abort_abandoned(dumps.prefix)
     client = resp.Client((host, PORT), 'backup', os.environ['BACKUP_PASSWORD'], TIMEOUT_SECONDS, tls_context())
@@ -42,13 +57,8 @@ def back_up(config: dict) -> str:
         header = sync_header(client.stream)
         # the server has forked, so a restore to a time has no later write
         key = dumps.key_at(time.time())
-        size = store.upload(key, gzip_stream.compress(payload(client.stream, header)), 2 * int(info['used_memory']))
-    # older backups are deleted only if this one can be read
-    for _ in rdb_backups.download(store, key):
-        pass
-    for expired in retention.expired(dumps.times(), settings.get('retentionDays'), settings['retentionCount']):
-        store.delete(expired)
-    return '%d keys from %s in %s (%d bytes)' % (key_count(info), host.split('.')[0], key, size)
+        size = store.upload(key, gzip_stream.compress(payload(client.stream, header), store.workers), 2 * int(info['used_memory']))
+    return key, '%d keys from %s in %s (%d bytes)' % (key_count(info), host.split('.')[0], key, size)
 
 
 def source(hosts: list[str]) -> tuple[str, str]:
@@ -92,7 +102,7 @@ def payload(stream: BinaryIO, header: bytes) -> Iterator[bytes]:
     while left and not (mark and held == mark):
         chunk = stream.read1(min(left, MEBIBYTE))  # type: ignore[attr-defined]
         if not chunk:
-            raise OSError('the member has closed the connection during the backup')
+            raise ConnectionError('the member has closed the connection during the backup')
         left, data = left - len(chunk), held + chunk
         end = max(len(data) - len(mark), 0)
         held = data[end:]

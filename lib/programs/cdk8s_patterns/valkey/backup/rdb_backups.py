@@ -5,6 +5,7 @@ import shutil
 import zlib
 from typing import Iterable, Iterator
 
+from ...backup import restore_progress
 from ...backup.store.byte_streams import MEBIBYTE, reader
 from ...backup.store.dumps import Dumps
 from ...backup.store.encryption import Unreadable
@@ -41,6 +42,7 @@ def install(store: Store, key: str, folder: str) -> str:
     partial = target + '.partial'
     shutil.rmtree(partial, ignore_errors=True)
     os.makedirs(partial)
+    restore_progress.step(lambda: restore_progress.download(key, *store.downloaded))
     size = write(os.path.join(partial, BASE), download(store, key))
     write(os.path.join(partial, MANIFEST), [b'file %s seq 1 type b\n' % BASE.encode()])
     sync(partial)

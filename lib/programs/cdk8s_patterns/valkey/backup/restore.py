@@ -4,7 +4,7 @@ import json
 import os
 import time
 
-from ...backup import backup_status, path_history
+from ...backup import backup_status, path_history, progress_report
 from ...backup.store.object_store import Store
 from ...common import kube_api, logger
 from . import rdb_backups
@@ -38,7 +38,8 @@ def before_bootstrap(folder: str, origin: str) -> None:
     recovers = how == path_history.RECOVER
     facts = config['backup' if recovers else 'restoreFrom']
     store = Store(facts['location'])
-    summary = rdb_backups.dumps_in(store).restore(facts, recovers, lambda key: rdb_backups.install(store, key, folder))
+    with progress_report.published():
+        summary = rdb_backups.dumps_in(store).restore(facts, recovers, lambda key: rdb_backups.install(store, key, folder))
     summary += path_history.recovered_instead(config) if recovers else ''
     logger.info(summary)
     with contextlib.suppress(OSError):  # only for an Event

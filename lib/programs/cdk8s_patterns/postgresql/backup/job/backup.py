@@ -10,13 +10,17 @@ import sys
 import time
 from typing import Iterator
 
+from ....backup import container_limits
 from ....backup.job import backup_job, retention
 from ... import psql
-from .. import backup_certificate
+from .. import backup_certificate, outage
 from ..repository import CONFIG, DATA, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
 from . import listing
 
 TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
+# A backup waits for its WAL, which is late after a bulk load or an outage of the store.
+ARCHIVE_SECONDS = 900
+OPTIONS = ('--start-fast', '--no-expire-auto', '--archive-timeout=%d' % ARCHIVE_SECONDS)
 # An arbitrary key of an advisory lock.
 LOCK = 8432
 # A kubelet updates a mounted ConfigMap within two minutes.
@@ -103,13 +107,15 @@ def back_up(programs: str) -> str:
     with exclusive(programs + '/psql', primary):
         if not repository.stanzas():
             await_stanza(programs + '/psql', primary, repository)
-        repository.run('backup', '--type=' + TYPES[os.environ['BACKUP_TYPE']], '--start-fast', '--process-max=2', '--no-expire-auto',
-                       *(['--backup-standby=y'] if replicas else []), *host_options(sources))
-        backups = repository.info()['backup']
+        options = ['--type=' + TYPES[os.environ['BACKUP_TYPE']], '--process-max=%d' % container_limits.workers(), *OPTIONS,
+                   *(['--backup-standby=y'] if replicas else []), *host_options(sources)]
+        # pgBackRest resumes a full backup
+        outage.outlast(repository, lambda: repository.run('backup', *options))
+        backups = outage.outlast(repository, repository.info)['backup']
         last = backups[-1]
         if is_flagged(last):
             raise OSError('the backup %s has pages with invalid checksums: no older backup was deleted' % last['label'])
-        expire(repository, backups, config()['backup'])
+        outage.outlast(repository, lambda: expire(repository, backups, config()['backup']))
     return '%s from %s: %.0f MiB of data, %.1f MiB stored, %d s' % (
         last['label'], sources[-1].partition('.')[0], last['info']['size'] / 2**20, last['info']['repository']['delta'] / 2**20,
         last['timestamp']['stop'] - last['timestamp']['start'])

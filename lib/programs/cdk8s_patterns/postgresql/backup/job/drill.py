@@ -4,8 +4,9 @@ import sys
 import time
 
 from ....backup.job import backup_job
-from .. import recovery
+from .. import outage, recovery
 from ..repository import Repository, config, is_flagged, stanza_name
+from . import amcheck
 from .backup import find_primary
 
 FOLDER = '/scratch/pgdata'
@@ -36,7 +37,7 @@ def drill(programs: str) -> str:
     began = time.time()
     backup, note = choose_backup(repository.info()['backup'])
     recovery.restore_files(repository, FOLDER, backup)
-    last_archived = repository.info()['archive'][-1]['max']
+    last_archived = outage.outlast(repository, repository.info)['archive'][-1]['max']
     with recovery.recovered(repository, programs, FOLDER, {}, last_archived) as query:
         seconds = time.time() - began
         age = max(0, began - float(query('select extract(epoch from at) from cdk8s_patterns.heartbeat')))
@@ -44,7 +45,7 @@ def drill(programs: str) -> str:
             raise OSError('the restored data is %d s old: check the archiving of WAL' % age)
         # only in this copy: a timeout or a read-only default of a database would fail the check of intact data
         query('delete from pg_db_role_setting')
-        verify(programs + '/pg_amcheck', '--all', '--install-missing', '-h', recovery.SOCKET, '-U', 'postgres')
+        amcheck.verify(programs, recovery.SOCKET)
         has_checksums = query('show data_checksums') == 'on'
     if has_checksums:
         verify(programs + '/pg_checksums', '--check', FOLDER)

@@ -59,7 +59,7 @@ def last_commit(repository: Repository, programs: str, archive: Archive, names: 
     for name in reversed(names[-MAX_SEGMENTS:]):
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder, name)
-            packed = repository.content('archive/%s/%s' % (repository.stanza, archive.segments[name]['file']))
+            packed = repository.content(archive.stored(repository, name)['file'])
             content = ctypes.create_string_buffer(archive.size)
             size = zstd.ZSTD_decompress(content, ctypes.c_size_t(archive.size), packed, ctypes.c_size_t(len(packed)))
             if size != archive.size:
@@ -111,7 +111,7 @@ def read(repository: Repository, given: str) -> dict:
             commit = None
         if commit is None:
             problems['the last commit up to %s is unknown: its window ends with the upload' % names[-1]] = None
-        return archive.segments[names[-1]]['time'] if commit is None else commit
+        return archive.stored(repository, names[-1])['time'] if commit is None else commit
 
     def entry(backup: dict) -> dict:
         problem = unusable[backup['label']] or is_flagged(backup) and 'it has pages with invalid checksums'

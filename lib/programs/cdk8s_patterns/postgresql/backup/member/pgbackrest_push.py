@@ -11,6 +11,7 @@ import time
 from pathlib import Path
 from typing import Optional
 
+from ....backup import container_limits
 from ...member.control_file import system_identifier
 from .. import store_errors
 from ..recovery import server_status
@@ -31,6 +32,9 @@ SHUTDOWN_SECONDS = 1
 CANCELLED = 130
 # pgBackRest's exit code for a file that the store has with another checksum.
 DUPLICATE = 45
+# With this many waiting files, several are uploaded at a time. Fewer go in order, so that a sudden end leaves no gap in the archive.
+BACKLOG_FILES = 16
+SPOOL = '/tmp/pgbackrest/push-'
 
 
 def push(path: str) -> None:
@@ -45,7 +49,20 @@ def push(path: str) -> None:
     previous = unarchived_predecessor(Path(path))
     if previous:
         upload(repository, str(previous), is_replica)
-    upload(repository, path, is_replica)
+    if not (has_backlog(Path(path)) and upload_in_parallel(repository, path)):
+        upload(repository, path, is_replica)
+
+
+def has_backlog(file: Path) -> bool:
+    return len(list(file.parent.glob('archive_status/*.ready'))) >= BACKLOG_FILES
+
+
+def upload_in_parallel(repository: Repository, path: str) -> bool:
+    """Lets a background process upload the waiting files, and returns whether it has stored this one. It leaves half of the cores to the server."""
+    spool = SPOOL + repository.fingerprint()
+    workers = max(2, container_limits.workers() // 2)
+    done = repository.call('archive-push', '--archive-async', '--spool-path=' + spool, '--lock-path=' + spool, '--process-max=%d' % workers, path)
+    return done.returncode == 0
 
 
 def unarchived_predecessor(segment: Path) -> Optional[Path]:

@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 from typing import Optional
 
-from ....backup import backup_status, path_history
+from ....backup import backup_status, path_history, progress_report
 from ....common import logger
 from ....common.retries import retry
 from ...member.control_file import system_identifier
@@ -86,6 +86,7 @@ def create(programs: str, facts: dict) -> Optional[str]:
     if start.how == path_history.WAIT:
         raise Waiting(start.why)
     if start.how == path_history.EMPTY:
+        shutil.rmtree(SCRATCH, ignore_errors=True)
         initialize(programs)
         return None
     withdraw('BootstrapWaiting')
@@ -126,8 +127,8 @@ def bootstrap(programs: str, role: str) -> Optional[str]:
         if is_first and bool(facts.get('restoreFrom', {}).get('standby')) != (role == 'standby'):
             sys.exit('restoreFrom.standby has changed: Patroni has to start again')
         try:
-            shutil.rmtree(SCRATCH, ignore_errors=True)
-            summary = create(programs, facts if is_first else {'restoreFrom': facts['restoreFrom']})
+            with progress_report.published():
+                summary = create(programs, facts if is_first else {'restoreFrom': facts['restoreFrom']})
             failure = None
         except Waiting as error:
             failure = 'BootstrapWaiting', str(error)

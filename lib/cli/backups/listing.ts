@@ -5,7 +5,14 @@ import { textTable } from '../topology/table';
 /** What a path holds: the last line that an engine's backup Job prints for the argument `list`. Times are in UTC. */
 export interface Listing {
   readonly path: string;
-  readonly backups: { readonly name: string; readonly finished?: string; readonly bytes?: number; readonly problem?: string }[];
+  readonly backups: {
+    readonly name: string;
+    readonly finished?: string;
+    readonly bytes?: number;
+    readonly problem?: string;
+    /** The major version that restores it, if the path has several. */
+    readonly version?: string;
+  }[];
   /** The times to which it can be restored. */
   readonly windows: { readonly from: string; readonly to: string }[];
   readonly problems: string[];
@@ -49,7 +56,7 @@ export function listingText({ path, backups, windows, problems }: Listing): stri
   return [
     ...isUnread ? [] : [
       table(`Backups in ${forTerminal(String(path))}`, ['name', 'finished', 'size', hasProblem ? 'problem' : ''],
-        backups.map(({ name, finished, bytes, problem }) => [name, finished, sizeText(bytes), problem])),
+        backups.map(({ name, finished, bytes, problem, version }) => [version ? `${name} (version ${version})` : name, finished, sizeText(bytes), problem])),
       table('Times to which it can be restored', ['from', 'to'], windows.map(({ from, to }) => [from, to])),
     ],
     ...problems.length === 0 ? [] : [

@@ -122,6 +122,12 @@ class BackupStatus(unittest.TestCase):
             self.assertEqual(requests, len(self.requests), claims)
         self.assertIn('backup_last_success_timestamp_seconds 0', self.monitor.metrics())
 
+    def test_a_backup_counts_until_a_major_upgrade(self):
+        self.run_job('backup', 'ok')
+        for major, requests in ((17, 0), (None, 0), (17, 0), (None, 0), (18, 1)):
+            self.problems(major=major)
+            self.assertEqual(requests, len(self.requests))
+
     def test_a_drill_that_never_ran_is_overdue_from_the_first_backup_on(self):
         self.monitor.config['maximumAgeSeconds'] = {'drill': 100}
         for self.clock.return_value, reasons in ((1000, []), (1100, []), (1101, ['DrillOverdue'])):

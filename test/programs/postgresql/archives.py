@@ -1,7 +1,8 @@
 """Backups and WAL as pgBackRest lists them, with segments of 16 MiB unless a test says otherwise."""
-from cdk8s_patterns.postgresql.backup import wal_archive
+from cdk8s_patterns.postgresql.backup import majors, wal_archive
 
 SIZE = 16 << 20
+DATABASES = [{'id': 1, 'version': '17', 'system-id': 7}]
 
 
 def segment(timeline, number, size=SIZE):
@@ -15,9 +16,13 @@ def lsn(position):
 def backup_at(number, timeline=1, size=SIZE, segments=1, **more):
     """A backup that starts in a segment. Its label is that number, and it ends after ten times as many seconds."""
     last = number + segments - 1
-    return {'label': '%02d' % number, 'timestamp': {'stop': number * 10}, 'info': {'repository': {'delta': 1}},
+    return {'label': '%02d' % number, 'timestamp': {'stop': number * 10}, 'info': {'repository': {'delta': 1}}, 'database': {'id': 1},
             'archive': {'start': segment(timeline, number, size), 'stop': segment(timeline, last, size)},
             'lsn': {'start': lsn(number * size + 40), 'stop': lsn(last * size + 300)}, **more}
+
+
+def major_with(*backups):
+    return majors.Major('17', '7', '17-1', list(backups))
 
 
 def files_of(ranges, size=SIZE):

@@ -13,7 +13,7 @@ from unittest import mock
 
 from cdk8s_patterns.postgresql.backup import repository, wal_archive
 from cdk8s_patterns.postgresql.backup.member import old_volume, restore
-from postgresql.archives import SIZE, backup_at, lsn, segment
+from postgresql.archives import DATABASES, SIZE, backup_at, lsn, segment
 
 routes = restore.routes
 recovery = routes.recovery
@@ -37,7 +37,7 @@ class Volume:
 
 class Path:
     """Takes the place of `Repository`."""
-    location = {'path': 'own'}
+    location, prop = {'path': 'own'}, 'backup'
 
     def __init__(self):
         self.owner, self.stanza, self.is_down = None, '', False
@@ -56,7 +56,7 @@ class Path:
         return self.open('backup', stanzas[0])
 
     def describe(self):
-        return {'backup': self.backups}
+        return {'backup': self.backups, 'db': DATABASES}
 
     info = describe
 
@@ -89,7 +89,7 @@ class History:
         with mock.patch.multiple(restore, initialize=self.new_cluster, restore=self.new_cluster, write=ignore, withdraw=ignore, **of_volume), \
                 mock.patch.multiple(old_volume, control_data=lambda *_: {'Bytes per WAL segment': SIZE}, progress=self.progress, **of_volume), \
                 mock.patch.multiple(recovery, restore_files=self.restore_files, recovered=self.recovered), \
-                mock.patch.multiple(routes, check_version=ignore), mock.patch.object(restore.Path, 'unlink', ignore):
+                mock.patch.multiple(recovery, version_of=lambda _: '17'), mock.patch.object(restore.Path, 'unlink', ignore):
             yield
 
     def write(self):

@@ -11,7 +11,7 @@ from unittest import mock
 from cdk8s_patterns.postgresql.backup import archive_get, outage, prefetch, recovery, repository, wal_archive
 from cdk8s_patterns.postgresql.backup.job import amcheck
 from cdk8s_patterns.postgresql.backup.member import pgbackrest_push
-from postgresql.archives import backup_at, segment
+from postgresql.archives import backup_at, major_with, segment
 from postgresql.test_archive_after_promotion import PROGRAMS, run, sql
 from postgresql.test_pgbackrest import S3, WithKeys
 
@@ -67,7 +67,7 @@ class Outage(WithRepository):
 
     def test_in_the_middle_of_a_list_is_no_end_of_the_archive(self):
         self.program('pgbackrest', 'echo first; echo "ERROR: [101]: [503] Slow Down" >&2; exit 101')
-        self.assertRaises(repository.Unavailable, wal_archive.Archive.read, self.repository, [])
+        self.assertRaises(repository.Unavailable, wal_archive.Archive.read, self.repository, major_with())
 
 
 class Restore(WithRepository):

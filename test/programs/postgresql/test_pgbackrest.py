@@ -16,7 +16,7 @@ from backups.strict_store import StrictStore, certificate
 from cdk8s_patterns.postgresql.backup import recovery, repository
 from cdk8s_patterns.postgresql.backup.job import backup, drill
 from cdk8s_patterns.postgresql.backup.member import routes
-from postgresql.archives import backup_at, files_of
+from postgresql.archives import DATABASES, backup_at, files_of
 
 RELEASES = [(2, minor) for minor in range(55, 61)]
 COMMON = {'bucket': 'backups', 'path': 'orders', 'host': '127.0.0.1', 'port': 443, 'tls': True, 'pathStyle': True}
@@ -103,11 +103,11 @@ class Options(WithKeys):
 class InvalidPageChecksums(unittest.TestCase):
     def restored(self, kinds, target='latest', failures=(), version=(2, 60)):
         """Returns the options of each restore. `failures`: the results of the first replays."""
-        store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds)},
+        store = mock.Mock(**{'info.return_value': {'backup': backups_of(kinds), 'db': DATABASES},
                              'names.return_value': files_of('1:1-9')})
         store.stanza = 'pg'
         value = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(time.time() - 1.5 * 86400))
-        with tempfile.TemporaryDirectory() as folder, mock.patch.object(routes, 'check_version'), \
+        with tempfile.TemporaryDirectory() as folder, mock.patch.object(recovery, 'version_of', return_value='17'), \
                 mock.patch.object(recovery, 'recovered', side_effect=[*failures, mock.MagicMock()]), \
                 release(version), contextlib.redirect_stdout(io.StringIO()) as self.log:
             is_standby = target == 'standby'

@@ -10,7 +10,7 @@ from unittest import mock
 from cdk8s_patterns.postgresql.backup import recovery, repository, store_errors, wal_archive
 from cdk8s_patterns.postgresql.backup.job import listing
 from cdk8s_patterns.postgresql.backup.member import routes
-from postgresql.archives import archive_of, backup_at, files_of, lsn, segment
+from postgresql.archives import archive_of, backup_at, files_of, lsn, major_with, segment
 
 LATEST = {'targetType': 'latest'}
 AT_65 = {'targetType': 'time', 'target': '1970-01-01T00:01:05.5Z'}
@@ -74,12 +74,10 @@ class Routes(unittest.TestCase):
         store = mock.Mock(**{'all_stanzas.side_effect': OSError('down')})
         self.assertRaisesRegex(OSError, 'down', self.tried, [OSError()], store=store)
 
-    def test_need_the_major_version_of_the_backups(self):
+    def test_know_the_major_version_of_the_image(self):
         with mock.patch.object(subprocess, 'run',
                                return_value=mock.Mock(stdout='postgres (PostgreSQL) 18.6 - Percona')):
-            routes.check_version({'db': [{'version': '18'}]}, 'bin')
-            self.assertRaisesRegex(OSError, 'restore with version 17', routes.check_version,
-                                   {'db': [{'version': '17'}]}, 'bin')
+            self.assertEqual('18', recovery.version_of('bin'))
 
 
 class Archives(unittest.TestCase):
@@ -98,7 +96,7 @@ class Archives(unittest.TestCase):
                 'run.return_value': '# 3\t0/0\n\n1\t%s\tno recovery target specified\n' % lsn(promotion * size + 7)})
             expected = 'the archive lacks the WAL segment ' + segment(1 + (missing >= promotion), missing, size)
             self.assertEqual(expected if missing >= first else None,
-                             wal_archive.Archive.read(store, [backup]).hole(backup))
+                             wal_archive.Archive.read(store, major_with(backup)).hole(backup))
 
 
 def manifest(**files):

@@ -2,7 +2,7 @@
 
 Each task has the keys `<task>.success`, with the time and the summary of its last success, `<task>.failure` while its last run has failed, and
 `<task>.running`, the heartbeat of its Job. Each value is JSON with `at`, in seconds since the epoch, and `message`. The controller adds
-`backup.first`, the first success, and the `location` and the `claims` that the results are about (status_scope.py).
+`backup.first`, the first success, and the `location`, the `claims` and the `major` version that the results are about (status_scope.py).
 """
 import json
 import time

@@ -16,10 +16,14 @@ class StatusScope:
     def read(self, location: str, seen: dict) -> dict:
         stored = backup_status.read(self.cluster)
         claims = self.current_claims(seen) if is_ready(seen) else stored.get('claims')
-        is_outdated = stored.get('location', location) != location or are_all_new(claims, stored.get('claims'))
+        # after a major upgrade, the new version can't restore the earlier backups
+        major = seen.get('major') or stored.get('major')
+        is_upgraded = stored.get('major') not in (None, major)
+        is_outdated = is_upgraded or stored.get('location', location) != location or are_all_new(claims, stored.get('claims'))
         # a Job that started before a change of the location may finish after it
         status = {} if is_outdated else {key: value for key, value in stored.items() if not is_elsewhere(value, location)}
-        status.update({'location': location, 'claims': claims, 'backup.first': status.get('backup.first') or status.get('backup.success')})
+        status.update({'location': location, 'claims': claims, 'major': major,
+                       'backup.first': status.get('backup.first') or status.get('backup.success')})
         changes = {key: status.get(key) for key in {*stored, *status} if status.get(key) != stored.get(key)}
         if changes:
             backup_status.write(self.cluster, changes)

@@ -42,6 +42,12 @@ class EndsEarly(Unreachable):
     """The WAL after this backup ends before the target."""
 
 
+def version_of(programs: str) -> str:
+    """Returns the major version of the image."""
+    output = subprocess.run([programs + '/postgres', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return re.findall(r'\d+', output)[0]
+
+
 def restore_files(repository: Repository, folder: str, backup: dict, *options: str) -> None:
     """`folder` is scratch space. The source's ALTER SYSTEM settings are discarded, with the recovery settings that pgBackRest adds to them."""
     def attempt() -> None:

@@ -14,6 +14,8 @@ CONFIG = Path('/etc/backup/config.json')
 DATA = '/var/lib/postgresql/pgdata'
 # A file in the data directory with a random value for each restore. It distinguishes a clone from its source, which has the same system identifier.
 RESTORE_ID = 'restore-id'
+# A file in the data directory with the version and the system identifier before each major upgrade, the oldest first.
+LINEAGE = 'upgraded-from'
 # As the content of that file, the name of the stanza that a cluster continues although it has another name.
 STANZA = r'pg-[0-9a-f]{16}'
 # For requests that only list or read small files. pgBackRest retries a failed request for this long.
@@ -81,17 +83,26 @@ def accepting(backup: dict) -> list[str]:
     return ['--no-checksum-page-error'] if is_flagged(backup) and version() >= CHECKSUM_PAGE_ERROR_SINCE else []
 
 
-def stanza_name(system: str, restore_id: str) -> str:
-    """Each bootstrap has its own stanza, so that two clusters never mix their WAL."""
+def earlier_systems(lineage: str) -> list[str]:
+    return lineage.split()[1::2]
+
+
+def text_of(folder: str, name: str) -> str:
+    file = Path(folder, name)
+    return file.read_text() if file.exists() else ''
+
+
+def stanza_name(system: str, restore_id: str, lineage: str = '') -> str:
+    """Each bootstrap has its own stanza, so that two clusters never mix their WAL. A major upgrade keeps it."""
     if re.fullmatch(STANZA, restore_id):
         return restore_id
-    return 'pg-' + hashlib.sha256(' '.join([config()['name'], system, restore_id]).encode()).hexdigest()[:16]
+    first = [*earlier_systems(lineage), system][0]
+    return 'pg-' + hashlib.sha256(' '.join([config()['name'], first, restore_id]).encode()).hexdigest()[:16]
 
 
 def stanza_of(folder: str, system: Optional[str]) -> str:
     """Returns the stanza of a data directory with this system identifier."""
-    restored = Path(folder, RESTORE_ID)
-    return stanza_name(system or '', restored.read_text() if restored.exists() else '')
+    return stanza_name(system or '', text_of(folder, RESTORE_ID), text_of(folder, LINEAGE))
 
 
 class Repository:

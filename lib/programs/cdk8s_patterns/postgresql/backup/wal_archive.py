@@ -5,6 +5,7 @@ pgBackRest reports only the first and the last segment, and PostgreSQL takes a m
 import re
 from typing import Iterable, Iterator, Optional
 
+from .majors import Major
 from .repository import Repository
 
 SEGMENT_FILE = re.compile(r'([0-9A-F]{24})-[0-9a-f]{40}(?:\.\w+)?')
@@ -56,15 +57,13 @@ class Segments:
     """A set of segments with one bit for each, because a retention can have millions."""
 
     def __init__(self) -> None:
-        # both by the first 16 digits
+        # by the first 16 digits
         self.bits: dict[str, int] = {}
-        self.folders: dict[str, str] = {}
 
-    def add(self, name: str, folder: str) -> None:
+    def add(self, name: str) -> None:
         index = int(name[16:], 16)
         if index < LOG_SIZE // SEGMENT_SIZES[0]:
             self.bits[name[:16]] = self.bits.get(name[:16], 0) | 1 << index
-            self.folders[name[:16]] = folder
 
     def __contains__(self, name: str) -> bool:
         return bool(self.bits.get(name[:16], 0) >> int(name[16:], 16) & 1)
@@ -79,13 +78,14 @@ class Segments:
 
 class Archive:
     def __init__(self, files: Iterable[str], backups: list[dict], size: Optional[int] = None) -> None:
-        """`files`: those below the stanza's archive. A backup proves that its last segment existed."""
+        """`files`: those below `folder`. A backup proves that its last segment existed."""
+        self.folder = ''
         self.segments = Segments()
         histories = {}
         for file in files:
-            folder, _, name = file.rpartition('/')
+            name = file.rpartition('/')[2]
             if SEGMENT_FILE.fullmatch(name):
-                self.segments.add(name[:24], folder)
+                self.segments.add(name[:24])
             elif name.endswith('.history'):
                 histories[name] = file
         ends = self.segments.last_of_folders()
@@ -98,9 +98,10 @@ class Archive:
         self.history: History = {}
 
     @classmethod
-    def read(cls, repository: Repository, backups: list[dict], size: Optional[int] = None) -> 'Archive':
-        folder = 'archive/' + repository.stanza
-        archive = cls(repository.names(folder), backups, size)
+    def read(cls, repository: Repository, major: Major, size: Optional[int] = None) -> 'Archive':
+        folder = 'archive/%s/%s' % (repository.stanza, major.folder)
+        archive = cls(repository.names(folder), major.backups, size)
+        archive.folder = folder
         if archive.history_file:
             archive.history = parse_history(repository.run('repo-get', '%s/%s' % (folder, archive.history_file)))
         return archive
@@ -118,7 +119,7 @@ class Archive:
 
     def stored(self, repository: Repository, name: str) -> dict:
         """Returns the `file` of a segment, and the `time` of its upload."""
-        folder = 'archive/%s/%s' % (repository.stanza, self.segments.folders[name[:16]])
+        folder = '%s/%s' % (self.folder, name[:16])
         for file, entry in repository.files(folder).items():
             if file.startswith(name + '-'):
                 return {**entry, 'file': '%s/%s' % (folder, file)}

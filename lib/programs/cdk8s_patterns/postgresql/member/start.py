@@ -85,7 +85,7 @@ def await_other_volumes(folder: str) -> None:
 
 
 def prepare(folder):
-    if not os.path.exists('/etc/backup'):  # otherwise restore.py resumes an interrupted restore
+    if not uses_store():  # otherwise restore.py resumes an interrupted restore
         shutil.rmtree(folder + '.restore', ignore_errors=True)
     pending = PendingBootstrap(folder, lambda: until_success(bootstrap_marker))
     if unfinished(folder):

@@ -14,7 +14,7 @@ from ....backup import container_limits
 from ....backup.job import backup_job, retention
 from ... import psql
 from .. import backup_certificate, outage
-from ..repository import CONFIG, DATA, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
+from ..repository import CONFIG, DATA, LINEAGE, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
 from . import listing
 
 TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
@@ -27,8 +27,9 @@ LOCK = 8432
 CHECKS, CHECK_SECONDS = 60, 3
 CLUSTER = """
     select json_build_object('system', system_identifier::text, 'restore', coalesce(pg_read_file('%s', 0, 100, true), ''),
+        'lineage', coalesce(pg_read_file('%s', 0, 10000, true), ''),
         'replicas', array(select application_name from pg_stat_replication where state = 'streaming' order by replay_lsn desc nulls last))
-      from pg_control_system()""" % RESTORE_ID
+      from pg_control_system()""" % (RESTORE_ID, LINEAGE)
 
 
 def connection(host: str) -> str:
@@ -100,7 +101,7 @@ def back_up(programs: str) -> str:
     primary, cluster = find_primary(programs + '/psql', hosts)
     replicas = [host for name in cluster['replicas'] for host in hosts if host.partition('.')[0] == name]
     sources = [primary, *replicas[:1]]
-    repository = Repository('backup', stanza_name(cluster['system'], cluster['restore']))
+    repository = Repository('backup', stanza_name(cluster['system'], cluster['restore'], cluster['lineage']))
     repository.check_owner()
     await_location(programs + '/psql', primary, repository.location)
     backup_certificate.write(os.environ['PATRONI_SUPERUSER_PASSWORD'], primary)

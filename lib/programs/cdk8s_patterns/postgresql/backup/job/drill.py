@@ -5,6 +5,7 @@ import time
 
 from ....backup.job import backup_job
 from .. import outage, recovery
+from ..majors import majors_in, restorable
 from ..repository import Repository, config, is_flagged, stanza_name
 from . import amcheck
 from .backup import find_primary
@@ -32,10 +33,11 @@ def choose_backup(backups: list[dict]) -> tuple[dict, str]:
 def drill(programs: str) -> str:
     # the backups of another cluster at the same path would prove nothing
     _, cluster = find_primary(programs + '/psql', config()['hosts'])
-    repository = Repository('backup', stanza_name(cluster['system'], cluster['restore']))
+    repository = Repository('backup', stanza_name(cluster['system'], cluster['restore'], cluster['lineage']))
     repository.check_owner()
     began = time.time()
-    backup, note = choose_backup(repository.info()['backup'])
+    major = restorable(majors_in(repository.info()), recovery.version_of(programs), only_newest=True)
+    backup, note = choose_backup(major.backups)
     recovery.restore_files(repository, FOLDER, backup)
     last_archived = outage.outlast(repository, repository.info)['archive'][-1]['max']
     with recovery.recovered(repository, programs, FOLDER, {}, last_archived) as query:

@@ -11,6 +11,7 @@ import time
 from pathlib import Path
 from typing import Callable, Optional
 
+from ..majors import Major, majors_in
 from ..repository import Damaged, Repository, config, is_flagged
 from ..wal_archive import Archive
 
@@ -91,8 +92,23 @@ def read(repository: Repository, given: str) -> dict:
     info = repository.discover(repository.all_stanzas()).info()
     # the command passes the directory of its own default version
     folders = [given, *glob.glob('/usr/pgsql-*/bin'), *glob.glob('/usr/lib/postgresql/*/bin')]
-    backups, programs = info['backup'], next(filter(os.path.isdir, folders), given)
-    archive, files = Archive.read(repository, backups), repository.files('backup/' + repository.stanza)
+    programs = next(filter(os.path.isdir, folders), given)
+    majors, files = majors_in(info), repository.files('backup/' + repository.stanza)
+    result: dict = {'backups': [], 'windows': [], 'problems': []}
+    for major in majors:
+        if not major.backups:
+            continue
+        found = read_major(repository, programs if major is majors[-1] else None, major, files)
+        if len(majors) > 1:
+            found['backups'] = [{**backup, 'version': major.version} for backup in found['backups']]
+        for field in result:
+            result[field] += found[field]
+    return result
+
+
+def read_major(repository: Repository, programs: Optional[str], major: Major, files: dict[str, dict]) -> dict:
+    """Without `programs` that read the WAL of this version, a window ends with its last upload."""
+    backups, archive = major.backups, Archive.read(repository, major)
     unusable = {backup['label']: damage(repository, backup['label'], files)
                 or (None if archive.replayable(backup) else archive.hole(backup)) for backup in backups}
     usable = [backup for backup in backups if not unusable[backup['label']]]
@@ -102,6 +118,8 @@ def read(repository: Repository, given: str) -> dict:
         problems['no backup reaches the end of the archive'] = None
 
     def end_of(names: list[str]) -> int:
+        if programs is None:
+            return archive.stored(repository, names[-1])['time']
         try:
             commit = last_commit(repository, programs, archive, names) if archive.size <= MAX_SEGMENT_SIZE else None
         except Damaged as error:

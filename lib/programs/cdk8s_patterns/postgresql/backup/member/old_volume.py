@@ -14,7 +14,8 @@ from ....common.retries import retry
 from ....engine.member import signals
 from ...member.control_file import system_identifier
 from ...member.member_report import RETRY_SECONDS, report
-from ..repository import Repository, config, stanza_of
+from ..majors import majors_in
+from ..repository import LINEAGE, Repository, config, earlier_systems, stanza_of, text_of
 from ..wal_archive import Archive, History, number_of, parse_history, position
 from .marker import is_original
 
@@ -53,8 +54,13 @@ def reason_to_wait(programs: str, folder: str) -> Optional[str]:
             return ('the backup path %s has the backups of another cluster than the volumes: to keep the volumes\' '
                     'state, set another backup.path. To restore the backups, set backup.autoRecover: true, and delete '
                     'the members\' claims and pods' % path)
+        *earlier, newest = majors_in(repository.describe())
+        if newest.system in earlier_systems(text_of(folder, LINEAGE)):
+            return None  # the volume was upgraded, and has archived nothing since
+        if earlier and newest.system != system_identifier(folder):
+            return path_history.behind(path)
         control = control_data(programs, folder)
-        archive = Archive.read(repository, repository.describe()['backup'], int(control['Bytes per WAL segment']))
+        archive = Archive.read(repository, newest, int(control['Bytes per WAL segment']))
         return path_history.behind(path) if archive.is_ahead_of(*progress(folder, control)) else None
     except OSError as error:
         return path_history.unreadable(path, str(error))

@@ -14,14 +14,17 @@ from typing import Optional
 from ....backup import container_limits
 from ...member.control_file import system_identifier
 from .. import store_errors
+from ..majors import majors_in
 from ..recovery import server_status
-from ..repository import DATA, Repository, config, stanza_of
+from ..repository import DATA, LINEAGE, Repository, config, earlier_systems, stanza_of, text_of
 from ..wal_archive import name_of, number_of, parse_history
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')
 # Names the archive that has got the history of the timeline.
 HISTORY_ARCHIVED = Path('/tmp/history-archived')
+# Names the archive that knows of the last major upgrade.
+STANZA_UPGRADED = Path('/tmp/stanza-upgraded')
 # pgBackRest retries an unreachable store for minutes, so the delay is reported before it fails.
 SLOW_SECONDS = 45
 # Lets the primary upload a file first.
@@ -45,6 +48,7 @@ def push(path: str) -> None:
         time.sleep(max(0, REPLICA_DELAY_SECONDS - abs(time.time() - os.path.getmtime(path))))
     repository = Repository('backup', stanza_of(DATA, system_identifier(DATA)))
     if not is_replica:
+        upgrade_stanza(repository)
         upload_history(repository, path)
     previous = unarchived_predecessor(Path(path))
     if previous:
@@ -84,10 +88,24 @@ def unarchived_predecessor(segment: Path) -> Optional[Path]:
     return None
 
 
+def upgrade_stanza(repository: Repository) -> None:
+    """Continues the path after a major upgrade, only if it ends with an earlier version of this data."""
+    earlier = earlier_systems(text_of(DATA, LINEAGE))
+    if not earlier:
+        return
+    archive = ascii([repository.location, repository.stanza, earlier])
+    if STANZA_UPGRADED.exists() and STANZA_UPGRADED.read_text() == archive:
+        return
+    # `describe` reads the file that `stanza-upgrade` writes last, so an interrupted one is repeated
+    if repository.stanza in repository.folders('backup') and majors_in(repository.describe())[-1].system in earlier:
+        repository.run('stanza-upgrade', '--no-online')
+    STANZA_UPGRADED.write_text(archive)
+
+
 def upload_history(repository: Repository, path: str) -> None:
     """PostgreSQL archives a history file only at a promotion, so a new path lacks it. A standby cluster can't create replicas without it."""
     history = Path(path).with_name(Path(path).name[:8] + '.history')
-    archive = ascii([repository.location, repository.stanza, history.name])
+    archive = ascii([repository.location, repository.stanza, text_of(DATA, LINEAGE), history.name])
     if history.exists() and not (HISTORY_ARCHIVED.exists() and HISTORY_ARCHIVED.read_text() == archive):
         upload(repository, str(history), False)
         HISTORY_ARCHIVED.write_text(archive)

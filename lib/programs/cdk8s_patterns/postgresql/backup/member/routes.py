@@ -1,10 +1,10 @@
 """Restores from the newest backup that reaches the target, and from the next one if that is damaged."""
 import datetime
-import subprocess
 from typing import Callable
 
 from ....common import logger
-from .. import recovery
+from .. import outage, recovery
+from ..majors import majors_in, restorable
 from ..repository import Damaged, Repository, is_flagged
 from ..wal_archive import Archive
 
@@ -71,22 +71,15 @@ def first_success(repository: Repository, backups: list[dict], is_ordered: bool,
     raise OSError('; '.join([*reasons, LIST]))
 
 
-def check_version(info: dict, programs: str) -> None:
-    stored = info['db'][-1]['version']
-    output = subprocess.run([programs + '/postgres', '--version'], stdout=subprocess.PIPE, text=True, check=True).stdout
-    own = output.split()[2].partition('.')[0]
-    if own.isdigit() and stored != own:
-        raise OSError('the backups are of PostgreSQL %s, and the image has %s: restore with version %s'
-                      % (stored, own, stored))
-
-
 def restore(repository: Repository, programs: str, folder: str, source: dict, settings: dict[str, str],
             sql: str) -> str:
     """Restores into `folder`, and returns the label of the backup. Unless the target is a standby, it is then recovered
     by a server with `settings`, which runs `sql`."""
-    info = repository.info()
-    check_version(info, programs)
-    archive = Archive.read(repository, info['backup'])
+    majors = majors_in(repository.info())
+    major = restorable(majors, recovery.version_of(programs), only_newest=repository.prop == 'backup')
+    if major is not majors[-1]:
+        logger.warning('the source was upgraded to PostgreSQL %s: version %s restores only states before that' % (majors[-1].version, major.version))
+    archive = outage.outlast(repository, lambda: Archive.read(repository, major))
     kind, value = source['targetType'], source.get('target', '')
     target = {} if kind == 'latest' else {
         PARAMETERS[kind]: value.replace('T', ' ').replace('Z', '+00') if kind == 'time' else value}
@@ -100,4 +93,9 @@ def restore(repository: Repository, programs: str, folder: str, source: dict, se
         with recovery.recovered(repository, programs, folder, parameters, None if target else archive.last) as query:
             query(sql)
 
-    return first_success(repository, candidates(info['backup'], archive, source), kind in ('latest', 'time'), attempt)
+    try:
+        backups = candidates(major.backups, archive, source)
+    except OSError as error:
+        others = [other.version for other in majors if other.backups and other is not major]
+        raise OSError(str(error) + ''.join('; other backups need version ' + other for other in others)) from None
+    return first_success(repository, backups, kind in ('latest', 'time'), attempt)

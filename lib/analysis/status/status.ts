@@ -98,7 +98,8 @@ function statusOfConstruct(view: ClusterView, objects: KubeObject[]): ConstructS
     state: stateOf(found),
     ...live && !live.kind.endsWith('Job') && podsOf(view, live),
     ...backupsOf(view, named),
-    diagnoses: distinct.sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state)),
+    // the first one is the summary, and the controller knows of a restore only that a member has no data
+    diagnoses: distinct.sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || Number(b.cause === 'restoring') - Number(a.cause === 'restoring')),
   };
 }
 

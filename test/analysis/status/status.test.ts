@@ -33,15 +33,21 @@ test.each(Object.keys(WAITS))('the recorded wait %s is waiting until it is done'
   expect(ofNamespace).toEqual(states);
 });
 
-test('a member shows the progress of its restore until it is ready', () => {
+test('a member shows the progress of its restore until it restarts or is ready', () => {
   const snapshot = last('cpu');
   const member = memberOf(snapshot);
-  const restoring = () => appOf(snapshot).diagnoses.filter(({ cause }) => cause === 'restoring');
-  member.metadata.annotations = { 'cdk8s-patterns/restore-progress': 'replaying WAL' };
+  const restoring = () => appOf(snapshot).diagnoses.slice(0, 1).filter(({ cause }) => cause === 'restoring');
+  snapshot.live = snapshot.live.filter((object: any) => object === member || !/^app-\d$/.test(object.metadata.name));
+  one(snapshot.live, 'StatefulSet').metadata.annotations['cdk8s-patterns/why'] = 'no primary';
+  member.metadata.annotations = { 'cdk8s-patterns/restore-progress': 'replaying WAL', 'cdk8s-patterns/restore-progress-at': '2026-01-02T00:00:00Z' };
+  const running = { startedAt: '2026-01-01T00:00:00Z' };
   member.spec.nodeName = 'node-1';
-  member.status = { phase: 'Running', conditions: [] };
+  member.status = { phase: 'Running', conditions: [], containerStatuses: [{ name: member.spec.containers[0].name, state: { running } }] };
 
   expect(restoring()).toMatchObject([{ state: 'waiting', message: 'the backup is being restored: replaying WAL' }]);
+  running.startedAt = '2026-01-03T00:00:00Z';
+  expect(restoring()).toEqual([]);
+  running.startedAt = '2026-01-01T00:00:00Z';
   member.status.conditions.push({ type: 'Ready', status: 'True' });
   expect(restoring()).toEqual([]);
 });

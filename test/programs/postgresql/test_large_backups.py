@@ -48,6 +48,7 @@ class Outage(WithRepository):
             (49, "unable to connect to 'orders-1:8432': [111] Connection refused", 0),
             (39, 'HTTP request failed with 403 (Forbidden)', 0),
             (64, 'unable to write: [28] No space left on device', 0),
+            (29, 'unexpected eof in compressed data', 0),
             (26, 'actual checksum does not match', 0),
         ):
             self.now = 0
@@ -55,7 +56,7 @@ class Outage(WithRepository):
             self.assertRaises(OSError, outage.outlast, self.repository, mock.Mock(side_effect=error))
             self.assertEqual(seconds, self.now, message)
 
-    def test_may_come_again_in_a_long_transfer(self):
+    def test_may_come_again_in_a_long_transfer_but_not_for_ever(self):
         durations = [3600, 100, 100, 100] * 3
 
         def attempt():
@@ -64,6 +65,8 @@ class Outage(WithRepository):
                 raise repository.Unavailable('down')
             return 'done'
         self.assertEqual('done', outage.outlast(self.repository, attempt))
+        durations += [3600] * 5
+        self.assertRaises(repository.Unavailable, outage.outlast, self.repository, attempt)
 
     def test_in_the_middle_of_a_list_is_no_end_of_the_archive(self):
         self.program('pgbackrest', 'echo first; echo "ERROR: [101]: [503] Slow Down" >&2; exit 101')

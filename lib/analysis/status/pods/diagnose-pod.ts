@@ -1,3 +1,4 @@
+import { timeOf } from '../cluster-view';
 import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { readLog } from '../logs/hints';
 import { asBuilt, setProp } from '../solutions';
@@ -17,7 +18,7 @@ export function diagnosePod(context: PodContext): Diagnosis[] {
   const ofPod = schedulingProblem(context) ?? referenceProblem(context);
   const found = ofPod ? [ofPod] : containersIn(context).flatMap((container) =>
     imageProblem(container) ?? creationProblem(container) ?? crashProblem(container) ?? probeProblem(container) ?? hangingJob(container) ?? []);
-  const progress = pod.metadata.annotations?.[RESTORE_PROGRESS];
+  const progress = restoreProgress(context);
   if (progress && !ofPod && !isReady(pod) && !hasEnded(pod)) {
     found.push(waiting('restoring', `the backup is being restored: ${progress}`));
   }
@@ -25,6 +26,13 @@ export function diagnosePod(context: PodContext): Diagnosis[] {
     found.push(waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
   }
   return found.map((diagnosis) => ({ ...diagnosis, object: `Pod ${pod.metadata.name}` }));
+}
+
+/** A killed container leaves its annotation behind. */
+function restoreProgress({ pod }: PodContext): string | undefined {
+  const { [RESTORE_PROGRESS]: progress, [`${RESTORE_PROGRESS}-at`]: at } = pod.metadata.annotations ?? {};
+  const statuses: any[] = pod.status?.containerStatuses ?? [];
+  return statuses.some(({ state }) => state?.running && timeOf(state.running.startedAt) > timeOf(at)) ? undefined : progress;
 }
 
 function creationProblem(context: ContainerContext): Diagnosis | undefined {

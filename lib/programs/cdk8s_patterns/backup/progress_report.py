@@ -2,6 +2,7 @@
 import contextlib
 import os
 import threading
+import time
 from typing import Iterator, Optional
 
 from ..common import kube_api, logger
@@ -40,4 +41,6 @@ def repeat(finished: threading.Event) -> None:
 
 def annotate(text: Optional[str]) -> None:
     path = '/api/v1/namespaces/%s/pods/%s' % (kube_api.read('namespace'), os.environ.get('HOSTNAME', ''))
-    kube_api.call('PATCH', path, {'metadata': {'annotations': {ANNOTATION: text}}}, kube_api.MERGE_PATCH)
+    # the time shows that an annotation is that of a killed container
+    annotations = {ANNOTATION: text, ANNOTATION + '-at': text and time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime())}
+    kube_api.call('PATCH', path, {'metadata': {'annotations': annotations}}, kube_api.MERGE_PATCH)

@@ -1,5 +1,6 @@
 """Signed requests to an S3 bucket. https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html"""
 import base64
+import functools
 import hashlib
 import hmac
 import http.client
@@ -157,11 +158,17 @@ def authorization(method: str, path: str, query: str, headers: Dict[str, str], r
     lines = [method, path, query, *('%s:%s' % (name, headers[name]) for name in names), '', ';'.join(names), headers['x-amz-content-sha256']]
     scope = [headers['x-amz-date'][:8], region, 's3', 'aws4_request']
     to_sign = ['AWS4-HMAC-SHA256', headers['x-amz-date'], '/'.join(scope), hashlib.sha256('\n'.join(lines).encode()).hexdigest()]
-    signature = ('AWS4' + keys['secret-access-key']).encode()
-    for part in (*scope, '\n'.join(to_sign)):
-        signature = hmac.digest(signature, part.encode(), 'sha256')
+    signature = hmac.digest(signing_key(keys['secret-access-key'], *scope), '\n'.join(to_sign).encode(), 'sha256')
     return 'AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s' % (
         keys['access-key-id'], '/'.join(scope), ';'.join(names), signature.hex())
+
+
+@functools.lru_cache(maxsize=2)
+def signing_key(secret: str, *scope: str) -> bytes:
+    key = ('AWS4' + secret).encode()
+    for part in scope:
+        key = hmac.digest(key, part.encode(), 'sha256')
+    return key
 
 
 def checked(method: str, path: str, response: Response) -> Response:

@@ -145,7 +145,7 @@ class Repository:
         message = 'unable to load info file' in done.stderr and self.info_problem()
         if message:
             return OSError(message)
-        kind = Unavailable if store_errors.is_outage(done.stderr) else Damaged if done.returncode in DAMAGE_CODES else OSError
+        kind = Damaged if done.returncode in DAMAGE_CODES else Unavailable if store_errors.is_outage(done.stderr) else OSError
         return kind(store_errors.with_advice(store_errors.message(done), self.prop))
 
     def info_problem(self) -> Optional[str]:

@@ -20,7 +20,7 @@ ADVICE = {
 }
 # The failures of a store that is overloaded or unreachable.
 OUTAGE = (r'\[(5\d\d|408|429)\] |failed with (5\d\d|408|429)|unable to (get address|connect to \')|timeout (connecting|after)|'
-          r'(?i:unexpected eof)|TLS (syscall )?error')
+          r'unexpected (eof while reading line|EOF reading HTTP)|TLS (syscall )?error')
 # Those of the connection to a member look alike, and have its port or its protocol.
 OF_MEMBER = r':8432\b|remote-\d|unable to find (primary|standby)'
 

@@ -21,10 +21,10 @@ export const postgresql: Subject = {
   async compare(gibibytes) {
     const bytes = (await exec(MEMBER, command('grow', `${gibibytes}`), TIMEOUT)).trim();
     const task = (pod: string, name: string) => () => timed(pod, command(name, bytes));
-    return {
-      backup: await inTurns(gibibytes, task(JOB_POD, 'backup'), task(MEMBER, 'tuned-backup')),
-      restore: await inTurns(gibibytes, task(MEMBER, 'restore'), task(MEMBER, 'tuned-restore')),
-    };
+    const backup = await inTurns(gibibytes, task(JOB_POD, 'backup'), task(MEMBER, 'tuned-backup'));
+    await exec(MEMBER, command('shrink'), TIMEOUT);
+    const restore = await inTurns(gibibytes, task(MEMBER, 'restore'), task(MEMBER, 'tuned-restore'));
+    return { backup, restore };
   },
 
   async clean() {

@@ -3,6 +3,7 @@ import shutil
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 import timing
 
@@ -11,6 +12,7 @@ from cdk8s_patterns.postgresql.backup.repository import DATA, Repository  # noqa
 
 PROGRAMS = '/usr/pgsql-18/bin'
 COPY = DATA + '.bench'
+TARGET = 'after-backup'
 # A process for each core of the limit. Other sizes of `buffer-size` are no faster.
 TUNED = ('--process-max=2',)
 # With the catalog, about 128 MiB.
@@ -35,10 +37,21 @@ def grow(gibibytes: float) -> None:
         sql(SEED, 'seed0')
     for number in range(max(existing, 1), round(gibibytes * SEEDS_PER_GIBIBYTE)):
         sql('create database seed%d template seed0 strategy file_copy' % number)
+    archive()
+    print(sql('select sum(pg_database_size(oid)) from pg_database'))
+
+
+def shrink() -> None:
+    """Sets the target of the restores, and then makes room for them."""
+    sql("select pg_create_restore_point('%s')" % TARGET)
+    sql("select 'drop database ' || datname from pg_database where datname ~ '^seed[1-9]' \\gexec")
+    archive()
+
+
+def archive() -> None:
     sql('checkpoint; select pg_switch_wal()')
     while sql("select count(*) from pg_ls_archive_statusdir() where name ~ 'ready'") != '0':
         time.sleep(1)
-    print(sql('select sum(pg_database_size(oid)) from pg_database'))
 
 
 def backup(_: Repository) -> None:
@@ -52,13 +65,13 @@ def tuned_backup(repository: Repository) -> None:
 
 def restore(repository: Repository) -> None:
     from cdk8s_patterns.postgresql.backup.member import routes
-    routes.restore(repository, PROGRAMS, COPY, {'targetType': 'latest'}, {}, 'select 1')
+    routes.restore(repository, PROGRAMS, COPY, {'targetType': 'restore-point', 'target': TARGET}, {}, 'select 1')
 
 
 def tuned_restore(repository: Repository) -> None:
     """Like `restore`, it ends when the server has replayed the archive, and has stopped."""
     from cdk8s_patterns.postgresql.backup.recovery import server_status
-    repository.run('restore', '--pg1-path=' + COPY, '--archive-mode=off', *TUNED)
+    repository.run('restore', '--pg1-path=' + COPY, '--archive-mode=off', '--type=name', '--target=' + TARGET, '--target-action=promote', *TUNED)
     command = [PROGRAMS + '/postgres', '-D', COPY, '-k', '/tmp', '-h', '', '--hot_standby=off']
     with subprocess.Popen(command, env=repository.environment()) as server:
         while server_status(COPY) != 'ready' and server.poll() is None:
@@ -67,14 +80,20 @@ def tuned_restore(repository: Repository) -> None:
         server.terminate()
 
 
-def main(name: str, size: str) -> None:
+def main(name: str, size: str = '') -> None:
+    if name == 'shrink':
+        shrink()
+        return
     if name == 'grow':
         grow(float(size))
         return
     task = {'backup': backup, 'tuned-backup': tuned_backup, 'restore': restore, 'tuned-restore': tuned_restore}[name]
     repository = Repository('backup').discover()
     timing.measure(lambda: task(repository), int(size))
-    shutil.rmtree(COPY, ignore_errors=True)
+    if name.endswith('restore'):
+        if sum(file.stat().st_size for file in Path(COPY).rglob('*')) < int(size):
+            sys.exit('the restored data is smaller than the source')
+        shutil.rmtree(COPY)
 
 
 main(*sys.argv[1:])

@@ -140,6 +140,7 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'VolumeExpansion': ['allowVolumeExpansion'],
   'VolumeExpansion.maxSize': ['storage autoscaling'],
   'ReplicatedWorkloadOptions.hibernate': ['paused', 'scaled to zero'],
+  'PostgresqlEngineProps.upgradeFrom': ['major upgrade', 'pg_upgrade', 'in place'],
   'ReplicatedDatabaseProps.dataImport': ['major upgrade', 'migration', 'RDS'],
   'DataImport': ['blue/green'],
   'DataImport.offline': ['downtime', 'logical replication'],

@@ -565,7 +565,10 @@ export const STRUCTS = {
     required: ['host'],
   },
   PostgresqlEngineProps: {
-    props: ['version', 'image', 'parameters', 'maximumReplicaLag', 'tls', 'extensions', 'logicalSlots', 'initdb', 'processMemoryLimit'],
+    props: [
+      'version', 'upgradeFrom', 'upgradeFromImage', 'image', 'parameters', 'maximumReplicaLag', 'tls', 'extensions', 'logicalSlots',
+      'initdb', 'processMemoryLimit',
+    ],
     required: ['version'],
     struct: { extensions: 'PostgresExtension', logicalSlots: 'PostgresLogicalSlot', initdb: 'PostgresInitdb' },
   },

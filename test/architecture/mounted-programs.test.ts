@@ -57,9 +57,9 @@ describeWithPython('a pod has exactly the modules that its entry points import',
   // the last column has the imports of the features that are off
   describe.each<[string, any[], RegExp]>([
     ['all constructs and features', OBJECTS, /^$/],
-    ['required props', allEngines({}), /backup|expansion/],
-    ['backup and metrics', allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|import path_history/],
-    ['restoreFrom', allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|backup_monitor/],
+    ['required props', allEngines({}), /backup|expansion|upgrade_agent/],
+    ['backup and metrics', allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history/],
+    ['restoreFrom', allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor/],
   ])('with %s', (_, objects, isOff) => {
     test.each(volumesOf(objects))('in $workload', ({ workload, files, named }) => {
       const { missing, unused } = importAll(files);

@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import {
-  BackupStore, BootstrapJob, FolderBackup, MessageBroker, Metrics, PersistentFolder, PodManagementPolicy,
-  UpdateStrategy, Volume, VolumeAttributesClass,
+  BackupStore, BootstrapJob, DatabaseEngine, FolderBackup, MessageBroker, Metrics, PersistentFolder, PodManagementPolicy,
+  PostgresVersion, UpdateStrategy, Volume, VolumeAttributesClass,
 } from '../../lib';
 import { podTemplateOf } from '../../lib/analysis/objects';
 import { aStore } from '../backup/given';
@@ -34,7 +34,8 @@ export function render(chart = aChart()): any[] {
   const props = { storage, backup: { store: aStore() }, restoreFrom: { store: aStore(), path: 'old' } };
   const source = anOperatorDatabase(chart, { databases: [{ name: 'orders' }, { name: 'audit' }] }, 'cnpg');
   const dataImport = { sources: { orders: source.database('orders') }, offline: true };
-  const database = aDatabase(chart, { ...props, dataImport, databases: [{ name: 'orders' }] }, 'postgresql');
+  const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, upgradeFrom: PostgresVersion.V17 });
+  const database = aDatabase(chart, { ...props, engine, dataImport, databases: [{ name: 'orders' }] }, 'postgresql');
   aDatabase(chart, { ...props, engine: mysql(), databases: [{ name: 'orders' }] }, 'mysql');
   new MessageBroker(chart, 'rabbitmq', { ...props, engine: rabbitmq() });
   aKeyValueStore(chart, props, 'valkey');

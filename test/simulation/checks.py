@@ -87,7 +87,8 @@ def mutations(engine: str) -> Iterator[Result]:
 
 def deletions(engine: str) -> Iterator[Result]:
     """Each row of data-deletion.md that users can confirm has a mutation."""
-    guarded = {name for mutation in tables.mutations(engine).values() for name in mutation.guards}
+    models = [model for model in ENGINES if model.partition('_')[0] == engine]
+    guarded = {name for model in models for mutation in tables.mutations(model).values() for name in mutation.guards}
     sections = [] if '_' in engine else (DOCS / 'data-deletion.md').read_text().split('\n### ')
     rows = [row for section in sections if section.lower().startswith((engine, 'all engines')) for row in section.splitlines() if '| confirm' in row]
     for names in filter(None, (re.findall(r'`([^`]+)`', row.split('|')[-2]) for row in rows)):

@@ -38,6 +38,7 @@ const UNSUPPORTED: Row[] = [
     anOperatorDatabase(chart, { security: { user: 999 } });
   }, 'leaves all IDs to a platform that assigns them (userIds): leave it out'],
   ['engine.image', engine({ image: PostgresImage.percona(PostgresVersion.V17) }), 'can\'t run an image for Patroni: use imageName'],
+  ['engine.upgradeFrom', engine({ upgradeFrom: PostgresVersion.V16 }), 'runs pg_upgrade for any new major version: leave it out'],
   ['engine.logicalSlots', engine({ logicalSlots: [{ name: 'cdc', database: 'orders' }] }), 'creates no logical replication slots: leave it out, and let the consumer create its slot'],
   ['engine.maximumReplicaLag', engine({ maximumReplicaLag: size }), 'would make all replicas unready without a primary, which blocks a quorum-based failover: leave it out'],
   ['engine.processMemoryLimit', engine({ processMemoryLimit: size }), NO_FIELD],

@@ -25,12 +25,28 @@ import { memberMetrics } from './metrics';
 import { checkParameters } from './parameter-check';
 import { PASSWORDS, PASSWORDS_IN_VARIABLES, passwordKeys, systemUsers } from './system-users';
 import { tune } from './tuning';
+import { checkUpgrade, withUpgrade } from './upgrade';
 import { PostgresVersion, RELEASES } from './version';
 
 /** Props of PostgreSQL with automatic failover by Patroni. */
 export interface PostgresqlEngineProps {
-  /** The PostgreSQL version. The major version of existing data can't be changed in place. */
+  /** The PostgreSQL version. A new major version for existing data needs `upgradeFrom`. */
   readonly version: PostgresVersion;
+
+  /**
+   * Confirms a major upgrade in place (`pg_upgrade`) from this version to `version`, which pauses all clients and can't be undone.
+   *
+   * @default - members don't start on the data of another major version
+   * @see https://www.postgresql.org/docs/current/pgupgrade.html
+   */
+  readonly upgradeFrom?: PostgresVersion;
+
+  /**
+   * The image that the cluster runs before the major upgrade, if that is a custom one.
+   *
+   * @default - Percona's image of `upgradeFrom`
+   */
+  readonly upgradeFromImage?: PostgresImage;
 
   /**
    * The container image.
@@ -141,7 +157,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
     const config = this.configOptions(check, cluster, declared);
     const processMemory = this.props.processMemoryLimit ?? defaultProcessMemory(cluster.memory, { ...config.derived, ...config.declared });
     const passwords = cluster.passwords(PASSWORDS);
-    return withBackups(cluster, { programs: folder, passwords }, {
+    const spec = withBackups(cluster, { programs: folder, passwords }, {
       image,
       user,
       // for initdb and peer authentication
@@ -177,6 +193,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       exemptions: [PASSWORDS_IN_VARIABLES],
       controller: controllerSpec(config, declared),
     });
+    return withUpgrade(this.props, spec);
   }
 
   private get image(): PostgresImage {
@@ -204,6 +221,7 @@ export class PostgresqlEngine extends BuiltInEngine<PostgresqlEngineProps> {
       () => checkServerTls(check, tls, 'PostgreSQL'),
       () => checkBackups(check, cluster, this.parameters),
       () => checkInitdb(check, initdb),
+      () => checkUpgrade(check, props, cluster),
       () => checkReservedNames(check, cluster, RESERVED_NAMES),
       () => {
         checkMinimum(check, 'resources.memory', memory, MIN_MEMORY, 'PostgreSQL, Patroni and its callbacks need room');

@@ -63,6 +63,15 @@ export class PostgresImage {
   ) {}
 
   /**
+   * Whether the image follows from its version.
+   *
+   * @internal
+   */
+  public get _isKnown(): boolean {
+    return this.known !== undefined;
+  }
+
+  /**
    * Checks the image, and that it has this version.
    *
    * @internal

@@ -59,6 +59,8 @@ export function resolveServer(scope: Construct, { engine, imageName }: CloudNati
       version: true, parameters: true, tls: true, extensions: true,
       initdb: settings.restoreFrom === undefined || 'runs no initdb for restoreFrom: leave it out',
       image: 'can\'t run an image for Patroni: use imageName',
+      upgradeFrom: 'runs pg_upgrade for any new major version: leave it out',
+      upgradeFromImage: 'knows the old image: leave it out',
       logicalSlots: 'creates no logical replication slots: leave it out, and let the consumer create its slot',
       maximumReplicaLag: 'would make all replicas unready without a primary, which blocks a quorum-based failover: leave it out',
     }),

@@ -9,7 +9,7 @@ CONFIG = {'ttl': 20, 'member_slots_ttl': 1800, 'synchronous_mode': 'quorum', 'sy
           'cdk8s_patterns': {'managed': {'parameters': ['max_connections', 'wal_level'], 'slots': []}}}
 # The engine's part of the declaration, without optional features.
 OPTIONS = {'rewinder': 'rewinder', 'replicator': 'replicator', 'parameters': {}, 'extensions': [], 'logicalSlots': [], 'synchronizesSlots': False,
-           'initdb': {}}
+           'initdb': {}, 'major': 17}
 
 
 def member(**changes):
@@ -51,7 +51,7 @@ def seen(pods, members, **changes):
         'receivers': sorted(members), 'streaming': sorted(name for name in members if name != leader),
         'slots': [name.replace('-', '_') for name in members if name != leader], 'unrecoverable': {}, 'failing': {}, 'forked': [],
         'uncompared': None, 'overridden': [], 'advanced': [], 'copied': None, 'archive_backlogs': {}, 'replay_age': 0,
-        'announced': None, 'last_primary': None, 'retained': None, 'query_errors': {},
+        'announced': None, 'last_primary': None, 'retained': None, 'query_errors': {}, 'upgrade': {'phase': ''}, 'major': 17,
         'mark': None, 'claims': {}, 'gone': {}, 'refused': {}, 'sql_error': None, 'damaged': None,
         'databases': ['shop'], 'initdb': {}, 'missing_locale': False, 'wal_level': 'replica', 'logical': {}, 'slot_errors': {}, 'archive': None,
     }, **changes)

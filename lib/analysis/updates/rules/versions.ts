@@ -4,12 +4,19 @@ import { Finding, FindingDetails, finding, kubectl } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
 import { POSTGRESQL, Product, Version, imageName, productOf, versionOf } from '../products';
 import type { Change } from '../update';
+import { UPGRADE_PAGE, upgradeInPlace } from './upgrade-in-place';
 
 /** Before this version, the major version of PostgreSQL had two numbers. */
 const POSTGRESQL_10 = 10;
 
 /** Another major version, or another product, on existing data. */
-export function* majorVersions({ before, after }: Change): Iterable<Finding> {
+export function* majorVersions(change: Change): Iterable<Finding> {
+  const { before, after } = change;
+  const inPlace = upgradeInPlace(change);
+  if (inPlace) {
+    yield inPlace;
+    return;
+  }
   const [old, next] = [before, after].map(serversOf);
   for (const { name, image } of old) {
     const successor = next.find((server) => server.name === name) ?? (name === old[0].name ? next[0] : undefined);
@@ -70,5 +77,6 @@ function dumpAndImport(workload: KubeObject, container: string, major: number, i
   }
   const successor = `${workload.metadata.name.replace(/-v\d+$/, '')}-v${major}`;
   const way = isNewer ? ' and dataImport (docs/how-to/postgresql-import.md)' : ', and load a dump (docs/how-to/connect-dump-inspect.md)';
-  return { solution: `keep the version, and add the database ${successor} with the same databases${way}` };
+  const inPlace = isNewer ? `confirm an upgrade in place with upgradeFrom (${UPGRADE_PAGE}), or ` : '';
+  return { solution: `${inPlace}keep the version, and add the database ${successor} with the same databases${way}` };
 }

@@ -20,6 +20,8 @@ FAILING = {
     'SettingOverridden': FAILURE_SECONDS,
     'SettingRejected': FAILURE_SECONDS,
     'SlotFailed': RETRIED_SECONDS,
+    'UpgradeFailed': FAILURE_SECONDS,
+    'UpgradeRefused': FAILURE_SECONDS,
 }
 
 # Whether it is done, and why it won't be.

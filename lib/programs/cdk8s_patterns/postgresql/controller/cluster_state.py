@@ -3,15 +3,19 @@ from typing import Any, Optional, TypedDict
 
 from ...engine.controller import state
 from ..patroni_state import Status, Sync, is_healthy
+from ..upgrade_record import Record
 
 
 class WantOptions(TypedDict, total=False):
     # whether the cluster replays the archive of another one
     standby: Any
+    # the major version from which the members upgrade the data
+    upgradeFrom: int
 
 
 class Want(state.Want, WantOptions):
     psql: str
+    major: int
     rewinder: str
     replicator: str
     # Patroni's dynamic configuration
@@ -48,6 +52,7 @@ class Database(TypedDict):
     # of Patroni's ConfigMaps
     config: dict
     paused: bool
+    upgrade: Record
     sync: Sync
     receivers: list[str]
     # the member and the timeline of an incomplete promotion
@@ -60,6 +65,7 @@ class Database(TypedDict):
 
     # of the primary (primary_state.py), or the error of the query
     sql_error: Optional[str]
+    major: Optional[int]
     slots: list[str]
     streaming: list[str]
     databases: list[str]

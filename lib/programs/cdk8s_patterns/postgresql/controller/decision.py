@@ -5,7 +5,7 @@ from ...engine import hooks
 from ...engine.controller.bootstrap import rebootstrap
 from ...engine.hooks import Step
 from ..patroni_state import is_healthy, is_strict
-from . import failover, logical_slots, repair, retained_wal, settings
+from . import failover, logical_slots, major_upgrade, repair, retained_wal, settings
 from .cluster_state import Member, Members, Seen, Want, are_all_synchronous, responding
 from .dynamic_config import CONTROLLER_KEY, difference, shared_config
 from .member_problem import describe
@@ -23,10 +23,12 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def problems(self, want: Want, seen: Seen) -> list[hooks.Problem]:
         return [*settings.problems(want, seen), *logical_slots.problems(want, seen), *repair.blocked_scale_down(want, seen),
-                *retained_wal.problems(want, seen)]
+                *retained_wal.problems(want, seen), *major_upgrade.problems(want, seen)]
 
     def heal(self, want: Want, seen: Seen) -> Step:
-        return rebootstrap(want, seen['mark'], seen['claims']) if seen['mark'] else failover.next_step(want, seen)
+        if seen['mark']:
+            return rebootstrap(want, seen['mark'], seen['claims'])
+        return major_upgrade.progress(want, seen) or failover.next_step(want, seen)
 
     def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
         """Records the WAL receivers: after an outage, one of them may have the only copy of a write."""
@@ -64,11 +66,11 @@ class Decisions(hooks.Engine[Want, Seen]):
         return seen['leader'] is not None and seen['provisioned'] is None and not failing
 
     def reinitialize(self, want: Want, seen: Seen) -> Optional[Step]:
-        return repair.next_step(want, seen)
+        return repair.next_step(want, seen) or major_upgrade.await_check(want, seen)
 
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         return (restart(seen['leader'], seen['members']) or sql_error(seen) or cascading(want, seen) or wrong_label(seen)
-                or durability_pending(want, seen))
+                or durability_pending(want, seen) or major_upgrade.progress(want, seen))
 
     def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
         """A failover would wait for a member that the sync state names."""

@@ -14,8 +14,8 @@ from ...engine.controller.pods import claimed
 from ...engine.controller.state import Marker, Pod
 from ...engine.objects import remove
 from ...engine.observation import Twice, poll
-from .. import password_hash, patroni_api, patroni_state, psql, requirements
-from . import damage, failover, logical_slots, member_history, provisioning, settings, slot_copies, wal
+from .. import password_hash, patroni_api, patroni_state, psql, requirements, upgrade_record
+from . import damage, failover, logical_slots, major_upgrade, member_history, provisioning, settings, slot_copies, wal
 from .archivers import Archivers
 from .cluster_state import Database, Members, Want, responding
 from .decision import Decisions
@@ -78,12 +78,16 @@ class Engine(Decisions):
         self.query_members()
         stored = self.store().annotations('config')
         config = patroni_state.parse_config(stored)
+        upgrade = upgrade_record.parse(stored)
+        for pod in pods.values():
+            if major_upgrade.is_kept(want, upgrade, pod):
+                pod['outdated'] = False
         sync = self.store().sync()
         primary = self.recent.get(steady_state(want, self.leader, self.members, sync), self.primary_state)
         mark, (forked, uncompared) = self.blocking_marker(), self.forked()
         return {
             'members': self.members, 'leader': self.leader, 'config': config, 'paused': bool(config.get('pause')),
-            'sync': sync, 'receivers': self.receivers(config, sync),
+            'sync': sync, 'receivers': self.receivers(config, sync), 'upgrade': upgrade, 'major': primary.get('major'),
             'announced': patroni_state.announced(stored), 'last_primary': patroni_state.last_primary(stored), 'retained': primary.get('retained'),
             'sql_error': primary.get('sql_error'), 'damaged': self.lost_files(primary.get('sql_error') is not None),
             'slots': primary['slots'], 'streaming': primary['streaming'], 'databases': primary.get('databases', []),

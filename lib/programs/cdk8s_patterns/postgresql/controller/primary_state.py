@@ -16,4 +16,4 @@ PRIMARY_STATE = """
           'error', case when count(*) > 0 then nullif(pg_read_file('/tmp/archive-error', 0, 400, true), '') end)
         from pg_ls_archive_statusdir() where name ~ 'ready$' having current_setting('archive_mode') <> 'off'),
       'wal_level', current_setting('wal_level'), 'initdb', (%s), 'overridden', %s,
-      'retained', (%s))""" % (settings.INITDB, settings.OVERRIDDEN, RETAINED)
+      'major', current_setting('server_version_num')::int / 10000, 'retained', (%s))""" % (settings.INITDB, settings.OVERRIDDEN, RETAINED)

@@ -5,6 +5,7 @@ import locale
 from typing import Iterator
 
 from ...engine.hooks import Problem
+from ..upgrade_record import CHECKED, REFUSED
 from .cluster_state import Seen, Want
 
 # The source of a standby cluster commits a heartbeat every minute.
@@ -42,7 +43,8 @@ def reported_problems(seen: Seen) -> Iterator[Problem]:
     """Yields the problems of bootstraps and restores (member_report.py)."""
     for text in sorted({pod.get('reported') or '' for pod in seen['pods'].values()}):
         reason, _, message = text.partition(': ')
-        if message:
+        # major_upgrade.py reports these two
+        if message and reason not in (CHECKED, REFUSED):
             yield Problem(reason, message)
 
 

@@ -18,7 +18,7 @@ import os
 import shutil
 import sys
 from pathlib import Path
-from typing import Optional
+from typing import Any, Optional
 
 from ...common import logger
 from ...common.retries import retry
@@ -145,7 +145,15 @@ def uses_store() -> bool:
     return Path(__file__).with_name('restore.py').exists()
 
 
-def run_patroni(programs: str, folder: str) -> int:
+def major_upgrade(programs: str, folder: str) -> Any:
+    """Returns the agent of a cluster with `upgradeFrom`, or None."""
+    if 'MAJOR_UPGRADE' not in os.environ:
+        return None
+    from ..upgrade.upgrade_agent import Agent
+    return Agent(programs, folder)
+
+
+def run_patroni(programs: str, folder: str, upgrade: Any = None) -> int:
     sql = system_passwords.local_sql(programs + '/psql')
     rotation = password_rotation.Rotation(
         os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, lambda _, new: system_passwords.rotate(sql, new),
@@ -172,9 +180,15 @@ def run_patroni(programs: str, folder: str) -> int:
     guard = watchdog.start(os.path.dirname(sys.argv[0]), folder)
     # Patroni would prefer the variables to its files, also after a reload
     command = ['env', *('-u' + variable for variable in system_passwords.VARIABLES), 'patroni', runtime_config.FOLDER]
-    # Patroni forwards SIGHUP to the server, which then reloads its certificate
-    return supervise.supervise(command, Path(folder, 'postmaster.pid').exists, STOP_SECONDS, IDLE_SECONDS, renewal=Renewal(),
-                               ends=lambda: guard.poll() is not None, periodic=poll)
+    while True:
+        # Patroni forwards SIGHUP to the server, which then reloads its certificate
+        code = supervise.supervise(command, Path(folder, 'postmaster.pid').exists, STOP_SECONDS, IDLE_SECONDS, renewal=Renewal(),
+                                   ends=lambda: guard.poll() is not None or (upgrade and upgrade.stops_patroni()), periodic=poll)
+        if code != supervise.ENDED or guard.poll() is not None:
+            return code
+        unlabel()
+        upgrade.hold()
+        prepare(folder)
 
 
 def main():
@@ -185,16 +199,19 @@ def main():
     password_rotation.await_secret(os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, signals.pause)
     volume_lock.hold(folder + LOCK)
     unlabel()
+    upgrade = major_upgrade(programs, folder)
+    # the programs for this data
+    server = upgrade.hold() if upgrade else programs
     prepare(folder)
     if os.environ.get('BACKUP_AGENT') and not os.path.exists(STARTED):
         from ..backup.member import old_volume
-        old_volume.hold(programs, folder)
+        old_volume.hold(server, folder)
     restore_state(folder)
     await_other_volumes(folder)
     with open(STARTED, 'w'):
         pass
-    configure(programs, folder, config)
-    sys.exit(run_patroni(programs, folder))
+    configure(server, folder, config)
+    sys.exit(run_patroni(programs, folder, upgrade))
 
 
 if __name__ == '__main__':

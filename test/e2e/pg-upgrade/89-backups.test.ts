@@ -1,0 +1,56 @@
+import { AppSecret, PostgresVersion, ServerTls } from '../../../lib';
+import { putCertificate } from '../helpers/certificates';
+import { apply, exec, resetNamespaces, waitFor } from '../helpers/cluster';
+import { STORE_SECRET, backupStore, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { archiveNow, deleteDatabase, firstBackup } from '../postgresql/backups';
+import { synthDatabase } from '../postgresql/database-under-test';
+import { NEW, OLD, SECONDS, documented, ended, removeColumnVersions, sql } from './orders';
+
+const members = Number(process.env.E2E_MEMBERS ?? 1);
+const location = { store: backupStore(), path: newPrefix(), passphrase: STORE_SECRET };
+const settings = {
+  tls: ServerTls.fromSecret(AppSecret.existing('orders-tls', ['tls.crt', 'tls.key', 'ca.crt'])),
+  initdb: { dataChecksums: false },
+  extensions: [{ name: 'pg_stat_statements' }],
+};
+
+async function restoredBy(version: PostgresVersion): Promise<string> {
+  await apply(synthDatabase({ version }, { members: 1, restoreFrom: location }, 'copy'));
+  const steps = await waitFor('the copy', SECONDS, () =>
+    exec('service/copy-primary', ['psql', '-At', 'orders', '-c', 'select array_agg(step order by step) from steps']));
+  await deleteDatabase('copy');
+  return steps.trim();
+}
+
+describe('an upgrade in place with backups, TLS and a preloaded library, and without checksums', () => {
+  beforeAll(resetNamespaces);
+
+  scenarioWithStore('is followed by a backup in the same path', async () => {
+    await installStoreSecret();
+    await putCertificate('orders-tls', ['orders-primary']);
+    await apply(synthDatabase({ ...OLD, ...settings }, { members, backup: location }));
+    const first = await firstBackup();
+    await sql('create table steps as select 1 step');
+    await removeColumnVersions();
+    await apply(synthDatabase({ ...NEW, ...settings }, { members, backup: location }));
+    // only the upgrade itself archives the last of these rows
+    await waitFor('the old server in its new pod', SECONDS, async () =>
+      await sql("select setting ~ 'upgrade-from' from pg_config where name = 'BINDIR'") && sql('insert into steps values (2) returning step'));
+    await ended('done');
+    print(89, await documented('Change the version'));
+    await waitFor('a backup of the new version', SECONDS, async () => await firstBackup() !== first);
+    await sql('insert into steps values (3)');
+    await archiveNow();
+
+    expect(await sql('show data_checksums')).toBe('off');
+  });
+
+  scenarioWithStore('leaves the last state of the old version restorable', async () => {
+    expect(await restoredBy(OLD.version)).toBe('{1,2}');
+  });
+
+  scenarioWithStore('and that of the new version', async () => {
+    expect(await restoredBy(NEW.version)).toBe('{1,2,3}');
+  });
+});

@@ -176,7 +176,7 @@ class History:
         self.restored = copy.deepcopy(backup['files'])
 
     @contextlib.contextmanager
-    def recovered(self, _, programs, folder, parameters, last_archived):
+    def recovered(self, _, programs, folder, parameters, last_archived, _prefetches):
         """PostgreSQL takes a missing segment for the end of the archive."""
         volume, target = self.restored, parameters['recovery_target_timeline']
         ends = {volume.timeline: float('inf')} if target == 'current' else {**self.path.histories[int(target)], int(target): float('inf')}

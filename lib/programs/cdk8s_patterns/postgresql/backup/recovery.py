@@ -86,9 +86,9 @@ def replay_progress(log: Path, last_archived: Optional[str]) -> str:
     return ', '.join(str(part) for part in parts if part)
 
 
-def restore_command(repository: Repository, folder: str) -> str:
+def restore_command(repository: Repository, folder: str, prefetches: bool = True) -> str:
     """Starting Python can take longer than replaying a segment, so archive_get.py runs only after an error. The code 1 means a missing file."""
-    options = shlex.join(['--config=/dev/null', '--pg1-path=' + folder, *prefetch.options(repository, folder)])
+    options = shlex.join(['--config=/dev/null', '--pg1-path=' + folder, *(prefetch.options(repository, folder) if prefetches else [])])
     return '; '.join([
         'mv %s/%%f %%p 2>/dev/null && exit' % prefetch.queue(repository),
         'pgbackrest archive-get %s %%f %%p 2>/dev/null' % options,
@@ -99,7 +99,7 @@ def restore_command(repository: Repository, folder: str) -> str:
 
 @contextlib.contextmanager
 def recovered(repository: Repository, programs: str, folder: str, parameters: dict[str, str],
-              last_archived: Optional[str]) -> Iterator[Query]:
+              last_archived: Optional[str], prefetches: bool = True) -> Iterator[Query]:
     """Replays up to the target in `parameters`, or else at least up to the segment `last_archived`.
 
     Yields a function that queries the promoted server.
@@ -109,7 +109,7 @@ def recovered(repository: Repository, programs: str, folder: str, parameters: di
         **{name: subprocess.run([*postgres, '-C', name], stdout=subprocess.PIPE, text=True, check=True).stdout.strip() for name in INHERITED},
         **SETTINGS, **parameters, 'recovery_target_action': 'promote',
         'shared_buffers': '%dMB' % max((container_limits.mebibytes() - RESERVED_MEBIBYTES) // 4, MIN_BUFFER_MEBIBYTES),
-        'restore_command': restore_command(repository, folder),
+        'restore_command': restore_command(repository, folder, prefetches),
     }
     with log.open('w') as output:
         server = subprocess.Popen([*postgres, *('--%s=%s' % setting for setting in settings.items())], stdout=output, stderr=output,
@@ -127,7 +127,7 @@ def recovered(repository: Repository, programs: str, folder: str, parameters: di
                 reason = '; '.join(re.findall(r'(?:(?:FATAL|PANIC):  |(?=can.t fetch ))(.+)', text)[:2])
                 kind = EndsEarly if ENDED in reason else Unreachable if TOO_EARLY in reason else OSError
                 raise kind('the recovery failed: ' + reason)
-            time.sleep(0.1)
+            time.sleep(0.05)
         if last_archived:
             check_complete(last_archived, last_history(folder).read_text(), int(query('select bytes_per_wal_segment from pg_control_init()')))
         yield query

@@ -13,6 +13,8 @@ PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xi
 LIST = '`cdk8s-patterns backups` shows what can be restored'
 # More reasons wouldn't fit into an Event.
 MAX_REASONS = 2
+# For these, the background processes of a prefetch cost more time than they save.
+FEW_SEGMENTS = 8
 
 
 def candidates(backups: list[dict], archive: Archive, source: dict) -> list[dict]:
@@ -90,7 +92,8 @@ def restore(repository: Repository, programs: str, folder: str, source: dict, se
             return
         recovery.restore_files(repository, folder, backup, '--target-timeline=current')
         parameters = {**settings, **target, 'recovery_target_timeline': archive.target_timeline(backup)}
-        with recovery.recovered(repository, programs, folder, parameters, None if target else archive.last) as query:
+        prefetches = len(archive.replayable(backup)) > FEW_SEGMENTS
+        with recovery.recovered(repository, programs, folder, parameters, None if target else archive.last, prefetches) as query:
             query(sql)
 
     try:

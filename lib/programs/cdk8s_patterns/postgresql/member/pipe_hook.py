@@ -4,29 +4,26 @@ Patroni's command only reads a named pipe. It succeeds if it gets a line, and fa
 """
 import contextlib
 import os
-import threading
-from typing import Callable, Optional
+from typing import Callable
+
+from .polled_thread import PolledThread
 
 
 def command(path: str) -> str:
     return 'sh -c "read answer < %s"' % path
 
 
-class PipeHook:
+class PipeHook(PolledThread):
     def __init__(self, path: str, succeeds: Callable[[], bool]) -> None:
         self.path = path
         self.succeeds = succeeds
-        self.thread: Optional[threading.Thread] = None
         self.replace_pipe()
 
     def poll(self) -> None:
-        """Starts the thread, which must not exist before process 1 has forked Patroni."""
         if not os.path.exists(self.path):
             self.replace_pipe()
             self.thread = None
-        if self.thread is None or not self.thread.is_alive():
-            self.thread = threading.Thread(target=self.run, daemon=True)
-            self.thread.start()
+        super().poll()
 
     def run(self) -> None:
         with contextlib.suppress(FileNotFoundError):

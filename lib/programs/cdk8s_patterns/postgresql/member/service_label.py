@@ -7,7 +7,6 @@ A stopped primary refuses each attempt instead, until its successor takes the la
 import contextlib
 import http.client
 import json
-import threading
 import time
 import urllib.error
 from typing import Iterator, Optional
@@ -16,6 +15,7 @@ from ...common import kube_api
 from ...common.log_once import LogOnce
 from ...engine.member import peers, role_label
 from ...engine.member.role_label import LABEL, PRIMARY
+from .polled_thread import PolledThread
 
 PATRONI_LABEL = 'cdk8s-patterns/patroni-role'
 # Other programs change both labels, so that the copy doesn't undo their change.
@@ -28,19 +28,12 @@ RETRY_SECONDS = 1
 CONFLICT = 409
 
 
-class ServiceLabel:
+class ServiceLabel(PolledThread):
     def __init__(self, namespace: str, name: str) -> None:
         self.namespace = namespace
         self.name = name
         self.held_until: Optional[float] = None
-        self.thread: Optional[threading.Thread] = None
         self.log = LogOnce('WARNING')
-
-    def poll(self) -> None:
-        """Starts the thread, which must not exist before process 1 has forked Patroni."""
-        if self.thread is None or not self.thread.is_alive():
-            self.thread = threading.Thread(target=self.run, daemon=True)
-            self.thread.start()
 
     def run(self) -> None:
         while True:

@@ -12,5 +12,6 @@ export async function failOverManually(): Promise<void> {
     return { name, wal: Number(xlog.received_location ?? xlog.location ?? 0) };
   }));
   const [{ name }] = received.sort((a, b) => b.wal - a.wal);
-  await exec(name, ['patronictl', 'failover', 'orders', '--candidate', name, '--force'], { container: 'postgresql' });
+  const command = ['env', 'PATRONI_LOG_LEVEL=CRITICAL', 'patronictl', 'failover', 'orders', '--candidate', name, '--force'];
+  await exec(name, command, { container: 'postgresql' });
 }

@@ -16,7 +16,7 @@ COMMON = {'announced': None, 'last_primary': None, 'statefulset': {'namespace': 
 
 def give_up(lost, survivor):
     return ('; if the data of %s is lost, continue at the risk of losing acknowledged writes: kubectl --namespace shop exec orders-%d -- '
-            'patronictl failover orders --candidate orders-%d --force' % (lost, survivor, survivor))
+            'env PATRONI_LOG_LEVEL=CRITICAL patronictl failover orders --candidate orders-%d --force' % (lost, survivor, survivor))
 
 
 def wait(reason):

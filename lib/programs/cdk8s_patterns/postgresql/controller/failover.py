@@ -218,7 +218,8 @@ def manual_failover(want: Want, seen: Seen, rule: Callable) -> str:
     name = most_up_to_date(idle)
     return '; if %s, continue at the risk of losing acknowledged writes: kubectl --namespace %s exec %s -- %s' % (
         'the data of %s is lost' % listed(sorted(unusable)) if unusable else 'none is elected', seen['statefulset']['namespace'], name,
-        'patronictl failover %s --candidate %s --force' % (want['name'], name))
+        # without a leader, patronictl logs a traceback before it stores the request
+        'env PATRONI_LOG_LEVEL=CRITICAL patronictl failover %s --candidate %s --force' % (want['name'], name))
 
 
 def lease(want: Want) -> int:

@@ -104,6 +104,7 @@ export class Controller extends Construct {
       ...entryPoints('engine/controller', 'controller'),
       ...backups && optionalModules('backup/controller', 'backup_monitor'),
       ...this.expansion && optionalModules('expansion', 'volume_expansion'),
+      ...recallsMembers(this.cluster) && optionalModules('engine/controller', 'recall'),
       ...programs,
       [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n`,
     };
@@ -120,6 +121,7 @@ export class Controller extends Construct {
       ...(systemPasswords.length > 0 ? { system } : {}),
       // a lost Secret of a client can get a new password, but the system passwords must match those that the members have
       secrets: this.secrets.map((secret) => ({ ...secret, renewable: secret.name !== systemSecret })),
+      ...recallsMembers(this.cluster) && { recallsMembers: true },
       ...this.backups && { backupStatus: this.backups.config },
       ...this.expansion && { volumeExpansion: { ...this.expansion.config(this, true), scratch: scratchLimit(this.cluster) } },
     };
@@ -173,6 +175,8 @@ export class Controller extends Construct {
     const removedClaims = deletesRemovedClaims(cluster) ? claimNames(cluster.name, MOST_MEMBERS).slice(cluster.members) : [];
     return [
       ...annotatesStatefulSet(cluster.name),
+      // starts removed members again while a scale-down needs their data
+      ...(recallsMembers(cluster) ? [{ apiGroup: 'apps', resource: 'statefulsets/scale', verbs: ['patch'], names: [cluster.name] }] : []),
       // creates the same report as an Event, and reads why the StatefulSet can't create pods
       { apiGroup: '', resource: 'events', verbs: ['create', 'list'] },
       ...(secrets.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['get'], names: secrets }] : []),
@@ -194,6 +198,11 @@ export class Controller extends Construct {
       ...permissions.filter((permission) => !reads(permission)),
     ];
   }
+}
+
+/** The members of a custom engine may not expect to start while they aren't declared. */
+function recallsMembers({ engine, storage }: Cluster): boolean {
+  return engine instanceof BuiltInEngine && !storage.isEphemeral;
 }
 
 function folderOf(login: Login): string {

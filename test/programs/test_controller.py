@@ -135,7 +135,8 @@ class ObserveCluster(unittest.TestCase):
         sample.observe.side_effect = lambda want, pods: {'members': dict.fromkeys(pods), 'leader': None}
         sample.provisioned = 'abc'
         self.assertEqual({'settled': True, 'pods': {'orders-0': {}}, 'refused': {}, 'members': {'orders-0': None}, 'leader': None, 'gone': {},
-                          'provisioned': 'abc', 'deletable_claims': {'orders-1': 'uid'}}, runs.observe(ReconcileLoop.WANT))
+                          'provisioned': 'abc', 'deletable_claims': {'orders-1': 'uid'},
+                          'recalled': [], 'recall': None, 'is_recall_due': False, 'added': []}, runs.observe(ReconcileLoop.WANT))
 
 
 class CompleteLoop(unittest.TestCase):

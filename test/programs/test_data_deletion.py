@@ -20,7 +20,7 @@ STATEMENTS = re.compile(r'^DELETE$|^/reinitialize|^(rm|expire|stanza-delete|--de
 COMMANDS = re.compile(r'\b(rm|unlink|truncate|(force_)?reset|forget_cluster_node)\b|\b(delete|purge)_| -delete\b')
 # Functions that send the requests of others, which are found by their calls; and functions that run the controller's steps, which are listed by name.
 SENDERS = {'objects.py: remove', 'rabbitmq/management.py: delete', 'backup/object_store.py: delete'}
-STEPS = {'pods.py: free_node', 'removed_claims.py: delete', 'controller.py: act',
+STEPS = {'pods.py: free_node', 'removed_claims.py: delete', 'controller.py: act', 'rabbitmq/forgotten.py: replace_volume',
          'mysql/engine.py: act', 'postgresql/engine.py: act', 'rabbitmq/engine.py: act'}
 
 

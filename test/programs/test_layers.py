@@ -66,7 +66,7 @@ class Layers(unittest.TestCase):
         for module, tree in TREES.items():
             for target in set(imported(module, ast.walk(tree))) - IMPORTS[module]:
                 self.assertIn(target, TREES)
-                self.assertRegex(target, r'^(expansion|backup|%s\.(backup|upgrade))\.' % module.split('.')[0], module)
+                self.assertRegex(target, r'^(expansion|backup|%s\.(backup|upgrade))\.|^engine\.controller\.recall$' % module.split('.')[0], module)
 
     def test_init_files_have_no_code_because_pods_lack_them(self):
         for folder in {path.parent for path in PACKAGE.rglob('*.py')}:

@@ -3,7 +3,7 @@ import urllib.error
 from unittest import mock
 
 from cdk8s_patterns.common import kube_api
-from cdk8s_patterns.engine import approval
+from cdk8s_patterns.engine import approval, scheduling
 from cdk8s_patterns.engine.controller import pods
 
 
@@ -83,9 +83,10 @@ class PodRequests(unittest.TestCase):
                           {'metadata': {'annotations': {approval.APPROVED: None}}}),
                          (method, path, body))
 
-    def test_the_controller_returns_the_creation_time_of_existing_claims(self):
-        self.kube.side_effect = [{'metadata': {'creationTimestamp': 'then'}}, urllib.error.HTTPError('https://api', 404, 'not found', {}, None)]
-        self.assertEqual({'data-orders-0': 'then'}, pods.claimed('ns', ['data-orders-0', 'data-orders-6']))
+    def test_the_controller_returns_the_creation_time_of_claims_with_a_volume(self):
+        self.kube.side_effect = [{'metadata': {'creationTimestamp': 'then'}, 'spec': {'volumeName': 'pvc'}}, {'spec': {}},
+                                 urllib.error.HTTPError('https://api', 404, 'not found', {}, None)]
+        self.assertEqual({'data-orders-0': 'then'}, pods.claimed('ns', ['data-orders-0', 'data-orders-5', 'data-orders-6']))
 
 
 class PodState(unittest.TestCase):
@@ -113,7 +114,7 @@ class PodState(unittest.TestCase):
 
     def test_a_pod_requires_its_own_node_with_required_anti_affinity(self):
         def needs(kind, **term):
-            affinity = {'podAntiAffinity': {kind: [{'topologyKey': pods.HOST, 'labelSelector': {'matchLabels': {'app': 'orders'}}, **term}]}}
+            affinity = {'podAntiAffinity': {kind: [{'topologyKey': scheduling.HOST, 'labelSelector': {'matchLabels': {'app': 'orders'}}, **term}]}}
             return pods.pod_state({'metadata': {'labels': {'app': 'orders', 'role': 'x'}}, 'spec': {'affinity': affinity}}, 'r2')['own_node']
         required = 'requiredDuringSchedulingIgnoredDuringExecution'
         self.assertTrue(needs(required))

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import { BackupStore, ClaimRetention, KeyValueStore, Metrics } from '../../lib';
-import { analyzeUpdate } from '../../lib/analysis/updates';
+import { RECALL_MANAGER, analyzeUpdate } from '../../lib/analysis/updates';
 import { aStore } from '../backup/given';
 import { ENGINES } from '../engines/list';
 import { MemoEngine } from '../engines/memo';
@@ -43,6 +43,17 @@ describe.each(ENGINES.map((engine) => [engine.what, engine] as const))('the hibe
 
     expect(rules(live(5), hibernated)).toContain('error below-quorum');
     expect(rules(live(3), hibernated)).not.toContain('error below-quorum');
+    expect(analyzeUpdate(live(5), hibernated).findings.find(({ rule }) => rule === 'below-quorum')!.solution)
+      .toContain(/recallsMembers\W+true/.test(JSON.stringify(awake)) ? 'until the controller has started' : 'scale up again');
+  });
+
+  test('conflicts in a server-side apply after the controller has recalled members', () => {
+    const live = awake.map((object) => object.kind === 'StatefulSet'
+      ? { ...object, metadata: { ...object.metadata, uid: '1', managedFields: [{ manager: RECALL_MANAGER, subresource: 'scale' }] } } : object);
+    const conflicts = (manifests: any[], serverSide: boolean) =>
+      analyzeUpdate(live, manifests, { serverSide }).findings.some(({ solution }) => solution?.includes('--force-conflicts'));
+
+    expect([conflicts(hibernated, true), conflicts(hibernated, false), conflicts(awake, true)]).toEqual([true, false, false]);
   });
 
   test('defers restarts and expansions in diff', () => {

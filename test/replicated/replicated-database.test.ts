@@ -216,6 +216,7 @@ describe('the controller of a database', () => {
   test('reports what it waits for in an annotation of the StatefulSet and in Events', () => {
     expect(specOf('Role').rules).toEqual(expect.arrayContaining([
       { apiGroups: ['apps'], resources: ['statefulsets/status'], resourceNames: ['orders'], verbs: ['patch'] },
+      { apiGroups: ['apps'], resources: ['statefulsets/scale'], resourceNames: ['orders'], verbs: ['patch'] },
       { apiGroups: [''], resources: ['events'], verbs: ['create', 'list'] },
     ]));
   });

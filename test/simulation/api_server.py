@@ -117,6 +117,8 @@ class ApiServer:
         if request.verb == 'delete':
             self.world.note('%s deletes %s %s' % (self.world.actor, resource, name))
             return self.objects.pop((resource, name))
+        if subresource == 'scale':
+            return self.world.cluster.scale(body['spec']['replicas'])
         if request.verb == 'update':
             return self.put(resource, name, body)
         return self.patch(resource, name, {key: value for key, value in body.items() if not (subresource and key == 'spec')})

@@ -17,8 +17,9 @@ ENGINES = sorted(file.parent.name for file in HERE.glob('models/*/__init__.py'))
 SEEDS = 500
 ORDINARY = '0:100'
 MANUAL = 'converged after a manual command'
-# How many of the ordinary histories may be one of the documented cases that need a manual step (history.py).
-MAX_MANUAL = 3
+DECIDED = 'converged after a decision about data'
+# Any manual step fails an ordinary history (history.py). This many may wait for one of the engine's `DECISIONS`.
+MAX_DECIDED = 2
 MIXED = '0:25'
 REPLAYED = '0:10'
 # The most histories for a mutation. If a change of the model needs more, search with --seeds, and record the seed in the mutation.
@@ -50,8 +51,8 @@ def random_histories(engine: str) -> Iterator[Result]:
     if '_' not in engine:
         ordinary = summary(engine, '--seeds', ORDINARY, '--ordinary')
         yield passes('only applies, drains and hibernation', ordinary)
-        manual = ordinary.get('manualSeeds', [])
-        yield len(manual) <= MAX_MANUAL, '%d of them need a documented manual step, at most %d: %s' % (len(manual), MAX_MANUAL, manual)
+        decided = ordinary.get('coverage', {}).get('outcome', {}).get(DECIDED, 0)
+        yield decided <= MAX_DECIDED, '%d of them wait for a decision about data, at most %d' % (decided, MAX_DECIDED)
         for fault in ('hibernate', 'kubelet_stop'):
             yield passes(fault + ' with other faults', summary(engine, '--seeds', MIXED, '--faults', fault, 'random'))
     digests = [summary(engine, '--seeds', REPLAYED, '--traces', hash_seed=seed).get('digest') for seed in ('1', '2')]

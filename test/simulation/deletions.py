@@ -27,6 +27,8 @@ class Deletions:
         with_data = [name for name, volume in self.cluster.volumes.items() if volume in self.had_data and self.has_data(volume)]
         if step == 'free_node' and argument in with_data and world.model.writes_on(self.cluster.volumes[argument]):
             world.violate('deletion', 'the volume of %s is deleted for its node, although it has data' % argument)
+        if step == 'move_added' and argument in with_data and self.has_needed_writes(argument):
+            world.violate('deletion', 'the volume of %s is deleted before the other members have its data' % argument)
         if step == 'bootstrap' and with_data:
             world.violate('deletion', 'the bootstrap marker is deleted, although %s has data' % with_data[0])
         if step == 'delete_claim' and argument['member'] in with_data and self.has_needed_writes(argument['member']):
@@ -40,6 +42,6 @@ class Deletions:
         world, volumes = self.world, self.cluster.volumes
         writes = world.model.writes_on(volumes[removed]) & world.ledger.acknowledged & ~world.ledger.endangered
         for name in world.want['members']:
-            if name in volumes and volumes[name].data is not None:
+            if name != removed and name in volumes and volumes[name].data is not None:
                 writes &= ~world.model.writes_on(volumes[name])
         return bool(writes)

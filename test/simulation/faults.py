@@ -14,7 +14,7 @@ WEIGHTS: dict[str, float] = {
 }
 # Of a lasting fault. The last one lasts until the faults end.
 SECONDS = (6, 15, 30, 60, 1000, 1000)
-# Only the volumes of removed members may have the last writes then, and no pod starts for them. operations.md and `diff` name the order.
+# Only the volumes of removed members may have the last writes then, so the controller has to start them again.
 EARLY_HIBERNATION = 'model hibernation in a scale-down without a remaining member'
 EARLY_SCALE_DOWN = 'model scale-down before a majority is ready'
 

@@ -9,10 +9,10 @@ from cdk8s_patterns.credentials import generated_secrets
 from cdk8s_patterns.daemon import apply_status
 from cdk8s_patterns.engine.controller import controller, order
 from simulation.api_server import NAMESPACE, parse
+from simulation.checks import DECIDED
 from simulation.deletions import Deletions
-from simulation.faults import EARLY_HIBERNATION, EARLY_SCALE_DOWN, Faults
+from simulation.faults import Faults
 from simulation.script import Script, Stage
-from simulation.statefulset import SHARED_NODE
 from simulation.world import API, CONTROLLER, Restart, World
 
 WHY = 'cdk8s-patterns/why'
@@ -100,18 +100,16 @@ class History:
             self.loop()
         if world.section('manual') == ['confirmation']:
             return 'converged after a confirmation'
+        if world.section('manual') and set(world.section('manual')) <= {'confirmation', *world.model.DECISIONS}:
+            return DECIDED
         return 'converged after a manual command' if interventions else 'converged'
 
     def check_manual_steps(self, why: str) -> None:
-        """Ordinary actions need no manual step, except the confirmations of `confirmDataDeletion`, and the cases in simulation.md."""
+        """Ordinary actions need no manual step, except the confirmations of `confirmDataDeletion`, and the engine's `DECISIONS`."""
         world = self.world
         if not (world.script or world.is_ordinary()):
             return
-        expected = world.script.manual if world.script else ('confirmation', *world.model.ordinary_steps())
-        if not world.script and world.counted & {EARLY_HIBERNATION, EARLY_SCALE_DOWN}:
-            expected += ('scale up',)
-        if SHARED_NODE in world.counted:
-            expected += ('replacement of a claim', 'sharing of a node')
+        expected = world.script.manual if world.script else ('confirmation', *world.model.DECISIONS)
         steps = [step for step in world.section('manual') or ['uncounted'] if step not in expected]
         if steps:
             world.violate('manual step', '%s; why: %s' % (steps[0], why))
@@ -120,11 +118,13 @@ class History:
         return self.process is not None and self.process.applied.is_ready
 
     def record_apply(self, method: str, path: str, body: dict, content_type: str) -> None:
-        """No generation is recorded as done while a pod is outdated. The request draws no random number, so it changes no history."""
+        """No generation is recorded as done while a pod is outdated or recalled. The request draws no random number."""
         applied = body['metadata']['annotations'].get(apply_status.APPLIED) or ''
         outdated = [name for name, pod in self.cluster.pods.items() if pod.revision != self.cluster.revision]
         if applied.endswith('/%d' % self.cluster.generation) and outdated:
             self.world.violate('applied', 'the apply is recorded as done, but %s is outdated' % outdated[0])
+        if applied.endswith('/%d' % self.cluster.generation) and self.cluster.replicas > len(self.world.want['members']):
+            self.world.violate('applied', 'the apply is recorded as done with %d replicas' % self.cluster.replicas)
         self.world.api.respond(parse(method, path), body, content_type)
 
     def intervene(self, why: str) -> bool:

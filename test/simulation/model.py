@@ -25,6 +25,8 @@ class Model:
     WEIGHTS: dict[str, float] = {}
     # Those of its own faults that are only applies.
     ORDINARY: tuple[str, ...] = ()
+    # The manual steps that only a user can decide on, because they dispose of data (simulation.md). They are counted apart.
+    DECISIONS: tuple[str, ...] = ()
     # The props in variants.ts that no fault changes.
     FIXED: tuple[str, ...] = ()
     # After the faults have ended.
@@ -78,6 +80,9 @@ class Model:
         """Faults prefer it."""
         return None
 
+    def pod_ip(self, pod: Pod) -> str:
+        return pod.name
+
     def may_change(self, prop: str, value: Any) -> bool:
         """Whether the docs allow this change of a prop."""
         return True
@@ -90,10 +95,6 @@ class Model:
 
     def close(self) -> None:
         """The history is over, whatever its outcome."""
-
-    def ordinary_steps(self) -> tuple[str, ...]:
-        """The manual steps that the engine's own cases in simulation.md allow in this history. They are counted like all others."""
-        return ()
 
     def resolve(self, why: str) -> bool:
         """Called if the cluster doesn't converge. If data is really at stake and `why` has the documented command, runs it and returns True.

@@ -27,6 +27,8 @@ class Script(NamedTuple):
     from_start: bool = False
     # The seeds vary only the timing.
     seeds: int = 5
+    # Otherwise a policy rejects the recall of removed members, which would hide the failure of the rule under test.
+    recalls: bool = False
 
     @property
     def name(self) -> str:

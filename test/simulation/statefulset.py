@@ -13,8 +13,6 @@ if TYPE_CHECKING:
 # Until the pods of a node that is down are marked as not ready.
 NODE_GRACE_SECONDS = 40
 CONFIRMS = 'cdk8s-patterns/confirm-data-deletion'
-# The scheduler doesn't know the volumes of absent pods. If both may have data, only a user can give one up (data-deletion.md).
-SHARED_NODE = 'model two local volumes on one node'
 
 
 @dataclasses.dataclass(eq=False)
@@ -78,6 +76,7 @@ class Cluster:
         # otherwise a volume is an emptyDir
         self.has_claims = bool(world.variant.statefulset['spec'].get('volumeClaimTemplates'))
         self.is_hibernated = False
+        self.allows_scaling = world.script is None or world.script.recalls
         self.apply(world.variant)
 
     def apply(self, variant: Variant) -> None:
@@ -91,6 +90,20 @@ class Cluster:
         self.world.api.patch('statefulsets', self.name, {
             'metadata': {'generation': self.generation, 'annotations': ours},
             'spec': {'replicas': 0 if self.is_hibernated else spec['replicas'], 'selector': spec['selector']}, 'status': {}})
+
+    def scale(self, replicas: int) -> dict:
+        """The subresource `scale`. The next apply sets the declared number again."""
+        if not self.allows_scaling:
+            raise Rejection(403, 'a policy denies the request')
+        self.world.note('the StatefulSet is scaled to %d' % replicas)
+        if self.world.actor == 'controller' and not self.world.is_ticking and (self.is_hibernated or replicas < len(self.world.want['members'])):
+            self.world.violate('scale', 'the controller scales to %d against a newer apply' % replicas)
+        self.generation += 1
+        return self.world.api.patch('statefulsets', self.name, {'metadata': {'generation': self.generation}, 'spec': {'replicas': replicas}})
+
+    @property
+    def replicas(self) -> int:
+        return self.world.api.objects['statefulsets', self.name]['spec']['replicas']
 
     def annotation(self, key: str) -> str | None:
         return self.world.api.objects['statefulsets', self.name]['metadata'].get('annotations', {}).get(key)
@@ -124,7 +137,7 @@ class Cluster:
                 self.run(pod)
 
     def reconcile(self) -> None:
-        variant, members = self.world.variant, [] if self.is_hibernated else self.world.want['members']
+        variant, members = self.world.variant, ['%s-%d' % (self.name, ordinal) for ordinal in range(self.replicas)]
         if self.observed != self.generation:
             self.observed, self.revision = self.generation, '%s-%s-%d' % (self.name, variant.template, self.edits)
             self.world.api.put('controllerrevisions', self.revision, {'data': self.revision})
@@ -154,14 +167,14 @@ class Cluster:
         """Members don't share a node, and a volume stays on its first node."""
         pod.volume = volume = self.volumes[pod.name]
         taken = [] if self.shares_nodes else [other.node for other in self.pods.values()]
-        nodes = range(len(self.world.want['members']) + self.spare_nodes) if volume.node is None else [volume.node]
+        nodes = range(self.replicas + self.spare_nodes) if volume.node is None else [volume.node]
         free = [node for node in nodes if node not in taken and node not in self.down]
         pod.unschedulable = not free or volume.deleted
         if not pod.unschedulable:
             pod.node = volume.node = self.world.random.choice(free)
             pod.start_at = self.world.now + self.world.random.choice((0, 0, 0, 3, 9))
             if sum(other.node == pod.node for other in self.volumes.values()) > 1:
-                self.world.count(SHARED_NODE)
+                self.world.count('model two local volumes on one node')
 
     def run(self, pod: Pod) -> None:
         """One pass of the kubelet. A pod waits for the previous user of its volume (volume_lock.py)."""
@@ -210,7 +223,7 @@ class Cluster:
         """Whether the PodDisruptionBudget allows it."""
         budget, healthy = self.world.variant.budget, sum(other.ready and not other.leaving for other in self.pods.values())
         if budget and pod.node is not None and not pod.leaving:
-            needed = budget.get('minAvailable') or len(self.world.want['members']) - budget['maxUnavailable']
+            needed = budget.get('minAvailable') or (self.replicas or len(self.world.want['members'])) - budget['maxUnavailable']
             if (pod.ready or budget.get('unhealthyPodEvictionPolicy') != 'AlwaysAllow') and healthy - pod.ready < needed:
                 return False
         self.terminate(pod)
@@ -260,7 +273,7 @@ class Cluster:
         spec = {'affinity': pod.variant.statefulset['spec']['template']['spec'].get('affinity')}
         status: dict = {'conditions': conditions}
         if pod.node is not None:
-            spec['nodeName'], status['podIP'] = 'node-%d' % pod.node, pod.name
+            spec['nodeName'], status['podIP'] = 'node-%d' % pod.node, self.world.model.pod_ip(pod)
         if pod.last_exit:
             status['containerStatuses'] = [{'ready': pod.ready, 'lastState': {'terminated': {'message': pod.last_exit}}}]
         return {'metadata': metadata, 'spec': spec, 'status': status}

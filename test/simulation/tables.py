@@ -5,7 +5,7 @@ import functools
 import runpy
 from typing import Any
 
-from simulation import shared_scripts
+from simulation import scaling_scripts, shared_scripts
 from simulation.allowance import LAST_COPY, Allowance
 from simulation.loader import Mutation
 from simulation.script import Script
@@ -19,12 +19,12 @@ def read(engine: str, file: str) -> dict[str, Any]:
 
 
 def mutations(engine: str) -> dict[str, Mutation]:
-    shared = [] if '_' in engine else shared_scripts.MUTATIONS
+    shared = [] if '_' in engine else shared_scripts.MUTATIONS + scaling_scripts.MUTATIONS
     return {one.name: one for one in (*shared, *read(engine, 'mutations.py')['MUTATIONS'])}
 
 
 def scripts(engine: str) -> dict[str, Script]:
-    shared = [] if '_' in engine else shared_scripts.SCRIPTS
+    shared = [] if '_' in engine else shared_scripts.SCRIPTS + scaling_scripts.SCRIPTS
     return {one.name: one for one in (*shared, *read(engine, 'scripted.py').get('SCRIPTS', ()))}
 
 

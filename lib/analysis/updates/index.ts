@@ -1,6 +1,7 @@
 export * from './acknowledge';
 export * from './analyze';
 export * from './apply/last-applied';
+export * from './apply/recall';
 export * from './catalog';
 export { dataMounts, membersOf } from './claims';
 export * from './clients/calls';

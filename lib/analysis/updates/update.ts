@@ -3,6 +3,7 @@ import type { PluginBehaviour } from '../reachability';
 import { isLive, lastApplied } from './apply/last-applied';
 import { merged } from './apply/merge';
 import { fill } from './apply/pod-defaults';
+import { recallConflict } from './apply/recall';
 import { stored } from './apply/stored';
 import { createdByCluster } from './cluster-objects';
 import { differences } from './differences';
@@ -34,6 +35,8 @@ export interface Change {
   readonly fields: string[];
   /** Undefined unless the object is from a cluster. */
   readonly status?: any;
+  /** Whether the apply is server-side, and changes `replicas` after the controller has scaled. */
+  readonly conflictsWithRecall?: boolean;
 }
 
 /** The input of all rules. */
@@ -119,7 +122,8 @@ function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolea
     delete after.spec.strategy.rollingUpdate;
   }
   const fields = differences(before, after, '', type === 'StatefulSet' || type === 'DaemonSet').filter((field) => field !== 'apiVersion');
-  return { type, before, after, applied, manifest, fields, status: isLive(previous) ? previous.status ?? {} : undefined };
+  const conflictsWithRecall = serverSide && recallConflict(manifest, previous) !== undefined;
+  return { type, before, after, applied, manifest, fields, conflictsWithRecall, status: isLive(previous) ? previous.status ?? {} : undefined };
 }
 
 /** Returns the changed fields of the pod template, relative to it. */

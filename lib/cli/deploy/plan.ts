@@ -1,6 +1,6 @@
 import { Inventory, Leftovers, leftoversOf, releasedReplicas } from '../../analysis/deploy';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
-import { UpdateReport, acknowledge, analyzeUpdate, idOf, isControllerConfig, isVersioned, kubectl, listed } from '../../analysis/updates';
+import { UpdateReport, acknowledge, analyzeUpdate, idOf, isControllerConfig, isVersioned, kubectl, listed, recallConflict } from '../../analysis/updates';
 import type { Invocation } from '../command';
 import { findingLines } from '../diff/text';
 import { forTerminal } from '../escape';
@@ -23,7 +23,8 @@ export function planOf(inventory: Inventory, options: Invocation['options']): Pl
   const previous = new Set([...manifests.flatMap((object) => live.get(idOf(object)) ?? []), ...removed]);
   const others = live.all.filter((object) => !previous.has(object) && (!TRANSIENT.includes(object.kind) || isControllerConfig(object)));
   const { findings, objects } = analyzeUpdate([...previous], manifests, { serverSide, others });
-  const released = serverSide ? [] : releasedReplicas(manifests, live).map(idOf);
+  const wasRecalled = (object: KubeObject): boolean => recallConflict(object, live.get(idOf(object))) !== undefined;
+  const released = (serverSide ? manifests.filter(wasRecalled) : releasedReplicas(manifests, live)).map(idOf);
   const isFirst = previous.size === 0;
   const relevant = findings
     .filter(({ rule, object }) => !(rule === 'replicas-reset' && released.includes(idOf(object))))

@@ -122,7 +122,7 @@ export class Preparation {
     const served = [...new Set([...namespaces, ...manifests])].filter((object) => this.site.cluster.serves(resourceOf(object)));
     const dependent = served.filter((object) => namespaces.some(({ metadata }) => metadata.name === object.metadata.namespace)
       || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));
-    return this.site.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, plan.prune)
+    return this.site.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, plan.prune, live)
       .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}`)));
   }
 

@@ -1,6 +1,6 @@
 import { releasedReplicas } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
-import { ObjectSet, listed, withoutContent } from '../../analysis/updates';
+import { ObjectSet, RECALL_MANAGER, idOf, listed, recallConflict, withoutContent } from '../../analysis/updates';
 import { InputError } from '../command';
 import type { Kubectl } from '../kubectl';
 import { run } from '../prove/process';
@@ -23,13 +23,15 @@ export class ClusterWriter {
   }
 
   /** Returns the objects as the API server would store them. Those in `dependent` are checked only as far as it can. */
-  public async dryRun(objects: KubeObject[], dependent: KubeObject[], pruned: KubeObject[]): Promise<ObjectSet> {
-    const [predicted] = await Promise.all([
-      this.send([...this.applying, '--dry-run=server'], objects),
+  public async dryRun(objects: KubeObject[], dependent: KubeObject[], pruned: KubeObject[], live: ObjectSet): Promise<ObjectSet> {
+    const recalled = this.recalled(objects, live);
+    const [predicted, forced] = await Promise.all([
+      this.send([...this.applying, '--dry-run=server'], objects.filter((object) => !recalled.includes(object))),
+      this.send([...this.applying, '--dry-run=server', '--force-conflicts'], recalled),
       this.call([...this.applying, '--dry-run=server'], dependent, { harmless: NOT_YET }),
       this.call(['delete', '--dry-run=server', '--ignore-not-found'], pruned.map(withoutContent)),
     ]);
-    return new ObjectSet(predicted);
+    return new ObjectSet([...predicted, ...forced]);
   }
 
   /** Applies definitions before their objects, and keeps the number of pods when an autoscaler takes it over. */
@@ -38,6 +40,9 @@ export class ClusterWriter {
     await this.call(this.applying, definitions);
     await this.call(['wait', '--for=condition=Established', '--timeout=60s'], definitions);
     await this.call(['apply', 'set-last-applied'], this.serverSide ? [] : releasedReplicas(objects, live));
+    for (const object of this.recalled(objects, live)) {
+      await this.takeReplicasBack(object);
+    }
     return new ObjectSet(await this.send(this.applying, objects));
   }
 
@@ -50,6 +55,22 @@ export class ClusterWriter {
   public async send(args: string[], objects: KubeObject[]): Promise<KubeObject[]> {
     const result = JSON.parse(await this.call([...args, '--output=json', '--show-managed-fields'], objects) || '{"items":[]}');
     return result.items ?? [result];
+  }
+
+  /** Returns the StatefulSets whose `replicas` the apply changes, although their controllers own this field. */
+  private recalled(objects: KubeObject[], live: ObjectSet): KubeObject[] {
+    return objects.filter((object) => this.serverSide && recallConflict(object, live.get(idOf(object))) !== undefined);
+  }
+
+  /** Unlike `--force-conflicts`, this takes no field from another manager. */
+  private async takeReplicasBack(object: KubeObject): Promise<void> {
+    const [current] = await this.send(['get'], [withoutContent(object)]);
+    const index = recallConflict(object, current);
+    if (index !== undefined) {
+      const path = `/metadata/managedFields/${index}`;
+      const patch = [{ op: 'test', path: `${path}/manager`, value: RECALL_MANAGER }, { op: 'remove', path }];
+      await this.call(['patch', '--type=json', `--patch=${JSON.stringify(patch)}`], [withoutContent(object)]);
+    }
   }
 
   /** Ctrl-C doesn't reach kubectl, so it doesn't stop between two objects. */

@@ -14,7 +14,7 @@ const CLI = { first: 35672, last: 35682 };
 /** Ports that only members connect to. */
 export const BETWEEN_MEMBERS: MemberPort[] = [
   { name: 'epmd', port: EPMD, betweenMembers: true },
-  { name: 'empty', port: EMPTY, betweenMembers: true },
+  { name: 'empty', port: EMPTY, betweenMembers: true, forController: true },
   { name: 'distribution', port: DISTRIBUTION, betweenMembers: true },
   { name: 'replication', port: REPLICATION.first, endPort: REPLICATION.last, betweenMembers: true },
   { name: 'cli', port: CLI.first, endPort: CLI.last, betweenMembers: true },

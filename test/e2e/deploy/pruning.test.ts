@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { ApiObject, App, Chart } from 'cdk8s';
 import { Expose, FileSource, Peer } from '../../../lib';
+import { RECALL_MANAGER } from '../../../lib/analysis/updates';
 import { apply, waitFor } from '../helpers/cluster';
 import { Build, NO_PROGRAM, inProject, print, web, worker } from './project';
 
@@ -78,6 +79,17 @@ test.concurrent.each([[[]], [['--server-side']]])('a plain apply with %j works b
     await project.kubectl('rollout', 'restart', 'deployment/worker');
     await project.synth(version('5', NO_PROGRAM)).fails('Failed, and rolled back.', ...flags);
   }));
+
+test.concurrent('a server-side deploy takes replicas back from a controller that has recalled members', () => inProject('recall', async (project) => {
+  await project.synth((chart) => worker(chart, { replicas: 1 })).succeeds('--server-side');
+  await project.kubectl('patch', 'deployment/worker', '--subresource=scale', `--field-manager=${RECALL_MANAGER}`,
+    '--type=merge', '--patch={"spec":{"replicas":2}}');
+  await expect(project.kubectl('apply', '-f', project.dist, '--server-side')).rejects.toThrow(RECALL_MANAGER);
+
+  await project.succeeds('--server-side');
+
+  expect(await project.list('deployments')).toMatchObject([{ spec: { replicas: 1 } }]);
+}));
 
 test.concurrent('a definition is applied before its objects, and neither is pruned', () => inProject('kinds', async (project) => {
   const group = `${project.namespace}.example.com`;

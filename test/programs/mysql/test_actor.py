@@ -36,6 +36,7 @@ class ActorTest(unittest.TestCase):
             (bootstrap_marker.Marker, 'change', lambda _, data, version=None: do('note %s' % data)),
             (bootstrap_marker.Marker, 'create', self.make),
             (bootstrap_marker.Marker, 'claim', lambda _, name, declared: do('%s restarts' % name) or self.claimed),
+            (actor.displacement, 'reason_to_stay_empty', lambda _: None),
             (actor.peers, 'removed_claims', lambda *_: []),
             (actor.peers, 'see', lambda _: mock.Mock(leaving=dict.fromkeys(HOSTS, False))),
             (actor.given_up_data, 'WAS_MEMBER', pathlib.Path(entered(self, tempfile.TemporaryDirectory()), 'flag')),

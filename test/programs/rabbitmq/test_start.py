@@ -61,17 +61,23 @@ class StartProgram(unittest.TestCase):
         self.assertEqual(image_check.message(['rabbitmqctl', 'rabbitmq-upgrade']) + '\n', pathlib.Path(self.member, 'termination-log').read_text())
         self.assertEqual([], os.listdir(self.data))
 
-    def seed(self, name, *open_ports):
+    def seed(self, name, *open_ports, command='seed'):
         """What the function `seed` prints for one of three members. An open port is written as '1:25672', an address as '1:dns'."""
         text = ''.join(pathlib.Path(self.member, file).read_text() for file in ('broker.sh', 'start.sh'))
-        constants = ('EMPTY=', 'SERVER=', 'BOOTED=', 'MOST_MEMBERS=')
+        constants = ('EMPTY=', 'SERVER=', 'BOOTED=', 'MOST_MEMBERS=', 'PLACEMENT_SECONDS=')
         ports = ''.join(line + '\n' for line in text.splitlines() if line.startswith(constants))
         function = text[text.index('seed() {'):text.index('find_seed() {')]
         listening = 'is_listening() { [[ " %s " = *" ${1#shop-}:$2 "* ]]; }\n' % ' '.join(open_ports)
         listening += 'has_address() { is_listening "$1" dns; }\n'
         self.write('members', '3')
-        script = 'set -eu; cluster=shop name=%s\n%s%s%sseed' % (name, ports, listening, function)
+        script = 'set -eu; cluster=shop name=%s\n%s%s%s%s' % (name, ports, listening, function, command)
         return subprocess.run(['bash', '-c', script], check=True, capture_output=True, text=True).stdout.strip()
+
+    def test_remains_empty_for_a_minute_while_an_older_member_has_no_address(self):
+        command = 'may_join() { true; }; SECONDS=%d; accepts_seed shop-0 || echo waits'
+        self.assertEqual('waits', self.seed('shop-2', '0:dns', command=command % 0))
+        self.assertEqual('', self.seed('shop-2', '0:dns', command=command % 60))
+        self.assertEqual('', self.seed('shop-2', '0:dns', '1:dns', command=command % 0))
 
     def test_joins_a_member_that_has_booted_or_bootstraps(self):
         self.assertEqual('shop-2', self.seed('shop-0', '1:25672', '2:25672', '2:15672'))

@@ -13,8 +13,12 @@ const field = 'spec.replicas';
 /** Changes of the number of pods. */
 export function* scaling(change: Change, update: Update): Iterable<Finding> {
   const { type, before, after, manifest, fields } = change;
+  if (change.conflictsWithRecall) {
+    yield finding('replicas-reset', after, 'its controller owns replicas since it has recalled removed members, so a server-side apply reports a conflict',
+      { field, solution: 'pass --force-conflicts to Helm or kubectl once; deploy, Argo CD and Flux need nothing' });
+  }
   if (type === 'StatefulSet' && [before, after].some(isHibernated)) {
-    yield* hibernation(change);
+    yield* hibernation(change, update);
     return;
   }
   if (!SCALABLE.includes(type) || hibernatesWithMembers(after, update) || !fields.some((path) => /^spec\.(replicas|ordinals)/.test(path))) {
@@ -45,8 +49,16 @@ function* unreadyScaleDown({ before, after, status }: Change, update: Update): I
   const [from, to, ready] = [before.spec.replicas, after.spec.replicas, status?.readyReplicas ?? 0];
   if (status !== undefined && to < from && ready < to && hasController(after, update.after)) {
     yield finding('below-quorum', after, `it is scaled to ${to} while ${ready} of ${from} members are ready, so the removed members may have the only data`,
-      { field, solution: 'apply when the members are ready', commands: [kubectl('get', after)] });
+      { field, solution: `apply when the members are ready; ${otherwise(after, update)}`, commands: [kubectl('get', after)] });
   }
+}
+
+/** What follows if removed members stop too early. The controller of a custom engine may not scale. */
+function otherwise(statefulSet: KubeObject, { after }: Update): string {
+  const role = after.get(idFor('Role', namespaceOf(statefulSet), `${statefulSet.metadata.name}-controller`));
+  return JSON.stringify(role?.rules ?? []).includes('"statefulsets/scale"')
+    ? 'otherwise clients may wait until the controller has started the removed members again'
+    : 'otherwise you may have to scale up again';
 }
 
 function isHibernated({ metadata, spec }: KubeObject): boolean {
@@ -62,15 +74,15 @@ function hibernatesWithMembers(object: KubeObject, { before, after }: Update): b
 }
 
 /** All members stop and start together. Only running members can hand their data over to fewer members. */
-function* hibernation({ before, after, status }: Change): Iterable<Finding> {
+function* hibernation({ before, after, status }: Change, update: Update): Iterable<Finding> {
   const [from, to] = [before, after].map((one) =>
     isHibernated(one) ? Number(one.metadata.annotations[HIBERNATED]) : one.spec.replicas);
   if (!isHibernated(before)) {
     yield finding('pods-stopped', after, 'hibernation stops all members, and keeps their volumes',
       { field, solution: 'stop its clients first, and let a scale-down finish' });
     if (status?.replicas > from) {
-      yield finding('below-quorum', after, `it hibernates during its scale-down to ${from}, so it may wake only with the previous number of members`,
-        { field, solution: 'apply when the removed members have stopped', commands: [kubectl('get', after)] });
+      yield finding('below-quorum', after, `it hibernates during its scale-down to ${from}, so the removed members may have the only data`,
+        { field, solution: `apply when the removed members have stopped; ${otherwise(after, update)}`, commands: [kubectl('get', after)] });
     }
   } else if (after.spec.replicas > 0) {
     yield finding('scaled', after, `it wakes from hibernation with ${to} members`, { field });

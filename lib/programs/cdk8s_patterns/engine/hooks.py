@@ -116,6 +116,10 @@ class Engine(Generic[Want, Seen]):
         """Returns why the claim of a removed member is kept in spite of `whenScaled: DELETE`. Called when nothing else is left to do."""
         return None
 
+    def needs_removed_members(self, want: Want, seen: Seen) -> Optional[str]:
+        """Returns what has to be true before the cluster can do without the removed members, or None. Only for the library's engines (recall.py)."""
+        return None if self.available(seen) else 'the cluster is available'
+
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """Whether tools may stop waiting for an apply. Called when no step is due. `why` is the reason to wait, or None."""
         return why is None

@@ -13,7 +13,7 @@ MUTATIONS = [
              script='restart_without_the_newest_members', invariant='rollback'),
     Mutation('a lost volume needs a decision', 'healing.py', 'else missing(statuses, marker)', 'else []',
              script='newest_volumes_are_lost', invariant='rollback'),
-    Mutation('removed members may have data', 'peers.py', 'if find(path + str(number))]', 'if False]',
+    Mutation('removed members may have data', 'peers.py', 'if claim and has_volume(claim)]', 'if False]',
              script='only_removed_members_have_data_without_a_marker', invariant='bootstrap'),
     Mutation('only one member restarts the group', 'healing.py',
              "first = marker['restarts'] if marker and marker.get('restarts') in candidates else candidates[0]",
@@ -55,4 +55,6 @@ MUTATIONS = [
              script='kubelet_stops_the_primary', invariant='force deletion'),
     Mutation('a restarted container still counts as stopping', 'shutdown.py', 'os.remove(BEGUN)', 'pass',
              script='kubelet_stops_the_primary', invariant='convergence'),
+    Mutation('an added member gets data on the node of another volume', 'displacement.py', 'if not waiting or', 'if True or',
+             script='added_member_takes_a_node', invariant='manual step'),
 ]

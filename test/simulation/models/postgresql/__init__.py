@@ -22,6 +22,7 @@ WRITES_PER_TICK = 0.7
 
 class Model(model.Model):
     ENGINE = Engine
+    DECISIONS = (manual.DIVERGED,)
     FAULTS = {'server_crash': 2, 'standbys_then_primary': 3, 'damaged_files': 1.5, 'removed_wal': 1, 'deleted_state': 1, 'dropped_database': 0.3,
               'interrupted_promotion': 1, 'unconfirmed_bulk': 1, 'unobserved_members': 0, 'forced_scale_down': 0}
     PATIENCE_SECONDS = 30

@@ -10,6 +10,7 @@ from simulation.models.postgresql.allowances import ALL_DAMAGED
 if TYPE_CHECKING:
     from simulation.models.postgresql import Model
 
+DIVERGED = 'deletion of writes that the primary lacks'
 SCALE_UP = re.compile(r'with (\d) members declared again')
 REINITIALIZE = re.compile(r'(\S+) can\'t replicate: .*patronictl reinit')
 FAILOVER = re.compile(r'patronictl failover \S+ --candidate (\S+) --force')
@@ -32,8 +33,10 @@ def resolve(model: Model, why: str) -> str | None:
         world.faults.apply({**world.props, 'members': int(scale_up[1]) if scale_up else max(world.variants.axes['members'])})
         return 'scale up'
     if reinitialize and model.primary():
+        own, kept = (model.writes_on(volume) if volume.data else 0
+                     for volume in (world.cluster.volumes[reinitialize[1]], world.cluster.volumes[str(model.primary())]))
         world.cluster.running[reinitialize[1]].server.reinitialize()
-        return 'patronictl reinit'
+        return DIVERGED if own & ~kept and world.props.get('confirmDataDeletion') else 'patronictl reinit'
     forked = FORKED.search(why)
     if forked:
         world.cluster.volumes[forked[1]].deleted = True

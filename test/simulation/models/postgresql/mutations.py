@@ -69,4 +69,8 @@ MUTATIONS = [
              script='only_a_removed_member_has_confirmed', invariant='promotion'),
     Mutation('a failover takes an empty member for a witness', 'failover.py', 'all_idle, one_cluster, ', '',
              script='lost_volume_of_the_only_confirming_replica', invariant='promotion'),
+    Mutation('no member is recalled for the repair of a successor', 'decision.py', 'and repair.broken(want, seen)', 'and False',
+             script='scale_down_to_a_diverged_member', invariant='manual step'),
+    Mutation('an added member gets data on the node of another volume', 'displacement.py', 'if not waiting or', 'if True or',
+             script='added_member_takes_a_node', invariant='manual step'),
 ]

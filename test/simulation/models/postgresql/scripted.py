@@ -159,6 +159,17 @@ def reverted_scale_down_without_a_successor(stage: Stage) -> Waits:
     stage.expect('patronictl reinit' in stage.why(), stage.why())
 
 
+def scale_down_to_a_diverged_member(stage: Stage) -> Waits:
+    """With `confirmDataDeletion` it isn't rewound, and the removed primary alone is no majority."""
+    yield from settle(stage, 0)
+    primary(stage).server.append(BULK_BYTES)
+    stage.stop(0, 90)
+    yield lambda: stage.model.primary() not in (None, stage.member(0))
+    stage.apply(members=1)
+    stage.stop(2 if stage.model.primary() == stage.member(1) else 1, 0)
+    yield 60
+
+
 def both_replicas_beyond_the_wal_limit(stage: Stage) -> Waits:
     yield from settle(stage, 0)
     yield from fall_behind(stage, 1, 2)
@@ -250,6 +261,7 @@ SCRIPTS = [
     Script(crash_between_the_record_and_the_promotion),
     Script(hibernation_just_after_the_bootstrap, from_start=True),
     Script(hibernation_during_a_scale_down),
+    Script(scale_down_to_a_diverged_member, {'confirmDataDeletion': True}, manual=('confirmation',), recalls=True),
     Script(asynchronous_primary_is_removed, {'durability': 'best-effort'}, manual=('scale up',)),
     Script(asynchronous_primary_returns_behind_an_old_timeline, {'durability': 'best-effort'},
            allowances=('a failover without synchronous replication',)),

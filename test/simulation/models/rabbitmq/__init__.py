@@ -12,7 +12,7 @@ from typing import Any, Callable, Iterator, cast
 
 from cdk8s_patterns.common import http_client
 from cdk8s_patterns.engine.controller import declaration
-from cdk8s_patterns.rabbitmq.controller import hibernation, management
+from cdk8s_patterns.rabbitmq.controller import empty_port, hibernation, management
 from cdk8s_patterns.rabbitmq.controller.engine import Engine
 from simulation import model, seams
 from simulation.api_server import NAMESPACE
@@ -21,14 +21,13 @@ from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, Broker
 from simulation.models.rabbitmq.clients import Clients
 from simulation.models.rabbitmq.management_api import ManagementApi, parse
 from simulation.models.rabbitmq.scripts import Scripts
-from simulation.models.rabbitmq.servers import JOINING, Data, Server
+from simulation.models.rabbitmq.servers import JOINING, SEEKING, Data, Server
 from simulation.statefulset import Pod, Volume
 from simulation.world import Restart, World, current
 
 # The kubelet updates a mounted ConfigMap within about a minute, at the latest after two, and never for a terminating pod.
 MOUNT_SECONDS = 60
 LONG_COPY_SECONDS = 150
-STRANDED_QUEUE = 'model classic queue on a stopped, removed member'
 FORGET = re.compile(r'exec -n \S+ (\S+) -- rabbitmqctl forget_cluster_node rabbit@([\w-]+)')
 REPLACE = re.compile(r'delete pvc/data-(\S+) pod/')
 
@@ -38,6 +37,14 @@ def request(method: str, url: str, body: Any = None, *, timeout: float = 5, **_:
     api = cast(Model, world.model).api
     what = '%s %s' % (method, path[0])
     return world.call(name, what, lambda: api.request(name, method, path, body, timeout), timeout)
+
+
+def has_spare_epmd(host: str) -> bool:
+    world, name = current(), host.partition('.')[0]
+    try:
+        return world.call(name, 'epmd', lambda: world.cluster.running[name].server.phase == SEEKING, empty_port.TIMEOUT_SECONDS)
+    except OSError:
+        return False
 
 
 def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
@@ -50,6 +57,7 @@ class Model(model.Model):
     ENGINE = Engine
     FAULTS = {'slow_member': 3, 'classic_queue': 3, 'scaling': 8, 'removal': 2, 'long_copy': 0, 'forced_scale_down': 0}
     ORDINARY = ('scaling', 'removal')
+    DECISIONS = ('consume the messages',)
     WEIGHTS = {'system_password': 0}
     # a removed member is held for seven minutes
     CONVERGENCE_SECONDS = 1200
@@ -66,6 +74,7 @@ class Model(model.Model):
     @classmethod
     def install(cls) -> None:
         seams.replace(http_client, request=request)
+        seams.replace(empty_port, responds=has_spare_epmd)
         seams.replace(management, encode_path=cached(management.encode_path))
         seams.replace(declaration, violation=functools.lru_cache(declaration.violation))
 
@@ -172,6 +181,8 @@ class Model(model.Model):
         if self.trouble() or self.world.props['members'] != 3:
             return None
         name, self.must_keep_majority = self.world.want['members'][-1], True
+        # a recall would hide the loss of the majority
+        self.world.cluster.allows_scaling = False
         self.world.faults.apply({**self.world.props, 'members': 1})
 
         def force_delete() -> str | None:
@@ -196,11 +207,6 @@ class Model(model.Model):
         self.world.faults.apply({**self.world.props, prop: value})
         return '%s from %s to %s' % (prop, before, value)
 
-    def ordinary_steps(self) -> tuple[str, ...]:
-        has_forgotten = 'model forgotten node' in self.world.counted
-        is_stranded = STRANDED_QUEUE in self.world.counted
-        return 'consume the messages', *(['replacement of a claim'] if has_forgotten else []), *(['scale up'] if is_stranded else [])
-
     def resolve(self, why: str) -> bool:
         if self.must_keep_majority and 'which has no majority now' in why:
             self.world.violate('vote', why)
@@ -208,7 +214,7 @@ class Model(model.Model):
             self.world.end(allowances.LOST_MAJORITY.name)
         if self.has_lost_seed():
             self.world.end(allowances.LOST_SEED.name)
-        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.replace, self.force_join
+        remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.give_up_second_cluster, self.replace, self.force_join
         return any(remedy(why) for remedy in remedies)
 
     def has_lost_majority(self) -> bool:
@@ -253,8 +259,6 @@ class Model(model.Model):
         return self.manually('consume the messages')
 
     def scale_up(self, why: str) -> bool:
-        if FORGET.search(why):
-            self.world.count(STRANDED_QUEUE)
         if 'scale up again' not in why or (FORGET.search(why) and not self.world.is_ordinary() and self.world.chance(0.5)):
             return False
         self.world.faults.apply({**self.world.props, 'members': 5 if max(self.world.cluster.volumes) > 'orders-2' else 3})
@@ -268,6 +272,18 @@ class Model(model.Model):
         for queue, nodes in self.broker.records(server, CLASSIC):
             self.world.ledger.forgive(queue.published if command[2] in nodes else 0, allowances.ACCEPTED.name)
         return self.manually('forget_cluster_node') and self.broker.forget(server, command[2])
+
+    def give_up_second_cluster(self, why: str) -> bool:
+        """Only if a bootstrap has really started one."""
+        names = re.findall(r'pvc/data-(\S+)', why.partition('there are two clusters')[2].partition(';')[0])
+        if not names or len(self.broker.khepris) < 2:
+            return False
+        for name in names:
+            pod = self.world.cluster.pods[name]
+            self.world.cluster.stop(pod)
+            self.world.ledger.forgive(self.writes_on(pod.volume), allowances.ACCEPTED.name)
+            self.delete_claim(name)
+        return True
 
     def replace(self, why: str) -> bool:
         command = REPLACE.search(why)

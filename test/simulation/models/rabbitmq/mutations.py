@@ -1,7 +1,6 @@
 """The safety rules of RabbitMQ's controller that the simulation has to miss."""
 from simulation.loader import Mutation
 
-SEEDS = 200
 # The model of the shell scripts. Its mutations show that the cluster needs a rule, and test/programs that the scripts have it.
 SHELL = 'simulation/models/rabbitmq/scripts.py'
 
@@ -65,4 +64,15 @@ MUTATIONS = [
              script='volume_is_lost_in_an_interrupted_scale_down'),
     Mutation('members that wait for removed ones name no way out', 'membership.py', "if not seen['kept_claims']", 'if True',
              script='restart_after_an_interrupted_scale_down', invariant='convergence'),
+    Mutation('an added member gets data on the node of another volume', SHELL,
+             'not self.is_placed(server)', 'False', script='added_member_takes_a_node', invariant='manual step'),
+    Mutation('a member is not recalled for its classic queue', 'decision.py',
+             "    if alone:\n        return '%s runs", "    if False:\n        return '%s runs",
+             script='classic_queue_on_a_stopped_member', invariant='manual step'),
+    Mutation('two clusters are not reported', 'decision.py', ' *membership.split_problems(seen),', '',
+             script='removed_members_return_beside_a_new_cluster', invariant='convergence'),
+    Mutation('the volume of a forgotten member is kept', 'decision.py', 'forgotten.next_step(want, seen)', 'None',
+             script='forgotten_member_is_added_again', invariant='convergence'),
+    Mutation('any volume of a forgotten member is replaced', 'forgotten.py', 'recorded.get(PREFIX + name) == uid', 'PREFIX + name in recorded',
+             script='forgotten_member_returns_with_another_claim', invariant='expectation', guards=('replace_volume',)),
 ]

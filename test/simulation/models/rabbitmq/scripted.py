@@ -177,6 +177,44 @@ def restart_after_an_interrupted_scale_down(stage: Stage) -> Waits:
     yield 60
 
 
+def classic_queue_on_a_stopped_member(stage: Stage) -> Waits:
+    model, removed = stage.model, stage.pod(4)
+    model.clients.finish()
+    while model.clients.declare_classic_queue() != 'replies on ' + removed.name:
+        model.broker.delete(removed.server, queue(stage, 'replies'))
+    model.clients.publish(removed.server, queue(stage, 'replies'))
+    stage.apply(members=3)
+    stage.stop(4, 0)
+    yield 3
+
+
+def forgotten_member_is_added_again(stage: Stage) -> Waits:
+    stage.apply(members=3)
+    stage.stop(4, 0)
+    yield stage.is_healthy
+    stage.apply(members=5)
+
+
+def forgotten_member_returns_with_another_claim(stage: Stage) -> Waits:
+    """As after the restore of a snapshot."""
+    yield from forgotten_member_is_added_again(stage)
+    volume = stage.cluster.volumes[stage.member(4)]
+    volume.uid = stage.world.api.uid()
+    yield 240
+    stage.expect(not volume.deleted, 'an unknown volume was deleted')
+
+
+def removed_members_return_beside_a_new_cluster(stage: Stage) -> Waits:
+    stage.apply(members=1)
+    stage.stop(1, 0)
+    stage.stop(2, 0)
+    yield 6
+    stage.fault('lost_claim', on=0)
+    stage.cluster.shares_nodes = True
+    yield stage.is_healthy
+    stage.apply(members=3)
+
+
 SCALE_UP = ('scale up',)
 SCRIPTS = [
     Script(scale_down_without_controller, {'whenScaled': 'Delete'}),
@@ -196,4 +234,9 @@ SCRIPTS = [
     Script(volume_on_a_lost_node, manual=('replacement of a claim',)),
     Script(volume_is_lost_in_an_interrupted_scale_down, {'members': 5}, manual=SCALE_UP),
     Script(restart_after_an_interrupted_scale_down, manual=SCALE_UP),
+    Script(classic_queue_on_a_stopped_member, {'members': 5}, seeds=2, recalls=True),
+    Script(removed_members_return_beside_a_new_cluster, manual=('replacement of a claim',), seeds=2,
+           allowances=('a bootstrap overlooks a volume', 'the user accepts a loss')),
+    Script(forgotten_member_is_added_again, {'members': 5}, seeds=2),
+    Script(forgotten_member_returns_with_another_claim, {'members': 5}, manual=('replacement of a claim',), seeds=1),
 ]

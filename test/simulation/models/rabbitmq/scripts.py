@@ -12,6 +12,7 @@ from simulation.statefulset import Volume
 
 MOST_MEMBERS = 7
 MAINTENANCE_SECONDS = 5
+PLACEMENT_SECONDS = 60
 COMMAND_SECONDS, QUORUM_SECONDS, HOLD_SECONDS = 40, 75, 420
 ASK_SECONDS, MOUNT_SECONDS = 20, 130
 ORDERS = ('global-parameters', 'orders')
@@ -43,6 +44,8 @@ class Scripts:
     def step(self, server: Server) -> None:
         if server.phase == SEEKING:
             seed = self.seed(server)
+            if seed and self.broker.servers[seed].listens and not self.is_placed(server):
+                return
             server.is_held = seed is not None and not self.may_join(server, self.broker.servers[seed])
             server.data.seed = None if server.is_held else seed
             if server.data.seed == server.name:
@@ -71,6 +74,10 @@ class Scripts:
         if not running and not any(map(self.has_address, map(member, range(server.members, MOST_MEMBERS)))):
             return server.name
         return next((other.name for other in running if other.listens), None)
+
+    def is_placed(self, server: Server) -> bool:
+        older = map(member, range(int(server.name.rpartition('-')[2])))
+        return self.world.now - server.since >= PLACEMENT_SECONDS or all(map(self.has_address, older))
 
     def may_join(self, server: Server, seed: Server) -> bool:
         if server.is_forced or not seed.listens:

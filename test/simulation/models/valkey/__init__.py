@@ -22,7 +22,6 @@ from simulation.world import World
 
 # To save time, the members skip ticks when nothing has changed for a while. No timeout is shorter than this while.
 BUSY_SECONDS, IDLE_SECONDS = 7, 3
-UNREACHABLE = 'model start beside a removed member without a Service'
 FORCE = re.compile(r'exec (\S+) -c agent -- touch (\S+?);?(?: |$)')
 
 
@@ -40,7 +39,7 @@ class Model(model.Model):
         self.is_sluggish = world.chance(0.4)
         # whether an apply deletes the Services of removed members
         self.prunes = world.chance(0.5)
-        # the member for each address that a Service has ever had, and the addresses that exist
+        # the member for each address that a Service or a pod has ever had, and the addresses of the Services that exist
         self.owners: dict[str, str] = {}
         self.services: dict[str, str] = {}
         self.run_folders: dict[str, dict[str, str]] = {}
@@ -85,10 +84,20 @@ class Model(model.Model):
 
     def reach(self, client: MemberPod, address: str | None) -> MemberPod | None:
         """NetworkPolicies block new connections of a force-deleted pod."""
-        cluster, name = self.world.cluster, self.services.get(address or '')
+        cluster, name = self.world.cluster, self.services.get(address or '') or self.pod_at(address)
         if name and cluster.is_reachable(name) and cluster.is_reachable(client.name) and self.world.connected(client.name, name):
             return cluster.running[name].server
         return None
+
+    def pod_ip(self, pod: Pod) -> str:
+        """Each pod has another one."""
+        address = '10.1.%s.%s' % (pod.name[-1], pod.uid.rpartition('-')[2])
+        self.owners[address] = pod.name
+        return address
+
+    def pod_at(self, address: str | None) -> str | None:
+        pod = self.world.cluster.pods.get(self.owners.get(address or '', ''))
+        return pod.name if pod and self.pod_ip(pod) == address else None
 
     def apply_services(self) -> None:
         declared = [name for name in self.world.want['members'] if name in self.world.variant.services]
@@ -102,8 +111,6 @@ class Model(model.Model):
                 self.world.api.put('services', name, {'spec': {'clusterIP': address}})
 
     def start(self, pod: Pod) -> None:
-        if self.prunes and self.world.cluster.pods.keys() - set(self.world.want['members']):
-            self.world.count(UNREACHABLE)
         pod.server = MemberPod(self, pod)
         self.changes += 1
 
@@ -215,9 +222,6 @@ class Model(model.Model):
             if digest(self.world.api.secret(account['secretName']).get('password', '')) not in server.users.get(account['owner'], ()):
                 return 'clients can\'t log in to %s' % server.name
         return None
-
-    def ordinary_steps(self) -> tuple[str, ...]:
-        return ('scale up',) if UNREACHABLE in self.world.counted else ()
 
     def resolve(self, why: str) -> bool:
         world, force = self.world, FORCE.search(why)

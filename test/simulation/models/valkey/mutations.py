@@ -80,4 +80,8 @@ MUTATIONS = [
              script='empty_member_beside_removed_claims', invariant='bootstrap'),
     Mutation('a primary takes the label without a majority', 'label.py', ' and self.is_confirmed()', '',
              script='replaced_primary_reaches_the_api', invariant='expectation'),
+    Mutation('an added member gets data on the node of another volume', 'displacement.py', 'if not waiting or', 'if True or',
+             script='added_member_takes_a_node', invariant='manual step'),
+    Mutation('a recalled member needs its Service', 'desired.py', "pods[name]['status'].get('podIP')", 'None',
+             script='removed_members_have_the_last_writes', invariant='manual step'),
 ]

@@ -15,6 +15,8 @@ set -eu
 BOOTED=15672
 MOST_MEMBERS=7
 POLL_SECONDS=1
+# For a controller that the same apply replaces.
+PLACEMENT_SECONDS=60
 REASON_LINES=3
 # The Erlang VM allocates memory for the whole open files limit, which is very high on some nodes.
 MAX_OPEN_FILES=65536
@@ -69,8 +71,16 @@ seed_beyond() {
   done
 }
 
+# An older member without an address may need this node for its volume. The controller moves this member only while it is empty (placement.py).
+is_placed() {
+  local i
+  for ((i = 0; i < ${name##*-} && SECONDS < PLACEMENT_SECONDS; i++)); do
+    has_address "$cluster-$i" || return 1
+  done
+}
+
 # A new cluster has no messages to wait for.
-accepts_seed() { [ "$1" = "$name" ] || is_bootstrapping "$1" || may_join "$1"; }
+accepts_seed() { [ "$1" = "$name" ] || is_bootstrapping "$1" || { is_placed && may_join "$1"; }; }
 
 find_seed() {
   local found

@@ -4,7 +4,7 @@ If the claims are deleted and the bootstrap marker isn't, the members wait for a
 information: every declared member responds and is empty, no other claim can have data, and the claims are newer than the marker. An older claim
 without data may have the wrong volume mounted.
 """
-from typing import Dict, Optional
+from typing import Dict, Iterable, Optional
 
 from ..hooks import Step
 from .state import Marker, Want
@@ -20,10 +20,14 @@ def removed_claims(want: Want, claims: Dict[str, str]) -> Optional[str]:
     return message % others if others else None
 
 
-def rebootstrap(want: Want, marker: Marker, claims: Dict[str, str]) -> Step:
-    """Returns the step 'bootstrap', or the reason to wait. `claims` has the creation time of each claim."""
+def rebootstrap(want: Want, marker: Marker, claims: Dict[str, str], empty: Iterable[str] = ()) -> Step:
+    """Returns the step 'bootstrap', or the reason to wait. `claims` has the creation time of each claim.
+
+    `empty` are the members that report no data. If the bootstrap has never finished, that also clears the claims of removed members.
+    """
+    cleared = [] if marker['finished'] else ['data-' + name for name in empty]
     declared = ['data-' + name for name in want['members']]
-    others = removed_claims(want, claims)
+    others = removed_claims(want, {name: created for name, created in claims.items() if name not in cleared})
     if others:
         return 'wait', others
     old = ', '.join(name for name in declared if name not in claims or claims[name] <= marker['made'])

@@ -47,6 +47,7 @@ FAILURES = (OSError, http.client.HTTPException, subprocess.SubprocessError, Valu
 STEPS = {
     'evict': 'can\'t evict %s', 'free_node': 'can\'t move %s to another node', 'provision': 'can\'t provision databases and users',
     'restore_secret': 'can\'t restore the Secret %s', 'delete_claim': 'can\'t delete the claim of the removed member %s',
+    'move_added': 'can\'t move %s to another node',
 }
 
 
@@ -78,6 +79,7 @@ class Controller:
         self.short_pauses = self.idle_loops = 0
         self.backups: Any = None
         self.expansion: Any = None
+        self.recall: Any = None
         self.lacking_in_image: Optional[List[str]] = None
         self.failed_step: Optional[hooks.Step] = None
         # the digest, the time of the next attempt, and the message
@@ -116,6 +118,7 @@ class Controller:
         of_volumes = self.expand_volumes(want)
         problems = self.reconcile_secrets(want)
         seen = self.observe(want)
+        self.recall_members(want, seen)
         problems = self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
         problems += of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods'])
@@ -203,6 +206,12 @@ class Controller:
         self.expansion = self.expansion or VolumeExpansion(self.namespace, want['name'], config, self.status)
         return [hooks.Problem(*problem) for problem in self.expansion.reconcile()]
 
+    def recall_members(self, want: Want, seen: Seen) -> None:
+        if want.get('recallsMembers'):
+            from .recall import Recall  # only the library's engines have it
+            self.recall = self.recall or Recall(self.pods, self.engine, self.status, self.applied.digest)
+            self.recall.reconcile(want, seen)
+
     def check_backups(self, want: Want, seen: Seen) -> List[hooks.Problem]:
         if 'backupStatus' not in want:
             return []
@@ -216,7 +225,7 @@ class Controller:
         claims = self.removed_claims.observe(want)
         members = self.engine.observe(want, pods['pods'])
         return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned,
-                           'deletable_claims': claims})
+                           'deletable_claims': claims, 'recalled': [], 'recall': None, 'is_recall_due': False, 'added': []})
 
     def provision_error(self, want: Want) -> Optional[str]:
         """Returns the message of a recent failure to provision the same declaration, or None."""
@@ -247,7 +256,7 @@ class Controller:
             self.pods.withdraw_approval()
         if step == 'evict':
             self.pods.evict(argument)
-        elif step == 'free_node':
+        elif step in ('free_node', 'move_added'):
             self.pods.free_node(argument)
         elif step == 'delete_claim' and step not in self.engine.STEPS:
             self.removed_claims.delete(argument['member'], argument['uid'])

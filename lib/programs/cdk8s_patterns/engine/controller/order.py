@@ -8,12 +8,13 @@ from ..approval import request
 from ..hooks import Engine, Problem, Step
 from ..scale_down import ordinal
 from .diagnosis import member_problem, pod_problem
-from .placement import advice, free_node
+from .placement import advice, free_node, move_added
 from .secret_store import KNOWN, LOST, REJECTED, RENEWABLE
 from .state import Seen, Want
 
 # The steps of all engines that delete data, each with what it deletes.
-DELETES = {'free_node': 'the volume of %s, which has no data,', 'delete_claim': 'the volume of the removed member %s'}
+DELETES = {'free_node': 'the volume of %s, which has no data,', 'delete_claim': 'the volume of the removed member %s',
+           'move_added': 'the volume of the added member %s, whose node another member needs,'}
 
 Candidates = Iterator[Optional[Step]]
 
@@ -27,20 +28,22 @@ def decide(engine: Engine, want: Want, seen: Seen, problems: Sequence[Problem] =
     held = any(problem.holds_rollout for problem in problems)
     for step, argument in filter(None, candidates(engine, want, seen, held, provision_error is not None)):
         if step in ('wait', 'done'):
-            reasons = [argument, argument and advice(want, seen, engine.healthy)]
+            # the engine's advice is for members that can't return
+            reasons = [] if seen.get('is_recall_due') else [argument, argument and advice(want, seen, engine.healthy)]
             break
         message = confirmation(engine, seen, step, argument)
         if not message:
             return step, argument
         unconfirmed.append(message)
-    messages = [*unconfirmed, *reasons, provision_error, *(problem.message for problem in problems)]
+    messages = [*unconfirmed, seen.get('recall'), *reasons, provision_error, *(problem.message for problem in problems)]
     return wait('; '.join(filter(None, messages))) or ('done', None)
 
 
 def explain_failure(engine: Engine, want: Want, seen: Seen, message: str, problems: Sequence[Problem] = ()) -> str:
     """Adds what may be the cause of a failed step. No later step reports it while this one is repeated."""
     pending = ['%s %s' % (name, pod_problem(name, seen)) for name, pod in sorted(seen['pods'].items()) if pod['pending']]
-    return '; '.join(filter(None, [message, *pending, advice(want, seen, engine.healthy), *(problem.message for problem in problems)]))
+    causes = [seen.get('recall'), *pending, advice(want, seen, engine.healthy), *(problem.message for problem in problems)]
+    return '; '.join(filter(None, [message, *causes]))
 
 
 def confirmation(engine: Engine, seen: Seen, step: str, argument: Any) -> Optional[str]:
@@ -83,8 +86,10 @@ def while_available(engine: Engine, want: Want, seen: Seen, held: bool, provisio
     yield wait(unsettled(want, seen))
     # also while the rolling update is held, so that reverting a bad change heals the pods that got it
     yield evict(broken_pods(engine, seen))
+    yield move_added(want, seen, engine.healthy)
     yield engine.reinitialize(want, seen)
     yield wait(unhealthy(engine, seen))
+    yield ('wait', None) if seen.get('recalled') else None
     yield wait('the rolling update is paused') if held and outdated_pods(seen) else evict(update_order(seen))
     last = engine.finish(want, seen)
     # the replacement of what it deletes may be missing
@@ -135,7 +140,7 @@ def delete_claim(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
 
 def unsettled(want: Want, seen: Seen) -> Optional[str]:
     """Returns why the StatefulSet is still creating or deleting pods, or None."""
-    removed = sorted(set(seen['pods']) - set(want['members']))
+    removed = sorted(set(seen['pods']) - {*want['members'], *seen.get('recalled', [])})
     if removed:
         return scale_down_status(want, seen, removed)
     if not seen['settled']:
@@ -164,7 +169,8 @@ def unhealthy(engine: Engine, seen: Seen) -> str:
 
 def outdated_pods(seen: Seen) -> List[str]:
     """Returns the pods of older revisions, the highest ordinal first."""
-    return sorted((name for name, pod in seen['pods'].items() if pod['outdated']), key=ordinal, reverse=True)
+    outdated = [name for name, pod in seen['pods'].items() if pod['outdated'] and name not in seen.get('recalled', [])]
+    return sorted(outdated, key=ordinal, reverse=True)
 
 
 def broken_pods(engine: Engine, seen: Seen) -> List[str]:

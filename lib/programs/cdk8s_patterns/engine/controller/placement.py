@@ -5,33 +5,52 @@ that has the volume of another member. That member then can't be scheduled, and 
 
 Only fields of the API decide. The scheduler's message is written for people: a newer Kubernetes words it differently. From its namespace the
 controller sees neither nodes nor PersistentVolumes, so it can't tell a node that is gone for good from one that returns, nor a volume of a node from
-one of a zone. So it never deletes a claim that may have data: `advice` names the command that does it manually.
+one of a zone. So it deletes only the newer of two claims on one node, if that is empty, or at most the copy of an unfinished scale-up. Otherwise
+`advice` names the command that does it manually.
 """
-from typing import Any, Callable, Dict, Optional, cast
+from typing import Any, Callable, Dict, List, Optional, cast
 
 from ..hooks import Step
 from .state import Claim, Seen, Want
 
 # What a member reports on its pod while it waits, without data, before its server starts.
-WAITS_EMPTY = 'BootstrapMarkerMissing'
+WAITS_EMPTY = ('BootstrapMarkerMissing', 'NodeNeeded')
 
 
 def free_node(want: Want, seen: Seen) -> Optional[Step]:
     """Returns the step that frees a node, `('free_node', member)`, or None. A pure function."""
-    for name, claim in pending(want, seen).items():
+    for name, claim in pending([*want['members'], *seen.get('recalled', [])], seen).items():
         empty = [other for other in want['members'] if occupies(other, name, claim, seen) and replaceable(other, claim, seen)]
         if empty:
             return 'free_node', empty[-1]
     return None
 
 
+def move_added(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[Step]:
+    """Returns the step for an added member that has lost its node to the older volume there, before `free_node` could run. A pure function."""
+    for name, claim in pending(seen.get('added', []), seen).items():
+        rivals = [seen['pods'][other]['claim'] for other in want['members'] if occupies(other, name, claim, seen)]
+        is_second = any(one and one['node'] == claim['node'] and one['created'] < claim['created'] for one in rivals)
+        if is_second and is_replicated(name, want, seen, healthy):
+            return 'move_added', name
+    return None
+
+
+def is_replicated(name: str, want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> bool:
+    """Whether all other members are healthy, and have the data of this one."""
+    others = [other for other in want['members'] if other != name]
+    # only an engine without a leader has this key
+    has_source = seen['leader'] or name in cast(dict, seen).get('replicated_elsewhere', [])
+    return bool(has_source and others) and all(healthy(seen['members'].get(other)) for other in others)
+
+
 def advice(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[str]:
     """Returns what can be done manually about a member that can't be scheduled, or None. A pure function."""
-    for name, claim in pending(want, seen).items():
+    for name, claim in pending(want['members'], seen).items():
         others = [other for other in want['members'] if other != name]
-        # only an engine without a leader has this key
-        is_replicated = seen['leader'] or name in cast(dict, seen).get('replicated_elsewhere', [])
-        if is_replicated and others and all(healthy(seen['members'].get(other)) for other in others):
+        if any(occupies(other, name, claim, seen) for other in seen['pods'] if other not in want['members']):
+            continue  # a removed member frees the node
+        if is_replicated(name, want, seen, healthy):
             node = claim['node']
             return 'the volume of %s is kept, as its node%s may return: if the volume can\'t be used any more, replace it: %s' % (
                 name, ' ' + node if node else '', delete_command(name, seen))
@@ -45,9 +64,9 @@ def advice(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[s
     return None
 
 
-def pending(want: Want, seen: Seen) -> Dict[str, Claim]:
-    """Returns the claim of each declared member that has a volume and can't be scheduled."""
-    claims = {name: seen['pods'][name]['claim'] for name in want['members'] if name in seen['pods'] and seen['pods'][name]['pending']}
+def pending(names: List[str], seen: Seen) -> Dict[str, Claim]:
+    """Returns the claim of each of these members that has a volume and can't be scheduled."""
+    claims = {name: seen['pods'][name]['claim'] for name in names if name in seen['pods'] and seen['pods'][name]['pending']}
     return {name: claim for name, claim in claims.items() if claim and claim['bound']}
 
 

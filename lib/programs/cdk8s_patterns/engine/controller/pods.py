@@ -7,12 +7,10 @@ from ...daemon import status_report
 from .. import image_check
 from ..approval import APPROVED
 from ..objects import find
+from ..scheduling import SELECTED_NODE, has_volume, needs_own_node
 from .revisions import Revisions
 from .state import Claim, Pod, Want, Workload
 
-# The node for which the volume of a claim was provisioned. @see https://kubernetes.io/docs/reference/labels-annotations-taints/
-SELECTED_NODE = 'volume.kubernetes.io/selected-node'
-HOST = 'kubernetes.io/hostname'
 # The waiting reasons of a container that starts normally.
 STARTING = ('ContainerCreating', 'PodInitializing')
 # Two of them fit into an Event.
@@ -134,18 +132,6 @@ def start_failure(container: dict) -> Optional[str]:
     return '%s: %s' % (waiting['reason'], last if last and waiting['reason'] == 'CrashLoopBackOff' else waiting.get('message', ''))
 
 
-def needs_own_node(pod: dict) -> bool:
-    """Whether a pod can't share a node with one that has the same labels."""
-    anti_affinity = (pod.get('spec', {}).get('affinity') or {}).get('podAntiAffinity') or {}
-    return any(term['topologyKey'] == HOST and selects(term.get('labelSelector') or {}, pod['metadata']['labels'])
-               for term in anti_affinity.get('requiredDuringSchedulingIgnoredDuringExecution') or [])
-
-
-def selects(selector: dict, labels: Dict[str, str]) -> bool:
-    """Whether a selector has only `matchLabels`, and matches."""
-    return not selector.get('matchExpressions') and bool(selector.get('matchLabels')) and selector['matchLabels'].items() <= labels.items()
-
-
 def claim_state(claim: Optional[dict]) -> Optional[Claim]:
     """Returns when a claim was created, whether it is bound, and the node that the scheduler selected for its volume, if any."""
     if claim is None:
@@ -169,6 +155,6 @@ def creation_errors(events: List[dict], absent: Dict[str, str]) -> Dict[str, str
 
 
 def claimed(namespace: str, claims: Iterable[str]) -> Dict[str, str]:
-    """Returns the creation time of each claim that exists."""
+    """Returns the creation time of each claim that may have data."""
     found = {name: find('/api/v1/namespaces/%s/persistentvolumeclaims/%s' % (namespace, name)) for name in claims}
-    return {name: claim['metadata']['creationTimestamp'] for name, claim in found.items() if claim}
+    return {name: claim['metadata']['creationTimestamp'] for name, claim in found.items() if claim and has_volume(claim)}

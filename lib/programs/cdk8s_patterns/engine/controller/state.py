@@ -52,6 +52,8 @@ class WantOptions(TypedDict, total=False):
     # the databases that an import creates
     imported: List[str]
     cutOver: bool
+    # whether the controller may scale the StatefulSet (recall.py)
+    recallsMembers: bool
 
 
 class Want(WantOptions):
@@ -118,6 +120,13 @@ class Observed(Workload):
     provisioned: Optional[str]
     # with `whenScaled: DELETE`, the UID of the claim of each removed member
     deletable_claims: Dict[str, str]
+    # the removed members that the controller has started again, and its message about that
+    recalled: List[str]
+    recall: Optional[str]
+    # whether it is about to start them
+    is_recall_due: bool
+    # the members that were added since all members were last healthy
+    added: List[str]
 
 
 class Seen(Observed):

@@ -7,6 +7,7 @@ from typing import Optional
 from ...common import kube_api
 from ..objects import find
 from ..scale_down import is_scaled_down
+from ..scheduling import has_volume
 from . import role_label
 
 MOST_MEMBERS = 7
@@ -28,7 +29,11 @@ def find_statefulset(me):
 
 def declared_members(me):
     """Returns `spec.replicas` of the StatefulSet, or None if it is deleted or terminating. A hibernation counts only after a scale-down."""
-    found = find_statefulset(me)
+    return members_of(me, find_statefulset(me))
+
+
+def members_of(me: str, found: Optional[dict]) -> Optional[int]:
+    """Like `declared_members`, for a StatefulSet that was just read."""
     if found is None or 'deletionTimestamp' in found['metadata']:
         return None
     return unfinished_scale_down(me, found) or found['spec']['replicas']
@@ -80,6 +85,7 @@ def stopping(me: str, found: dict) -> dict:
 
 
 def removed_claims(me: str, declared: int) -> list:
-    """Returns the ordinals beyond the declared members that have a claim."""
+    """Returns the ordinals beyond the declared members whose claims have a volume, or get one with data."""
     path = '/api/v1/namespaces/%s/persistentvolumeclaims/data-%s-' % (kube_api.read('namespace'), statefulset(me))
-    return [number for number in range(declared, MOST_MEMBERS) if find(path + str(number))]
+    claims = {number: find(path + str(number)) for number in range(declared, MOST_MEMBERS)}
+    return [number for number, claim in claims.items() if claim and has_volume(claim)]

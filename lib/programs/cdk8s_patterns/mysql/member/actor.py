@@ -10,7 +10,7 @@ from ...common import kube_api
 from ...common.log_once import LogOnce
 from ...daemon import main_loop
 from ...engine import image_check
-from ...engine.member import password_rotation, peers
+from ...engine.member import displacement, password_rotation, peers
 from ...engine.member.renewal import Renewal
 from ...engine.observation import poll
 from .. import group, healing, requirements
@@ -117,6 +117,9 @@ class Actor:
         # without the marker, only its claim shows that a removed member had data
         if step.what == 'bootstrap' and marker is None and self.has_unknown_claims(len(declared), statuses):
             step = healing.Step('wait', 'the claim of a removed member may have data')
+        displaces = step.what == 'join' and healing.empty(mine) and displacement.reason_to_stay_empty(self.me)
+        if displaces:
+            step = healing.Step('wait', '%s %s' % (self.me, displaces))
         self.log(': '.join(step) if step.why else None)
         self.act(step, mine, statuses, hosts)
 

@@ -5,6 +5,7 @@ from ...engine import hooks
 from ...engine.controller.bootstrap import rebootstrap
 from ...engine.hooks import Step
 from ..patroni_state import is_healthy, is_strict
+from ..upgrade_record import OFFLINE
 from . import failover, logical_slots, major_upgrade, repair, retained_wal, settings
 from .cluster_state import Member, Members, Seen, Want, are_all_synchronous, responding
 from .dynamic_config import CONTROLLER_KEY, difference, shared_config
@@ -27,7 +28,8 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def heal(self, want: Want, seen: Seen) -> Step:
         if seen['mark']:
-            return rebootstrap(want, seen['mark'], seen['claims'])
+            empty = [name for name, member in responding(seen['members']).items() if member['empty']]
+            return rebootstrap(want, seen['mark'], seen['claims'], empty)
         return major_upgrade.progress(want, seen) or failover.next_step(want, seen)
 
     def record_state(self, want: Want, seen: Seen) -> Optional[Step]:
@@ -76,6 +78,14 @@ class Decisions(hooks.Engine[Want, Seen]):
         """A failover would wait for a member that the sync state names."""
         is_named = name in (seen['sync']['leader'], *seen['sync']['standbys']) and 'standby_cluster' not in seen['config']
         return 'Patroni still counts it for the quorum' if is_named else None
+
+    def needs_removed_members(self, want: Want, seen: Seen) -> Optional[str]:
+        """A removed primary needs a successor, and a member that can't replicate is copied again only beside a healthy majority."""
+        if seen['upgrade']['phase'] in OFFLINE and seen['upgrade']['primary'] in want['members']:
+            return None
+        if seen['leader'] not in (None, *want['members']) and repair.broken(want, seen) and not repair.has_majority(want, seen):
+            return 'a remaining member follows the primary'
+        return super().needs_removed_members(want, seen)
 
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """Patroni adds a replica to the sync state a few seconds after it streams, and promotes no other."""

@@ -37,7 +37,7 @@ def shared_config(want: Want, seen: Seen) -> dict:
 def has_obsolete_member_slots(want: Want, seen: Seen) -> bool:
     """Slots of absent members are kept for a while, in case they return. When all declared members are healthy, no other member will."""
     complete = not unsettled(want, seen) and all(is_healthy(seen['members'].get(name)) for name in want['members'])
-    known = {slot_name(name) for name in want['members']}
+    known = {slot_name(name) for name in [*want['members'], *seen.get('recalled', [])]}
     of_members = re.compile(re.escape(slot_name(want['name'])) + r'_\d+')
     return complete and any(of_members.fullmatch(slot) and slot not in known for slot in seen['slots'])
 

@@ -67,12 +67,17 @@ def blocked_scale_down(want: Want, seen: Seen) -> list[hooks.Problem]:
     leader, names = seen['leader'], remaining(want, seen)
     if leader is None or leader in names or reinitialize(want, seen) or any(is_healthy(seen['members'].get(name)) for name in names):
         return []
+    if seen.get('is_recall_due'):
+        return []
     if seen['sql_error']:
         if leader in want['members']:
             return []
         return [hooks.Problem('ScaleDownBlocked', 'no remaining member follows %s, which the controller can\'t query (%s): '
                               'if that lasts, scale up again' % (leader, seen['sql_error']))]
     reasons = {**seen['failing'], **seen['unrecoverable']}
+    if seen.get('recalled'):
+        return [hooks.Problem('ScaleDownBlocked', refusal(name, reasons[name], seen)) for name in names
+                if name in reasons and reasons[name] != wal.BEHIND]
     if leader in want['members']:
         return [hooks.Problem('ScaleDownBlocked', '%s waits for a successor for at most eight minutes, but %s can\'t replicate: %s; '
                               'to copy it now, run patronictl reinit' % (leader, name, reasons[name])) for name in names if name in reasons]

@@ -8,12 +8,12 @@ import calendar
 import time
 from typing import Optional
 
-from ...engine.member import peers
+from ...engine.member import displacement, peers
 from ...engine.objects import find
 from ..patroni_state import Store
 from . import member_report
 
-REASON = 'BootstrapMarkerMissing'
+REASON, NODE_NEEDED = 'BootstrapMarkerMissing', 'NodeNeeded'
 # The StatefulSet controller creates a pod right after its claim. No earlier pod can have bootstrapped in this time.
 TOGETHER_SECONDS = 3
 
@@ -24,7 +24,7 @@ def created(found: dict) -> int:
 
 def may_have_data(claim: dict, pod: Optional[dict]) -> bool:
     spec, annotations = claim['spec'], pod and pod['metadata'].get('annotations') or {}
-    if annotations.get(member_report.ANNOTATION, '').startswith(REASON):
+    if annotations.get(member_report.ANNOTATION, '').startswith((REASON, NODE_NEEDED)):
         return False
     # a provisioner names a new volume after its claim
     if spec.get('dataSourceRef') or spec.get('volumeName') not in (None, 'pvc-' + claim['metadata']['uid']):
@@ -50,10 +50,14 @@ def reason_to_wait(namespace: str, me: str) -> Optional[str]:
 
 def may_start(namespace: str, me: str) -> bool:
     """One check for a member without data. Raises OSError."""
+    displaces = displacement.reason_to_stay_empty(me)
+    if displaces:
+        member_report.report(NODE_NEEDED, '%s %s' % (me, displaces))
+        return False
     reason = reason_to_wait(namespace, me)
     if reason:
         member_report.report(REASON, reason)
         return False
     # also that of an earlier container: others must not rely on it once this member may get data
     annotations = peers.pods(me).get(me, {}).get('metadata', {}).get('annotations') or {}
-    return not annotations.get(member_report.ANNOTATION, '').startswith(REASON) or member_report.report(None)
+    return not annotations.get(member_report.ANNOTATION, '').startswith((REASON, NODE_NEEDED)) or member_report.report(None)

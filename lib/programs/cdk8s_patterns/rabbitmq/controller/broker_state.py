@@ -123,6 +123,8 @@ class Seen(state.Observed, Cluster, Settings):
     rejected: Dict[str, Optional[str]]
     # the declared members that have had a node for a while, and neither respond nor belong to the cluster
     outsiders: List[str]
+    # the UID of the claim of each of these, and of each node without a pod
+    claim_uids: Dict[str, str]
     # the members whose replicas the controller has just tried to delete
     shrunk: List[str]
     # the UIDs of the pods that weren't terminating in the previous loop

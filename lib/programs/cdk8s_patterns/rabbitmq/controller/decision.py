@@ -14,7 +14,7 @@ from ...engine.controller.diagnosis import unreachable
 from ...engine.controller.order import wait
 from ...engine.hooks import Problem, Step
 from ...engine.scale_down import ordinal
-from . import hibernation, membership, settings
+from . import forgotten, hibernation, membership, settings
 from .broker_state import Cluster, Feature, Member, Queue, Seen, Want
 from .leaders import leader_problems
 from .membership import running
@@ -42,12 +42,14 @@ class Decisions(hooks.Engine[Want, Seen]):
         commands, lost = {**orders(awake), **held}, membership.lost_majority(seen)
         if lost:
             return 'wait', lost
+        commands.update(forgotten.records(commands, seen))
         return ('order', commands) if commands != seen['orders'] else None
 
     def problems(self, want: Want, seen: Seen) -> List[Problem]:
         source = [Problem('RestoreSourceChanged', seen['changed_source'])] if seen['changed_source'] else []
         return [*settings.fallback_problems(seen), *settings.feature_problems(seen), *settings.plugin_problems(seen),
-                *membership.join_problems(seen), *membership.majority_problems(seen), *leader_problems(seen), *source]
+                *membership.join_problems(seen), *membership.majority_problems(seen), *membership.split_problems(seen),
+                *leader_problems(seen), *source]
 
     def reconcile(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the controller's next step of a scale-down, or None."""
@@ -77,6 +79,9 @@ class Decisions(hooks.Engine[Want, Seen]):
     def can_provision(self, seen: Seen) -> bool:
         return membership.has_majority(seen['nodes'], seen)
 
+    def reinitialize(self, want: Want, seen: Seen) -> Optional[Step]:
+        return forgotten.next_step(want, seen)
+
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
         return (enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
@@ -84,6 +89,10 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
         return 'it hasn\'t left the cluster' if name in seen['nodes'] else None
+
+    def needs_removed_members(self, want: Want, seen: Seen) -> Optional[str]:
+        removed = sorted(set(seen['nodes']) - {*want['members'], *terminating(seen)})
+        return next(filter(None, (needed_until(name, seen) for name in removed)), super().needs_removed_members(want, seen))
 
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:
         """The consumers of a removed queue may be updated only after the broker is done."""
@@ -134,6 +143,9 @@ def command_for(name: str, seen: Seen) -> str:
         return END
     if ordinal(name) < seen['declared']:
         return RETURN
+    member = seen['members'].get(name)
+    if member and member['empty'] and name not in seen['nodes']:
+        return END
     if name != next_to_leave(seen) or not running(name, seen) or not is_safe(seen) or unconfirmed(name, seen):
         return HOLD
     if not seen['nodes'][name]['drained']:
@@ -193,11 +205,25 @@ def shrink_blocker(name: str, seen: Seen) -> Optional[str]:
     """Returns why the replicas of a lost member aren't deleted, or None."""
     alone = unreplicated_queues(name, seen)
     if alone:
-        statefulset = seen['statefulset']
-        return ('%s has stopped with the only replica of %s: scale up again, or delete the queue with kubectl exec -n %s %s-0 -- '
-                'rabbitmqctl forget_cluster_node %s' % (name, alone[0], statefulset['namespace'], statefulset['name'], seen['nodes'][name]['node']))
+        return '%s has stopped with the only replica of %s: scale up again, or %s' % (name, alone[0], forget_advice(name, seen))
     loss = 'the cluster membership of %s, with its queue replicas,' % name
     return membership.queue_without_majority(name, seen) or request(seen['statefulset'], loss, name, 'forget')
+
+
+def forget_advice(name: str, seen: Seen) -> str:
+    return 'delete the queue with kubectl exec -n %s %s-0 -- rabbitmqctl forget_cluster_node %s' % (
+        seen['statefulset']['namespace'], seen['statefulset']['name'], seen['nodes'][name]['node'])
+
+
+def needed_until(name: str, seen: Seen) -> Optional[str]:
+    """Returns what has to be true before a removed member can leave or be forgotten, or None."""
+    alone = unreplicated_queues(name, seen)
+    if running(name, seen):
+        return '%s is empty, which only %s has: consume its messages, or delete it' % (alone[0], name) if alone else None
+    if alone:
+        return '%s runs, which has the only replica of %s: if its volume is lost, %s' % (name, alone[0], forget_advice(name, seen))
+    has_majorities = membership.has_majority(seen['nodes'], seen) and not membership.queue_without_majority(name, seen)
+    return None if has_majorities else 'the cluster and each queue have a majority'
 
 
 def is_safe(seen: Seen) -> bool:
@@ -280,8 +306,9 @@ def lagging(seen: Seen) -> Optional[Step]:
 
 
 def grow(name: str, seen: Seen) -> Step:
-    """Only its leader adds a replica to a queue, and the request succeeds without one."""
-    return ('wait', '%s has no replica of each quorum queue yet' % name) if seen['lacks_leader'] else ('grow', name)
+    """Only its leader adds a replica to a queue, and the request succeeds without one, or for a member of another cluster."""
+    is_futile = seen['lacks_leader'] or name not in seen['nodes']
+    return ('wait', '%s has no replica of each quorum queue yet' % name) if is_futile else ('grow', name)
 
 
 def enable(seen: Seen) -> Optional[Step]:

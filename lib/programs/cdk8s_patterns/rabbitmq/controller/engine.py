@@ -10,7 +10,7 @@ from ...engine.controller.declaration import hosts, lacks_password, provisionabl
 from ...engine.controller.pods import claimed
 from ...engine.controller.state import Pod
 from ...engine.observation import poll
-from . import decision, link, membership, provisioning, settings
+from . import decision, empty_port, forgotten, link, membership, provisioning, settings
 from .broker_state import Cluster, Member, Node, Queue, Settings, Want
 from .leaders import Leaders
 from .management import LONG_SECONDS, Management
@@ -40,11 +40,11 @@ class Engine(decision.Decisions):
     STEPS = {
         'provision': 'can\'t provision virtual hosts and accounts', 'order': 'can\'t send commands to members',
         'enable': 'can\'t enable feature flags', 'remove': 'can\'t delete removed definitions',
-        'link': 'can\'t configure upstreams and shovels',
+        'link': 'can\'t configure upstreams and shovels', 'replace_volume': 'can\'t replace the outdated volume of %s',
         'grow': 'can\'t add queue replicas to %s', 'shrink': 'can\'t delete the queue replicas of the removed member %s',
     }
     # the data deletion of a removed member is confirmed before it is drained (decision.py)
-    DELETES = {'remove': '%s'}
+    DELETES = {'remove': '%s', 'replace_volume': 'the outdated volume of %s, which the cluster has forgotten,'}
     # set by `observe`; steps run only after a member has responded
     want: Want
     management: Management
@@ -77,11 +77,14 @@ class Engine(decision.Decisions):
             except FAILURES:
                 cluster, found = UNKNOWN  # retried in the next reconcile loop
         self.blocker = decision.definitions_blocker(cluster, want['members'])
-        return {'members': members, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
+        empty = {name: Member(empty=True, serves=False) for name in empty_port.empty_members(pods, self.hosts) if name not in responding}
+        outsiders = self.outsiders(pods, responding, cluster)
+        return {'members': {**members, **empty}, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
                 'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster), 'lagging': self.lagging(cluster),
                 'shrunk': [name for name, at in self.shrunk_at.items() if time.monotonic() - at < SHRINK_SECONDS],
                 'just_deleted': self.just_deleted(pods), 'failed_check': self.member_error or self.lag.error or self.leaders.error,
-                'outsiders': self.outsiders(pods, responding, cluster), 'kept_claims': [] if responding else self.kept_claims()}
+                'claim_uids': forgotten.claim_uids(self.namespace, [*outsiders, *(name for name in cluster['nodes'] if name not in pods)]),
+                'outsiders': outsiders, 'kept_claims': [] if responding else self.kept_claims()}
 
     def observe_majority(self, responding: List[str], pods: Dict[str, Pod]) -> Cluster:
         """Chooses the member for this loop. One that is cut off from the others responds, but can't write. A damaged one can fail any request."""
@@ -236,6 +239,8 @@ class Engine(decision.Decisions):
             for path in argument['paths']:
                 self.management.delete(*path)
             self.removals.deleted.add(argument['what'])
+        elif step == 'replace_volume':
+            forgotten.replace_volume(self.namespace, **argument)
         elif step == 'grow':
             self.management.post(('queues', 'quorum', 'replicas', 'on', self.node(argument), 'grow'),
                                  {'strategy': 'all', 'vhost_pattern': '.*', 'queue_pattern': '.*'})

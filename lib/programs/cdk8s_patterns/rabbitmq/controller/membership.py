@@ -4,7 +4,8 @@ from typing import Collection, Dict, List, Optional
 from ...engine.controller.diagnosis import listed
 from ...engine.controller.state import Pod
 from ...engine.hooks import Problem
-from ...engine.scale_down import is_scaled_down
+from ...engine.scale_down import is_scaled_down, ordinal
+from . import forgotten
 from .broker_state import Cluster, Seen
 
 # A member that has a seed joins within seconds.
@@ -84,4 +85,20 @@ def join_problems(seen: Seen) -> List[Problem]:
     """A node that was forgotten keeps its data, and waits for a cluster that no longer knows it."""
     message = ('{0} doesn\'t join the cluster. If it runs, and was removed by an earlier scale-down, its volume is outdated. '
                'This deletes its data: kubectl --namespace {1} delete pvc/data-{0} pod/{0}')
-    return [Problem('MemberNotJoining', message.format(name, seen['statefulset']['namespace'])) for name in seen['outsiders']]
+    names = [name for name in seen['outsiders'] if name not in forgotten.outdated(seen)]
+    return [Problem('MemberNotJoining', message.format(name, seen['statefulset']['namespace'])) for name in names]
+
+
+def split_problems(seen: Seen) -> List[Problem]:
+    """An empty first member starts a new cluster if the others are removed and down. When they are added again, they continue the old one."""
+    if not has_majority(seen['nodes'], seen) or all(ordinal(name) for name in seen['nodes']):
+        return []
+    others = [name for name, pod in sorted(seen['pods'].items())
+              if name not in seen['nodes'] and seen['members'].get(name) and pod['ready'] and not pod['leaving']]
+    if not others:
+        return []
+    names = sorted(seen['nodes'])
+    objects = ' '.join('pvc/data-{0} pod/{0}'.format(name) for name in names)
+    return [Problem('ClusterSplit', 'there are two clusters: an earlier one with %s, and one with %s. If rabbitmqctl cluster_status confirms that, '
+                    'move the messages of the second one, and then delete its data: kubectl --namespace %s delete %s' % (
+                        listed(others), listed(names), seen['statefulset']['namespace'], objects))]

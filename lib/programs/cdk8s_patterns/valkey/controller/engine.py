@@ -84,6 +84,13 @@ class Engine(hooks.Engine[Want, state.Seen]):
         is_counted = any(seen['members'][member]['members'] > len(want['members']) for member in want['members'])
         return 'the remaining members still count it for their majority' if is_counted else None
 
+    def needs_removed_members(self, want: Want, seen: state.Seen) -> Optional[str]:
+        """A primary records a lower number of members only with a majority of the previous number."""
+        primary = seen['members'].get(seen['leader'] or '')
+        if primary and primary['members'] > len(want['members']) and len(primary['replicas']) < primary['members'] // 2:
+            return 'a majority of the previous members follows the primary'
+        return super().needs_removed_members(want, seen)
+
     def finish(self, want: Want, seen: state.Seen) -> Optional[hooks.Step]:
         members = seen['members']
         behind = [name for name in want['members'] if members[name]['revision'] != want['revision']]

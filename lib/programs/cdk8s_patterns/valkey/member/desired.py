@@ -2,6 +2,7 @@
 
 Members are addressed by the IPs of their Services, because Sentinel blocks while it resolves a name, and the IP of a
 pod can pass to a member of another cluster. A copy in memory lets the agent restart while the API server is down.
+Only a recalled member whose Service was pruned is addressed by the IP of its pod.
 """
 import base64
 import json
@@ -9,8 +10,8 @@ import time
 from typing import Any, Iterable, Optional
 
 from ...common import kube_api
-from ...engine import objects
-from ...engine.member import peers
+from ...engine import objects, recall_record
+from ...engine.member import displacement, peers
 from ...engine.password_rules import MIN_LENGTH, violation
 from . import files, own_limit
 
@@ -37,6 +38,8 @@ class Desired:
         self.passwords: dict[str, str] = self.copy[3]
         # the number of members by the ordinals of their claims, while this member has no record of it
         self.existing: Optional[int] = None
+        # why a member without that record has to remain empty
+        self.displaces: Optional[str] = None
         self.missing: Optional[str] = UNREAD
         self.read_at: dict[str, float] = {}
         self.addresses_at = self.started = time.monotonic()
@@ -51,12 +54,16 @@ class Desired:
         """Reads everything, and returns the pause. What is missing or invalid keeps its last value."""
         self.config = own_limit.read_config() or self.config
         try:
+            statefulset = peers.find_statefulset(self.name)
+            recalled = recall_record.recalled(statefulset)
             # with zero replicas, all members stop together
-            declared = peers.declared_members(self.name) or self.declared
+            declared = recalled.start or peers.members_of(self.name, statefulset) or self.declared
             if declared > self.declared:
                 self.addresses_at = float('-inf')  # the Services of returning members may have been pruned
+            self.displaces = displacement.reason_to_stay_empty(self.name) if self.config['persistent'] and not members else None
             self.existing, self.declared = 0 if members else self.count_claims(declared), declared
             names = self.names(members or self.existing or 0)
+            self.read_recalled(recalled)
             missing = [*self.read_addresses({*names, self.name, primary}), *self.read_system()]
             is_complete = self.read_accounts() and not missing
             self.missing = '; '.join(missing) or None
@@ -82,6 +89,18 @@ class Desired:
         self.addresses_at = time.monotonic() if is_due else self.addresses_at
         return ['the Service %s doesn\'t exist: apply manifests that declare this member' % name
                 for name in sorted(names) if name not in self.addresses]
+
+    def read_recalled(self, ordinals: range) -> None:
+        """A terminating pod keeps the address by which the others know it."""
+        pods = peers.pods(self.name) if ordinals else {}
+        for name in self.names(ordinals.stop)[ordinals.start:]:
+            if name not in pods or 'deletionTimestamp' in pods[name]['metadata']:
+                continue
+            service = self.find('services', name)
+            address = service['spec']['clusterIP'] if service else pods[name]['status'].get('podIP')
+            if address:
+                others = {other: one for other, one in self.addresses.items() if one != address}
+                self.addresses = {**others, name: address}
 
     def read_system(self) -> list[str]:
         name = self.config['systemSecret']

@@ -133,6 +133,8 @@ class Upkeep:
         needs_claims = local.persistent and not self.record.content['members'] and self.desired.existing is None
         if needs_claims or self.desired.missing == UNREAD:
             return 'can\'t start: %s' % self.desired.missing
+        if self.desired.displaces and not local.has_files:
+            return self.desired.displaces
         group = local.group()
         view = self.adopt(group)
         self.newer = [name for name in group.silent if name in self.newer] + group.newer

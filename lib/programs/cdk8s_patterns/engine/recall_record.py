@@ -1,0 +1,19 @@
+"""The annotation by which the controller records that it has scaled its StatefulSet up (controller/recall.py)."""
+from typing import Optional
+
+# The declared members, the raised replicas, and the digest of the apply.
+RECALLED = 'cdk8s-patterns/recalled'
+
+
+def record(statefulset: dict, members: int, replicas: int) -> str:
+    return '%d/%d/%s' % (members, replicas, statefulset['metadata']['annotations'].get('cdk8s-patterns/declared'))
+
+
+def recalled(statefulset: Optional[dict]) -> range:
+    """Returns the ordinals of the recalled members. Another apply or `kubectl scale` makes the record void."""
+    value = (statefulset or {}).get('metadata', {}).get('annotations', {}).get(RECALLED, '')
+    members = value.partition('/')[0]
+    if not (statefulset and members.isdecimal()):
+        return range(0)
+    replicas = statefulset['spec']['replicas']
+    return range(int(members), replicas) if value == record(statefulset, int(members), replicas) else range(0)

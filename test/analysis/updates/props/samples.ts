@@ -1,5 +1,5 @@
 import { Size } from 'cdk8s';
-import { AppConfig, AppSecret, Connection, DatabaseEngine, MysqlVersion, PostgresVersion, ServerTls, Volume } from '../../../../lib';
+import { AppConfig, AppSecret, Connection, DatabaseEngine, MysqlVersion, PostgresImage, PostgresVersion, ServerTls, Volume } from '../../../../lib';
 import { aBroker, aDatabase, aKeyValueStore, aMigration, aStatefulApp, aWebApp, rabbitmq, valkey } from '../../../given';
 import type { Usage } from '../../../struct-usages';
 
@@ -47,6 +47,11 @@ export const SAMPLES: { [path: string]: Sample | undefined } = {
   'PostgresqlEngineProps.extensions': { values: [[{ name: 'pg_stat_statements' }]] },
   'PostgresqlEngineProps.parameters': { values: [{ work_mem: '8MB' }] },
   'PostgresqlEngineProps.tls': { values: [TLS] },
+  'PostgresqlEngineProps.upgradeFrom': { values: [PostgresVersion.V16] },
+  'PostgresqlEngineProps.upgradeFromImage': {
+    build: (chart, props) => postgresql(chart, { upgradeFrom: PostgresVersion.V16, ...props }),
+    values: [PostgresImage.of({ image: 'ghcr.io/acme/postgres:16.1', user: 26, programs: '/opt/bin' })],
+  },
   'RabbitmqEngineProps.managementPage': { build: broker },
   'RabbitmqEngineProps.parameters': { build: broker, values: [{ heartbeat: '30' }] },
   'RabbitmqEngineProps.tls': { build: broker, values: [TLS] },

@@ -24,7 +24,11 @@ async function restoredBy(version: PostgresVersion): Promise<string> {
 }
 
 describe('an upgrade in place with backups, TLS and a preloaded library, and without checksums', () => {
-  beforeAll(resetNamespaces);
+  beforeAll(async () => {
+    // of a single member
+    jest.spyOn(console, 'warn').mockImplementation();
+    await resetNamespaces();
+  });
 
   scenarioWithStore('is followed by a backup in the same path', async () => {
     await installStoreSecret();

@@ -141,8 +141,8 @@ MUTATIONS = [
              script='outage_after_a_finished_scale_down', invariant='expectation'),
     Mutation('an added member without a node is never moved', 'order.py', '    yield move_added(want, seen, engine.healthy)\n', '',
              script='added_member_loses_a_node', invariant='manual step'),
-    Mutation('an added member is moved while another one is down', 'placement.py', 'is_second and is_replicated(name, want, seen, healthy)',
-             'is_second', script='added_member_loses_a_node', invariant='expectation', guards=('move_added',)),
+    Mutation('an added member is moved while another one is down', 'placement.py', ' if is_replicated(name, want, seen, healthy)]',
+             ']', script='added_member_loses_a_node', invariant='expectation', guards=('move_added',)),
     Mutation('an established member is moved like an added one', 'recall.py', "want['members'][finished:]", "want['members']",
              script='established_member_loses_a_node', invariant='expectation', guards=('move_added',)),
 ]

@@ -55,6 +55,8 @@ MUTATIONS = [
              script='kubelet_stops_the_primary', invariant='force deletion'),
     Mutation('a restarted container still counts as stopping', 'shutdown.py', 'os.remove(BEGUN)', 'pass',
              script='kubelet_stops_the_primary', invariant='convergence'),
+    Mutation('no member gives way to an added one', 'decision.py', '= blocking_occupant(want, seen)', '= None',
+             script='restart_waits_for_an_added_member_without_a_node', invariant='manual step'),
     Mutation('an added member gets data on the node of another volume', 'displacement.py', 'if not waiting or', 'if True or',
              script='added_member_takes_a_node', invariant='manual step'),
 ]

@@ -1,5 +1,6 @@
 """Scripted faults of MySQL. In a new cluster, member 0 is the primary."""
 from simulation.allowance import LAST_COPY
+from simulation.scaling_scripts import add_member_beside
 from simulation.script import Script, Stage, Waits
 from simulation.world import API
 
@@ -159,7 +160,15 @@ def kubelet_stops_the_primary(stage: Stage) -> Waits:
     yield 3
 
 
+def restart_waits_for_an_added_member_without_a_node(stage: Stage) -> Waits:
+    yield 15
+    add_member_beside(stage, 0)
+    for ordinal in range(3):
+        stage.stop(ordinal, 0)
+
+
 SCRIPTS = [
+    Script(restart_waits_for_an_added_member_without_a_node),
     Script(restart_without_the_newest_members),
     Script(newest_volumes_are_lost, manual=('accept a loss',), allowances=(LAST_COPY.name,)),
     Script(only_removed_members_have_data, manual=('scale up', 'accept a loss'), allowances=(LAST_COPY.name,)),

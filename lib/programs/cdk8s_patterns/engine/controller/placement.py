@@ -28,12 +28,19 @@ def free_node(want: Want, seen: Seen) -> Optional[Step]:
 
 def move_added(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[Step]:
     """Returns the step for an added member that has lost its node to the older volume there, before `free_node` could run. A pure function."""
+    names = [name for name in older_occupants(want, seen) if is_replicated(name, want, seen, healthy)]
+    return ('move_added', names[0]) if names else None
+
+
+def older_occupants(want: Want, seen: Seen) -> Dict[str, str]:
+    """Returns, for each added member that can't be scheduled, the member that runs on its node with an older volume of that node."""
+    found = {}
     for name, claim in pending(seen.get('added', []), seen).items():
-        rivals = [seen['pods'][other]['claim'] for other in want['members'] if occupies(other, name, claim, seen)]
-        is_second = any(one and one['node'] == claim['node'] and one['created'] < claim['created'] for one in rivals)
-        if is_second and is_replicated(name, want, seen, healthy):
-            return 'move_added', name
-    return None
+        for other in want['members']:
+            older = occupies(other, name, claim, seen) and seen['pods'][other]['claim']
+            if older and older['node'] == claim['node'] and older['created'] < claim['created']:
+                found[name] = other
+    return found
 
 
 def is_replicated(name: str, want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> bool:

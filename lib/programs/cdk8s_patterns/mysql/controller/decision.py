@@ -8,7 +8,7 @@ from typing import Any, Optional, cast
 from ...engine import hooks
 from ...engine.controller.bootstrap import rebootstrap, removed_claims
 from ...engine.controller.diagnosis import listed, member_problem
-from ...engine.controller.placement import delete_command
+from ...engine.controller.placement import delete_command, older_occupants
 from ...engine.controller.state import Marker
 from .. import group, healing, reports
 from ..bootstrap_marker import SOURCE, UNPROVISIONED, data_holders, shutdown_records
@@ -29,6 +29,9 @@ class Decisions(hooks.Engine[Want, Seen]):
     def heal(self, want: Want, seen: Seen) -> hooks.Step:
         if seen['orphaned_marker']:
             return rebootstrap(want, seen['orphaned_marker'], seen['claims'])
+        occupant = blocking_occupant(want, seen)
+        if occupant:
+            return 'evict', occupant
         return 'wait', removed_claims(want, seen['claims']) or self.why_primary_is_unknown(seen) or self.why_no_primary(seen)
 
     def diagnose(self, name: str, seen: Seen) -> str:
@@ -147,6 +150,18 @@ def step_of(name: str, seen: Seen) -> healing.Step:
     statuses = {declared: seen['members'].get(declared) for declared in seen['declared']}
     scaled_down = {other: status for other, status in seen['members'].items() if other not in statuses}
     return healing.decide(name, statuses, seen['marker'], scaled_down)
+
+
+def blocking_occupant(want: Want, seen: Seen) -> Optional[str]:
+    """Returns a member to evict if all wait for an added member whose node it has. That one then starts, and is moved if it is empty."""
+    occupants = older_occupants(cast(Any, want), cast(Any, seen))
+    if not occupants or any(pod['leaving'] for pod in seen['pods'].values()):
+        return None
+    for name in set(want['members']) - set(occupants):
+        member = seen['members'].get(name)
+        if not member or member['state'] not in healing.OUTSIDE or step_of(name, seen).what != 'wait':
+            return None
+    return min(occupants.values())
 
 
 def must_clone(name: str, member: Member, seen: Seen) -> bool:

@@ -71,6 +71,8 @@ MUTATIONS = [
              script='lost_volume_of_the_only_confirming_replica', invariant='promotion'),
     Mutation('no member is recalled for the repair of a successor', 'decision.py', 'and repair.broken(want, seen)', 'and False',
              script='scale_down_to_a_diverged_member', invariant='manual step'),
+    Mutation('a removed member is held before Patroni starts', 'member/member.py', 'away and other_volumes.is_waiting(self.name)', 'False',
+             script='member_is_removed_while_it_waits_empty', invariant='expectation'),
     Mutation('an added member gets data on the node of another volume', 'displacement.py', 'if not waiting or', 'if True or',
              script='added_member_takes_a_node', invariant='manual step'),
 ]

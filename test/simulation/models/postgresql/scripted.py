@@ -1,6 +1,7 @@
 """Scripted faults of PostgreSQL."""
 from typing import Any
 
+from simulation.scaling_scripts import added_member_takes_a_node
 from simulation.script import Script, Stage, Waits
 
 # Longer than the leader lock, and than a failover by the controller.
@@ -170,6 +171,13 @@ def scale_down_to_a_diverged_member(stage: Stage) -> Waits:
     yield 60
 
 
+def member_is_removed_while_it_waits_empty(stage: Stage) -> Waits:
+    yield from added_member_takes_a_node(stage)
+    stage.apply(members=3)
+    yield 30
+    stage.expect(stage.member(3) not in stage.cluster.pods, 'the empty member holds its node')
+
+
 def both_replicas_beyond_the_wal_limit(stage: Stage) -> Waits:
     yield from settle(stage, 0)
     yield from fall_behind(stage, 1, 2)
@@ -261,6 +269,7 @@ SCRIPTS = [
     Script(crash_between_the_record_and_the_promotion),
     Script(hibernation_just_after_the_bootstrap, from_start=True),
     Script(hibernation_during_a_scale_down),
+    Script(member_is_removed_while_it_waits_empty, seeds=2),
     Script(scale_down_to_a_diverged_member, {'confirmDataDeletion': True}, manual=('confirmation',), recalls=True),
     Script(asynchronous_primary_is_removed, {'durability': 'best-effort'}, manual=('scale up',)),
     Script(asynchronous_primary_returns_behind_an_old_timeline, {'durability': 'best-effort'},

@@ -43,6 +43,8 @@ def reported_problems(seen: Seen) -> Iterator[Problem]:
     """Yields the problems of bootstraps and restores (member_report.py)."""
     for text in sorted({pod.get('reported') or '' for pod in seen['pods'].values()}):
         reason, _, message = text.partition(': ')
+        if reason == 'BootstrapMarkerMissing' and seen.get('is_recall_due'):
+            continue  # it advises what the controller is about to do
         # major_upgrade.py reports these two
         if message and reason not in (CHECKED, REFUSED):
             yield Problem(reason, message)

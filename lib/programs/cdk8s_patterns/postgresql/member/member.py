@@ -5,7 +5,7 @@ import time
 from ...engine import hooks
 from ...engine.member import password_rotation
 from ...engine.scale_down import is_scaled_down
-from . import leader_lock, neighbours, shutdown, system_passwords
+from . import leader_lock, neighbours, other_volumes, shutdown, system_passwords
 
 # Time for the REST API of a member that has just started.
 START_SECONDS = 15
@@ -29,7 +29,12 @@ class Member(hooks.Member):
             time.sleep(1)
 
     def observe(self, declared, away):
-        (status, leaving, primary, recorded_sync, confirming), addresses = neighbours.observe(self.name)
+        try:
+            (status, leaving, primary, recorded_sync, confirming), addresses = neighbours.observe(self.name)
+        except OSError:
+            if away and other_volumes.is_waiting(self.name):
+                return hooks.Observation(None)
+            raise
         if away:
             step = shutdown.decide_leaving(self.name, declared, neighbours.confirmations(self.name), status, leaving, primary, confirming)
         elif is_scaled_down(self.name, declared) and not shutdown.leads(status):

@@ -59,5 +59,10 @@ def may_start(namespace: str, me: str) -> bool:
         member_report.report(REASON, reason)
         return False
     # also that of an earlier container: others must not rely on it once this member may get data
+    return not is_waiting(me) or member_report.report(None)
+
+
+def is_waiting(me: str) -> bool:
+    """Whether the pod reports that this member waits here, without data and before Patroni starts."""
     annotations = peers.pods(me).get(me, {}).get('metadata', {}).get('annotations') or {}
-    return not annotations.get(member_report.ANNOTATION, '').startswith((REASON, NODE_NEEDED)) or member_report.report(None)
+    return annotations.get(member_report.ANNOTATION, '').startswith((REASON, NODE_NEEDED))

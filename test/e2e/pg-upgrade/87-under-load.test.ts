@@ -13,9 +13,9 @@ import { NEW, OLD, PAUSE, ended, expectMajor, logs, record, removeColumnVersions
 const MEBIBYTES = Number(process.env.E2E_MEBIBYTES ?? 32);
 /** A page has two rows, so that the table is filled with little WAL. */
 const ROWS = MEBIBYTES * 256;
+const BATCH = 65536;
 const SCHEMA = `
   create table bulk (id int primary key, kind int, body text) with (fillfactor = 10);
-  insert into bulk select n, n % 7, repeat('x', 300) from generate_series(1, ${ROWS}) n;
   create statistics bulk_kinds on id, kind from bulk;
   create unlogged table scratch (id int primary key);
   create extension amcheck;
@@ -33,6 +33,10 @@ describe('an upgrade in place from PostgreSQL 17 to 18 under load', () => {
       await resetNamespaces();
       await startManifests(process.env.E2E_BEFORE ? synthPrevious(PREVIOUS[0]) : synthDatabase(OLD));
       await sql(SCHEMA);
+      for (let done = 0; done < ROWS; done += BATCH) {
+        await sql(`insert into bulk select n, n % 7, repeat('x', 300) from generate_series(${done + 1}, ${Math.min(done + BATCH, ROWS)}) n`);
+      }
+      await settled();
     },
   });
   beforeAll(removeColumnVersions);

@@ -109,8 +109,10 @@ class RealUpgrade(unittest.TestCase):
             catalog_bundle.unpack(replica.volume, 'another')
         catalog_bundle.unpack(replica.volume, catalog_bundle.digest(primary.volume))
         replica.volume.complete(major_of(OLD), '1')
+        primary.stop_new()
+        replica.enter_recovery()
+        self.assertRegex(replica.run(NEW + '/pg_controldata', replica.volume.new), r"(?s)shut down in recovery.*ending loc's timeline: +1")
         for servers in (primary, replica):
-            servers.stop_new()
             servers.volume.adopt()
             servers.volume.clean()
             self.start(servers, NEW)

@@ -120,6 +120,9 @@ class Member:
         self.history.point(can_fail=True)
         self.history.proven = self.volume.new_system()
 
+    def enter_recovery(self) -> None:
+        update(self.volume.new / TABLE, format=NEW)
+
     def fetch(self, host: str) -> None:
         self.history.point(can_fail=True)
         primary = self.history.reach(host)

@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 from typing import Callable, Optional
 
+from ...common import logger
 from .. import psql
 from ..member import pooler_drain
 from ..member.pid_file import postmaster
@@ -188,6 +189,18 @@ class Servers:
         for name in replicas:
             self.query(self.socket, CREATE_SLOT, {'SLOT': name.replace('-', '_')})
         self.analyze(MISSING_STATISTICS)
+
+    def enter_recovery(self) -> None:
+        """Starts and stops a new replica. With the bundle's control file, Patroni would take it for an old primary, and run pg_rewind."""
+        if not (self.volume.new / 'standby.signal').exists():
+            return
+        settings = options({**PRIVATE_NEW, 'listen_addresses': '', 'primary_conninfo': ''})
+        try:
+            self.run(self.new + '/pg_ctl', 'start', '-D', self.volume.new, '-o', settings, cancellable=False)
+        except OSError as error:
+            # pg_rewind finds nothing to do
+            logger.warning('the new replica doesn\'t start before Patroni: %s' % error)
+        self.stop_new()
 
     def databases(self) -> list[str]:
         return json.loads(self.query(self.socket, DATABASES))

@@ -246,7 +246,8 @@ class Steps:
         self.servers.stop_new()
         if volume.new_system() and not cluster.marker:
             return RUNNING, 'the bootstrap marker was deleted during the major upgrade: restore it (docs/how-to/postgresql-upgrade.md)'
-        if volume.new_system() == cluster.marker != volume.system() and cluster.marker:
+        if cluster.marker and volume.new_system() == cluster.marker and volume.system() != cluster.marker:
+            self.servers.enter_recovery()
             volume.adopt()
             self.waits['adoption'] = time.monotonic()
         if volume.is_spoiled() or (record['phase'] in UPGRADED and volume.system() == record['old'] != cluster.marker):

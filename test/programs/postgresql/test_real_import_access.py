@@ -81,9 +81,9 @@ class Databases(WithServers):
         self.old("""create domain small int; create table keyless (id int not null unique, n small);
             create publication inserts for table keyless; insert into keyless select n, n from generate_series(1, 5000) n;
             alter table keyless add check (id > 1) not valid; alter domain small add check (value < 9) not valid;
-            create materialized view slow as select pg_sleep(2)::text""")
+            create materialized view slow as select pg_sleep(3)::text""")
         ready = self.until('ready', user='postgres')
-        self.assertGreater(int(re.search(r'stops writes for about (\d+) s', ready.message)[1]), 2)
+        self.assertGreaterEqual(int(re.search(r'stops writes for about (\d+) s', ready.message)[1]), 3)
         self.assertIn('public.keyless REPLICA IDENTITY USING INDEX keyless_id_key', str(ready.last_seen['notes']))
         self.old('drop publication inserts')
         self.finish(user='postgres')

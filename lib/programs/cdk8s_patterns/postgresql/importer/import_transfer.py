@@ -1,6 +1,5 @@
 """Copies the source into the staging database. Rows pass through pipes: only the schema is stored in the pod."""
 import hashlib
-import math
 import os
 import pathlib
 import re
@@ -101,7 +100,7 @@ class Transfer:
         for _ in range(OBSERVATIONS_IN_PAUSE):
             self.source.observe()
             self.target.observe()
-        return math.ceil(time.monotonic() - began)
+        return max(round(time.monotonic() - began), 1)
 
     def restore_section(self, attempt: str, section: str) -> None:
         """Leaves materialized views empty: their refresh needs the privileges of their owners, and the settings of the database."""

@@ -9,7 +9,7 @@ export interface DataImport {
   readonly sources: { [database: string]: IConnectable };
 
   /**
-   * Whether to finish the import: it makes the sources read-only, copies the sequences, compares the last changes, and opens the databases to clients.
+   * Whether to finish the import: it makes the sources read-only, copies the sequences, compares the last changes, and opens the databases.
    *
    * @default false
    */

@@ -188,7 +188,7 @@ export const STRUCTS = {
     props: ['name', 'env', 'networkOnly'],
   },
   ControllerSpec: {
-    props: ['programs', 'config', 'want', 'env', 'passwords', 'rights'],
+    props: ['programs', 'config', 'want', 'env', 'passwords', 'rights', 'recallsMembers'],
     required: ['programs'],
     struct: { rights: 'Right' },
     moved: { want: 'config' },

@@ -44,4 +44,12 @@ export interface ControllerSpec {
    * @default - none
    */
   readonly rights?: Right[];
+
+  /**
+   * Whether the controller starts removed members again while an unfinished scale-down needs their volumes. They must be able to start while they
+   * aren't declared. The controller may then also replace the claim of an added member that has lost its node.
+   *
+   * @default false
+   */
+  readonly recallsMembers?: boolean;
 }

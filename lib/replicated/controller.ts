@@ -200,9 +200,8 @@ export class Controller extends Construct {
   }
 }
 
-/** The members of a custom engine may not expect to start while they aren't declared. */
-function recallsMembers({ engine, storage }: Cluster): boolean {
-  return engine instanceof BuiltInEngine && !storage.isEphemeral;
+function recallsMembers({ spec, storage }: Cluster): boolean {
+  return spec.controller?.recallsMembers === true && !storage.isEphemeral;
 }
 
 function folderOf(login: Login): string {

@@ -195,7 +195,8 @@ function checkFolder(check: Check, plain: PlainText, given: MemberFolder): void 
 }
 
 function checkController(check: Check, plain: PlainText, given: ControllerSpec, systemPasswords: string[]): void {
-  const { programs, config = {}, passwords = {} } = check.props('engine.controller', given);
+  const { programs, config = {}, passwords = {}, recallsMembers = false } = check.props('engine.controller', given);
+  check.boolean('engine.controller.recallsMembers', recallsMembers);
   checkFiles(check, plain, 'engine.controller.programs', programs);
   check.that('engine.py' in programs, 'engine.controller.programs has no engine.py, which the controller imports: add it, with a class Engine');
   check.map('engine.controller.config', config);

@@ -9,6 +9,7 @@ export function controllerSpec(
 ): ControllerSpec {
   const usesBackups = (backup ?? restoreFrom) && true;
   return {
+    recallsMembers: true,
     programs: {
       ...entryPoints('mysql/controller', 'engine'),
       ...restoreFrom && optionalModules('backup', 'path_history'),

@@ -22,6 +22,7 @@ export function controllerSpec(patroni: PatroniConfigOptions, { extensions, slot
   // recorded in Patroni's configuration, so that the controller removes only the entries that it has added
   const managed = { parameters: Object.keys(shared.postgresql.parameters), slots: slots.map(({ anchor }) => anchor) };
   return {
+    recallsMembers: true,
     programs: entryPoints('postgresql/controller', 'engine'),
     config: {
       psql: `${programs}/psql`,

@@ -19,6 +19,7 @@ export interface ControllerConfig {
 /** Returns the controller that manages definitions and accounts, and removes members one after the other. */
 export function controllerSpec(config: ControllerConfig): ControllerSpec {
   return {
+    recallsMembers: true,
     programs: {
       ...entryPoints('rabbitmq/controller', 'engine', 'hibernation'),
       ...config.usesBackups && optionalModules('rabbitmq/backup', 'restore'),

@@ -124,6 +124,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
       keyValueSupport: { databases, keyPrefixes: true, readOnly: true, withoutStorage: settings.isCache },
       backup: backupSpec(cluster, { image: this.image, secret, tls, databases }),
       controller: {
+        recallsMembers: true,
         programs: { ...entryPoints('valkey/controller', 'engine'), ...restore.controllerPrograms },
         config: { revision, persistent, memory, restoreFrom: cluster.restoreFrom },
       },

@@ -117,7 +117,7 @@ class Engine(Generic[Want, Seen]):
         return None
 
     def needs_removed_members(self, want: Want, seen: Seen) -> Optional[str]:
-        """Returns what has to be true before the cluster can do without the removed members, or None. Only for the library's engines (recall.py)."""
+        """Returns what has to be true before the cluster can do without the removed members, or None. Only with `recallsMembers` (recall.py)."""
         return None if self.available(seen) else 'the cluster is available'
 
     def is_apply_done(self, want: Want, seen: Seen, why: Optional[str]) -> bool:

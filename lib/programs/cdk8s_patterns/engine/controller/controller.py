@@ -208,7 +208,7 @@ class Controller:
 
     def recall_members(self, want: Want, seen: Seen) -> None:
         if want.get('recallsMembers'):
-            from .recall import Recall  # only the library's engines have it
+            from .recall import Recall  # mounted only with this setting
             self.recall = self.recall or Recall(self.pods, self.engine, self.status, self.applied.digest)
             self.recall.reconcile(want, seen)
 

@@ -36,7 +36,7 @@ class BackupStatus(unittest.TestCase):
             self.assertEqual('GET', method)
             return self.scheduled
         if '/persistentvolumeclaims/' in path:
-            return {'metadata': {'creationTimestamp': self.claims.get(path[-1], 'a')}}
+            return {'metadata': {'creationTimestamp': self.claims.get(path[-1], 'a')}, 'spec': {'volumeName': 'volume'}}
         self.data.update(body['data'] if body else {})
         return {'data': {key: value for key, value in self.data.items() if value}}
 

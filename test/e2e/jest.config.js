@@ -1,6 +1,5 @@
 // The end-to-end suite: it needs KUBECONFIG, and the images that README.md names.
 const { OWN_APPS, SMOKE } = require('./folders');
-const { compilerOptions } = require('../../tsconfig.json');
 
 const ENGINE = process.env.E2E_ENGINE ?? 'postgresql';
 // the one file that .ci/suite runs
@@ -23,8 +22,7 @@ module.exports = {
   rootDir: __dirname,
   testEnvironment: 'node',
   testMatch: FILE ? [`<rootDir>/${FILE}`] : FOLDERS.flatMap((folder) => FILES.map((name) => `<rootDir>/${folder === '.' ? '' : `${folder}/`}${name}.test.ts`)),
-  // `npm run typecheck` checks the types
-  transform: { '^.+\\.ts$': ['ts-jest', { tsconfig: { ...compilerOptions, isolatedModules: true } }] },
+  transform: { '^.+\\.ts$': '<rootDir>/../jest/transform.js' },
   globalSetup: ['updates', 'status', 'deploy', 'readme', 'recipes'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/helpers/set-up.ts',
   globalTeardown: '<rootDir>/helpers/tear-down.ts',
   // the files share one app

@@ -15,13 +15,15 @@ COPY = DATA + '.bench'
 TARGET = 'after-backup'
 # A process for each core of the limit. Other sizes of `buffer-size` are no faster.
 TUNED = ('--process-max=2',)
-# With the catalog, about 128 MiB.
 SEED = """
+    drop table if exists orders;
     create table orders as select id, md5(id::text) || md5((-id)::text) as token, now() - id * interval '1 s' as at,
-        repeat('item ' || id % 1000 || ' ', 8) as note from generate_series(1, 610000) as id;
+        repeat('item ' || mod(id, 1000) || ' ', 8) as note from generate_series(1, %d) as id;
     alter table orders add primary key (id);
     vacuum freeze"""
-SEEDS_PER_GIBIBYTE = 8
+# The same for all sizes, so that only the data grows: pgBackRest needs memory and requests for each of a catalog's 300 files.
+DATABASES = 8
+ROWS_PER_GIBIBYTE = 5_120_000
 
 
 def sql(text: str, database: str = 'postgres', host: str = '/run/postgresql') -> str:
@@ -31,11 +33,10 @@ def sql(text: str, database: str = 'postgres', host: str = '/run/postgresql') ->
 
 def grow(gibibytes: float) -> None:
     """Copies a database, which writes no WAL. Prints the size of all databases."""
-    existing = int(sql("select count(*) from pg_database where datname ~ '^seed'"))
-    if not existing:
+    if not sql("select datname from pg_database where datname = 'seed0'"):
         sql('create database seed0')
-        sql(SEED, 'seed0')
-    for number in range(max(existing, 1), round(gibibytes * SEEDS_PER_GIBIBYTE)):
+    sql(SEED % (gibibytes * ROWS_PER_GIBIBYTE / DATABASES), 'seed0')
+    for number in range(1, DATABASES):
         sql('create database seed%d template seed0 strategy file_copy' % number)
     archive()
     print(sql('select sum(pg_database_size(oid)) from pg_database'))

@@ -19,7 +19,7 @@ const PLANNED: TimeBudget = { expected: 2, budget: 15 };
 const SUDDEN: TimeBudget = { expected: 7, budget: 35 };
 
 /** Faults that end or cut off a primary without a switchover, which loses the writes on their way to the replicas. */
-const UNPLANNED = ['04', '05', '06', '11', '12', '14', '18', '20'];
+const UNPLANNED = ['04', '05', '06', '11', '12', '14', '18', '20', '49'];
 /** The append-only file is synced every second, and a write may be delayed for two more. */
 const UNSYNCED_SECONDS = 3;
 

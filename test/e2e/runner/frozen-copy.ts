@@ -57,7 +57,7 @@ export class FrozenCopy {
     closeSync(log);
     const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
     this.app = run.sharesApp && !outcome.failed.length ? run.target : undefined;
-    if (outcome.failed.length) await this.repairCluster(env.E2E_API_START);
+    if (outcome.failed.length) await this.repairCluster(env);
     return outcome;
   }
 
@@ -76,9 +76,10 @@ export class FrozenCopy {
   }
 
   /** Undoes what a scenario that failed or was stopped can leave outside of its namespaces. */
-  private async repairCluster(startApiServer?: string): Promise<void> {
-    if (startApiServer) execSync(`${startApiServer} || true`);
+  private async repairCluster(env: NodeJS.ProcessEnv): Promise<void> {
+    if (env.E2E_API_START) execSync(`${env.E2E_API_START} || true`);
     for (const node of this.nodes) {
+      if (env.E2E_KUBELET_START) execSync(`${env.E2E_KUBELET_START} || true`, { env: { ...env, NODE: node } });
       if (CLUSTER_TOOL) spawnSync(CLUSTER_TOOL, ['heal', node]);
       await uncordon(node);
     }

@@ -51,6 +51,7 @@ const NEEDS: [RegExp, string[]][] = [
   [/ (operators|comparison)\//, ['cloudnative-pg']],
   [/ traefik\//, ['traefik']],
   [/ 18-|patroni-settings/, ['api-server']],
+  [/-lost-node/, ['kubelet']],
   [/ helm\/|deploy\/how-to/, ['helm']],
   [/postgresql\/19-/, ['faketime']],
   [/postgresql\/51-/, ['django']],

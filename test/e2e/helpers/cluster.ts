@@ -110,12 +110,18 @@ export async function createNamespaces(): Promise<void> {
 
 /** Like `createNamespaces`, when nothing of the previous app matters: its pods get no time for switchovers and shutdowns. */
 export async function resetNamespaces(): Promise<void> {
+  await discardNamespaces();
+  await createNamespaces();
+}
+
+/** Like `deleteNamespaces`, without the pods' preStop hooks, which can wait for minutes when their controller is gone. */
+export async function discardNamespaces(): Promise<void> {
   if ((await find(`namespace/${NAMESPACE}`))?.metadata.labels?.[OWNED] === 'true') {
     // a cascading deletion would start the pods' own grace periods. Whatever fails here is deleted the slow way
     await tryKubectl(['delete', 'cronjobs,jobs,statefulsets,deployments,replicasets', '--all', '--cascade=orphan', '--timeout=30s']);
     await tryKubectl(['delete', 'pods', '--all', '--grace-period=1', '--wait=false']);
   }
-  await createNamespaces();
+  await deleteNamespaces();
 }
 
 /** Deletes both namespaces with their objects, if the suite created them. */

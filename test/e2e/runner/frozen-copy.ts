@@ -2,7 +2,7 @@ import { execSync, spawnSync } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deleteNamespaces, list, resetNamespaces } from '../helpers/cluster';
+import { discardNamespaces, list, resetNamespaces } from '../helpers/cluster';
 import { CLUSTER_TOOL, uncordon } from '../helpers/faults';
 import { removePolicy } from '../helpers/policy';
 import { discardApp } from '../helpers/shared-app';
@@ -63,8 +63,7 @@ export class FrozenCopy {
 
   async close(): Promise<void> {
     rmSync(this.folder, { recursive: true });
-    await resetNamespaces();
-    await deleteNamespaces();
+    await discardNamespaces();
   }
 
   private provide(need: string): Record<string, string> | undefined {

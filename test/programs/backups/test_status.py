@@ -81,6 +81,11 @@ class BackupStatus(unittest.TestCase):
         self.assertIn('BackupOverdue: there is no backup yet', self.problems()[0])
         self.assertEqual([], self.requests)
 
+    def test_no_backup_is_requested_in_the_minute_of_the_last_job(self):
+        self.cron_job = {'status': {'lastScheduleTime': '1970-01-01T00:16:05Z'}}
+        for self.clock.return_value, requests in ((1000, 0), (1019.9, 0), (1020, 1)):
+            self.assertEqual(([], requests), (self.problems(), len(self.requests)))
+
     def test_a_backup_counts_only_for_its_location_and_its_maximum_age(self):
         self.run_job('backup', 'ok')
         self.assertEqual(([], []), (self.problems(), self.requests))

@@ -39,6 +39,9 @@ class FirstBackup:
         statuses = [one.get('status', {}) for one in cron_jobs]
         if any(status.get('active') for status in statuses) or cron_jobs[0].get('spec', {}).get('suspend'):
             return
+        # a Job is named after its minute, so Kubernetes would take the finished one for this run
+        if statuses[1].get('lastScheduleTime', '').startswith(timestamp(now).rpartition(':')[0]):
+            return
         successes = [status.get('lastSuccessfulTime') for status in statuses]
         # the Job of a custom engine may succeed without recording it
         if self.attempts and successes != self.last_successes:

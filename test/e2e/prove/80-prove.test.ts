@@ -7,7 +7,7 @@ import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../helpers/clust
 import { engine } from '../helpers/engine';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 import { CLIENT } from '../helpers/load';
-import { print, scenario, scenarioWhere } from '../helpers/scenario';
+import { print, scenarioWhere } from '../helpers/scenario';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 /** The namespace of the runs, and a StorageClass that retains its volumes. */
@@ -44,6 +44,9 @@ function singleMember(): string {
 const volumes = async () => (await list('persistentvolumes')).filter(({ spec }) => spec.claimRef?.namespace === OWN);
 const FROM_MANIFESTS = ['-', `--namespace=${OWN}`, `--image=${IMAGES.postgresql}`];
 
+/** These scenarios start PostgreSQL, whose image the runs of other engines don't have. */
+const scenarioOnce = (name: string, body: () => Promise<void>): void => scenarioWhere(driver === 'postgresql', 'it runs with PostgreSQL', name, body);
+
 describe('cdk8s-patterns prove', () => {
   afterEach(async () => expect([await find(`namespace/${OWN}`), await volumes()]).toEqual([undefined, []]));
 
@@ -55,7 +58,7 @@ describe('cdk8s-patterns prove', () => {
     expect(frozen.pauseSeconds).toBeGreaterThan(1);
   });
 
-  scenario('fails for a single member that loses its volume, and leaves an existing namespace empty and no retained volume', async () => {
+  scenarioOnce('fails for a single member that loses its volume, and leaves an existing namespace empty and no retained volume', async () => {
     const standard = (await list('storageclasses')).find(({ metadata }) => metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true');
     await kubectl(['create', 'namespace', OWN]);
     try {
@@ -71,13 +74,13 @@ describe('cdk8s-patterns prove', () => {
     }
   });
 
-  scenario('cleans up after SIGINT', async () => {
+  scenarioOnce('cleans up after SIGINT', async () => {
     const { child, result } = prove(FROM_MANIFESTS, singleMember());
     await waitFor('a volume', ROLLOUT_SECONDS, async () => (await volumes()).length > 0).finally(() => child.kill('SIGINT'));
     expect(await result).toMatchObject({ code: 2, report: { verdict: 'inconclusive', reasons: ['stopped by SIGINT'], leftovers: [] } });
   });
 
-  scenario('refuses a namespace that has a pod', async () => {
+  scenarioOnce('refuses a namespace that has a pod', async () => {
     expect(await prove(['--engine=postgresql', `--namespace=${NAMESPACE}`]).result).toMatchObject({ code: 2, stderr: expect.stringContaining(`pod/${CLIENT}`) });
     expect(await find(`pod/${CLIENT}`)).toBeDefined();
   });

@@ -8,6 +8,7 @@ import { aStore } from '../backup/given';
 import { aBroker, aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq, withoutDigest } from '../given';
 import { inFolder } from '../output';
 import { OBJECTS } from '../security/accounts';
+import { sampleOf } from '../sweep';
 
 /** The other unit tests need only Node. */
 const describeWithPython = spawnSync('python3', ['--version']).status === 0 ? describe : describe.skip;
@@ -61,7 +62,7 @@ describeWithPython('a pod has exactly the modules that its entry points import',
     ['backup and metrics', allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history/],
     ['restoreFrom', allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor/],
   ])('with %s', (_, objects, isOff) => {
-    test.each(volumesOf(objects))('in $workload', ({ workload, files, named }) => {
+    test.each(sampleOf(volumesOf(objects), 7))('in $workload', ({ workload, files, named }) => {
       const { missing, unused } = importAll(files);
       // Valkey's agent passes its `Member` to the hook
       const isNeeded = (statement: string) => !isOff.test(statement) && !(workload === 'valkey' && statement === 'from member import Member');

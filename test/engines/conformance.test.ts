@@ -3,12 +3,13 @@ import { Construct } from 'constructs';
 import { ClusterFacts, Engine, EngineConformance, EngineSpec } from '../../lib';
 import { ENGINES } from './list';
 import { MemoEngine } from './memo';
+import { sampleOf } from '../sweep';
 
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => jest.restoreAllMocks());
 
 describe('EngineConformance with a valid engine', () => {
-  test.each(ENGINES)('has no findings for $what', ({ engine, changed }) => {
+  test.each(sampleOf(ENGINES, 3))('has no findings for $what', ({ engine, changed }) => {
     const later = changed.flatMap(([, props]) => props.engine ?? []);
     expect(EngineConformance.findings(engine(), later)).toEqual([]);
   });

@@ -39,7 +39,7 @@ describe.each(ENGINES)('a cluster of $what', (sample) => {
   });
 });
 
-describe.each(sampleOf(ENGINES, 3))('a cluster of $what', (sample) => {
+describe.each(sampleOf(ENGINES, ENGINES.length))('a cluster of $what', (sample) => {
   const built = (props: Partial<ClusterProps> = {}, id?: string): any[] => objectsOf(aCluster(sample, aChart(), props, id));
 
   test.each(sampleOf(changesOf(sample), 3))('can be updated with another %s without changes of names or immutable fields', (_, props) => {

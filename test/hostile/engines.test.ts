@@ -9,7 +9,7 @@ describe('hostile values for backups and restores', () => {
   sampleOf(['backup', 'restoreFrom'], 2).forEach(testBackupProp);
 });
 
-describe.each(sampleOf(ENGINES, 3))('hostile values for the props of $what', ({ pattern, engine }) => {
+describe.each(sampleOf(ENGINES, ENGINES.length))('hostile values for the props of $what', ({ pattern, engine }) => {
   // the cases for `engine` replace the sample's engine, so they are the same for all samples of a construct
   const isFirst = ENGINES.find((sample) => sample.pattern === pattern)!.engine === engine;
   testConstruct(pattern, { engine: engine() }, isFirst ? [] : ['engine']);

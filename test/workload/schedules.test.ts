@@ -5,7 +5,7 @@ import { longestInterval } from '../../lib/backup';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, aScheduledJob, aWorker, objectOf, objectsOf, printed, warningsOf } from '../given';
 import { anOperatorDatabase } from '../replicated/cloudnative-pg/given';
-import { runs } from '../sweep';
+import { runs, sampleOf } from '../sweep';
 
 const HOUR = 3600;
 const scaled = (chart: Chart, start: string, end = '1 18 * * *') => aWorker(chart, {
@@ -40,7 +40,7 @@ describe('a schedule that Kubernetes accepts', () => {
   const ofCdk8s = [Cron.weekly(), Cron.schedule({ minute: '5' })].map(({ expressionString }) => expressionString);
 
   test.each(CRON_JOBS)('is rendered unchanged for %s', (_, build) => {
-    for (const schedule of [...FORMS.map(([form]) => form), ...others, ...ofCdk8s]) {
+    for (const schedule of sampleOf([...FORMS.map(([form]) => form), ...others, ...ofCdk8s], 6)) {
       const chart = aChart();
       build(chart, schedule);
       let objects: any[] = [];

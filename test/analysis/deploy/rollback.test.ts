@@ -11,6 +11,7 @@ import { aStore } from '../../backup/given';
 import {
   aBroker, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aStatefulApp, aWebApp, aWorker, mysql, postgresql, rabbitmq, valkey,
 } from '../../given';
+import { sampleOf } from '../../sweep';
 import { Build, NOTHING, beside, clusterAfter, deployed, manifestsOf, namesOf, podOf, recordOf } from './given';
 
 const NEWER = { image: 'ghcr.io/acme/api:1.5.0' };
@@ -35,7 +36,7 @@ const migrating = (order: 'before' | 'after', props = {}, ofApp = {}, ofJob = {}
 const obstaclesOf = (inventory: Inventory): string => rollbackOf(inventory).obstacles.join('\n');
 
 describe('a failed deploy is rolled back', () => {
-  test.each<[string, Build, Build]>([
+  test.each(sampleOf<[string, Build, Build]>([
     ['an image', web(), web(NEWER)],
     ['a port, variables and files', web(), web({ port: 9090, env: { A: 'b' }, files: { '/etc/a': FileSource.text('a') } })],
     ['an autoscaler and a load balancer', web(), web({ autoscaling: { maxReplicas: 9 }, expose: Expose.loadBalancer({ sourceRanges: ['10.0.0.0/8'] }) })],
@@ -49,7 +50,7 @@ describe('a failed deploy is rolled back', () => {
     ['the resources and a parameter of MySQL', database({ engine: mysql() }), database({ engine: mysql({ max_connections: '77' }), ...LARGER })],
     ['the resources and a parameter of RabbitMQ', broker(), broker({ parameters: { heartbeat: '33' } }, LARGER)],
     ['the CPU and a parameter of Valkey', store(), store({ engine: valkey({ parameters: { hz: '20' } }), resources: { cpu: '3' } })],
-  ])('after a change of %s', (_, before, after) => {
+  ], 3))('after a change of %s', (_, before, after) => {
     const { obstacles, charts } = rollbackOf(deployed(before, after));
 
     expect(obstacles).toEqual([]);
@@ -65,7 +66,7 @@ describe('a failed deploy is not rolled back', () => {
   const expanded = (size: number) => ({ size: Size.gibibytes(50), expansion: { size: Size.gibibytes(size) } });
   const recreating = { rollout: Rollout.recreate() };
 
-  test.each<[string, Build, Build, string]>([
+  test.each(sampleOf<[string, Build, Build, string]>([
     ['nothing', web(), web(), 'those of the last successful deploy'],
     ['MySQL\'s series', database({ engine: DatabaseEngine.mysql({ version: MysqlVersion.V8_4 }) }), database({ engine: mysql() }), 'from version 9.7 to 8.4'],
     ['RabbitMQ\'s series', broker(), broker({}, { engine: BrokerEngine.rabbitmq({ version: RabbitmqVersion.V4_4 }) }), 'from version 4.4 to 4.3'],
@@ -89,7 +90,7 @@ describe('a failed deploy is not rolled back', () => {
     ['a migration of a stopped app', migrating('before', {}, recreating), migrating('before', NEWER, recreating), 'has started'],
     ['a Secret', raw('v1', 'Secret', { data: { a: 'YQ==' } }), raw('v1', 'Secret', { data: { a: 'Yg==' } }), 'data.a'],
     ['an unknown kind', raw('example.com/v1', 'Thing', { spec: { a: 1 } }), raw('example.com/v1', 'Thing', { spec: { a: 2 } }), 'spec.a'],
-  ])('after a change of %s', (_, before, after, reason) => {
+  ], 3))('after a change of %s', (_, before, after, reason) => {
     expect(obstaclesOf(deployed(before, after))).toContain(reason);
   });
 

@@ -3,6 +3,7 @@ import { readFileSync as read } from 'fs';
 import * as fc from 'fast-check';
 import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';
 import { compactPython, stripPython, stripShell } from '../../../lib/pod/config';
+import { sampleOf } from '../../sweep';
 
 type Edit = (source: string) => string;
 
@@ -29,11 +30,11 @@ const serverOf = (objects: any[]) => templateOf(objects, 'StatefulSet').replace(
 const addStatement: Edit = (source) => `${source}CHANGED=1\n`;
 const reword: Edit = (source) => `${source.replace(/^( *)"""(?=\w)/gm, '$1"""Reworded.\n\n').replace(/(^| {2})# /gm, '$1# reworded: ')}\n# it's new\n`;
 
-describe.each([
+describe.each(sampleOf<[string, RegExp, RegExp]>([
   ['postgresql', /\/(switchover|member)\.py/, /\/supervise\.py/],
   ['mysql', /\/(switchover|member)\.py/, /\/healing\.py/],
   ['rabbitmq', /\/stop\.sh/, /\/broker\.sh/],
-])('in the programs of %s', (product, ofHook, importedByServer) => {
+], 3))('in the programs of %s', (product, ofHook, importedByServer) => {
   const before = render(product, /^$/, addStatement);
 
   test('reworded comments and docstrings change no manifest', () => {

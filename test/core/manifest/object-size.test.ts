@@ -9,6 +9,7 @@ import { PYTHON_PACKAGE } from '../../../lib/pod/config/program-folder';
 import { aStore } from '../../backup/given';
 import { everything } from '../../everything';
 import { aBroker, aChart, aDatabase, aKeyValueStore, mysql, objectsOf, postgresql, rabbitmq } from '../../given';
+import { sampleOf } from '../../sweep';
 
 /** A client-side apply copies an object into an annotation of at most 256 KiB. The rest is a margin for users. */
 const MAX_BYTES = 100_000;
@@ -54,7 +55,7 @@ describe('each object has less than 100 kB', () => {
     expect(tooLarge(everything(aChart()))).toEqual([]);
   });
 
-  test.each(VARIANTS)('in $name, $form', ({ make }) => {
+  test.each(sampleOf(VARIANTS, 7))('in $name, $form', ({ make }) => {
     expect(tooLarge(make().charts[0])).toEqual([]);
   });
 });

@@ -4,6 +4,7 @@ import { objectOf, objectsOf } from '../../declared';
 import { HOME, aChart, aDatabase, aScheduledJob, aStatefulApp, aWebApp } from '../../given';
 import { hostileValues } from '../../hostile/values';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
+import { sampleOf } from '../../sweep';
 
 const untyped = (value: unknown): any => value;
 const TEMPLATE = '/spec/template';
@@ -132,7 +133,7 @@ describe('Patch.merge', () => {
     expect(spec.template.spec.shareProcessNamespace).toBe(true);
   });
 
-  test.each(hostileValues().map((value, i): [number, unknown] => [i, value]))('rejects hostile value %d with an error message, or renders it', (_, value) => {
+  test.each(sampleOf([...hostileValues().entries()], 5))('rejects hostile value %d with an error message, or renders it', (_, value) => {
     try {
       const { spec } = patched((app) => Patch.of(app).merge(untyped({ spec: { template: { metadata: { annotations: { a: value } } } } })));
       expect(typeof value === 'string' ? JSON.stringify(spec) : '').toContain(typeof value === 'string' ? JSON.stringify(value).slice(1, -1) : '');

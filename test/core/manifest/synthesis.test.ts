@@ -63,7 +63,7 @@ function recordChanges(): () => string[] {
 afterEach(() => jest.restoreAllMocks());
 
 describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
-  test.each(sampleOf(APPS, 3))('of %s changes no construct, and is the same if locked, repeated or after a failure', (_, fill) => {
+  test.each(sampleOf(APPS, 5))('of %s changes no construct, and is the same if locked, repeated or after a failure', (_, fill) => {
     const build = (outdir: string, check = () => {}): App => {
       const app = new AppClass({ outdir });
       fill(app);

@@ -44,7 +44,7 @@ function singleMember(): string {
 const volumes = async () => (await list('persistentvolumes')).filter(({ spec }) => spec.claimRef?.namespace === OWN);
 const FROM_MANIFESTS = ['-', `--namespace=${OWN}`, `--image=${IMAGES.postgresql}`];
 
-/** These scenarios start PostgreSQL, whose image the runs of other engines don't have. */
+/** These scenarios use PostgreSQL with any E2E_ENGINE, and the runs of MySQL and Valkey don't load its image. */
 const scenarioOnce = (name: string, body: () => Promise<void>): void => scenarioWhere(driver === 'postgresql', 'it runs with PostgreSQL', name, body);
 
 describe('cdk8s-patterns prove', () => {

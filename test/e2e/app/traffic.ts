@@ -22,13 +22,15 @@ const MAX_PER_SECOND = Number(process.env.E2E_MAX_REQUESTS ?? Infinity);
  */
 export class Traffic {
   static async start(name: string, url: string, perSecond: number, options: { readonly readOnly?: boolean } = {}): Promise<Traffic> {
+    const rate = Math.min(perSecond, MAX_PER_SECOND);
     const load = await Load.start<{ windows: TrafficWindow[] }>(name, 'http.js', {
-      env: { URL: url, PER_SECOND: String(Math.min(perSecond, MAX_PER_SECOND)), READ_ONLY: options.readOnly ? 'yes' : '' },
+      env: { URL: url, PER_SECOND: String(rate), READ_ONLY: options.readOnly ? 'yes' : '' },
     });
-    return new Traffic(load);
+    return new Traffic(load, rate);
   }
 
-  private constructor(private readonly load: Load<{ windows: TrafficWindow[] }>) {}
+  /** `perSecond` is the rate that the load has, which `E2E_MAX_REQUESTS` can lower. */
+  private constructor(private readonly load: Load<{ windows: TrafficWindow[] }>, readonly perSecond: number) {}
 
   async mark(label: string): Promise<void> {
     await this.load.mark(label);

@@ -7,7 +7,7 @@ import { print, scenario } from '../helpers/scenario';
 import { relay } from './relay';
 
 const SECONDS = 240;
-const PER_SECOND = Number(process.env.E2E_PER_SECOND ?? 50);
+const PER_SECOND = 50;
 /** How long a failed rollout is observed. */
 const STUCK_SECONDS = 10;
 const WITHOUT_NAMES = { networkPlugin: NetworkPlugin.of({ namedPorts: false }) };
@@ -32,7 +32,7 @@ describe('an app under constant requests', () => {
     await wait();
     const window = await traffic.finish(label);
     print(85, `${label}: ${trafficSummary(window)}`);
-    expect(window.sent).toBeGreaterThan(STUCK_SECONDS * PER_SECOND);
+    expect(window.sent).toBeGreaterThan(STUCK_SECONDS * traffic.perSecond);
     return window.failed;
   }
 

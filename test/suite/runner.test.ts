@@ -79,6 +79,10 @@ describe('the digest of a run', () => {
   });
 });
 
+test('the inputs of a checkout include a symbolic link to a folder', () => {
+  expect(Inputs.ofCheckout().files.get('test/programs/cdk8s_patterns')).toBe('../../lib/programs/cdk8s_patterns');
+});
+
 test('the images that the plan names have a description', () => {
   expect(ALL.flatMap(({ needs }) => needs).filter((need) => need.endsWith('.image') && !existsSync(join(ROOT, need)))).toEqual([]);
 });

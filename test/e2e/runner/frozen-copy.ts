@@ -21,7 +21,7 @@ export class FrozenCopy {
   static async of(files: Iterable<string>): Promise<FrozenCopy> {
     const nodes = (await list('nodes')).filter(({ spec }) => !spec.unschedulable).map(({ metadata }) => metadata.name);
     const folder = mkdtempSync(join(tmpdir(), 'e2e-'));
-    for (const name of files) cpSync(join(ROOT, name), join(folder, name));
+    for (const name of files) cpSync(join(ROOT, name), join(folder, name), { verbatimSymlinks: true });
     for (const name of ['node_modules', '.git']) symlinkSync(join(ROOT, name), join(folder, name));
     mkdirSync(LOGS, { recursive: true });
     return new FrozenCopy(folder, nodes);

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT, Run } from './plan';
 
@@ -10,11 +10,14 @@ const COMMON = /^(lib|apps|imports|test\/e2e\/load)\/|^test\/e2e\/helpers\/set-u
 
 /** The files of a checkout, as they were at one moment. */
 export class Inputs {
-  /** Includes changes that aren't committed. */
+  /** Includes changes that aren't committed. The content of a symbolic link is its target, as in git. */
   static ofCheckout(): Inputs {
     const names = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT, encoding: 'utf8' }).split('\0');
-    const files = names.filter((name) => statSync(join(ROOT, name), { throwIfNoEntry: false })?.isFile());
-    return new Inputs(new Map(files.map((name) => [name, readFileSync(join(ROOT, name), 'utf8')])));
+    return new Inputs(new Map(names.flatMap((name): [string, string][] => {
+      const [path, entry] = [join(ROOT, name), lstatSync(join(ROOT, name), { throwIfNoEntry: false })];
+      if (entry?.isSymbolicLink()) return [[name, readlinkSync(path)]];
+      return entry?.isFile() ? [[name, readFileSync(path, 'utf8')]] : [];
+    })));
   }
 
   constructor(readonly files: Map<string, string>) {}

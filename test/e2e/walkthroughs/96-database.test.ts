@@ -44,12 +44,15 @@ describe('the steps of the manual', () => {
   scenario('hibernate, and continue without two lost volumes', async () => {
     await applyDatabase('stock', { hibernate: true });
     await follow(operations('Hibernation'));
-    await kubectl(['delete', 'pvc', 'data-stock-1', 'data-stock-2']);
+    // a replica can be elected while the members stop, and the last primary would continue by itself
+    const { leader } = (await get('configmap/stock-sync')).metadata.annotations!;
+    const [kept, lost] = leader === 'stock-0' ? ['stock-1', 'stock-0'] : ['stock-0', 'stock-1'];
+    await kubectl(['delete', 'pvc', `data-${lost}`, 'data-stock-2']);
     await applyDatabase('stock');
-    await reported('why', 'the data of stock-1 and stock-2 is lost');
-    expect(await follow([failing(STATUS)])).toContain('patronictl failover stock --candidate stock-0 --force');
+    await reported('why', `the data of ${lost} and stock-2 is lost`);
+    expect(await follow([failing(STATUS)])).toContain(`patronictl failover stock --candidate ${kept} --force`);
 
-    await follow(troubleshooting('Continue without a lost volume').slice(0, 2));
+    await follow(troubleshooting('Continue without a lost volume').slice(0, 2).map((command) => command.replace(/stock-0/g, kept)));
 
     expect(await sql('table kept')).toContain('42');
   });

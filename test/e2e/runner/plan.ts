@@ -65,6 +65,7 @@ const NEEDS: [RegExp, string[]][] = [
   [/ status\//, ['test/e2e/status/servers.image']],
   [/status\/scale/, ['build']],
   [/ real\/(runtimes|as-built)/, ['test/e2e/real/runtimes.image', 'test/e2e/status/servers.image']],
+  [/ real\/(as-built|35-)/, ['web']],
   [/ real\/3\d-(podinfo|alertmanager|registry)/, ['apps/real/$1/$1.image']],
   [/ recipes\/(.*)/, ['recipe:$1']],
   [/ recipes\/directus/, ['recipe:seaweedfs']],

@@ -1,10 +1,12 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Inputs } from '../e2e/runner/inputs';
 import { PAGE, withResults } from '../e2e/runner/page';
 import { ROOT, Run, plan } from '../e2e/runner/plan';
 import { Results, following, outcomeOf, readRecord, stateOf } from '../e2e/runner/record';
 import { due, round } from '../e2e/runner/round';
+import { inFolder } from '../output';
 
 const ALL = plan();
 const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, commit: 'c', digest: 'now' };
@@ -86,6 +88,15 @@ test('the inputs of a checkout include a symbolic link to a folder', () => {
 test('the images that the plan names have a description', () => {
   expect(ALL.flatMap(({ needs }) => needs).filter((need) => need.endsWith('.image') && !existsSync(join(ROOT, need)))).toEqual([]);
 });
+
+test('.ci/provide ends although an add-on leaves a daemon running', () => inFolder((folder) => {
+  const tool = join(folder, 'tool');
+  writeFileSync(tool, '#!/bin/sh\nsleep 20 < /dev/null > /dev/null 2>&1 &\n', { mode: 0o755 });
+
+  const { status, error } = spawnSync(join(ROOT, '.ci/provide'), ['power'], { env: { ...process.env, CLUSTER_TOOL: tool }, timeout: 10_000 });
+
+  expect({ status, error }).toEqual({ status: 0, error: undefined });
+}));
 
 describe('"What is tested"', () => {
   const page = readFileSync(PAGE, 'utf8');

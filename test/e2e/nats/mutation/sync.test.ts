@@ -6,7 +6,7 @@ import { withOwnApp } from '../../helpers/shared-app';
 
 /** Syncs every two minutes, which is the default of NATS. */
 const withoutSync = (object: any): void => {
-  if (object.kind !== 'ConfigMap' || object.metadata.name !== 'events-config') return;
+  if (object.kind !== 'ConfigMap' || !object.data?.['nats.conf']) return;
   object.data['nats.conf'] = object.data['nats.conf'].replace('sync_interval: always', 'sync_interval: "2m"');
 };
 

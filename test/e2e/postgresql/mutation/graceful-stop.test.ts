@@ -6,12 +6,16 @@ import { restore, rollout } from '../../helpers/engine';
 import { scenario } from '../../helpers/scenario';
 import { applyShop } from '../../helpers/shop';
 
-/** Removes the `preStop` hook and almost all of the grace period. */
+/** A request fails only if it arrives before the nodes have removed the endpoint, so a rollout under a low load can be lucky. */
+const MAX_ROLLOUTS = 5;
+
+/** Removes the `preStop` hook, and the seconds for which the API itself serves after SIGTERM, which would take the hook's place. */
 const withoutGrace = (object: any): void => {
   if (object.kind !== 'Deployment' || object.metadata.name !== 'api') return;
-  const pod = object.spec.template.spec;
-  for (const container of pod.containers) delete container.lifecycle;
-  pod.terminationGracePeriodSeconds = 1;
+  for (const container of object.spec.template.spec.containers) {
+    delete container.lifecycle;
+    container.env = [...container.env ?? [], { name: 'DRAIN_SECONDS', value: '0' }];
+  }
 };
 
 describe('mutation of scenario 2: rollout of a web app', () => {
@@ -30,6 +34,10 @@ describe('mutation of scenario 2: rollout of a web app', () => {
     await expectPasses('graceful shutdown', await restart('with preStop'));
     await applyShop({ change: withoutGrace });
     await rollout('api');
-    await expectDetected('preStop removed', await restart('without preStop'));
+    let check = await restart('without draining');
+    for (let done = 1; done < MAX_ROLLOUTS && (await traffic().window('without draining')).failed === 0; done++) {
+      check = await restart('without draining');
+    }
+    await expectDetected('preStop and the API\'s own delay removed', check);
   });
 });

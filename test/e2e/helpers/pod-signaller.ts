@@ -4,6 +4,9 @@ import { IDLE, startPod, stopPod } from './load';
 /** Delay until the signal, so that `kubectl exec` has started on all nodes. */
 const STRIKE_MS = 2500;
 
+/** The only writable folder of a signalling pod is its shared memory. */
+const REPORT = '/dev/shm/signal.json';
+
 const nameOn = (node: string): string => `e2e-killer-${node}`;
 
 const userOf = (pod: KubeObject): number => pod.spec.securityContext.runAsUser;
@@ -35,6 +38,17 @@ export class PodSignaller {
     const signalled = await Promise.all(pods.map(async (pod) => JSON.parse(
       await exec(nameOn(pod.spec.nodeName), ['node', '/load/signal.js', pod.metadata.uid, signal, at, word], { namespace: OUTSIDE }))));
     return Math.min(...signalled.map(({ at: moment }) => moment));
+  }
+
+  /**
+   * Arranges a SIGKILL in `seconds`, which needs no API server by then: `kubectl exec` ends without output or error after a minute of silence.
+   * Returns a function that reads how many processes were killed.
+   */
+  async killLater({ metadata, spec }: KubeObject, seconds: number): Promise<() => Promise<number>> {
+    const run = (...command: string[]): Promise<string> => exec(nameOn(spec.nodeName), command, { namespace: OUTSIDE });
+    const at = String(Date.now() + STRIKE_MS + seconds * 1000);
+    await run('sh', '-c', `node /load/signal.js "$@" > ${REPORT} 2>&1 &`, 'sh', metadata.uid, 'SIGKILL', at);
+    return async () => JSON.parse(await run('cat', REPORT)).processes;
   }
 
   async remove(): Promise<void> {

@@ -77,17 +77,15 @@ export async function killWithoutApiServer(victim: 'a replica' | 'the primary'):
   const signaller = await PodSignaller.prepare([killed]);
   try {
     await ledger.mark(`${victim} dies`);
-    // scheduled before the outage, because `kubectl exec` needs the API server
-    const signal = signaller.send([killed], { later: DIES_AFTER_SECONDS });
-    await sleep(1);
+    const killedProcesses = await signaller.killLater(killed, DIES_AFTER_SECONDS);
     await whileApiServerIsDown(() => sleep(DEATH_AWAY_SECONDS));
     const back = Date.now();
     const passed = (): number => (Date.now() - back) / 1000;
-    await signal;
     await ledger.waitForWrites(OUTAGE_BUDGET);
     const writable = passed();
     await settled();
     const streaming = passed();
+    expect(await killedProcesses()).toBeGreaterThan(0);
     const gap = await ledger.gap();
     await ledger.steady();
     return { gap, rows: await ledger.verify(), writable, streaming };

@@ -1,9 +1,9 @@
 import type { TimeBudget } from './helpers/time-budgets';
 import { KubeObject, get, waitFor } from './helpers/cluster';
 import { engine, replaced, settled } from './helpers/engine';
-import { deleteByForce, deleteGracefully } from './helpers/faults';
+import { deleteByForce } from './helpers/faults';
 import { Gap, rowSummary } from './helpers/ledger';
-import { expectShortPause, losePrimary } from './helpers/lost-primary';
+import { expectNoElection, expectShortPause, losePrimary, retirePrimary } from './helpers/lost-primary';
 import { resetBackOff } from './helpers/restart-back-off';
 import { REPEATS, gaps, print, scenario } from './helpers/scenario';
 import { underLoad } from './helpers/under-load';
@@ -15,10 +15,10 @@ async function restarts(pod: KubeObject): Promise<number> {
   return (await get(`pod/${pod.metadata.name}`)).status.containerStatuses[0].restartCount;
 }
 
-const deletion = (how: (pod: string) => Promise<unknown>) => async (primary: KubeObject): Promise<void> => {
-  await how(primary.metadata.name);
+async function forceDeletion(primary: KubeObject): Promise<void> {
+  await deleteByForce(primary.metadata.name);
   await replaced(primary);
-};
+}
 
 async function crash(primary: KubeObject): Promise<void> {
   const before = await restarts(primary);
@@ -48,10 +48,10 @@ describe('failover when the primary fails under constant writes', () => {
   }
 
   scenario('no acknowledged row is lost when the pod of the primary is force-deleted', () =>
-    survive('forced deletion', forced, deletion(deleteByForce)));
+    survive('forced deletion', forced, forceDeletion));
 
   scenario('no acknowledged row is lost when the pod of the primary is deleted gracefully', () =>
-    survive('graceful deletion', graceful, deletion(deleteGracefully)));
+    survive('graceful deletion', graceful, async (primary) => expectNoElection([await retirePrimary(primary)])));
 
   scenario('no acknowledged row is lost when the server process gets SIGKILL', () =>
     survive('kill -9', killed, crash));

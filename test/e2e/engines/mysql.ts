@@ -57,6 +57,12 @@ async function switchover({ primary }: Settled, to: string): Promise<void> {
   await runSql(nameOf(primary), `select group_replication_set_as_primary('${id}')`);
 }
 
+/** Each member logs a switchover as a group operation. The election after a primary has left the group is none. */
+async function promotedBySwitchover(primary: KubeObject, since: Date): Promise<boolean> {
+  const log = await kubectl(['logs', nameOf(primary), '--container=mysql', `--since-time=${since.toISOString()}`]);
+  return log.includes('Starting group operation local execution: Primary election change');
+}
+
 /** Writes a post through the web app, and reads it on every member. */
 async function smokeTest(): Promise<string> {
   const title = `tea ${Date.now()}`;
@@ -116,6 +122,7 @@ export const mysql: EngineUnderTest = {
   synth,
   settled,
   switchover,
+  promotedBySwitchover,
   killServer: (pod) => killServer(nameOf(pod)),
   // the container ends with its server
   restartsServer: false,

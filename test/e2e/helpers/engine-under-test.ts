@@ -132,6 +132,8 @@ export interface EngineUnderTest {
   readonly settled: (pods: KubeObject[]) => Promise<Settled>;
   /** Requests a switchover. The caller waits for its completion. */
   readonly switchover: (from: Settled, to: string) => Promise<unknown>;
+  /** Whether a switchover since then has made this member the primary. It is needed if an election is too fast to show in the pause of writes. */
+  readonly promotedBySwitchover?: (primary: KubeObject, since: Date) => Promise<boolean>;
   /** Kills the server of a member with SIGKILL. */
   readonly killServer: (pod: KubeObject) => Promise<unknown>;
   /** Whether a process in the container restarts the server, so that the container continues to run. */

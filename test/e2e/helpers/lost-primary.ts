@@ -1,6 +1,7 @@
 import { TimeBudget } from './time-budgets';
 import { KubeObject } from './cluster';
-import { settled } from './engine';
+import { engine, replaced, settled } from './engine';
+import { deleteGracefully } from './faults';
 import { Gap, Ledger, Rows, expectNoLoss } from './ledger';
 
 /** Causes a fault of the current primary under load; returns the longest time without an acknowledged row until the cluster is healthy. */
@@ -12,6 +13,23 @@ export async function losePrimary(ledger: Ledger, label: string, fault: (primary
   await settled();
   await ledger.waitForWrites();
   return ledger.gap();
+}
+
+/** How a member became the primary. Only some engines can tell. */
+export type Promotion = 'switchover' | 'election' | 'unknown';
+
+/** Deletes the pod of the primary gracefully, and returns how its successor was promoted. */
+export async function retirePrimary(primary: KubeObject): Promise<Promotion> {
+  const since = new Date();
+  await deleteGracefully(primary.metadata.name);
+  await replaced(primary);
+  if (!engine.promotedBySwitchover) return 'unknown';
+  return await engine.promotedBySwitchover((await settled()).primary, since) ? 'switchover' : 'election';
+}
+
+/** Guarantee: a primary that stops gracefully switches over first. */
+export function expectNoElection(promotions: Promotion[]): void {
+  expect(promotions).not.toContain('election');
 }
 
 /** Minimum number of results for a median. */

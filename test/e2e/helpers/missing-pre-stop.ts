@@ -1,33 +1,33 @@
 import { apply } from './cluster';
 import { expectPasses, expectDetected } from './mutation';
-import { engine, replaced, restore, rolled } from './engine';
-import { deleteGracefully } from './faults';
+import { engine, restore, rolled } from './engine';
 import { Gap, Ledger } from './ledger';
-import { RESULTS_FOR_MEDIAN, expectShortPause, losePrimary } from './lost-primary';
+import { Promotion, RESULTS_FOR_MEDIAN, expectNoElection, expectShortPause, losePrimary, retirePrimary } from './lost-primary';
 import { gaps, print, repeats, scenario } from './scenario';
 
-/** Also in a run with each fault once: the missing switchover shows only in the median. */
-const TIMES = Math.max(RESULTS_FOR_MEDIAN, repeats(5));
+/** Also in a run with each fault once: unless the engine reports it, the missing switchover shows only in the median. */
+const TIMES = engine.promotedBySwitchover ? repeats(5) : Math.max(RESULTS_FOR_MEDIAN, repeats(5));
 
 const withoutPreStop = (object: any): void => {
   if (object.kind === 'StatefulSet') for (const container of object.spec.template.spec.containers) delete container.lifecycle;
 };
 
-/** Deletes the primary gracefully several times; returns the check of scenarios 4 and 20. */
+/** Deletes the primary gracefully several times; returns the checks of scenario 4. */
 async function deletions(name: string): Promise<() => void> {
   const { graceful } = engine.pauses;
   const ledger = await Ledger.open();
   try {
     const found: Gap[] = [];
+    const promotions: Promotion[] = [];
     for (let i = 0; i < TIMES; i++) {
-      found.push(await losePrimary(ledger, `${name} ${i}`, async (primary) => {
-        await deleteGracefully(primary.metadata.name);
-        await replaced(primary);
-      }));
+      found.push(await losePrimary(ledger, `${name} ${i}`, async (primary) => promotions.push(await retirePrimary(primary))));
     }
     const rows = await ledger.verify();
     print('mutation', `${name}: ${gaps(found.map(({ service }) => service), graceful)}, by member names ${gaps(found.map(({ members }) => members), graceful)}`);
-    return () => expectShortPause(rows, found, graceful);
+    return () => {
+      expectNoElection(promotions);
+      expectShortPause(rows, found, graceful);
+    };
   } finally {
     await ledger.close();
   }
@@ -35,7 +35,7 @@ async function deletions(name: string): Promise<() => void> {
 
 /** Mutation test for each engine that switches over in its `preStop` hook. */
 export function testMissingPreStop(): void {
-  describe('mutation of scenarios 4 and 20: graceful deletion of the primary', () => {
+  describe('mutation of scenario 4: graceful deletion of the primary', () => {
     afterAll(restore);
 
     scenario('detects a primary without a switchover in preStop', async () => {

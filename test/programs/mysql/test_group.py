@@ -92,8 +92,15 @@ class GroupCommands(unittest.TestCase):
     def test_leaves_the_group_before_a_clone_and_records_that_it_began(self):
         group.clone('a')
         self.assertEqual('stop group_replication', self.statements[0])
-        self.assertEqual("set persist group_replication_clone_threshold = 1; set global clone_valid_donor_list = 'a:3306';"
+        self.assertEqual("set persist group_replication_clone_threshold = 1; set global super_read_only = off; "
+                         "set global clone_valid_donor_list = 'a:3306';"
                          "clone instance from 'replication'@'a':3306 identified by 'it''s' require ssl", self.statements[1])
+
+    def test_is_read_only_again_after_a_failed_clone_and_reports_the_error_of_the_clone(self):
+        for last in ['', OSError('the server is down')]:
+            with self.subTest(last), mock.patch.object(sql, 'run', side_effect=['', OSError('the donor is busy'), last]) as run:
+                self.assertRaisesRegex(OSError, 'the donor is busy', group.clone, 'a')
+                self.assertEqual(('set global super_read_only = on',), run.call_args.args)
 
     def test_joins_by_incremental_recovery(self):
         group.join('g', ['a', 'b'])

@@ -1,4 +1,5 @@
 """The status of the group as one server reports it, and the statements that change the group."""
+import contextlib
 import json
 import os
 from typing import Iterable, Optional
@@ -129,7 +130,14 @@ def join(name: str, hosts: Iterable[str]) -> None:
 def clone(host: str) -> None:
     """Clones the data of a donor, without a timeout. The server restarts afterwards. A donor serves one clone at a time."""
     leave()
-    sql.run('set persist group_replication_clone_threshold = %d; ' % CLONE_BEGUN + clone_from(host, os.environ['REPLICATION_PASSWORD']), timeout=None)
+    try:
+        # super_read_only would keep the clone from dropping existing tables; read_only stays on, and keeps clients from writing
+        sql.run('set persist group_replication_clone_threshold = %d; set global super_read_only = off; ' % CLONE_BEGUN
+                + clone_from(host, os.environ['REPLICATION_PASSWORD']), timeout=None)
+    except OSError:
+        with contextlib.suppress(OSError):  # a server that restarts is read-only again
+            set_read_only()
+        raise
 
 
 def clone_from(host: str, password: str) -> str:

@@ -72,6 +72,8 @@ class Server:
         self.model, self.world, self.name, self.data = model, model.world, name, data
         self.seat: Seat | None = None
         self.is_alive = self.read_only = True
+        # super_read_only is off, although read_only is on
+        self.admits_superusers = False
         self.has_failed = self.is_frozen = self.is_slow = self.is_promoted = self.offline = self.bootstraps = False
         self.expel_timeout, self.seeds, self.left_at = 0, [''], 0.0
         # START or STOP GROUP_REPLICATION, and CLONE INSTANCE
@@ -91,7 +93,7 @@ class Server:
             'purged': data.gtids(data.purged),
             'received': data.gtids(len(data.log)) if len(data.log) > data.applied else '',
             'members': members, 'view': seat.view.id if seat else '',
-            'read_only': self.read_only, 'offline': self.offline,
+            'read_only': self.super_read_only, 'offline': self.offline,
             'expel_timeout': self.expel_timeout, 'transaction_limit': 0, 'cache_size': 1 << 32,
             'bootstrap_settings': self.world.want['bootstrapSettings'],
             'cloning': data.clone_threshold == 1, 'cloned': data.clone_state == 'Completed',
@@ -151,6 +153,7 @@ class Server:
     def start_replication(self) -> Operation:
         if self.seat or self.has_failed:
             raise OSError('ERROR 3093 (HY000): the group is already running')
+        self.set_super_read_only(True)
         if self.bootstraps:
             return self.begin(self.model.duration(0, 0, 3), self.bootstrap)
         return self.begin(self.model.duration(0, 3) if self.seed() else GROUP_TIMEOUT_SECONDS, self.join)
@@ -208,8 +211,17 @@ class Server:
             self.data.receive(seat.group.log)
             self.data.apply()
 
+    @property
+    def super_read_only(self) -> bool:
+        return self.read_only and not self.admits_superusers
+
+    def set_super_read_only(self, is_on: bool) -> None:
+        """Switching it on also sets read_only, and switching it off leaves that as it is."""
+        self.read_only, self.admits_superusers = self.read_only or is_on, not is_on
+        self.model.changes += 1
+
     def begin_clone(self, donor: Server | None) -> Operation | None:
-        """Removes the data first. The server restarts after a complete clone.
+        """Removes the data first, which super_read_only prevents. The server restarts after a complete clone.
 
         @see https://dev.mysql.com/doc/refman/8.4/en/clone-plugin-failure-handling.html
         """
@@ -220,6 +232,8 @@ class Server:
         self.model.changes += 1
         if donor is None:
             raise OSError('ERROR 3862 (HY000): clone donor error: connect failed')
+        if self.super_read_only and data.applied:
+            raise OSError('ERROR 1290 (HY000): the server is running with the --super-read-only option')
         self.model.before_clone(self)
         data.is_incomplete, data.writes = True, 0
         log, source = donor.data.log[:donor.data.applied], donor.data.source

@@ -65,8 +65,8 @@ HANDLERS: dict[str, Handler] = {
     r'set global group_replication_bootstrap_group = (on|off)': setter('bootstraps', is_on),
     r'set global group_replication_member_expel_timeout = (\d+)': setter('expel_timeout', int),
     r'set global offline_mode = (on|off)': setter('offline', is_on),
-    r'set global super_read_only = (on)': setter('read_only', is_on),
-    r'select @@global.super_read_only': lambda server: '%d' % server.read_only,
+    r'set global super_read_only = (on|off)': lambda server, value: server.set_super_read_only(is_on(value)),
+    r'select @@global.super_read_only': lambda server: '%d' % server.super_read_only,
     r'create database (.*)': lambda server, name: None if name in server.data.databases() else server.commit(name),
     # passwords, tables and the threads of a recovery aren't modelled
     r'change replication source .*|set global clone_valid_donor_list .*|set show_gipk.*': lambda server: None,

@@ -6,7 +6,7 @@ import { Promotion, RESULTS_FOR_MEDIAN, expectNoElection, expectShortPause, lose
 import { gaps, print, repeats, scenario } from './scenario';
 
 /** Also in a run with each fault once: unless the engine reports it, the missing switchover shows only in the median. */
-const TIMES = engine.promotedBySwitchover ? repeats(5) : Math.max(RESULTS_FOR_MEDIAN, repeats(5));
+const TIMES = Math.max(RESULTS_FOR_MEDIAN, repeats(5));
 
 const withoutPreStop = (object: any): void => {
   if (object.kind === 'StatefulSet') for (const container of object.spec.template.spec.containers) delete container.lifecycle;

@@ -147,5 +147,5 @@ export const mysql: EngineUnderTest = {
     passwords: Object.fromEntries(['actor', 'provisioner', 'replication', 'superuser'].map((user) => [user, `${user.toUpperCase()}_PASSWORD`])),
     withDatabases: (databases) => synth({ databases }),
   },
-  smallDisk: { mebibytes: 1200, options: {}, pause: FULL, follows },
+  smallDisk: { mebibytes: 1200, options: {}, pause: FULL, retrySeconds: 60, follows },
 };

@@ -148,5 +148,5 @@ export const valkey: EngineUnderTest = {
   lastPrimaryWaitSeconds: 60,
   usesPasswords,
   primaryLabel: 'role=primary',
-  smallDisk: { mebibytes: 64, options: {}, pause: SUDDEN, follows: async (member) => follows(await stateOf(member)) },
+  smallDisk: { mebibytes: 64, claimMebibytes: 1024, options: {}, pause: SUDDEN, follows: async (member) => follows(await stateOf(member)) },
 };

@@ -12,16 +12,18 @@ import { waitForCapacities, waitForNoProblem, waitForProblem } from './claims';
 
 const { smallDisk } = engine;
 const scenario = scenariosWith(smallDisk, 'smallDisk');
-/** For the pause of writes, and from the moment at which all disks are full. */
-const WRITABLE_SECONDS = 60;
 /** How long the stand-in for the CSI driver takes, so that the servers fail meanwhile. */
 const DRIVER_SECONDS = 20;
+/** For the pause of writes, and from the moment at which all disks are full. */
+const WRITABLE_SECONDS = Math.max(60, DRIVER_SECONDS + (smallDisk?.retrySeconds ?? 0));
 const DETECTED_SECONDS = 60;
 
 describe('volumes with a maximum size', () => {
-  const initial = smallDisk?.mebibytes ?? 0;
-  /** Room for the data, with the ballast of the scenarios before. */
-  const [first, second] = [2, 4].map((factor) => Math.ceil(initial * factor / 1024) * 1024);
+  const initial = smallDisk?.claimMebibytes ?? smallDisk?.mebibytes ?? 0;
+  /** The size after one automatic expansion: by half, to whole GiB. */
+  const first = Math.ceil(initial * 1.5 / 1024) * 1024;
+  /** Room for the data, with the ballast of both scenarios. */
+  const second = Math.ceil(first * 1.5 / 1024) * 1024;
   const synth = (maximum: number, size?: number) => synthCluster({
     storage: {
       size: Size.mebibytes(initial),

@@ -96,12 +96,16 @@ export interface Lifetime {
 export interface SmallDisk {
   /** Size of each volume: enough for the initial data and the load's writes. */
   readonly mebibytes: number;
+  /** The size of a volume whose claim has to match it, if the library rejects `mebibytes` as `storage.size`. */
+  readonly claimMebibytes?: number;
   /** Options that reduce the disk usage. */
   readonly options: AppOptions;
   /** Makes the primary write more than its preallocated files can hold. */
   readonly write?: (primary: string) => Promise<unknown>;
   /** How long writes may pause when the disk of the primary is full. */
   readonly pause: TimeBudget;
+  /** How long a server waits before it repeats a write to a full disk, if that is noticeable. */
+  readonly retrySeconds?: number;
   /** Whether a member replicates from the primary. */
   readonly follows: (member: string) => Promise<boolean>;
 }

@@ -132,7 +132,8 @@ export class SmallDisks {
     const nodes = (await list('nodes')).map((node: KubeObject) => node.metadata.name).sort();
     await Promise.all(ordinals.map(async (ordinal) => {
       await startMounter(ordinal, nodes[ordinal % nodes.length]);
-      await onNode(ordinal, `umount -l ${pathOf(ordinal)}; rmdir ${pathOf(ordinal)}`);
+      // a run that was stopped has left its mount below this one
+      await onNode(ordinal, `while umount -l ${pathOf(ordinal)} 2> /dev/null; do :; done; rmdir ${pathOf(ordinal)}`);
       await stopPod(mounterPod(ordinal), OUTSIDE);
     }));
   }

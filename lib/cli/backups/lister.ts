@@ -38,7 +38,7 @@ export async function listerOf({ name, user, cronJob, neighbours }: Location): P
   const credentials = AppSecret.existing('keys', ['access-key-id', 'secret-access-key']);
   // only the programs of this instance are used
   const store = BackupStore.s3({ bucket: 'backups', region: 'us-east-1', credentials, cidrs: ['203.0.113.0/24'] });
-  const stock = defaultInstance(product, 'default', { store });
+  const stock = defaultInstance(product, 'default', { backup: { store } });
   const job = stock.find((object) => object.kind === 'CronJob' && object.metadata.name.endsWith('-backup'))!;
   const program = programOf(job);
   const resources = cronJob && memoryOf(host.resources) > memoryOf(program.resources) ? host.resources : program.resources;

@@ -75,7 +75,9 @@ async function planOf({ args, options, warn }: Invocation): Promise<Plan> {
   const [perSecond, timeout] = [integerOf(options, 'rate', MIN_RATE, MAX_RATE), secondsOf(options, 'timeout', MAX_HOURS)];
   const repeats = integerOf(options, 'repeat', 1, MAX_REPEATS);
   const limits = { maxRecoverySeconds: secondsOf(options, 'max-recovery'), maxPauseSeconds: options['max-pause'] && secondsOf(options, 'max-pause') };
-  const manifests = engine ? (await import('./default-instance')).defaultInstance(engine, namespace) : readManifests(args[0], warn).objects;
+  const manifests = engine
+    ? (await import('./default-instance')).defaultInstance(engine, namespace, { image })
+    : readManifests(args[0], warn).objects;
   const members = findMembers(manifests, options.instance);
   if (!engine && members.metadata.namespace === namespace) {
     throw new InputError(`--namespace is '${namespace}', where the manifests deploy ${members.metadata.name}: name another one, or leave it out`);

@@ -4,19 +4,38 @@ import {
   PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
 } from '../..';
 import type { KubeObject } from '../../analysis/objects';
+import { parseImage } from '../../core';
 
-/** Returns the manifests of an instance with only the required props, and `backup`. */
-export function defaultInstance(product: string, namespace: string, backup?: ClusterBackup): KubeObject[] {
+/** What an instance has beside the required props. */
+export interface DefaultInstanceOptions {
+  readonly backup?: ClusterBackup;
+  /** The image that will replace the server's. Its tag selects the series, on which paths and settings depend. */
+  readonly image?: string;
+}
+
+/** Returns the manifests of an instance with the default settings. */
+export function defaultInstance(product: string, namespace: string, options: DefaultInstanceOptions): KubeObject[] {
   const chart = new Chart(new App(), 'prove', { namespace });
+  const { backup, image } = options;
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {
-    new MessageBroker(chart, 'proof', { storage, backup, engine: BrokerEngine.rabbitmq({ version: RabbitmqVersion.V4_3 }) });
+    const engine = BrokerEngine.rabbitmq({ version: versionOf(image, RabbitmqVersion.V4_3) });
+    new MessageBroker(chart, 'proof', { storage, backup, engine });
   } else if (product === 'valkey') {
-    const engine = KeyValueEngine.valkey({ version: ValkeyVersion.V9_1, purpose: ValkeyPurpose.DATA });
+    const engine = KeyValueEngine.valkey({ version: versionOf(image, ValkeyVersion.V9_1), purpose: ValkeyPurpose.DATA });
     new KeyValueStore(chart, 'proof', { storage, backup, engine });
   } else {
-    const engine = product === 'mysql' ? DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }) : DatabaseEngine.postgresql({ version: PostgresVersion.V17 });
+    const engine = product === 'mysql'
+      ? DatabaseEngine.mysql({ version: versionOf(image, MysqlVersion.V9_7) })
+      : DatabaseEngine.postgresql({ version: versionOf(image, PostgresVersion.V17) });
     new ReplicatedDatabase(chart, 'proof', { storage, backup, engine });
   }
   return chart.toJson();
+}
+
+/** Returns the constant of a version class with whose series the image's tag begins, or `otherwise`. */
+function versionOf<Version extends { readonly version: string }>(image: string | undefined, otherwise: Version): Version {
+  const numbers = /^\d+(\.\d+)*/.exec(parseImage(image ?? '')?.tag ?? '')?.[0];
+  const constants: Version[] = Object.values(otherwise.constructor).filter((one) => one instanceof otherwise.constructor);
+  return constants.find(({ version }) => `${numbers}.`.startsWith(version.replace(/\d+$/, ''))) ?? otherwise;
 }

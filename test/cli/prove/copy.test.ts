@@ -1,8 +1,8 @@
-import { Chart } from 'cdk8s';
+import { App, Chart, Size } from 'cdk8s';
 import { load } from 'js-yaml';
 import {
-  Account, BackupStore, AppSecret, Credentials, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ServerTls,
-  ValkeyPurpose,
+  Account, BackupStore, AppSecret, BrokerEngine, Credentials, DatabaseEngine, MessageBroker, Metrics, MysqlVersion,
+  PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ServerTls, ValkeyPurpose,
 } from '../../../lib';
 import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
@@ -54,6 +54,29 @@ describe.each<[string, (chart: Chart, props: object) => unknown]>([
     expect(containers(copy)).toEqual(containers(plain));
     expect(textOf(copy).match(/precious|s3-keys|\.shop\.svc|"namespace":"shop"|CronJob|PrometheusRule|acme\/api|\/restore\.py|_push\.py %p|backupStatus|usesBackups/g)).toBeNull();
     expect(new Set(copy.map(({ metadata }) => metadata.namespace))).toEqual(new Set(['test']));
+  });
+});
+
+describe('--engine with --image', () => {
+  test.each([
+    ['postgresql', '16', PostgresVersion.V16],
+    ['postgresql', '18.6-ubi9', PostgresVersion.V18],
+    ['postgresql', `18@sha256:${'a'.repeat(64)}`, PostgresVersion.V18],
+    ['postgresql', '180', PostgresVersion.V17],
+    ['postgresql', 'latest', PostgresVersion.V17],
+    ['mysql', '8.4.2', MysqlVersion.V8_4],
+    ['mysql', '8', MysqlVersion.V9_7],
+    ['rabbitmq', '4.2-management', RabbitmqVersion.V4_2],
+    ['rabbitmq', '4.4.1', RabbitmqVersion.V4_4],
+    ['rabbitmq', '4.20.1', RabbitmqVersion.V4_3],
+  ])('configures %s for the tag %s', async (product, tag, version: any) => {
+    const chart = new Chart(new App(), 'prove', { namespace: 'original' });
+    const storage = { size: Size.gibibytes(10) };
+    if (product === 'rabbitmq') new MessageBroker(chart, 'proof', { storage, engine: BrokerEngine.rabbitmq({ version }) });
+    else new ReplicatedDatabase(chart, 'proof', { storage, engine: DatabaseEngine[product as 'mysql']({ version }) });
+    const image = `--image=registry.test:18/server:${tag}`;
+    const server = (objects: any[]) => ofKind(objects, 'StatefulSet')[0].spec.template;
+    expect(server(await copyOf(`--engine=${product}`, image))).toEqual(server(await copyOf(fileOf(chart.toJson()), image)));
   });
 });
 

@@ -9,10 +9,10 @@ describe('outage of the API server', () => {
   // for PostgreSQL, this is Patroni's failsafe_mode: the primary keeps its role as long as it reaches all members
   scenarioIf(canStopApiServer, NO_API_STOP, 'writes continue for two minutes, without a failover or a restart', async () => {
     const found = await withoutApiServer('API server down');
-    const { gap, rows, seconds, changed, before, after } = found;
+    const { gap, rows, seconds, changed, before, after, steppedDown } = found;
     print(18, `API server down for ${API_OUTAGE_SECONDS} s: writes through the Service ${gaps([gap.service], NO_PAUSE)}, by member names `
       + `${gaps([gap.members], NO_PAUSE)}, ${rowSummary(rows)}; primary ${before.primary.metadata.name}, then ${after.primary.metadata.name}, `
-      + `pods replaced or restarted: ${changed.join(', ') || 'none'}; ${watchSummary(seconds)}`);
+      + `${steppedDown ? 'the primary stepped down after the outage, ' : ''}pods replaced or restarted: ${changed.join(', ') || 'none'}; ${watchSummary(seconds)}`);
     expectNoDisruption(found);
   });
 

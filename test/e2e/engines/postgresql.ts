@@ -1,5 +1,5 @@
 import { FORCE_DELETED_GAP, FROZEN_GAP, FULL_DISK_GAP, GRACEFUL_GAP, LOCK_EXPIRY_GAP, PARTITION_GAP, KILLED_GAP, UPDATE_GAP } from '../helpers/time-budgets';
-import { KubeObject, NAMESPACE, exec, get, waitFor } from '../helpers/cluster';
+import { KubeObject, NAMESPACE, exec, get, kubectl, waitFor } from '../helpers/cluster';
 import type { Change, EngineUnderTest } from '../helpers/engine-under-test';
 import { killPostgres } from '../postgresql/kill-postgres';
 import { clusterView, patroni, settledView } from '../postgresql/patroni';
@@ -65,6 +65,12 @@ async function registeredMembers(): Promise<string[]> {
 
 const annotationsOf = async (name: string): Promise<Record<string, string>> => (await get(`configmap/orders-${name}`)).metadata.annotations ?? {};
 
+/** A renewal that timed out can still be stored, and then conflicts with its own retry. Patroni gives up if less than a second of `retry_timeout` is left. */
+async function steppedDownByConflict(primary: KubeObject, since: Date): Promise<boolean> {
+  const log = await kubectl(['logs', primary.metadata.name, '--container=postgresql', `--since-time=${since.toISOString()}`]);
+  return /WARNING: Concurrent update of orders-leader\n.* ERROR: failed to update leader lock/.test(log);
+}
+
 /** PostgreSQL with Patroni, as the database of the shop. */
 export const postgresql: EngineUnderTest = {
   cluster: 'orders',
@@ -84,6 +90,7 @@ export const postgresql: EngineUnderTest = {
   synth,
   settled: async (pods) => settledView(pods, await clusterView(pods)),
   switchover: ({ primary: { metadata: { name: leader } } }, candidate) => patroni(leader, 'POST', '/switchover', { leader, candidate }),
+  steppedDownByConflict,
   killServer: (pod) => killPostgres(pod.metadata.name),
   // Patroni restarts it
   restartsServer: true,

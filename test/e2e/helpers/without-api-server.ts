@@ -15,6 +15,8 @@ export interface WithoutApiServer extends Findings {
   readonly changed: string[];
   readonly before: Settled;
   readonly after: Settled;
+  /** Whether the primary stepped down when the API server returned, as docs/explanation/failover.md describes. */
+  readonly steppedDown: boolean;
 }
 
 /** A pod's name, uid and restart counts. */
@@ -32,19 +34,20 @@ export async function withoutApiServer(label: string): Promise<WithoutApiServer>
   try {
     const beforehand = await identities();
     await ledger.mark(label);
+    const back = new Date(Date.now() + API_OUTAGE_SECONDS * 1000);
     await whileApiServerIsDown(() => sleep(API_OUTAGE_SECONDS));
     await waitFor('the API server', 60, () => kubectl(['version']));
     const after = await settled();
     const found = await findings(ledger, watchers);
     const changed = (await identities()).filter((pod) => !beforehand.includes(pod)).map((pod) => pod.split(' ')[0]);
-    return { ...found, changed, before, after };
+    return { ...found, changed, before, after, steppedDown: await engine.steppedDownByConflict?.(before.primary, back) ?? false };
   } finally {
     await Promise.all([ledger.close(), watchers.stop()]);
   }
 }
 
-/** Guarantee: no pause of writes, no failover, no restart. */
-export function expectNoDisruption({ gap, rows, seconds, changed, before, after }: WithoutApiServer): void {
+/** Guarantee: no pause of writes, no failover, no restart. A primary that steps down after the outage costs one failover. */
+export function expectNoDisruption({ gap, rows, seconds, changed, before, after, steppedDown }: WithoutApiServer): void {
   expectNoLoss(rows);
   expect(doubleCommits(seconds)).toEqual([]);
   // the other engines have no watchers
@@ -52,8 +55,8 @@ export function expectNoDisruption({ gap, rows, seconds, changed, before, after 
     expect(seconds.length).toBeGreaterThan(API_OUTAGE_SECONDS * 0.9);
   }
   expect(changed).toEqual([]);
-  expectNoFailover(before, after);
-  expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual(NO_PAUSE.budget);
+  expect(Math.max(gap.service, gap.members)).toBeLessThanOrEqual((steppedDown ? engine.pauses.lockExpiry : NO_PAUSE).budget);
+  if (!steppedDown) expectNoFailover(before, after);
 }
 
 /** Length of the outage, and the time until a member is killed. */

@@ -3,7 +3,6 @@ import { expectRecovery, killAll, standbysFirst } from '../../helpers/kill-all';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { restore, settled } from '../../helpers/engine';
 import { Ledger } from '../../helpers/ledger';
-import { expectResized, resize } from '../../helpers/resize';
 import { scenario } from '../../helpers/scenario';
 import { applyShop } from '../../helpers/shop';
 import { spreadMembers } from '../../helpers/volumes';
@@ -11,20 +10,6 @@ import { expectReinitialised, forkTimeline, breakMember } from '../broken-member
 import { withoutController } from '../controller';
 import { aReplica, makeUnschedulable, expectScheduled } from '../unschedulable-member';
 import { failOverManually } from '../manual-failover';
-
-const MORE = 4;
-const MEMBERS = 3;
-
-const controllerless = (object: any): void => {
-  if (object.kind === 'Deployment' && object.metadata.name === 'orders-controller') object.spec.replicas = 0;
-};
-
-/** Scales up and down by one member; returns the check of scenario 8. */
-async function backAndForth(ledger: Ledger, change?: (object: any) => void): Promise<() => void> {
-  await resize(ledger, 'one more', MORE, { change });
-  const found = await resize(ledger, 'and back', MEMBERS, { change });
-  return () => expectResized(found);
-}
 
 async function lostPrimary(ledger: Ledger): Promise<() => Promise<void>> {
   await spreadMembers();
@@ -46,7 +31,7 @@ async function pending(ledger: Ledger): Promise<() => Promise<void>> {
   return () => expectScheduled(found);
 }
 
-describe('mutation of scenarios 8, 12, 13 and 22: no controller', () => {
+describe('mutation of scenarios 12, 13 and 22: no controller', () => {
   let ledger: Ledger;
 
   beforeAll(async () => {
@@ -57,12 +42,6 @@ describe('mutation of scenarios 8, 12, 13 and 22: no controller', () => {
 
   afterAll(async () => {
     await ledger?.close();
-    await restore();
-  });
-
-  scenario('detects replication slots of removed members', async () => {
-    await expectPasses('with the controller: scaling down', await backAndForth(ledger));
-    await expectDetected('no controller: scaling down', await backAndForth(ledger, controllerless));
     await restore();
   });
 

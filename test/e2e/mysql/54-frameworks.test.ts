@@ -7,9 +7,11 @@ import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
 import { synth } from './blog-under-test';
 import { asOwner, asSuperuser, asUser } from './members';
 
+const PYTHON = process.env.E2E_DJANGO_PYTHON ?? 'python3';
+
 /** Each has a database of its name, and a command that fails unless it is installed on this machine. */
 const FRAMEWORKS = [
-  { name: 'django', command: 'python3 django_site.py', installed: 'python3 -c "import django, MySQLdb"' },
+  { name: 'django', command: `${PYTHON} django_site.py`, installed: `${PYTHON} -c "import django, MySQLdb"` },
   { name: 'flyway', command: 'java Migrate.java', installed: 'javap org.flywaydb.core.Flyway', keyless: 'audit' },
   { name: 'laravel', command: 'php laravel.php', installed: 'php -r "require \'Illuminate/Database/autoload.php\';"', keyless: 'role_user' },
   { name: 'rails', command: 'ruby rails.rb', installed: 'ruby -r active_record -r mysql2 -e 0', keyless: 'authors_books' },

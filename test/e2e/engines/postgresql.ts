@@ -65,10 +65,10 @@ async function registeredMembers(): Promise<string[]> {
 
 const annotationsOf = async (name: string): Promise<Record<string, string>> => (await get(`configmap/orders-${name}`)).metadata.annotations ?? {};
 
-/** A renewal that timed out can still be stored, and then conflicts with its own retry. Patroni gives up if less than a second of `retry_timeout` is left. */
-async function steppedDownByConflict(primary: KubeObject, since: Date): Promise<boolean> {
-  const log = await kubectl(['logs', primary.metadata.name, '--container=postgresql', `--since-time=${since.toISOString()}`]);
-  return /WARNING: Concurrent update of orders-leader\n.* ERROR: failed to update leader lock/.test(log);
+/** Whether Patroni has demoted the primary for a lost lock, which it then found to be its own. */
+async function steppedDownByConflict({ metadata: { name } }: KubeObject, since: Date): Promise<boolean> {
+  const log = await kubectl(['logs', name, '--container=postgresql', `--since-time=${since.toISOString()}`]);
+  return /Demoting self \(immediate-nolock\).*?Lock owner: ([^;]+);/s.exec(log)?.[1] === name;
 }
 
 /** PostgreSQL with Patroni, as the database of the shop. */

@@ -138,7 +138,7 @@ export interface EngineUnderTest {
   readonly switchover: (from: Settled, to: string) => Promise<unknown>;
   /** Whether a switchover since then has made this member the primary. It is needed if an election is too fast to show in the pause of writes. */
   readonly promotedBySwitchover?: (primary: KubeObject, since: Date) => Promise<boolean>;
-  /** Whether the primary has stepped down since then, because the returning API server rejected its renewal of the leader lock as a conflict. */
+  /** Whether the primary has stepped down since then, because two of its own requests for the leader lock were in conflict. */
   readonly steppedDownByConflict?: (primary: KubeObject, since: Date) => Promise<boolean>;
   /** Kills the server of a member with SIGKILL. */
   readonly killServer: (pod: KubeObject) => Promise<unknown>;

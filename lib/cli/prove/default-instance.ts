@@ -4,7 +4,6 @@ import {
   PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
 } from '../..';
 import type { KubeObject } from '../../analysis/objects';
-import { parseImage } from '../../core';
 
 /** What an instance has beside the required props. */
 export interface DefaultInstanceOptions {
@@ -35,7 +34,7 @@ export function defaultInstance(product: string, namespace: string, options: Def
 
 /** Returns the constant of a version class with whose series the image's tag begins, or `otherwise`. */
 function versionOf<Version extends { readonly version: string }>(image: string | undefined, otherwise: Version): Version {
-  const numbers = /^\d+(\.\d+)*/.exec(parseImage(image ?? '')?.tag ?? '')?.[0];
+  const numbers = image?.split('@')[0].match(/:(\d+(\.\d+)*)[^/]*$/)?.[1];
   const constants: Version[] = Object.values(otherwise.constructor).filter((one) => one instanceof otherwise.constructor);
   return constants.find(({ version }) => `${numbers}.`.startsWith(version.replace(/\d+$/, ''))) ?? otherwise;
 }

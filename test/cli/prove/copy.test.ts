@@ -63,7 +63,7 @@ describe('--engine with --image', () => {
     ['postgresql', '18.6-ubi9', PostgresVersion.V18],
     ['postgresql', `18@sha256:${'a'.repeat(64)}`, PostgresVersion.V18],
     ['postgresql', '180', PostgresVersion.V17],
-    ['postgresql', 'latest', PostgresVersion.V17],
+    ['postgresql', `latest@sha256:18${'a'.repeat(62)}`, PostgresVersion.V17],
     ['mysql', '8.4.2', MysqlVersion.V8_4],
     ['mysql', '8', MysqlVersion.V9_7],
     ['rabbitmq', '4.2-management', RabbitmqVersion.V4_2],

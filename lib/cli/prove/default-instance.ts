@@ -4,6 +4,7 @@ import {
   PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
 } from '../..';
 import type { KubeObject } from '../../analysis/objects';
+import { versionOf } from '../../analysis/updates';
 
 /** What an instance has beside the required props. */
 export interface DefaultInstanceOptions {
@@ -18,23 +19,23 @@ export function defaultInstance(product: string, namespace: string, options: Def
   const { backup, image } = options;
   const storage = { size: Size.gibibytes(10) };
   if (product === 'rabbitmq') {
-    const engine = BrokerEngine.rabbitmq({ version: versionOf(image, RabbitmqVersion.V4_3) });
+    const engine = BrokerEngine.rabbitmq({ version: constantFor(image, RabbitmqVersion.V4_3) });
     new MessageBroker(chart, 'proof', { storage, backup, engine });
   } else if (product === 'valkey') {
-    const engine = KeyValueEngine.valkey({ version: versionOf(image, ValkeyVersion.V9_1), purpose: ValkeyPurpose.DATA });
+    const engine = KeyValueEngine.valkey({ version: constantFor(image, ValkeyVersion.V9_1), purpose: ValkeyPurpose.DATA });
     new KeyValueStore(chart, 'proof', { storage, backup, engine });
   } else {
     const engine = product === 'mysql'
-      ? DatabaseEngine.mysql({ version: versionOf(image, MysqlVersion.V9_7) })
-      : DatabaseEngine.postgresql({ version: versionOf(image, PostgresVersion.V17) });
+      ? DatabaseEngine.mysql({ version: constantFor(image, MysqlVersion.V9_7) })
+      : DatabaseEngine.postgresql({ version: constantFor(image, PostgresVersion.V17) });
     new ReplicatedDatabase(chart, 'proof', { storage, backup, engine });
   }
   return chart.toJson();
 }
 
 /** Returns the constant of a version class with whose series the image's tag begins, or `otherwise`. */
-function versionOf<Version extends { readonly version: string }>(image: string | undefined, otherwise: Version): Version {
-  const numbers = image?.split('@')[0].match(/:(\d+(\.\d+)*)[^/]*$/)?.[1];
+function constantFor<Version extends { readonly version: string }>(image: string | undefined, otherwise: Version): Version {
+  const numbers = versionOf(image)?.join('.');
   const constants: Version[] = Object.values(otherwise.constructor).filter((one) => one instanceof otherwise.constructor);
   return constants.find(({ version }) => `${numbers}.`.startsWith(version.replace(/\d+$/, ''))) ?? otherwise;
 }

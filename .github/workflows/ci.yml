@@ -16,5 +16,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster
+      # .ci/run isolates only the test files with sweeps
+      - run: npm run test:all
       # .ci/run compares the effect of only every 7th prop
       - run: npm run prop-effects && git diff --exit-code docs/prop-effects.json

@@ -1,13 +1,13 @@
 import { createHash } from 'crypto';
-import { mkdirSync, writeFileSync } from 'fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { App, Yaml } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { PatternApp } from '../lib';
 import { toYaml } from '../lib/core/manifest';
 
-/** The digests of the saved objects. Most objects of a test are those of the test before it. */
-const saved = new Set<string>();
+/** The digests of the saved objects, also those of other test files. Most objects of a test are those of an earlier one. */
+let saved: Set<string> | undefined;
 const digestOf = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
 /** Saves the rendered objects to the folder `RENDERED`, if it is set, for tests with parsers in other languages. */
@@ -17,15 +17,18 @@ export function keepRendered(scope: IConstruct, all: any[]): void {
     return;
   }
   const isPatternApp = App.of(scope) instanceof PatternApp;
-  const objects = all.filter((object) => {
-    const digest = digestOf(JSON.stringify([isPatternApp, object]));
-    return !saved.has(digest) && saved.add(digest);
-  });
-  if (objects.length === 0) {
+  const list = join(folder, 'digests');
+  const known = saved ??= new Set(existsSync(list) ? readFileSync(list, 'utf8').split('\n') : []);
+  const entries = all.map((object) => [digestOf(JSON.stringify([isPatternApp, object])), object] as const);
+  const added = new Map(entries.filter(([digest]) => !known.has(digest)));
+  if (added.size === 0) {
     return;
   }
+  const objects = [...added.values()];
   const ours = objects.map(toYaml).join('---\n');
   const texts = isPatternApp ? [ours] : [ours, Yaml.stringify(...objects)];
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, `${digestOf(texts.join())}.json`), JSON.stringify({ Objects: objects, Texts: texts }));
+  added.forEach((_, digest) => known.add(digest));
+  appendFileSync(list, `${[...added.keys()].join('\n')}\n`);
 }

@@ -76,6 +76,7 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
   });
 
   testIfFull('show each deliberate change', () => {
-    expect(deliberate.filter((pattern) => !programs.entryPoints.flatMap(changesOf).some((change) => pattern.test(change)))).toEqual([]);
+    const changes = programs.entryPoints.flatMap(changesOf);
+    expect(deliberate.filter((pattern) => !changes.some((change) => pattern.test(change)))).toEqual([]);
   });
 });

@@ -5,6 +5,7 @@ import { synthCluster } from '../helpers/cluster-under-test';
 import { SELECTOR, engine, memberName, memberPods, noPods, settled, switchOver } from '../helpers/engine';
 import { cordon, uncordon } from '../helpers/faults';
 import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
+import { PodSignaller } from '../helpers/pod-signaller';
 import { print, scenario } from '../helpers/scenario';
 import { startManifests } from '../helpers/start-app';
 import { OUTAGE_BUDGET, SETTLED_SECONDS } from '../helpers/time-budgets';
@@ -44,16 +45,21 @@ describe('a scale-down with whenScaled: DELETE', () => {
     expect((await get(`statefulset/${engine.cluster}`)).spec.persistentVolumeClaimRetentionPolicy.whenScaled).toBe('Delete');
     const before = await claims();
     const { nodeName } = (await get(`pod/${memberName(0)}`)).spec;
+    const removed = await Promise.all([1, 2].map((ordinal) => get(`pod/${memberName(ordinal)}`)));
+    const signaller = await PodSignaller.prepare(removed);
     await ledger.mark('member 0 is down');
     await cordon(nodeName);
     try {
       await kubectl(['delete', 'pod', memberName(0)]);
       await ledger.waitForWrites(OUTAGE_BUDGET);
       await apply(synth(1));
-      // in place of the minutes for which their hooks hold them
-      await kubectl(['delete', 'pod', memberName(1), memberName(2), '--grace-period=1']);
+      // in place of the minutes for which their hooks hold them: a shorter grace period doesn't end a hook that has started
+      await signaller.send(removed);
+      await waitFor('the removed pods to end', SETTLED_SECONDS, async () =>
+        !(await memberPods()).some((pod) => removed.some(({ metadata }) => metadata.uid === pod.metadata.uid)));
     } finally {
       await uncordon(nodeName);
+      await signaller.remove();
     }
     await waitFor('member 0 to run', SETTLED_SECONDS, async () => (await memberPods())[0].status.phase === 'Running');
     await sleep(DELETION_SECONDS);

@@ -68,7 +68,9 @@ export class FrozenCopy {
 
   private provide(need: string): Record<string, string> | undefined {
     if (!this.provided.has(need)) {
-      const { status, stdout } = spawnSync(join(ROOT, '.ci/provide'), [need], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+      // several needs have an image in common, which the nodes get once
+      const env = { LOADED_IMAGES: join(this.folder, 'loaded-images'), ...process.env };
+      const { status, stdout } = spawnSync(join(ROOT, '.ci/provide'), [need], { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
       this.provided.set(need, status === 0 ? Object.fromEntries([...stdout.matchAll(/^(\w+)=(.*)$/gm)].map((match) => match.slice(1))) : undefined);
     }
     return this.provided.get(need);

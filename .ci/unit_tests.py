@@ -1,6 +1,6 @@
 """Runs the Python tests of a folder, and writes `PASSED FAILED` to a file: unit_tests.py FOLDER FILE.
 
-A skipped test counts as failed. Each module has a process, and several run at once, because those with real servers wait most of the time.
+A skipped test counts as failed. Each module has a process, and several run at once, so that the cores stay busy while a real server starts or waits.
 """
 import json
 import os

@@ -6,7 +6,7 @@ import type { AppOptions } from './engine-under-test';
 import { installPrograms } from './load';
 
 /** Long enough to measure a start that is too slow, instead of a timeout. */
-const PATIENCE_SECONDS = 5 * UP.budget;
+const PATIENCE_SECONDS = 5 * UP.expected;
 
 /** Waits until the selected pods are ready and their workloads complete. */
 async function allRun(seconds: number, selector = ''): Promise<void> {

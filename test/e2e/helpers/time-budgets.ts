@@ -8,8 +8,11 @@ export interface TimeBudget {
   readonly median?: number;
 }
 
-/** From apply to all pods ready except the controller's, with the images on the nodes. */
-export const UP: TimeBudget = { expected: 60, budget: 60 };
+/**
+ * From apply to all pods ready except the controller's, with the images on the nodes. This time depends on the processor: the start of the
+ * pipeline with RabbitMQ keeps two cores of 2 GHz busy for 53 to 66 s.
+ */
+export const UP: TimeBudget = { expected: 60, budget: 100 };
 
 /** A failover waits for the expiry of the leader lock (20 s) only if the lock isn't released; a dead pod or process is detected at once. */
 export const FORCE_DELETED_GAP: TimeBudget = { expected: 3, budget: 15 };

@@ -14,7 +14,7 @@ const NAMES = [...Array(MEMBERS).keys()].map(memberName);
 /** The claims of all ordinals that earlier scenarios may have used. */
 const CLAIMS = [0, 1, 2, 3, 4, 5, 6].map((ordinal) => `persistentvolumeclaim/data-${memberName(ordinal)}`);
 /** Time for a start, a few reconcile loops, the expiry of the leader lock, and a bootstrap. */
-const REINSTALL_SECONDS = 2 * UP.budget;
+const REINSTALL_SECONDS = 2 * UP.expected;
 
 /** Twice the lifetime of the leader lock: enough for a wrong promotion. */
 const ALONE_SECONDS = 40;

@@ -15,7 +15,7 @@ function prolongLastStep({ data }: any): void {
 }
 
 const waitForFile = (pod: string, ...test: string[]): Promise<boolean> =>
-  waitFor(`${test.join(' ')} on ${pod}`, UP.budget, () => exec(pod, ['test', ...test]).then(() => true));
+  waitFor(`${test.join(' ')} on ${pod}`, UP.expected, () => exec(pod, ['test', ...test]).then(() => true));
 
 withOwnApp();
 
@@ -23,14 +23,14 @@ describe('a bootstrap that is interrupted before Patroni has created its users',
   scenario('is repeated', async () => {
     await resetNamespaces();
     await apply(transformManifests(synthDatabase({}), prolongLastStep));
-    const first = await waitFor('a member that bootstraps', UP.budget, async () =>
+    const first = await waitFor('a member that bootstraps', UP.expected, async () =>
       (await memberPods()).find(engine.lifecycle!.isBootstrapping)?.metadata.name);
     await waitForFile(first, '-e', `${DATA}/patroni.dynamic.json`);
     expect((await get('configmap/orders-config')).metadata.annotations!.initialize).toBe('');
 
     const began = Date.now();
     await deleteByForce(first);
-    const { members } = await settled(MEMBERS, 2 * UP.budget);
+    const { members } = await settled(MEMBERS, 2 * UP.expected);
 
     print('operations', `${first} force-deleted in the last step of the bootstrap: healthy after ${((Date.now() - began) / 1000).toFixed(0)} s`);
     expect(await kubectl(['logs', first])).toContain(`to ${DATA}.interrupted-`);

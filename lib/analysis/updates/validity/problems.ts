@@ -12,6 +12,8 @@ const TYPES: typeof API_TYPES = {
   DaemonSet: 'apiVersion:string kind:string metadata:ObjectMeta spec:DaemonSetSpec status:any',
   DaemonSetSpec: 'minReadySeconds:int32 revisionHistoryLimit:int32 selector:LabelSelector template:PodTemplateSpec updateStrategy:any',
 };
+const FIELDS = new Map(Object.entries(TYPES).map(([type, fields]) =>
+  [type, new Map(fields.split(' ').map((one) => one.split(':') as [string, string]))]));
 const VERSIONS = new Map([...Object.entries(API_VERSIONS), ['DaemonSet', 'apps/v1']]);
 /** Built-in kinds without a schema here. */
 const OTHER_KINDS = ['ControllerRevision', 'LimitRange', 'PersistentVolume', 'ReplicaSet', 'ReplicationController', 'ResourceQuota'];
@@ -113,7 +115,7 @@ function walk(value: any, type: string, field: string, problems: Problem[], rule
   } else if (type.startsWith('{}')) {
     Object.keys(value).forEach((key) => walk(value[key], type.slice(2), inner(key), problems, rules));
   } else {
-    const fields = new Map(TYPES[type].split(' ').map((one) => one.split(':') as [string, string]));
+    const fields = FIELDS.get(type)!;
     for (const key of Object.keys(value).filter((name) => value[name] !== undefined)) {
       if (fields.has(key)) {
         walk(value[key], fields.get(key)!, inner(key), problems, rules);

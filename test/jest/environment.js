@@ -12,9 +12,9 @@ const inSources = (stack) => stack.replace(/([^ (]+\.ts):(\d+):(\d+)/g, (_, sour
 module.exports = class extends TestEnvironment {
   constructor(config, context) {
     super(config, context);
-    // jest must load the sources itself to see changes and to measure coverage, and the full run isolates each file
+    // jest must load the sources itself to see changes and to measure coverage, and `npm run test:all` isolates each file
     const { watch, watchAll, collectCoverage } = config.globalConfig;
-    this.shares = !watch && !watchAll && !collectCoverage && process.env.SWEEPS !== 'full';
+    this.shares = !watch && !watchAll && !collectCoverage && !process.env.ISOLATE;
   }
 
   async setup() {

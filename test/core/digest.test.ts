@@ -1,6 +1,6 @@
 import { createHash } from 'crypto';
 import * as fc from 'fast-check';
-import { digest } from '../../lib/core';
+import { digest, rememberPrograms } from '../../lib/core';
 import { runs } from '../sweep';
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
@@ -26,4 +26,10 @@ test('is the hash of sorted JSON, in which long strings are their hashes', () =>
     expect(digest([value])).toBe(reference([value]));
     expect(JSON.stringify(value)).toBe(before);
   }), { seed: 20_263, numRuns: runs(2000) });
+});
+
+test('is the same for a remembered program, and for a text that differs from it only in the middle', () => {
+  const texts = [1000, 1001, 20_000].flatMap((length) => ['a', 'b'].map((middle) => middle.padStart(length / 2, '#').padEnd(length, '#')));
+  rememberPrograms(texts.filter((text) => text.includes('a')));
+  expect(texts.map(digest)).toEqual(texts.map(reference));
 });

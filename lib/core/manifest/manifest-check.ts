@@ -35,7 +35,7 @@ export function checkManifest(object: ApiObject, manifest: any): void {
   } else if (json.includes(ESCAPED_SURROGATE)) {
     checkStrings(check, manifest, isWellFormed);
   }
-  if (json.length > ALWAYS_SMALL_ENOUGH && clientSideBytes(manifest) > MAX_ANNOTATION_BYTES) {
+  if (json.length > ALWAYS_SMALL_ENOUGH && clientSideBytes(manifest, json) > MAX_ANNOTATION_BYTES) {
     warnNow(object, 'too-large-for-client-side-apply',
       `the ${manifest.kind} is too large for client-side apply, which copies it into an annotation of at most 256 KiB: `
       + 'use server-side apply (kubectl apply --server-side, ServerSideApply=true in Argo CD)');
@@ -56,13 +56,13 @@ function checkSizes(check: Check, manifest: any): void {
 }
 
 /** The size of an object's annotations after a client-side apply. */
-function clientSideBytes(manifest: any): number {
-  return bytesOf({ ...manifest.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': `${kubectlJson(manifest)}\n` });
+function clientSideBytes(manifest: any, json: string): number {
+  return bytesOf({ ...manifest.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': `${asKubectlWrites(json)}\n` });
 }
 
 /** Returns JSON of the size that kubectl writes: it escapes the characters of HTML. */
-export function kubectlJson(value: unknown): string {
-  return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, '\\u0000');
+export function asKubectlWrites(json: string): string {
+  return json.replace(/[<>&\u2028\u2029]/g, '\\u0000');
 }
 
 function bytesOf(texts: { [key: string]: string } = {}, encoding: BufferEncoding = 'utf8'): number {

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'fs';
-import { ensureEntry, pickBy } from '../../core';
+import { ensureEntry, pickBy, rememberPrograms } from '../../core';
 import type { Files } from './files';
 import { COMPILED_FOLDER, PYTHON_PACKAGE, ProgramFolder, compileFolder, dotted } from './program-folder';
 
@@ -86,6 +86,8 @@ function read(folder: string): ProgramFolder {
       throw new Error(`the programs in ${folder} are missing: install the package again, and don't bundle it`);
     }
     const compiled = `${folder}/${COMPILED_FOLDER}`;
-    return existsSync(compiled) ? JSON.parse(readFileSync(compiled, 'utf8')) : compileFolder(folder);
+    const programs: ProgramFolder = existsSync(compiled) ? JSON.parse(readFileSync(compiled, 'utf8')) : compileFolder(folder);
+    rememberPrograms(Object.values(programs.files));
+    return programs;
   });
 }

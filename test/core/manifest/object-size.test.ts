@@ -3,7 +3,7 @@ import { dirname } from 'path';
 import { Chart } from 'cdk8s';
 import { VARIANTS } from '../../../apps/real/variants';
 import { Metrics } from '../../../lib';
-import { kubectlJson, toYaml } from '../../../lib/core/manifest';
+import { asKubectlWrites, toYaml } from '../../../lib/core/manifest';
 import { filesOfSubpackage, sharedPrograms } from '../../../lib/pod/config';
 import { PYTHON_PACKAGE } from '../../../lib/pod/config/program-folder';
 import { aStore } from '../../backup/given';
@@ -21,7 +21,7 @@ const ENGINES: [string, (chart: Chart, props: object) => unknown][] = [
   ['Valkey', (chart, props) => aKeyValueStore(chart, props)],
 ];
 
-const bytesOf = (object: any) => Math.max(Buffer.byteLength(kubectlJson(object)), Buffer.byteLength(toYaml(object)));
+const bytesOf = (object: any) => Math.max(Buffer.byteLength(asKubectlWrites(JSON.stringify(object))), Buffer.byteLength(toYaml(object)));
 const tooLarge = (chart: Chart) => objectsOf(chart)
   .map((object) => ({ kind: object.kind, name: object.metadata.name, bytes: bytesOf(object) }))
   .filter(({ bytes }) => bytes >= MAX_BYTES);

@@ -1,3 +1,4 @@
+import { types } from 'util';
 import { App, Chart } from 'cdk8s';
 import type { Engine } from '../engines';
 import { POD_NAME_LABEL } from '../analysis/objects';
@@ -53,7 +54,7 @@ function synthesise(engine: Engine, { name = NAME, namespace = NAMESPACE, props 
     new TrialCluster(chart, name, engine, props);
     return { objects: chart.toJson() };
   } catch (error) {
-    return { error: error instanceof Error ? error.message : String(error) };
+    return { error: types.isNativeError(error) ? error.message : String(error) };
   }
 }
 

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'child_process';
+import { execFileSync } from 'child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'fs';
 import { basename, join } from 'path';
 import { Metrics } from '../../lib';
@@ -7,11 +7,9 @@ import { Files, entryPoints, withImports } from '../../lib/pod/config';
 import { aStore } from '../backup/given';
 import { aBroker, aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq, withoutDigest } from '../given';
 import { inFolder } from '../output';
+import { describeWithPython } from '../python';
 import { OBJECTS } from '../security/accounts';
 import { sampleOf } from '../sweep';
-
-/** The other unit tests need only Node. */
-const describeWithPython = spawnSync('python3', ['--version']).status === 0 ? describe : describe.skip;
 
 function allEngines(props: object): any[] {
   const chart = aChart();
@@ -56,13 +54,13 @@ describeWithPython('a pod has exactly the modules that its entry points import',
   const store = aStore();
 
   // the last column has the imports of the features that are off
-  describe.each<[string, any[], RegExp]>([
-    ['all constructs and features', OBJECTS, /^$/],
-    ['required props', allEngines({}), /backup|expansion|upgrade_agent/],
-    ['backup and metrics', allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history/],
-    ['restoreFrom', allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor/],
-  ])('with %s', (_, objects, isOff) => {
-    test.each(sampleOf(volumesOf(objects), 7))('in $workload', ({ workload, files, named }) => {
+  describe.each(sampleOf<[string, () => any[], RegExp]>([
+    ['all constructs and features', () => OBJECTS, /^$/],
+    ['required props', () => allEngines({}), /backup|expansion|upgrade_agent/],
+    ['backup and metrics', () => allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history/],
+    ['restoreFrom', () => allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor/],
+  ], 4))('with %s', (_, objects, isOff) => {
+    test.each(sampleOf(volumesOf(objects()), 7))('in $workload', ({ workload, files, named }) => {
       const { missing, unused } = importAll(files);
       // Valkey's agent passes its `Member` to the hook
       const isNeeded = (statement: string) => !isOff.test(statement) && !(workload === 'valkey' && statement === 'from member import Member');

@@ -2,6 +2,7 @@ import { execFileSync } from 'child_process';
 import { join } from 'path';
 import { Account, BackupStore } from '../../lib';
 import { objectsOf } from '../given';
+import { testWithPython } from '../python';
 import { CIDRS, aCluster, aStore } from './given';
 
 const AWS = Account.aws('arn:aws:iam::123456789012:role/backups');
@@ -41,7 +42,7 @@ describe('egress to the token service', () => {
     expect(tokenHostsOf(s3(AWS, region))).toEqual([...others, `sts.${region}.${domain}`]);
   });
 
-  test('is to the host that pgBackRest calls', () => {
+  testWithPython('is to the host that pgBackRest calls', () => {
     const program = 'import sys; from cdk8s_patterns.postgresql.backup import repository as r; r.version = lambda: (2, 59)\n'
       + 'for region in sys.argv[1:]: print(r.aws_identity(region)["sts-host"])';
     const hosts = execFileSync('python3', ['-B', '-c', program, ...REGIONS.map(([region]) => region)],

@@ -1,14 +1,13 @@
-import { execFileSync, spawnSync } from 'child_process';
+import { execFileSync } from 'child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
 import { EnginePrograms } from '../../lib';
 import { aBroker, aChart, filesOf } from '../given';
 import { inFolder } from '../output';
+import { describeWithPython } from '../python';
 
 const OWN = Object.fromEntries(['hooks', 'http_client', 'retries'].map((name) => [`${name}.py`, `NAME = '${name}'\n`]));
-/** The other unit tests need only Node. */
-const describeWithPython = spawnSync('python3', ['--version']).status === 0 ? describe : describe.skip;
 
 describeWithPython('modules of a custom engine with the names of newer modules of the library', () => {
   const broker = aBroker(aChart(), () => ({

@@ -1,5 +1,7 @@
 import { execFileSync } from 'child_process';
 import { join } from 'path';
+import { describeWithPython } from '../python';
+import { sampleOf } from '../sweep';
 import { ACCOUNTS, Grant, OBJECTS, ServiceAccount } from './accounts';
 
 /** What RBAC checks for a request. `name` has `*` for the parts that are only known at run time. */
@@ -23,9 +25,11 @@ const PATRONI: Request[] = [
 const PATH = /^\/(?:api|apis\/([^/]+))\/v1\/namespaces\/\*\/([a-z]+)(?:\/([^/?]+))?(?:\/([a-z]+))?(?:\?|$)/;
 const VERBS: Record<string, string> = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' };
 
-const CALLS: Call[][] = JSON.parse(execFileSync('python3', ['-B', join(__dirname, 'api_calls.py')], {
-  input: JSON.stringify(ACCOUNTS.map(({ files, entries }) => ({ files, entries }))), encoding: 'utf8',
-}));
+/** The calls that the programs of each account can make. */
+function callsOf(accounts: ServiceAccount[]): Call[][] {
+  const input = JSON.stringify(accounts.map(({ files, entries }) => ({ files, entries })));
+  return JSON.parse(execFileSync('python3', ['-B', join(__dirname, 'api_calls.py')], { input, encoding: 'utf8' }));
+}
 
 /** @see https://kubernetes.io/docs/reference/access-authn-authz/authorization/#determine-the-request-verb */
 function toRequests([method, path, isApply, file]: Call): Request[] {
@@ -34,10 +38,6 @@ function toRequests([method, path, isApply, file]: Call): Request[] {
   const resource = subresource ? `${kind}/${subresource}` : kind;
   return [verb, ...isApply || subresource === 'exec' ? ['create'] : []]
     .map((one) => ({ group, resource, verb: one, name, file }));
-}
-
-function requestsOf(account: ServiceAccount): Request[] {
-  return [...CALLS[ACCOUNTS.indexOf(account)].flatMap(toRequests), ...account.name === 'postgresql' ? PATRONI : []];
 }
 
 function allows(grant: Grant, { group, resource, verb, name }: Request): boolean {
@@ -52,18 +52,30 @@ describe.each(ACCOUNTS.map((account) => [account.name, account] as const))('the 
   test('has these rights', () => {
     expect(account.grants.map(describeGrant).sort().join('\n')).toMatchSnapshot();
   });
+});
 
-  test('allows each request of its programs', () => {
-    const denied = requestsOf(account).filter((request) => !account.grants.some((grant) => allows(grant, request)));
-
-    expect(denied.map(({ file, verb, resource, name = '' }) => `${file}: ${verb} ${resource} ${name}`)).toEqual([]);
+describeWithPython('compared with the requests of its programs,', () => {
+  const accounts = sampleOf(ACCOUNTS, 7);
+  let calls: Call[][];
+  beforeAll(() => {
+    calls = callsOf(accounts);
   });
 
-  test('has no right that they don\'t use', () => {
-    const requests = requestsOf(account);
-    const unused = account.grants.filter((grant) => !requests.some((request) => allows(grant, request)));
+  describe.each(accounts.map((account, i) => [account.name, account, i] as const))('the Role of %s', (role, { grants }, i) => {
+    const requestsOfRole = () => [...calls[i].flatMap(toRequests), ...role === 'postgresql' ? PATRONI : []];
 
-    expect(unused.map(describeGrant)).toEqual([]);
+    test('allows each of them', () => {
+      const denied = requestsOfRole().filter((request) => !grants.some((grant) => allows(grant, request)));
+
+      expect(denied.map(({ file, verb, resource, name = '' }) => `${file}: ${verb} ${resource} ${name}`)).toEqual([]);
+    });
+
+    test('has no right that they don\'t use', () => {
+      const requests = requestsOfRole();
+      const unused = grants.filter((grant) => !requests.some((request) => allows(grant, request)));
+
+      expect(unused.map(describeGrant)).toEqual([]);
+    });
   });
 });
 

@@ -81,7 +81,10 @@ describe('the digest of a run', () => {
   });
 });
 
-test('the inputs of a checkout include a symbolic link to a folder', () => {
+// `npm test` also runs in an archive of the sources, and without git
+const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.json'], { cwd: ROOT }).status === 0;
+
+(IS_CHECKOUT ? test : test.skip)('the inputs of a checkout include a symbolic link to a folder', () => {
   expect(Inputs.ofCheckout().files.get('test/programs/cdk8s_patterns')).toBe('../../lib/programs/cdk8s_patterns');
 });
 

@@ -84,12 +84,12 @@ export function testConstruct(name: string, otherProps: object = {}, skipped: st
     test(`${name}.${prop.name} is rejected with a proper error, or part of the output`, () => {
       const path = `${name}.${prop.name}`;
       const valid = { ...testCases.valid(props), ...DEPENDENCIES[name], ...DEPENDENCIES[path], ...otherProps };
-      expect(check(testCases.on(prop, path), (value) => create(name, { ...valid, [prop.name]: value }))).toEqual([]);
+      expect(check(casesOf(prop, path), (value) => create(name, { ...valid, [prop.name]: value }))).toEqual([]);
     });
   }
 
   test(`${name} rejects values that aren't props`, () => {
-    expect(check(testCases.on({ ...props, type: { primitive: 'any' } }, name), (value) => create(name, value))).toEqual([]);
+    expect(check(casesOf({ ...props, type: { primitive: 'any' } }, name), (value) => create(name, value))).toEqual([]);
   });
 }
 
@@ -99,7 +99,7 @@ export function testBackupProp(name: string): void {
   const build = (value: any) => (chart: Chart) => aCluster({ [name]: value }, undefined, chart);
   test(`${name} is rejected with a proper error, or part of the output`, () => {
     expect(() => objectsOf(build(testCases.valid(prop))(aChart()))).not.toThrow();
-    expect(check(testCases.on(prop, `ReplicatedDatabase.${name}`), build)).toEqual([]);
+    expect(check(casesOf(prop, `ReplicatedDatabase.${name}`), build)).toEqual([]);
   });
 }
 
@@ -110,13 +110,13 @@ export function testEngineSpec(valid: (cluster: library.ClusterFacts) => Partial
     test(`EngineSpec.${prop.name} is rejected with a proper error, or part of the output`, () => {
       const build = (value: any) => (chart: Chart) =>
         aBroker(chart, (cluster) => ({ ...valid(cluster), [prop.name]: value }), DEPENDENCIES[`EngineSpec.${prop.name}`]);
-      expect(check(testCases.on(prop, `EngineSpec.${prop.name}`), build)).toEqual([]);
+      expect(check(casesOf(prop, `EngineSpec.${prop.name}`), build)).toEqual([]);
     });
   }
 
   test('a result of bind that isn\'t an EngineSpec is rejected', () => {
     const build = (value: any) => (chart: Chart) => aBroker(chart, undefined, { engine: Object.assign(new MemoEngine(), { bind: () => value }) });
-    expect(check(testCases.on({ name: 'answer', type: { primitive: 'any' } }, 'bind'), build)).toEqual([]);
+    expect(check(casesOf({ name: 'answer', type: { primitive: 'any' } }, 'bind'), build)).toEqual([]);
   });
 }
 
@@ -184,12 +184,16 @@ export function methodArguments(): Call[] {
 /** Tests the arguments of methods. */
 export function testMethods(): void {
   test.each(sampleOf(methodArguments(), 11))('$path is rejected with a proper error, or part of the output', ({ path, parameter, call }) => {
-    expect(check(testCases.on(parameter, path), (value) => call(value, (other) => testCases.valid(other)))).toEqual([]);
+    expect(check(casesOf(parameter, path), (value) => call(value, (other) => testCases.valid(other)))).toEqual([]);
   });
 }
 
+function casesOf(value: Value, path: string): TestCase[] {
+  return testCases.on(value, path, (i, covered) => i % (covered ? STRIDE_COVERED : STRIDE) === 0);
+}
+
 function check(list: TestCase[], build: (value: any) => (chart: any) => unknown): string[] {
-  return list.filter(({ covered }, i) => i % (covered ? STRIDE_COVERED : STRIDE) === 0).flatMap(({ path, hostile, make }, i) => {
+  return list.flatMap(({ path, hostile, make }, i) => {
     const isRendered = ![NOT_RENDERED, NOT_RENDERED_HERE, NOT_FOR_TRIGGERS].some((pattern) => pattern.test(path));
     const wrong = problemWith(build(make()), hostile, isRendered, STRIDE === 1 ? APPS : [APPS[i % APPS.length]]);
     return wrong === undefined ? [] : [`${path} given ${describeValue(hostile)}: ${wrong}`];

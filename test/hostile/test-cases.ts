@@ -1,5 +1,6 @@
 import { Duration, Size } from 'cdk8s';
 import * as library from '../../lib';
+import { ensureEntry } from '../../lib/core';
 import { KEYS as S3_KEYS, aStore } from '../backup/given';
 import { postgresql, valkey } from '../given';
 import type { Assembly, Declaration, Type, Value } from './assembly';
@@ -12,8 +13,24 @@ export interface TestCase {
   readonly hostile: unknown;
   /** Creates the whole argument with the hostile value in it. */
   readonly make: () => unknown;
-  /** Whether the type is already covered at another place. */
+}
+
+interface Factory {
+  readonly of: Declaration;
+  readonly name: string;
+  readonly parameters: Value[];
+}
+
+/** A prop, an argument or an element, at any depth. */
+interface Place {
+  readonly value: Value;
+  readonly path: string;
+  /** The types around it. */
+  readonly visited: string[];
+  /** Whether one of these types is already covered at another place. */
   readonly covered: boolean;
+  /** Creates the whole argument with a value at this place. */
+  readonly wrap: (inner: unknown) => unknown;
 }
 
 /** A trigger uses only the address and login of its target. The props of connections are tested with `connectTo`. */
@@ -73,14 +90,18 @@ function sealed(): string {
 export class TestCases {
   /** Types that are already covered. */
   private readonly known = new Set<string>();
+  private readonly factoriesByType = new Map<string, Factory[]>();
 
   /** `hostile` returns the invalid values for a type, which can be based on a valid one. */
   public constructor(private readonly api: Assembly, private readonly hostile: (type: Type, valid: () => any) => unknown[] = hostileValues) {}
 
-  /** All test cases for one value. */
-  public on(value: Value, path: string, visited: string[] = []): TestCase[] {
-    const here = this.hostile(value.type, () => this.valid(value)).map((hostile) => ({ path, hostile, make: () => hostile, covered: false }));
-    return ONLY_REFERENCED.test(path) ? here : [...here, ...this.nested(value.type, path, visited)];
+  /** The test cases for one value: all, or those that `isWanted` selects by their index. A prop can have millions. */
+  public on(value: Value, path: string, isWanted: (index: number, covered: boolean) => boolean = () => true): TestCase[] {
+    let index = 0;
+    return [...this.places({ value, path, visited: [], covered: false, wrap: (inner) => inner })].flatMap((place) =>
+      this.hostile(place.value.type, () => this.valid(place.value))
+        .filter(() => isWanted(index++, place.covered))
+        .map((hostile) => ({ path: place.path, hostile, make: () => place.wrap(hostile) })));
   }
 
   /** A valid value. */
@@ -112,32 +133,40 @@ export class TestCases {
     return [...(declaration.interfaces ?? []).flatMap((base) => this.api[base] ? this.props(this.api[base]) : []), ...(declaration.properties ?? [])];
   }
 
-  private nested(type: Type, path: string, visited: string[]): TestCase[] {
+  /** A place, and all places in its value. */
+  private* places(place: Place): Generator<Place> {
+    yield place;
+    for (const inner of ONLY_REFERENCED.test(place.path) ? [] : this.nested(place)) {
+      yield* this.places(inner);
+    }
+  }
+
+  private nested(place: Place): Place[] {
+    const { value: { type }, path, wrap } = place;
     if (type.collection !== undefined) {
       const { kind, elementtype } = type.collection;
-      return this.on({ name: 'element', type: elementtype }, `${path}[]`, visited)
-        .map((testCase) => ({ ...testCase, make: () => kind === 'array' ? [testCase.make()] : { [KEYS[path.replace(/.*\./, '')] ?? 'a']: testCase.make() } }));
+      const around = (inner: unknown) => kind === 'array' ? [inner] : { [KEYS[path.replace(/.*\./, '')] ?? 'a']: inner };
+      return [{ ...place, value: { name: 'element', type: elementtype }, path: `${path}[]`, wrap: (inner) => wrap(around(inner)) }];
     }
     const declaration = type.fqn === undefined ? undefined : this.api[type.fqn];
-    if (declaration === undefined || visited.includes(declaration.fqn)) {
+    if (declaration === undefined || place.visited.includes(declaration.fqn)) {
       return [];
     }
-    const [inner, covered] = [[...visited, declaration.fqn], this.known.has(declaration.fqn)];
+    const [visited, covered] = [[...place.visited, declaration.fqn], place.covered || this.known.has(declaration.fqn)];
     this.known.add(declaration.fqn);
     if (declaration.datatype) {
-      return this.props(declaration).flatMap((prop) => this.on(prop, `${path}.${prop.name}`, inner).map((testCase) => ({
-        ...testCase,
-        make: () => ({ ...this.validStruct(declaration), [prop.name]: testCase.make() }),
-        covered: covered || testCase.covered,
-      })));
+      return this.props(declaration).map((prop) => ({
+        value: prop, path: `${path}.${prop.name}`, visited, covered, wrap: (inner) => wrap({ ...this.validStruct(declaration), [prop.name]: inner }),
+      }));
     }
-    return declaration.kind === 'enum' ? [] : this.factories(declaration).flatMap(({ of, name, parameters }) => parameters.flatMap((parameter, i) =>
-      this.on(parameter, `${path}=${of.name}.${name}(${parameter.name})`, inner).map((testCase) => ({
-        ...testCase,
-        make: () => this.exported(of)[name](
-          ...parameters.map((other, k) => k === i ? testCase.make() : other.optional ? undefined : this.valid(other))),
-        covered: covered || testCase.covered,
-      }))));
+    return declaration.kind === 'enum' ? [] : this.factories(declaration).flatMap(({ of, name, parameters }) => parameters.map((parameter, i) => ({
+      value: parameter,
+      path: `${path}=${of.name}.${name}(${parameter.name})`,
+      visited,
+      covered,
+      wrap: (inner: unknown) =>
+        wrap(this.exported(of)[name](...parameters.map((other, k) => k === i ? inner : other.optional ? undefined : this.valid(other)))),
+    })));
   }
 
   private validStruct(declaration: Declaration): any {
@@ -147,12 +176,12 @@ export class TestCases {
   }
 
   /** The static methods that return this type or a subtype, also of other classes. */
-  public factories(declaration: Declaration): { readonly of: Declaration; readonly name: string; readonly parameters: Value[] }[] {
-    return Object.values(this.api).flatMap((of) => (of.methods ?? [])
+  public factories(declaration: Declaration): Factory[] {
+    return ensureEntry(this.factoriesByType, declaration.fqn, () => Object.values(this.api).flatMap((of) => (of.methods ?? [])
       .filter((method) => method.static && this.isA(method.returns?.type.fqn, declaration))
       .map(({ name, parameters = [] }) => ({ of, name, parameters })))
       // an ApiObject isn't valid at all places
-      .filter(({ parameters }) => !parameters.some(({ type }) => type.fqn === 'cdk8s.ApiObject'));
+      .filter(({ parameters }) => !parameters.some(({ type }) => type.fqn === 'cdk8s.ApiObject')));
   }
 
   private isA(fqn: string | undefined, wanted: Declaration): boolean {

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { chmodSync, readFileSync } from 'fs';
 import { join } from 'path';
 import type { KubeObject } from '../../lib/analysis/objects';

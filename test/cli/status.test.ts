@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { chmodSync, readFileSync } from 'fs';
 import { join } from 'path';
 import { statusOf } from '../../lib/analysis/status';
@@ -63,7 +62,7 @@ describe('a wait', () => {
   ])('%s', async (_, snapshots, state) => {
     const read = async () => {
       const snapshot = snapshots.shift() ?? WAITING;
-      if (snapshot instanceof Error) throw snapshot;
+      if (snapshot instanceof InputError) throw snapshot;
       return { snapshot, status: statusOf(snapshot) };
     };
     const warn = jest.fn();

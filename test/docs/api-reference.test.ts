@@ -22,11 +22,12 @@ describe('API reference, generated from the jsii assembly', () => {
   /** The names of the types, by the title of their topic. */
   const topics = Object.fromEntries(text.split(/^## /m).slice(1)
     .map((topic) => [topic.split('\n')[0], [...topic.matchAll(/^### (\w+)$/gm)].map(([, name]) => name)]));
+  const sections = text.split(/^#{2,3} /m);
 
   /** The row of a prop or the item of a method, given as `Type.member`, or the whole section of a type. */
   function entryOf(path: string): string {
     const [type, member] = path.split('.');
-    const section = text.split(/^#{2,3} /m).find((part) => part.startsWith(`${type}\n`)) ?? '';
+    const section = sections.find((part) => part.startsWith(`${type}\n`)) ?? '';
     const starts = [`| \`${member}\` |`, `- **${path}**`, `- **${member}**`];
     return member === undefined ? section : section.split(/\n(?! )/).find((entry) => starts.some((start) => entry.startsWith(start))) ?? '';
   }

@@ -1,5 +1,7 @@
 // Jest loads all modules again for each file, which takes longer than most tests. This environment has the function
 // `requireShared`, which loads a module with Node itself, so once for each worker. shared-modules.ts uses it.
+const hooks = require('node:async_hooks');
+const { setFlagsFromString } = require('node:v8');
 const { mapSourcePosition } = require('@cspotcode/source-map-support');
 const { TestEnvironment } = require('jest-environment-node');
 
@@ -8,6 +10,20 @@ const inSources = (stack) => stack.replace(/([^ (]+\.ts):(\d+):(\d+)/g, (_, sour
   const position = mapSourcePosition({ source, line: Number(line), column: column - 1 });
   return `${source}:${position.line}:${position.column + 1}`;
 });
+
+// Node 20 optimises functions so early that it costs a tenth of the tests' CPU time. Later versions have other thresholds.
+if (process.versions.node.startsWith('20.')) {
+  setFlagsFromString('--interrupt-budget=1000000');
+}
+
+// jest makes a storage for each file, and never disables it. Before Node 24, each enabled one slows down every later promise.
+const storages = [];
+hooks.AsyncLocalStorage = class extends hooks.AsyncLocalStorage {
+  constructor(...options) {
+    super(...options);
+    storages.push(this);
+  }
+};
 
 module.exports = class extends TestEnvironment {
   constructor(config, context) {
@@ -32,11 +48,19 @@ module.exports = class extends TestEnvironment {
       // shared modules print to the console of the test file, with its mocks
       this.ownConsole = globalThis.console;
       globalThis.console = this.global.console;
+      // and they read its variables
+      this.ownVariables = { ...process.env };
+      this.global.process.env = process.env;
     }
   }
 
   async teardown() {
-    globalThis.console = this.ownConsole ?? globalThis.console;
+    if (this.shares) {
+      globalThis.console = this.ownConsole;
+      Object.keys(process.env).filter((name) => !(name in this.ownVariables)).forEach((name) => delete process.env[name]);
+      Object.assign(process.env, this.ownVariables);
+    }
+    storages.splice(0).forEach((storage) => storage.disable());
     await super.teardown();
   }
 };

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { ApiObject, App, Chart, JsonPatch, YamlOutputType } from 'cdk8s';
 import * as fc from 'fast-check';
 import { Patch, PatternApp } from '../../../lib';

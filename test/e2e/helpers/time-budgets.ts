@@ -10,7 +10,7 @@ export interface TimeBudget {
 
 /**
  * From apply to all pods ready except the controller's, with the images on the nodes. This time depends on the processor: the start of the
- * pipeline with RabbitMQ keeps two cores of 2 GHz busy for 53 to 66 s.
+ * pipeline with RabbitMQ keeps two cores of 2 GHz busy for 50 to 66 s.
  */
 export const UP: TimeBudget = { expected: 60, budget: 100 };
 

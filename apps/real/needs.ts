@@ -24,8 +24,10 @@ export interface Met {
   readonly missing: string[];
 }
 
-export function metNeeds(): Met[] {
-  return [...new Set(VARIANTS.map(({ name }) => name))].flatMap((app) => {
+export const APPS: string[] = [...new Set(VARIANTS.map(({ name }) => name))];
+
+export function metNeeds(apps: string[] = APPS): Met[] {
+  return apps.flatMap((app) => {
     const forms = new Map(VARIANTS.filter(({ name }) => name === app).map(({ form, make }) => [form, objectsOf(make())]));
     const needs: { [need: string]: string | string[] } = JSON.parse(readFileSync(join(__dirname, app, 'needs.json'), 'utf8'));
     return Object.entries(needs).map(([need, places]) => {

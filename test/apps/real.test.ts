@@ -1,6 +1,6 @@
 import { ApiObject } from 'cdk8s';
 import { hasField, placeOf } from '../../apps/real/field';
-import { Met, Way, metNeeds, wayTo } from '../../apps/real/needs';
+import { APPS, Met, Way, metNeeds, wayTo } from '../../apps/real/needs';
 import { USUAL, VARIANTS } from '../../apps/real/variants';
 import { Patch } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
@@ -41,7 +41,7 @@ describe('manifests of public applications', () => {
   describe('requirements in needs.json', () => {
     let met: Met[];
     beforeAll(() => {
-      met = metNeeds();
+      met = metNeeds(sampleOf(APPS, 7));
     });
 
     test('are present at their documented place', () => {

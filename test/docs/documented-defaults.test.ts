@@ -60,7 +60,7 @@ const compared = new Set<Value>();
 const canDependOnConstruct = ({ type }: Value, { path }: Usage) => type.collection === undefined && path.split(/[.[]/).length <= 3;
 
 describe('a documented default renders the same as an omitted prop', () => {
-  test.each(sampleOf(structs.filter(({ name }) => usagesOf(name).length > 0), 7))('$name', (struct) => {
+  test.each(sampleOf(structs.filter(({ name }) => usagesOf(name).length > 0), 17))('$name', (struct) => {
     const props = new TestCases(api).props(struct).filter((prop) => expressionOf(prop) !== undefined);
     const different = usagesOf(struct.name).flatMap((usage) => {
       const due = props.filter((prop) => !(prop.name in usage.given) && (!compared.has(prop) || canDependOnConstruct(prop, usage)));

@@ -5,7 +5,7 @@ import * as ts from 'typescript';
 import * as library from '../../lib';
 import { aChart, aDatabase, aWebApp, objectsOf } from '../given';
 import { MANUAL } from '../markdown';
-import { sampleOf } from '../sweep';
+import { sampleOf, testIfFull } from '../sweep';
 
 const ROOT = join(__dirname, '..', '..');
 const { compilerOptions } = ts.parseConfigFileTextToJson('tsconfig.json', readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')).config;
@@ -63,7 +63,7 @@ describe('examples of the docs', () => {
   beforeAll(() => (['log', 'warn'] as const).forEach((method) => jest.spyOn(console, method).mockImplementation()));
   afterAll(() => jest.restoreAllMocks());
 
-  test('compile', () => {
+  testIfFull('compile', () => {
     const folder = mkdtempSync(join(ROOT, 'test', 'examples-'));
     try {
       const files = examples.map(({ page, line, text }) => {

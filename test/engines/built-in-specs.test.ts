@@ -7,7 +7,7 @@ import {
 } from '../../lib';
 import { aStore } from '../backup/given';
 import { aChart, objectsOf, rabbitmq, valkey } from '../given';
-import { runs } from '../sweep';
+import { runs, sampleOf } from '../sweep';
 import { MYSQL } from './mysql/sample';
 import { POSTGRESQL } from './postgresql/sample';
 import { RABBITMQ } from './rabbitmq/sample';
@@ -37,7 +37,7 @@ class AsCustomEngine extends Engine {
 
 const tls = ServerTls.fromSecret(AppSecret.existing('orders-tls', ['tls.crt', 'tls.key', 'ca.crt']));
 
-describe.each<[string, EngineSample, Engine]>([
+describe.each(sampleOf<[string, EngineSample, Engine]>([
   ['PostgreSQL', POSTGRESQL, DatabaseEngine.postgresql({
     version: PostgresVersion.V17, tls, extensions: [{ name: 'pg_cron' }], logicalSlots: [{ name: 'changes', database: 'orders' }],
   })],
@@ -45,7 +45,7 @@ describe.each<[string, EngineSample, Engine]>([
   ['RabbitMQ', RABBITMQ, rabbitmq({ tls, tlsBetweenMembers: true, protocols: Object.values(RabbitmqProtocol) })],
   // only DATA has backups
   ['Valkey', { ...VALKEY, props: WITH_ACCOUNTS.props }, valkey({ tls })],
-])('%s as a custom engine', (_, sample, fullest) => {
+], 4))('%s as a custom engine', (_, sample, fullest) => {
   /** Only the controllers of custom engines have the deprecated programs, and their backup programs more rights. */
   const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(sample, aChart(), props))
     .filter(({ kind, metadata }) => !['Deployment', 'CronJob'].includes(kind) && !metadata.name.includes('-programs-'))
@@ -62,7 +62,7 @@ describe.each<[string, EngineSample, Engine]>([
       backup: fc.constant({ store: aStore() }),
       restoreFrom: fc.constant({ store: aStore(), path: 'shop/earlier' }),
     }, { requiredKeys: [] });
-    fc.assert(fc.property(fc.oneof(sample.props, fc.constant({ engine: fullest })), others, (own, more) => {
+    fc.assert(fc.property(fc.oneof(sample.props(), fc.constant({ engine: fullest })), others, (own, more) => {
       const props = { engine: sample.engine(), ...own, ...more };
       expect(render({ ...props, engine: new AsCustomEngine(props.engine) })).toEqual(render(props));
     }), { seed: 20_264, numRuns: runs(40), endOnFailure: true });

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { Construct } from 'constructs';
 import { ClusterFacts, Engine, EngineConformance, EngineSpec } from '../../lib';
 import { ENGINES } from './list';
@@ -9,7 +8,7 @@ beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 afterAll(() => jest.restoreAllMocks());
 
 describe('EngineConformance with a valid engine', () => {
-  test.each(sampleOf(ENGINES, 3))('has no findings for $what', ({ engine, changed }) => {
+  test.each(sampleOf(ENGINES, ENGINES.length))('has no findings for $what', ({ engine, changed }) => {
     const later = changed.flatMap(([, props]) => props.engine ?? []);
     expect(EngineConformance.findings(engine(), later)).toEqual([]);
   });

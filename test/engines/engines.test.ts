@@ -41,6 +41,10 @@ describe.each(ENGINES)('a cluster of $what', (sample) => {
 
 describe.each(sampleOf(ENGINES, ENGINES.length))('a cluster of $what', (sample) => {
   const built = (props: Partial<ClusterProps> = {}, id?: string): any[] => objectsOf(aCluster(sample, aChart(), props, id));
+  let variants: any[][];
+  beforeAll(() => {
+    variants = [{}, ...sample.changed.map(([, props]) => props)].map((props) => built(props));
+  });
 
   test.each(sampleOf(changesOf(sample), 3))('can be updated with another %s without changes of names or immutable fields', (_, props) => {
     // a new member may have a Service of its own
@@ -76,12 +80,11 @@ describe.each(sampleOf(ENGINES, ENGINES.length))('a cluster of $what', (sample) 
   });
 
   test.each(KUBERNETES_MINORS)('is valid for Kubernetes %s', (minor) => {
-    const objects = [{}, ...sample.changed.map(([, props]) => props)].flatMap((props) => built(props));
-    expect(objects.flatMap((object) => schemaErrors(object, minor))).toEqual([]);
+    expect(variants.flat().flatMap((object) => schemaErrors(object, minor))).toEqual([]);
   });
 
   test('sets all fields whose defaults an apply wouldn\'t update', () => {
-    expect([{}, ...sample.changed.map(([, props]) => props)].flatMap((props) => unsettled(built(props)))).toEqual([]);
+    expect(variants.flatMap((objects) => unsettled(objects))).toEqual([]);
   });
 
   test('the probes of its controller have a timeout for slow nodes', () => {

@@ -38,6 +38,6 @@ export const MEMO: EngineSample = {
   pattern: 'MessageBroker',
   engine: () => new MemoEngine(),
   changed: [['version', { engine: new MemoEngine(undefined, '1.3.0') }]],
-  props: fc.constant({}),
+  props: () => fc.constant({}),
   logsIn: false,
 };

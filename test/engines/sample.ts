@@ -18,8 +18,8 @@ export interface EngineSample {
   readonly engine: () => Engine;
   /** Changes of a cluster that must not replace objects, by the name of what changes. */
   readonly changed: [string, Partial<ClusterProps>][];
-  /** Random valid props of this engine. */
-  readonly props: fc.Arbitrary<Partial<ClusterProps>>;
+  /** Random valid props of this engine. It is a function, because fast-check is slow to prepare a pattern. */
+  readonly props: () => fc.Arbitrary<Partial<ClusterProps>>;
   /** The connection target of apps. Default: the cluster. */
   readonly target?: (cluster: any, props: Partial<ClusterProps>) => IConnectable;
   /** Props that a cluster with the longest possible name needs. */
@@ -34,7 +34,7 @@ export const SECRET = 'existing-secret';
 /** Common properties of brokers with accounts. */
 export const WITH_ACCOUNTS: Pick<EngineSample, 'pattern' | 'props' | 'target' | 'logsIn'> = {
   pattern: 'MessageBroker',
-  props: fc.record({
+  props: () => fc.record({
     accounts: fc.uniqueArray(fc.record({ name: fc.stringMatching(/^[a-z]([-a-z0-9]{0,20}[a-z0-9])?$/) }), { minLength: 1, maxLength: 3, selector: ({ name }) => name }),
     systemCredentials: fc.constantFrom(Credentials.generated(), Credentials.fromSecret(SECRET)),
   }, { requiredKeys: [] }),

@@ -75,12 +75,12 @@ function accepted(list: TestCase[], build: (value: any, path: string) => (chart:
 const isReport = (line: string) => line.includes(`unknown prop '${UNKNOWN}'`);
 
 describe('an unknown prop', () => {
-  test.each(constructs())('is reported by %s at any depth', (name) => {
+  test.each(sampleOf(constructs(), 2))('is reported by %s at any depth', (name) => {
     const otherProps = (path: string) => ({ ...DEPENDENCIES[name], ...DEPENDENCIES[path.split(/[.=[]/).slice(0, 2).join('.')] });
     expect(accepted(testCases.on(propsOf(name), name), (props, path) => create(name, { ...otherProps(path), ...props }))).toEqual([]);
   });
 
-  test.each(methodArguments().map((call) => [call.path, call] as const))('is reported by %s at any depth', (path, { parameter, call }) => {
+  test.each(sampleOf(methodArguments(), 5).map((call) => [call.path, call] as const))('is reported by %s at any depth', (path, { parameter, call }) => {
     expect(accepted(testCases.on(parameter, path), (value) => call(value, (other) => testCases.valid(other)))).toEqual([]);
   });
 

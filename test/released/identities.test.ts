@@ -8,6 +8,7 @@ import {
 import { Shop } from '../../apps/shop/shop';
 import { aChart, aDatabase, aOneOffJob, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf, postgresql } from '../given';
 import { identities, immutable, names } from '../identities';
+import { testIfFull } from '../sweep';
 
 // Names, ids, selectors and immutable fields that existing clusters and tools depend on. A change is breaking: it replaces objects or loses data.
 
@@ -276,7 +277,7 @@ describe('reproducible output', () => {
     expect(again.synthYaml()).toBe(here.synthYaml());
   });
 
-  test('another process renders the same bytes', () => {
+  testIfFull('another process renders the same bytes', () => {
     const program = 'const { App } = require("cdk8s"); const app = new App(); new (require("./apps/shop/shop").Shop)(app, "shop"); process.stdout.write(app.synthYaml());';
     const there = execFileSync(process.execPath, ['-r', 'ts-node/register', '-e', program], { cwd: `${__dirname}/../..`, encoding: 'utf8', maxBuffer: 1 << 24 });
     expect(there).toBe(here.synthYaml());

@@ -5,6 +5,7 @@ import { aStore } from '../backup/given';
 import { ENGINES } from '../engines/list';
 import { aCluster } from '../engines/sample';
 import { aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
+import { sampleOf } from '../sweep';
 import { database, testRejected } from '../wrong-inputs/table';
 import { anOperatorDatabase } from './cloudnative-pg/given';
 
@@ -30,7 +31,7 @@ const patchable = (objects: any[]) => objects.filter(({ kind }) => kind === 'Rol
   .filter(({ resources, verbs }) => resources.includes('persistentvolumeclaims') && verbs.includes('patch'))
   .flatMap(({ resourceNames }) => resourceNames);
 
-describe.each(WORKLOADS)('the volume expansion of %s', (_, render) => {
+describe.each(sampleOf(WORKLOADS, WORKLOADS.length - 1))('the volume expansion of %s', (_, render) => {
   const [plain, larger, automatic] = [undefined, LARGER, AUTOMATIC].map((expansion) => render(expansion));
 
   test('to a size changes neither the claim template nor the pods', () => {

@@ -15,7 +15,7 @@ const size = Size.gibibytes(50);
 const specsOf = (objects: any[], ...kinds: string[]) => objects.filter(({ kind }) => kinds.includes(kind)).map(({ spec }) => spec);
 const rules = (before: any[], after: any[]) => analyzeUpdate(before, after).findings.map(({ severity, rule }) => `${severity} ${rule}`);
 
-describe.each(sampleOf(ENGINES, 3).map((engine) => [engine.what, engine] as const))('the hibernation of %s', (_, engine) => {
+describe.each(sampleOf(ENGINES, ENGINES.length).map((engine) => [engine.what, engine] as const))('the hibernation of %s', (_, engine) => {
   const storage = { size, expansion: { size }, whenScaled: ClaimRetention.DELETE };
   const render = (props: Partial<ClusterProps>) => objectsOf(aCluster(engine, aChart(), { storage, ...props }));
   const [awake, hibernated] = [{}, { hibernate: true }].map(render);

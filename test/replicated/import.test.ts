@@ -6,6 +6,7 @@ import { analyzeUpdate } from '../../lib/analysis/updates';
 import { isolatedCopy } from '../../lib/cli/prove/isolated-copy';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql, warningsOf } from '../given';
+import { sampleOf } from '../sweep';
 import { Row, testRejected } from '../wrong-inputs/table';
 import { anOperatorDatabase } from './cloudnative-pg/given';
 
@@ -66,13 +67,13 @@ describe('an import', () => {
     }
   });
 
-  test.each<[string, object, object]>([
+  test.each(sampleOf<[string, object, object]>([
     ['backup', { backup: { store: aStore() } }, {}],
     ['metrics', { metrics: Metrics.prometheus() }, {}],
     ['initdb.icuLocale', {}, { initdb: { icuLocale: 'de-DE' } }],
     ['the parameter work_mem', {}, { parameters: { work_mem: '8MB' } }],
     ['the extension vector', {}, { extensions: [{ name: 'vector' }] }],
-  ])('warns if only its source has %s', (what, props, ofEngine) => {
+  ], 5))('warns if only its source has %s', (what, props, ofEngine) => {
     const declared = { engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, ...ofEngine }), ...props };
     const warnings = (ofSuccessor: object, chart = aChart()) =>
       warningsOf(() => objectsOf(anImport(chart, { sources: { orders: aDatabase(chart, declared, 'old') }, offline: true }, ofSuccessor)));

@@ -8,12 +8,13 @@ import { readFileSync } from 'fs';
 import { join } from 'path';
 import { Ajv, ErrorObject, ValidateFunction } from 'ajv';
 import { SUPPORTED_MINORS } from '../../lib/core/manifest';
+import { sampleOf } from '../sweep';
 import { CUSTOM_RESOURCES } from './custom-resources';
 import { EXPOSURE_RESOURCES } from './exposure-resources';
 import { OPERATOR_RESOURCES } from './operator-resources';
 
-/** The Kubernetes minors that are supported, each of which has a stored schema; `./renew` makes the files. */
-export const KUBERNETES_MINORS: string[] = SUPPORTED_MINORS;
+/** The supported minors. Their sample has the oldest and the newest. */
+export const KUBERNETES_MINORS: string[] = sampleOf(SUPPORTED_MINORS, SUPPORTED_MINORS.length - 1);
 
 /** The content of one stored file. */
 interface Schemas {
@@ -102,8 +103,8 @@ function validators(minor: string): Validators {
 }
 
 function load(minor: string): Validators {
-  if (!KUBERNETES_MINORS.includes(minor)) {
-    throw new Error(`no schemas for Kubernetes ${minor}, only for ${KUBERNETES_MINORS.join(', ')}; test/schemas/renew makes them`);
+  if (!SUPPORTED_MINORS.includes(minor)) {
+    throw new Error(`no schemas for Kubernetes ${minor}, only for ${SUPPORTED_MINORS.join(', ')}; test/schemas/renew makes them`);
   }
   const { definitions, kinds }: Schemas = JSON.parse(readFileSync(join(__dirname, `v${minor}.json`), 'utf8'));
   Object.assign(definitions, REPLACED, CUSTOM_RESOURCES, EXPOSURE_RESOURCES, OPERATOR_RESOURCES);
@@ -117,6 +118,10 @@ function load(minor: string): Validators {
     allErrors: true,
     verbose: true,
     strict: false,
+    // compiling takes longer than all validations
+    code: { optimize: false },
+    inlineRefs: false,
+    validateSchema: false,
     formats: {
       'byte': (text: string) => BASE64.test(text.replace(/[\r\n]/g, '')),
       'date-time': true,

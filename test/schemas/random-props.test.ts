@@ -129,8 +129,9 @@ const commonProps = (sample: EngineSample): fc.Arbitrary<Partial<ClusterProps>> 
   ).map(([promise, props, list, limited]) => ({ ...props, ...promise, ...(limited ? { zones: list } : {}) }));
 };
 
+const OWN_PROPS = new Map(ENGINES.map((sample) => [sample, sample.props()]));
 const cluster: fc.Arbitrary<Cluster> = fc.constantFrom(...ENGINES).chain((sample) =>
-  fc.tuple(commonProps(sample), sample.props).map(([common, own]) => ({ sample, props: { ...common, ...own } })));
+  fc.tuple(commonProps(sample), OWN_PROPS.get(sample)!).map(([common, own]) => ({ sample, props: { ...common, ...own } })));
 
 interface Site {
   readonly names: string[];

@@ -50,7 +50,7 @@ describe('a failed deploy is rolled back', () => {
     ['the resources and a parameter of MySQL', database({ engine: mysql() }), database({ engine: mysql({ max_connections: '77' }), ...LARGER })],
     ['the resources and a parameter of RabbitMQ', broker(), broker({ parameters: { heartbeat: '33' } }, LARGER)],
     ['the CPU and a parameter of Valkey', store(), store({ engine: valkey({ parameters: { hz: '20' } }), resources: { cpu: '3' } })],
-  ], 3))('after a change of %s', (_, before, after) => {
+  ], 7))('after a change of %s', (_, before, after) => {
     const { obstacles, charts } = rollbackOf(deployed(before, after));
 
     expect(obstacles).toEqual([]);
@@ -90,7 +90,7 @@ describe('a failed deploy is not rolled back', () => {
     ['a migration of a stopped app', migrating('before', {}, recreating), migrating('before', NEWER, recreating), 'has started'],
     ['a Secret', raw('v1', 'Secret', { data: { a: 'YQ==' } }), raw('v1', 'Secret', { data: { a: 'Yg==' } }), 'data.a'],
     ['an unknown kind', raw('example.com/v1', 'Thing', { spec: { a: 1 } }), raw('example.com/v1', 'Thing', { spec: { a: 2 } }), 'spec.a'],
-  ], 3))('after a change of %s', (_, before, after, reason) => {
+  ], 7))('after a change of %s', (_, before, after, reason) => {
     expect(obstaclesOf(deployed(before, after))).toContain(reason);
   });
 

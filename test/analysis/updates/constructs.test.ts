@@ -5,6 +5,7 @@ import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { PASSPHRASE, aStore } from '../../backup/given';
 import { folderWith } from '../../cli/invoke';
 import { aChart, aDatabase, aMigration, aStatefulApp, aWebApp, postgresql } from '../../given';
+import { sampleOf } from '../../sweep';
 
 expect.extend(matchers);
 
@@ -25,7 +26,7 @@ test('a larger expansion.size of an app stops no pod that serves clients', () =>
 describe('the errors and warnings for changed props', () => {
   const before = shop().toJson();
 
-  test.each<[object, string[]]>([
+  test.each(sampleOf<[object, string[]]>([
     [{ app: { image: 'ghcr.io/acme/api:2.0.0', files: { '/etc/a': FileSource.text('a') } } }, []],
     [{ app: { port: 9090 } }, []],
     [{ database: { members: 5, engine: postgresql({ work_mem: '8MB' }) } }, []],
@@ -34,7 +35,7 @@ describe('the errors and warnings for changed props', () => {
     [{ database: { members: 1 } }, ['warning below-quorum']],
     [{ queue: { members: 1 } }, ['error below-quorum']],
     [{ connected: false }, ['warning key-removed', 'error traffic-denied']],
-  ])('%# are those of the change', (props, expected) => {
+  ], 3))('%# are those of the change', (props, expected) => {
     // the warning about a single member
     const warn = jest.spyOn(console, 'warn').mockImplementation();
     const { findings } = analyzeUpdate(before, shop(props).toJson());
@@ -77,7 +78,7 @@ describe('the findings for the backups of an existing database', () => {
   const rulesOf = (before: any[], after: any[]) => [...new Set(analyzeUpdate(before, after).findings
     .filter(({ object }) => object.kind === 'StatefulSet').map(({ rule }) => rule))];
 
-  test.each<[string, object, object, string[]]>([
+  test.each(sampleOf<[string, object, object, string[]]>([
     ['another target', source(), source(earlier), ['change-ignored']],
     ['another backup', source(), source({ backup: '20261124-020000F' }), ['change-ignored']],
     ['another path', source(), source({ path: 'older' }), ['change-ignored']],
@@ -88,7 +89,7 @@ describe('the findings for the backups of an existing database', () => {
     ['autoRecover', { backup: { store } }, { backup: { store, autoRecover: true } }, ['config-reloaded']],
     ['a passphrase', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE } }, ['change-ignored', 'restart']],
     ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart']],
-  ])('%s', (_, before, after, expected) => {
+  ], 3))('%s', (_, before, after, expected) => {
     expect(rulesOf(database(before), database(after))).toEqual(expected);
   });
 

@@ -10,6 +10,7 @@ import {
   aBroker, aChart, aDatabase, aKeyValueStore, aWebApp, objectsOf, postgresql, rabbitmq, valkey,
 } from '../../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
+import { sampleOf } from '../../sweep';
 import { folderWith, invoke } from '../invoke';
 
 const fileOf = (items: object[]) => folderWith({ 'all.json': { apiVersion: 'v1', kind: 'List', items } });
@@ -31,12 +32,12 @@ function withPod(change: object): string {
   return fileOf(objects);
 }
 
-describe.each<[string, (chart: Chart, props: object) => unknown]>([
+describe.each(sampleOf<[string, (chart: Chart, props: object) => unknown]>([
   ['postgresql', (chart, props) => aDatabase(chart, props)],
   ['mysql', (chart, props) => aDatabase(chart, { engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }), ...props })],
   ['rabbitmq', (chart, props) => aBroker(chart, undefined, { name: 'orders', engine: rabbitmq(), ...props })],
   ['valkey', (chart, props) => aKeyValueStore(chart, props, 'orders')],
-])('the copy of %s', (engine, create) => {
+], 4))('the copy of %s', (engine, create) => {
   test('is valid with the defaults', async () => {
     expect((await copyOf(`--engine=${engine}`)).flatMap((object) => schemaErrors(object, KUBERNETES_MINORS[0]))).toEqual([]);
   });

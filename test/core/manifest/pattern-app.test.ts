@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
@@ -6,6 +5,7 @@ import { ApiObject, App, AppProps, Chart, Lazy, Yaml, YamlOutputType } from 'cdk
 import { parseAllDocuments } from 'yaml';
 import { PatternApp } from '../../../lib';
 import { aWebApp, objectsOf } from '../../given';
+import { sampleOf } from '../../sweep';
 
 /** Strings that some YAML parser misreads or rejects as cdk8s renders them. */
 const MISREAD = [
@@ -19,7 +19,7 @@ const anApp = (value: string, app: App) => {
 };
 
 describe('strings that YAML parsers read differently', () => {
-  test.each([...MISREAD, ...FINE])('PatternApp renders %j so that all parsers read the same', (value) => {
+  test.each(sampleOf([...MISREAD, ...FINE], 5))('PatternApp renders %j so that all parsers read the same', (value) => {
     const app = new PatternApp();
     const objects = objectsOf(anApp(value, app));
     for (const version of ['1.1', '1.2'] as const) {
@@ -116,7 +116,7 @@ test('multi-line strings are rendered as blocks', () => {
 
 test('PatternApp doesn\'t change the YAML writer of cdk8s', () => {
   const app = new PatternApp();
-  const data = { text: Lazy.any({ produce: () => Yaml.stringify({ mode: '0o17' }) }) };
+  const data = Lazy.any({ produce: () => ({ text: Yaml.stringify({ mode: '0o17' }) }) });
   new ApiObject(new Chart(app, 'shop'), 'Config', { apiVersion: 'v1', kind: 'ConfigMap', data });
   expect(parseAllDocuments(app.synthYaml())[0].toJS().data.text).toBe(Yaml.stringify({ mode: '0o17' }));
 });

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { readFileSync, readdirSync } from 'fs';
 import { dirname, join } from 'path';
 import { ApiObject, ApiObjectMetadataDefinition, App, Chart, Lazy, Size } from 'cdk8s';
@@ -62,7 +61,7 @@ function recordChanges(): () => string[] {
 
 afterEach(() => jest.restoreAllMocks());
 
-describe.each([PatternApp, App])('a synthesis with %p', (AppClass) => {
+describe.each(sampleOf([PatternApp, App], 2))('a synthesis with %p', (AppClass) => {
   test.each(sampleOf(APPS, 5))('of %s changes no construct, and is the same if locked, repeated or after a failure', (_, fill) => {
     const build = (outdir: string, check = () => {}): App => {
       const app = new AppClass({ outdir });

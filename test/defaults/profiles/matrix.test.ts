@@ -159,7 +159,7 @@ beforeAll(() => jest.spyOn(console, 'warn').mockImplementation((text) =>
 afterAll(() => jest.restoreAllMocks());
 
 describe('all patterns resolve names, reach their connections, admit probes and scrapers, and reject unrelated pods', () => {
-  test.each(sampleOf([...PRESETS, ...DIFFERENT], 13))('on %s', (_, profile, cluster) => {
+  test.each(sampleOf([...PRESETS, ...DIFFERENT], PRESETS.length + DIFFERENT.length))('on %s', (_, profile, cluster) => {
     const objects = render(profile, cluster);
     expect(problemsOn(cluster, objects)).toEqual([]);
     expect(objects.flatMap((object) => schemaErrors(object, SUPPORTED_MINORS[0]))).toEqual([]);

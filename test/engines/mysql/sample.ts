@@ -3,14 +3,14 @@ import { Credentials, Database, DatabaseEngine, Metrics, MysqlImage, MysqlVersio
 import { mysql } from '../../given';
 import { ClusterProps, EngineSample, SECRET } from '../sample';
 
-const databases: fc.Arbitrary<Database[]> = fc.uniqueArray(
+const databases = (): fc.Arbitrary<Database[]> => fc.uniqueArray(
   fc.record({ name: fc.stringMatching(/^[a-z]([a-z0-9_]{0,29}[a-z0-9])?$/), owned: fc.boolean(), credentials: fc.constantFrom(undefined, Credentials.generated()) }),
   { minLength: 1, maxLength: 3, selector: ({ name }) => name.replace(/_/g, '-') },
   // no database's name ends so, so that no two have one owner, and none has a reserved name
 ).map((list) => list.map(({ owned, name, ...rest }) => ({ name, owner: owned ? `${name}_` : undefined, ...rest })))
   .filter((list) => list.every(({ name }) => !['mysql', 'sys', 'root', 'actor', 'replication', 'superuser', 'provisioner', 'ndbinfo'].includes(name)));
 
-const engines = fc.tuple(
+const engines = () => fc.tuple(
   fc.constantFrom(MysqlVersion.V8_4, MysqlVersion.V9_7, MysqlVersion.of('9.7.3')),
   fc.record<any>({
     max_connections: fc.integer({ min: 1, max: 100_000 }).map(String),
@@ -36,8 +36,9 @@ export const MYSQL: EngineSample = {
     ['parameter', { engine: mysql({ max_connections: '200' }) }],
     ['list of databases', { databases: [{ name: 'orders' }, { name: 'stock' }] }],
   ],
-  props: fc.record<Partial<ClusterProps>>({
-    engine: engines, databases, systemCredentials: fc.constantFrom(Credentials.generated(), Credentials.fromSecret(SECRET)),
+  props: () => fc.record<Partial<ClusterProps>>({
+    engine: engines(), databases: databases(),
+    systemCredentials: fc.constantFrom(Credentials.generated(), Credentials.fromSecret(SECRET)),
     metrics: fc.constant(Metrics.prometheus()),
   } as any, { requiredKeys: ['databases'] } as any) as fc.Arbitrary<Partial<ClusterProps>>,
   // an owner has at most 32 characters, and by default the name of its database

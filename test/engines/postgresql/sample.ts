@@ -3,7 +3,7 @@ import { Credentials, Database, DatabaseEngine, Metrics, PostgresImage, Postgres
 import { postgresql } from '../../given';
 import { ClusterProps, EngineSample, SECRET } from '../sample';
 
-const databases: fc.Arbitrary<Database[]> = fc.uniqueArray(
+const databases = (): fc.Arbitrary<Database[]> => fc.uniqueArray(
   fc.record({
     name: fc.stringMatching(/^[a-z]([a-z0-9_]{0,60}[a-z0-9])?$/),
     owned: fc.boolean(),
@@ -14,7 +14,7 @@ const databases: fc.Arbitrary<Database[]> = fc.uniqueArray(
 ).map((list) => list.map(({ owned, ...rest }) => ({ ...rest, owner: owned ? `${rest.name}_` : undefined })))
   .filter((list) => list.filter(({ credentials }) => credentials?.secretName !== undefined).length < 2);
 
-const engines = fc.tuple(
+const engines = () => fc.tuple(
   fc.constantFrom(PostgresVersion.V16, PostgresVersion.V17, PostgresVersion.V18, PostgresVersion.of('17.11')),
   fc.record<any>({
     max_connections: fc.integer({ min: 25, max: 2_000 }).map(String),
@@ -38,8 +38,9 @@ export const POSTGRESQL: EngineSample = {
     ['parameter', { engine: postgresql({ max_connections: '200' }) }],
     ['list of databases', { databases: [{ name: 'orders' }, { name: 'stock' }] }],
   ],
-  props: fc.record<Partial<ClusterProps>>({
-    engine: engines, databases, systemCredentials: fc.constantFrom(Credentials.generated(), Credentials.fromSecret(SECRET)),
+  props: () => fc.record<Partial<ClusterProps>>({
+    engine: engines(), databases: databases(),
+    systemCredentials: fc.constantFrom(Credentials.generated(), Credentials.fromSecret(SECRET)),
     metrics: fc.constant(Metrics.prometheus()),
   } as any, { requiredKeys: [] } as any) as fc.Arbitrary<Partial<ClusterProps>>,
   target: (database, { databases: list }) => list === undefined ? database : database.database(list[0].name),

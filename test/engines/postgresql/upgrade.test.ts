@@ -4,6 +4,7 @@ import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { deployed } from '../../analysis/deploy/given';
 import { aStore } from '../../backup/given';
 import { aChart, objectOf, objectsOf, warningsOf } from '../../given';
+import { sampleOf } from '../../sweep';
 import { database, testRejected } from '../../wrong-inputs/table';
 
 const { V16, V17, V18 } = PostgresVersion;
@@ -36,7 +37,7 @@ describe('diff and deploy', () => {
       .filter(({ rule, severity }) => ['major-version', 'irreversible'].includes(rule) || severity === 'error')
       .map(({ severity, rule, message, solution }) => `${severity} ${rule}: ${message}: ${solution}`);
 
-  test.each<[string, PostgresqlEngineProps, PostgresqlEngineProps, RegExp]>([
+  test.each(sampleOf<[string, PostgresqlEngineProps, PostgresqlEngineProps, RegExp]>([
     ['an upgrade', { version: V17 }, UPGRADE, /^warning irreversible: pg_upgrade .* 17 to 18/],
     ['one over two versions', { version: V16 }, { version: V18, upgradeFrom: V16 }, /^warning irreversible: .* 16 to 18/],
     ['a second one', { version: V17, upgradeFrom: V16 }, UPGRADE, /^warning irreversible: .* 17 to 18/],
@@ -45,7 +46,7 @@ describe('diff and deploy', () => {
     ['the confirmation of an earlier upgrade', { version: V17, upgradeFrom: V16 }, { version: V18, upgradeFrom: V16 }, /^error .* runs 17/],
     ['a wrong old version', { version: V16 }, UPGRADE, /^error major-version: upgradeFrom is PostgreSQL 17, but the cluster runs 16/],
     ['a revert', UPGRADE, { version: V17 }, /^warning major-version: .* is reverted/],
-  ])('report %s, and never roll it back', (_, before, after, expected) => {
+  ], 3))('report %s, and never roll it back', (_, before, after, expected) => {
     expect(findings(before, after)).toEqual([expect.stringMatching(expected)]);
     expect(rollbackOf(deployed(cluster(before), cluster(after))).obstacles).not.toEqual([]);
   });

@@ -17,5 +17,5 @@ export const RABBITMQ: EngineSample = {
     ['list of accounts', { accounts: [{ name: 'orders' }, { name: 'audit' }] }],
     ['Secret of its own users', { systemCredentials: Credentials.fromSecret(SECRET) }],
   ],
-  props: fc.tuple(WITH_ACCOUNTS.props, engines).map(([props, engine]): Partial<ClusterProps> => ({ ...props, engine })),
+  props: () => fc.tuple(WITH_ACCOUNTS.props(), engines).map(([props, engine]): Partial<ClusterProps> => ({ ...props, engine })),
 };

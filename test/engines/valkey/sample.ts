@@ -18,6 +18,6 @@ export const VALKEY: EngineSample = {
     ['Secret of its own users', { systemCredentials: Credentials.fromSecret(SECRET) }],
   ],
   // a fixed maxmemory, which fits all random sizes of memory and volume
-  props: fc.tuple(WITH_ACCOUNTS.props, fc.constantFrom(...Object.values(ValkeyPurpose))).map(([props, purpose]): Partial<ClusterProps> =>
+  props: () => fc.tuple(WITH_ACCOUNTS.props(), fc.constantFrom(...Object.values(ValkeyPurpose))).map(([props, purpose]): Partial<ClusterProps> =>
     ({ ...props, engine: valkey({ purpose, parameters: { 'maxmemory': '64mb', 'repl-backlog-size': '1mb' } }) })),
 };

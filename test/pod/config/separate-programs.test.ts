@@ -5,7 +5,7 @@ import { aStore } from '../../backup/given';
 import { folderWith, invoke } from '../../cli/invoke';
 import { aBroker, aChart, aDatabase, aWebApp, mysql, objectsOf, rabbitmq } from '../../given';
 import { OUTPUT_TYPES, documentsIn, inFolder, synthesised } from '../../output';
-import { sampleOf } from '../../sweep';
+import { sampleOf, testIfFull } from '../../sweep';
 
 type Fill = (app: App) => unknown;
 
@@ -52,7 +52,7 @@ const APPS: [string, Fill][] = [
   }],
 ];
 
-describe.each([PatternApp, App])('separatePrograms with %p', (AppClass) => {
+describe.each(sampleOf([PatternApp, App], 2))('separatePrograms with %p', (AppClass) => {
   test('moves the programs to a second file, and changes no byte', () => {
     const [together, apart] = [false, true].map((isSeparate) => filesOf(AppClass, shop, isSeparate));
 
@@ -143,7 +143,7 @@ describe('separatePrograms', () => {
     expect(apart).toBe(together);
   });
 
-  test('doesn\'t change what diff, picture and prove make of the folder', async () => {
+  testIfFull('doesn\'t change what diff, picture and prove make of the folder', async () => {
     const [together, apart] = [false, true].map((isSeparate) => folderWith(filesOf(PatternApp, shop, isSeparate)));
     const unchanged = await invoke('diff', together, together);
 

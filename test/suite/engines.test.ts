@@ -8,8 +8,9 @@ import { sampleOf } from '../sweep';
 const E2E = join(__dirname, '../e2e');
 const objectsOf = (manifests: string): any[] => parseAllDocuments(manifests).map((document) => document.toJS());
 const warn = jest.spyOn(console, 'warn').mockImplementation();
+const SAMPLE = sampleOf(Object.entries(ENGINES), 3);
 
-describe.each(sampleOf(Object.entries(ENGINES), 3))('engine of the end-to-end tests: %s', (_name, engine) => {
+describe.each(SAMPLE)('engine of the end-to-end tests: %s', (_name, engine) => {
   const objects = objectsOf(engine.synth({ members: 5, memoryMi: 1234, storageClass: 'power' }));
   const named = (kind: string, object: string): any => objects.find(({ kind: k, metadata }) => k === kind && metadata.name === object);
   const members = named('StatefulSet', engine.cluster);
@@ -49,5 +50,7 @@ describe.each(sampleOf(Object.entries(ENGINES), 3))('engine of the end-to-end te
 });
 
 test('the examples warn only of a broker that has one member by default', () => {
-  expect([...new Set(warn.mock.calls.flat())]).toEqual([expect.stringMatching(/^warning: \[pipeline\/orders\] it has one member, so it isn't replicated/)]);
+  const expected = SAMPLE.filter(([name]) => name === 'rabbitmq')
+    .map(() => expect.stringMatching(/^warning: \[pipeline\/orders\] it has one member, so it isn't replicated/));
+  expect([...new Set(warn.mock.calls.flat())]).toEqual(expected);
 });

@@ -13,7 +13,7 @@ import { CUSTOM_RESOURCES } from './custom-resources';
 import { EXPOSURE_RESOURCES } from './exposure-resources';
 import { OPERATOR_RESOURCES } from './operator-resources';
 
-/** The supported minors. Their sample has the oldest and the newest. */
+/** The supported minors. Their default sample has the oldest and the newest. */
 export const KUBERNETES_MINORS: string[] = sampleOf(SUPPORTED_MINORS, SUPPORTED_MINORS.length - 1);
 
 /** The content of one stored file. */
@@ -121,7 +121,6 @@ function load(minor: string): Validators {
     // compiling takes longer than all validations
     code: { optimize: false },
     inlineRefs: false,
-    validateSchema: false,
     formats: {
       'byte': (text: string) => BASE64.test(text.replace(/[\r\n]/g, '')),
       'date-time': true,

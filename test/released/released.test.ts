@@ -37,7 +37,9 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
   '3786d1e': [INIT_MEMORY],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
-const UNRECORDED = ['15708ba docs/cluster-profiles-3.ts', '3786d1e docs/reference/cluster-profiles-3.ts'];
+const UNRECORDED = [
+  '15708ba docs/cluster-profiles-3.ts', '3786d1e docs/reference/cluster-profiles-3.ts', 'e2e04b3 docs/reference/cluster-profiles-3.ts',
+];
 const TIMEOUT = 600_000;
 
 describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s', (release) => {

@@ -3,19 +3,21 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import { RELEASES } from '../../released/release';
 import { KubeObject, NAMESPACE, list } from './cluster';
 
 const ROOT = join(__dirname, '../../..');
 const MOST_BYTES = 64 * 1024 * 1024;
-/** The releases that have the engine: the first had only PostgreSQL, and Valkey came with the fourth. */
-const RELEASES = { postgresql: ['d211080', '447f567', '15708ba', '3786d1e'], valkey: ['3786d1e'] }[process.env.E2E_ENGINE ?? 'postgresql']
-  ?? ['447f567', '15708ba', '3786d1e'];
+/** The releases that lack the engine: the first had only PostgreSQL, and Valkey came with the fourth. */
+const WITHOUT_ENGINE = { postgresql: [], valkey: ['d211080', '447f567', '15708ba'] }[process.env.E2E_ENGINE ?? 'postgresql'] ?? ['d211080'];
+/** The module with the app under test, from the newest layout of the tests to the oldest. */
+const APP_MODULES = ['test/e2e/helpers/engine.ts', 'test/e2e/engine.ts', 'test/e2e/shop-under-test.ts'];
 /** These releases can't start on the official image of MySQL: they need one whose mysqlsh works without `--no-defaults`. */
 const WITH_LENIENT_MYSQL = /^(447f567|15708ba)/;
 const MYSQL_IMAGE = process.env.E2E_BEFORE_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7.2';
 
 /** The git refs to upgrade from. */
-export const PREVIOUS = process.env.E2E_BEFORE?.split(',') ?? RELEASES;
+export const PREVIOUS = process.env.E2E_BEFORE?.split(',') ?? RELEASES.filter((release) => !WITHOUT_ENGINE.includes(release));
 
 /** Renders the app under test with a previous version of the library, and today's packages. */
 export function synthPrevious(ref: string): string {
@@ -23,8 +25,8 @@ export function synthPrevious(ref: string): string {
   try {
     execFileSync('tar', ['-x', '-C', tree], { input: execFileSync('git', ['archive', ref], { cwd: ROOT, maxBuffer: MOST_BYTES }) });
     symlinkSync(join(ROOT, 'node_modules'), join(tree, 'node_modules'));
-    const app = existsSync(join(tree, 'test/e2e/engine.ts')) ? 'require("./test/e2e/engine").engine' : 'require("./test/e2e/shop-under-test")';
-    const synth = ['-r', 'ts-node/register', '-e', `process.stdout.write(${app}.synth({}))`];
+    const file = APP_MODULES.find((path) => existsSync(join(tree, path)));
+    const synth = ['-r', 'ts-node/register', '-e', `const app = require('./${file}'); process.stdout.write((app.engine ?? app).synth({}))`];
     const env = { ...process.env, ...WITH_LENIENT_MYSQL.test(ref) && { E2E_MYSQL_IMAGE: MYSQL_IMAGE } };
     // the first release knows no other namespace
     return execFileSync('node', synth, { cwd: tree, env, encoding: 'utf8', maxBuffer: MOST_BYTES })

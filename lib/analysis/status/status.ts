@@ -1,6 +1,7 @@
 import { KubeObject, typeOf } from '../objects';
 import { HIBERNATED, componentOf, idOf, isOfMembers, namespaceOf } from '../updates';
 import { unappliedField } from './applied';
+import { unscaled } from './autoscaled';
 import { ClusterView, LogRequest, Snapshot, grouped } from './cluster-view';
 import { Diagnosis, State, stateOf, waiting } from './diagnosis';
 import { gatedBy, newestOf } from './jobs';
@@ -110,7 +111,7 @@ function diagnose(view: ClusterView, object: KubeObject): Diagnosis[] {
   if (live === undefined || live.metadata.deletionTimestamp) {
     return [waiting('not-applied', `${what} ${live ? 'is being deleted' : 'isn\'t applied'}`)];
   }
-  const field = live === object || view.snapshot.rewritten?.includes(idOf(object)) ? undefined : unappliedField(object, live);
+  const field = live === object || view.snapshot.rewritten?.includes(idOf(object)) ? undefined : unappliedField(object, unscaled(view, object, live));
   if (field !== undefined) {
     return [waiting('not-applied', `${what} differs from its manifest in ${field}`)];
   }

@@ -17,5 +17,6 @@ export * from './products';
 export * from './references';
 export { controllerConfigOf } from './rules/irreversible';
 export { isKept } from './rules/removals';
+export { hasUpgradeRecord } from './rules/upgrade-in-place';
 export * from './update';
 export { identityProblem } from './validity/problems';

@@ -85,7 +85,8 @@ export function updateOf(previous: KubeObject[], manifests: KubeObject[], option
   return {
     before: new ObjectSet([...changes.map(({ before }) => before), ...removed, ...hooks, ...unchanged]),
     after: new ObjectSet([...changes.map(({ after }) => after), ...added, ...hooks, ...unchanged]),
-    overwritten: later.filter((object) => object.metadata.name && differences(object, next.get(idOf(object))).length > 0),
+    overwritten: later.filter((object) => object.metadata.name
+      && differences(object, next.get(idOf(object))).some((field) => field !== 'metadata.namespace')),
     replacedByHooks: hooks.filter((hook) => old.has(idOf(hook)) && replaces(hook, old.get(idOf(hook))!))
       .map((hook) => stored(old.get(idOf(hook))!)),
     hooksChange: hooks.map(idOf).some((id) => old.has(id) && changeOf(old.get(id)!, next.get(id)!, serverSide).fields.length > 0),
@@ -121,7 +122,8 @@ function changeOf(previous: KubeObject, manifest: KubeObject, serverSide: boolea
   if (type === 'Deployment' && !serverSide && after.spec.strategy.type === 'Recreate' && !manifest.spec?.strategy?.rollingUpdate) {
     delete after.spec.strategy.rollingUpdate;
   }
-  const fields = differences(before, after, '', type === 'StatefulSet' || type === 'DaemonSet').filter((field) => field !== 'apiVersion');
+  const fields = differences(before, after, '', type === 'StatefulSet' || type === 'DaemonSet')
+    .filter((field) => !['apiVersion', 'metadata.namespace'].includes(field));
   const conflictsWithRecall = serverSide && recallConflict(manifest, previous) !== undefined;
   return { type, before, after, applied, manifest, fields, conflictsWithRecall, status: isLive(previous) ? previous.status ?? {} : undefined };
 }

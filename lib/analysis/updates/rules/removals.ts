@@ -12,6 +12,8 @@ import { customLoss } from './custom-resources';
 import { mounts } from './volumes';
 
 const KEEP = { 'helm.sh/resource-policy': 'keep', 'argocd.argoproj.io/sync-options': 'Prune=false', 'kustomize.toolkit.fluxcd.io/prune': 'disabled' };
+/** The types whose controller installs other objects, and may delete them with their owner. */
+const INSTALLER = /^(HelmRelease|Kustomization)\..*fluxcd\.io$|^Application(Set)?\.argoproj\.io$|^HelmChart\.helm\.cattle\.io$|^Release\.helm\./;
 
 /** Whether an annotation keeps Helm, Argo CD or Flux from pruning an object. */
 export function isKept({ metadata }: KubeObject): boolean {
@@ -31,6 +33,9 @@ export function* removals(update: Update): Iterable<Finding> {
     candidates.delete(successor!);
     if (loss) {
       yield dataRemoved(object, loss, successor);
+    } else if (INSTALLER.test(typeOf(object))) {
+      yield finding('data-removed', object, 'it leaves the manifests, and pruning can make its controller delete all that it has installed, including claims',
+        { severity: 'warning', solution: 'keep it, or check that its objects have no data and no clients' });
     } else if (successor) {
       yield* mounts({ before: object, after: successor });
       yield finding('recreated', object, `it is replaced by ${displayName(successor)}: pruning stops the old pods before the new pods are ready`,

@@ -3,16 +3,16 @@ import { claimTemplatesOf, dataMounts } from '../claims';
 import { Finding, FindingDetails, finding, kubectl } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
 import { POSTGRESQL, Product, Version, imageName, productOf, versionOf } from '../products';
-import type { Change } from '../update';
+import type { Change, Update } from '../update';
 import { UPGRADE_PAGE, upgradeInPlace } from './upgrade-in-place';
 
 /** Before this version, the major version of PostgreSQL had two numbers. */
 const POSTGRESQL_10 = 10;
 
 /** Another major version, or another product, on existing data. */
-export function* majorVersions(change: Change): Iterable<Finding> {
+export function* majorVersions(change: Change, update: Update): Iterable<Finding> {
   const { before, after } = change;
-  const inPlace = upgradeInPlace(change);
+  const inPlace = upgradeInPlace(change, update);
   if (inPlace) {
     yield inPlace;
     return;

@@ -1,11 +1,11 @@
 import { spawnSync } from 'child_process';
 import { InputError } from './command';
 
-/** Limits the memory. JSON from the API server is several times as large as the manifests. */
+/** Limits the memory. */
 const MAX_OUTPUT_MIB = 256;
 
-/** Runs a program without a shell, and returns its standard output. A failure whose message matches `harmless` is ignored. */
-export function outputOf(program: string, args: string[], input = '', harmless?: RegExp): Buffer {
+/** Runs a program without a shell, and returns its standard output. */
+export function outputOf(program: string, args: string[], input = ''): Buffer {
   const { error, status, stdout, stderr } = spawnSync(program, args, { input, maxBuffer: MAX_OUTPUT_MIB * 1024 ** 2 });
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
   if (code === 'ENOENT') {
@@ -14,7 +14,7 @@ export function outputOf(program: string, args: string[], input = '', harmless?:
   if (code === 'ENOBUFS') {
     throw new InputError(`${program} returned more than ${MAX_OUTPUT_MIB} MiB: select fewer objects`);
   }
-  if (status !== 0 && !harmless?.test(String(stderr))) {
+  if (status !== 0) {
     throw new InputError(`${program} failed: ${stderr?.toString().trim().split('\n').pop() || error?.message || `exit code ${status}`}`);
   }
   return stdout;

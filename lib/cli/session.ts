@@ -1,6 +1,6 @@
 import { InputError, Invocation } from './command';
 import { Kubectl } from './kubectl';
-import { KubectlCall, run } from './prove/process';
+import type { KubectlCall } from './process';
 
 type Options = Invocation['options'];
 
@@ -19,24 +19,21 @@ export function secondsOf(options: Options, name: string, maxHours = MAX_HOURS):
   return seconds;
 }
 
-/** Pins the context, so that `kubectl config use-context` in another terminal can't redirect a running command. */
-export function pinnedKubectl({ options, warn }: Invocation): Kubectl {
-  const context = options.context ?? new Kubectl(options).run(['config', 'view', '--output=jsonpath={.current-context}']).trim();
-  warn(`using the context '${context}'`);
-  return new Kubectl({ ...options, context });
+/** Returns a client that stays with one context. */
+export async function pinnedKubectl({ options, warn }: Invocation): Promise<Kubectl> {
+  const kubectl = new Kubectl(options, warn);
+  if (options.context === undefined) {
+    await kubectl.pin();
+  } else {
+    warn(`using the context '${options.context}'`);
+  }
+  return kubectl;
 }
 
 /** Returns a function that runs kubectl in a namespace of the pinned context. */
-export function connect(invocation: Invocation, namespace: string): KubectlCall {
-  const { program, flags } = pinnedKubectl(invocation);
-  return async (args, runOptions) => {
-    const { code, stdout, stderr } = await run(program, [...flags, `--namespace=${namespace}`, ...args], { ...runOptions, detached: process.platform !== 'win32' })
-      .catch((error) => ({ code: -1, stdout: '', stderr: error.message as string }));
-    if (code !== 0) {
-      throw new InputError(`kubectl ${args[0]} failed: ${stderr.trim().split('\n').slice(-2).join(' ') || 'no response'}`);
-    }
-    return stdout;
-  };
+export async function connect(invocation: Invocation, namespace: string): Promise<KubectlCall> {
+  const kubectl = await pinnedKubectl(invocation);
+  return (args, options) => kubectl.run([`--namespace=${namespace}`, ...args], { ...options, detached: process.platform !== 'win32' });
 }
 
 /** Aborts the signal at the time limit, or at one of SIGNALS. */

@@ -49,7 +49,7 @@ class Namespace {
 }
 
 let mockNamespace: Namespace;
-jest.mock('../../lib/cli/prove/process', () => ({ run: (_: string, args: string[], { input }: any) => mockNamespace.run(args, input) }));
+jest.mock('../../lib/cli/process', () => ({ run: (_: string, args: string[], { input }: any) => mockNamespace.run(args, input) }));
 beforeEach(() => {
   mockNamespace = new Namespace();
 });

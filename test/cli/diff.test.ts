@@ -93,7 +93,7 @@ describe('a report', () => {
 describe('an object in the cluster counts as removed', () => {
   const live = (name: string, fields = {}) => statefulSet({ metadata: { name, namespace: 'shop', uid: '1', annotations: { [LAST_APPLIED]: '{}' } }, ...fields });
 
-  test('only if it was applied for the same application, also with limited rights', () => {
+  test('only if it was applied for the same application, also with limited rights', async () => {
     const objects = [live('old'), live('foreign', { 'metadata.labels.app': 'b' }), live('owned', { 'metadata.ownerReferences': [{}] }), live('created', { 'metadata.annotations': {} })];
     const list = (resources: string[]) => {
       if (resources.includes('Secret')) throw new InputError('Error from server (Forbidden)');
@@ -101,7 +101,8 @@ describe('an object in the cluster counts as removed', () => {
     };
     const warn = jest.fn();
 
-    expect(liveObjects({ list, find: () => [] } as unknown as ClusterReader, [OLD], { namespace: 'shop', warn }).previous).toEqual([objects[0]]);
+    const cluster = { list, find: () => [] } as unknown as ClusterReader;
+    expect((await liveObjects(cluster, [OLD], { namespace: 'shop', warn })).previous).toEqual([objects[0]]);
     expect(warn.mock.calls).toEqual([
       ['warning: listing Secret in shop is forbidden, so only those in the manifests are compared'],
       [expect.stringContaining('warning: no label links StatefulSet shop/foreign to the manifests')],

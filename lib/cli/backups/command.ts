@@ -44,7 +44,7 @@ export const command: Command = {
     const invocation: Invocation = { ...given, options: { ...given.options, timeout: given.options.timeout ?? LISTING_TIMEOUT } };
     const { options, print, warn } = invocation;
     const seconds = secondsOf(options, 'timeout');
-    const location = findLocation(objectsOf(invocation), options.instance, options.of);
+    const location = findLocation(await objectsOf(invocation), options.instance, options.of);
     const name = `${location.name}-list-${randomBytes(3).toString('hex')}`;
     const objects = listingObjects(location, await listerOf(location), name, seconds);
     if (options['dry-run']) {
@@ -52,8 +52,8 @@ export const command: Command = {
       print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
       return ExitCode.OK;
     }
-    const namespace = options.namespace ?? location.namespace ?? new Kubectl(options).defaultNamespace();
-    const run = new ListingRun(connect(invocation, namespace), objects);
+    const namespace = options.namespace ?? location.namespace ?? await new Kubectl(options, warn).defaultNamespace();
+    const run = new ListingRun(await connect(invocation, namespace), objects);
     await run.checkSecrets(secretsOf(location));
     const leftovers: string[] = [];
     const listing = parseListing(await untilStopped(invocation, (signal) => run.log(signal)
@@ -78,15 +78,15 @@ function taskOf({ args, options }: Invocation): 'backup' | 'drill' {
   return options.now ? 'backup' : 'drill';
 }
 
-function objectsOf({ args, options, warn }: Invocation): KubeObject[] {
+async function objectsOf({ args, options, warn }: Invocation): Promise<KubeObject[]> {
   if (!options.cluster) {
     return (args.length > 0 ? args : ['dist']).flatMap((source) => readManifests(source, warn).objects);
   }
   if (args.length > 0) {
     throw new InputError(`backups needs either --cluster or manifests, got both: leave out '${args[0]}' or --cluster`);
   }
-  const kubectl = new Kubectl(options);
-  return new ClusterReader(kubectl).list(RESOURCES, options.namespace ?? kubectl.defaultNamespace(), `!${RUN}`);
+  const kubectl = new Kubectl(options, warn);
+  return (await ClusterReader.open(kubectl)).list(RESOURCES, options.namespace ?? await kubectl.defaultNamespace(), `!${RUN}`);
 }
 
 function secretsOf({ user, prop }: Location): string[] {

@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../analysis/objects';
 import { InputError } from '../command';
 import { resourceOf } from '../input/cluster';
-import type { KubectlCall } from '../prove/process';
-import { Waiting } from '../prove/waiting';
+import type { KubectlCall } from '../process';
+import { Waiting } from '../waiting';
 import { CONTAINER, ListingObjects, RUN } from './listing-pod';
 
 const POLL_MS = 1000;

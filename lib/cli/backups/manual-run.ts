@@ -6,7 +6,7 @@ import { HIBERNATED, ObjectSet, componentOf, idFor } from '../../analysis/update
 import { ExitCode, InputError, Invocation } from '../command';
 import { forTerminal } from '../escape';
 import { ClusterReader } from '../input/cluster';
-import { Waiting } from '../prove/waiting';
+import { Waiting } from '../waiting';
 import { pinnedKubectl, secondsOf } from '../session';
 import { StatusReader } from '../status/reader';
 import { reportOf } from '../status/text';
@@ -16,37 +16,38 @@ import { POLL_MS, waitForResult } from '../status/wait';
 export async function runNow(task: 'backup' | 'drill', invocation: Invocation): Promise<ExitCode> {
   const { options, print, warn } = invocation;
   const seconds = options.timeout ? secondsOf(options, 'timeout') : Infinity;
-  const kubectl = pinnedKubectl(invocation);
-  const namespace = options.namespace ?? kubectl.defaultNamespace();
-  const call = (...args: string[]): string => kubectl.run([...args, `--namespace=${namespace}`]).trimEnd();
-  const cluster = new ClusterReader(kubectl);
-  const cronJob = cronJobOf(task, cluster.list(['CronJob.batch', 'StatefulSet.apps'], namespace), namespace, invocation);
+  const kubectl = await pinnedKubectl(invocation);
+  const namespace = options.namespace ?? await kubectl.defaultNamespace();
+  const call = async (...args: string[]): Promise<string> => (await kubectl.run([...args, `--namespace=${namespace}`])).trimEnd();
+  const cluster = await ClusterReader.open(kubectl);
+  const cronJob = cronJobOf(task, await cluster.list(['CronJob.batch', 'StatefulSet.apps'], namespace), namespace, invocation);
   const name = `${cronJob.metadata.name}-${randomBytes(3).toString('hex')}`;
   const create = ['create', 'job', name, `--from=cronjob/${cronJob.metadata.name}`];
   if (options['dry-run']) {
-    print(call(...create, '--dry-run=server', '--output=json'));
+    print(await call(...create, '--dry-run=server', '--output=json'));
     return ExitCode.OK;
   }
   // a Job that is created manually ignores `concurrencyPolicy`
-  const running = (): KubeObject | undefined => cluster.list(['Job.batch'], namespace, `app.kubernetes.io/instance=${constructName(cronJob)}`)
+  const selector = `app.kubernetes.io/instance=${constructName(cronJob)}`;
+  const running = async (): Promise<KubeObject | undefined> => (await cluster.list(['Job.batch'], namespace, selector))
     .find((job) => componentOf(job)?.startsWith(task) && isRunningJob(job));
-  const other = running()?.metadata.name;
+  const other = (await running())?.metadata.name;
   if (other !== undefined) {
     warn(`waiting for the end of the Job ${other}`);
-    await new Waiting(POLL_MS).until(other, seconds, async () => !running())
+    await new Waiting(POLL_MS).until(other, seconds, async () => !await running())
       .catch(() => Promise.reject(new InputError(`the Job ${other} is still running after --timeout ${options.timeout}: wait longer, or delete it`)));
   }
-  call(...create);
+  await call(...create);
   warn(`started the Job ${name}, which continues if you stop this command`);
   const reader = new StatusReader(kubectl, { namespaces: [namespace], names: [name], withLogs: true }, cluster);
   const { status, snapshot } = await waitForResult(reader, seconds, invocation);
-  const log = kubectl.run(['logs', `--namespace=${namespace}`, `--selector=job-name=${name}`, '--all-containers', '--tail=-1', '--ignore-errors'], '', /./);
+  const { stdout: log } = await kubectl.attempt(['logs', `--namespace=${namespace}`, `--selector=job-name=${name}`, '--all-containers', '--tail=-1', '--ignore-errors']);
   print([...log.split('\n').map(forTerminal), ...status.state === 'done' ? [] : reportOf(status, snapshot.now)].join('\n'));
   const live = new ObjectSet(snapshot.live);
   const job = live.get(idFor('Job', namespace, name));
   // a finished pod keeps its scratch volume, and one that can't start would block the next run
   if (status.state === 'done' || (status.state === 'failed' && job && !hasStarted(job, live))) {
-    call('delete', 'job', name, '--ignore-not-found');
+    await call('delete', 'job', name, '--ignore-not-found');
   }
   print(`The ${task} of ${constructName(cronJob)} ${{ done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state]}.`);
   return status.state === 'done' ? ExitCode.OK : ExitCode.FAILED;

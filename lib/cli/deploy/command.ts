@@ -28,13 +28,13 @@ export const command: Command = {
     'no-logs': { description: 'Reads and shows no logs of containers' },
     ...KUBECTL_OPTIONS,
   },
-  run(invocation) {
+  async run(invocation) {
     ['timeout', 'probe-timeout'].forEach((name) => secondsOf(invocation.options, name));
     const problem = invocation.options.allow.map(allowanceProblem).find(Boolean);
     if (problem) {
       throw new InputError(`--allow ${problem}`);
     }
-    const site = new Site(invocation);
+    const site = await Site.open(invocation);
     return untilInterrupted(invocation, (stop) => deploy(site, invocation, stop));
   },
 };

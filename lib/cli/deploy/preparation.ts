@@ -3,7 +3,7 @@ import { KubeObject, displayName } from '../../analysis/objects';
 import { ObjectSet, differences, failures, idFor, idOf, listed, namespaceOf } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { resourceOf } from '../input/cluster';
-import { Waiting } from '../prove/waiting';
+import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
 import { reportOf } from '../status/text';
 import { Plan, planOf, planText } from './plan';

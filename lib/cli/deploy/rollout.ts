@@ -6,7 +6,7 @@ import { State, Status, constructName, isRunningJob, unappliedField } from '../.
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { forTerminal } from '../escape';
-import { Waiting } from '../prove/waiting';
+import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
 import type { Reading } from '../status/reader';
 import { reportOf } from '../status/text';
@@ -153,8 +153,8 @@ export class Rollout {
     }
   }
 
-  private wait(objects: KubeObject[], probes?: ProbeWatch): Promise<Reading> {
-    const reader = this.site.readerOf(objects, this.rewritten);
+  private async wait(objects: KubeObject[], probes?: ProbeWatch): Promise<Reading> {
+    const reader = await this.site.readerOf(objects, this.rewritten);
     const read = async (since?: number): Promise<Reading> => {
       const { snapshot, status } = await reader.read(since);
       return { snapshot, status: probes?.judge(status, snapshot.now) ?? status };

@@ -3,7 +3,7 @@ import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, idOf } from '../../analysis/updates';
 import type { Invocation } from '../command';
 import { ClusterReader, resourceOf } from '../input/cluster';
-import { Kubectl, currentContext } from '../kubectl';
+import { Kubectl } from '../kubectl';
 import { Reading, StatusReader } from '../status/reader';
 import { RecordStore } from './record-store';
 import { placedIn, readSource } from './source';
@@ -14,24 +14,28 @@ export interface Survey extends Inventory, Reading {}
 
 /** The charts of a deploy, and the cluster that they are for. */
 export class Site {
-  public readonly kubectl: Kubectl;
-  public readonly cluster: ClusterReader;
+  /** Reads the source, and connects to the cluster. */
+  public static async open(invocation: Invocation): Promise<Site> {
+    const source = readSource(invocation);
+    const kubectl = new Kubectl(invocation.options, invocation.warn);
+    const namespace = await kubectl.pin();
+    return new Site(invocation, kubectl, await ClusterReader.open(kubectl), source, namespace);
+  }
+
   public readonly writer: ClusterWriter;
   public readonly store: RecordStore;
   public readonly charts: SourceChart[];
   public readonly manifests: KubeObject[];
 
-  constructor(private readonly invocation: Invocation) {
-    const { options, warn } = invocation;
-    const source = readSource(invocation);
-    const { context, server, namespace } = currentContext(options);
-    warn(`using the context '${context}' (${server})`);
-    this.kubectl = new Kubectl({ ...options, context });
-    this.cluster = new ClusterReader(this.kubectl);
+  private constructor(
+    private readonly invocation: Invocation, public readonly kubectl: Kubectl, public readonly cluster: ClusterReader,
+    source: Map<KubeObject, string>, namespace: string,
+  ) {
+    const { options } = invocation;
     const files = placedIn(this.cluster, source, options.namespace ?? namespace);
     this.manifests = [...files.keys()];
     this.charts = chartsOf(files, options.namespace ?? namespace);
-    this.writer = new ClusterWriter(this.kubectl, options['server-side'], warn);
+    this.writer = new ClusterWriter(this.kubectl, options['server-side']);
     this.store = new RecordStore(this.writer, this.namespacesOf([]).sort());
   }
 
@@ -41,9 +45,9 @@ export class Site {
   }
 
   /** Returns a reader for the status of manifests that were just applied, perhaps with their definitions. */
-  public readerOf(declared: KubeObject[], rewritten: string[]): StatusReader {
+  public async readerOf(declared: KubeObject[], rewritten: string[]): Promise<StatusReader> {
     const scope = { declared, rewritten, namespaces: this.namespacesOf(declared), withLogs: !this.invocation.options['no-logs'] };
-    return new StatusReader(this.kubectl, scope, this.clusterWith(declared));
+    return new StatusReader(this.kubectl, scope, await this.clusterWith(declared));
   }
 
   /** Reads all objects that the manifests or their records name, and the pods beside them. */
@@ -53,7 +57,7 @@ export class Site {
     const named = [...manifests, ...own.flatMap(({ entries }) => entries.map(({ object }) => object))];
     const resources = ['ControllerRevision.apps', ...named.map(resourceOf)];
     const scope = { declared: manifests, namespaces: this.namespacesOf(named), resources, withLogs: false };
-    const reading = await new StatusReader(this.kubectl, scope, this.clusterWith(manifests)).read();
+    const reading = await new StatusReader(this.kubectl, scope, await this.clusterWith(manifests)).read();
     const { live, unread } = reading.snapshot;
     const unlisted = named.filter((object) => unread.some((type) => idOf(object).startsWith(`${type}/`)));
     const objects = [...live, ...await this.writer.send(['get', '--ignore-not-found'], unlisted)];
@@ -61,7 +65,7 @@ export class Site {
     return { ...reading, manifests, own, others, unread, live: new ObjectSet([...distinct.values()]) };
   }
 
-  private clusterWith(objects: KubeObject[]): ClusterReader {
-    return objects.every((object) => this.cluster.serves(resourceOf(object))) ? this.cluster : new ClusterReader(this.kubectl);
+  private async clusterWith(objects: KubeObject[]): Promise<ClusterReader> {
+    return objects.every((object) => this.cluster.serves(resourceOf(object))) ? this.cluster : ClusterReader.open(this.kubectl);
   }
 }

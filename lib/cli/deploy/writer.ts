@@ -1,16 +1,10 @@
 import { releasedReplicas } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
-import { ObjectSet, RECALL_MANAGER, idOf, listed, recallConflict, withoutContent } from '../../analysis/updates';
-import { InputError } from '../command';
-import type { Kubectl } from '../kubectl';
-import { run } from '../prove/process';
+import { ObjectSet, RECALL_MANAGER, idOf, recallConflict, withoutContent } from '../../analysis/updates';
+import type { CallOptions, Kubectl } from '../kubectl';
 
-/** Enough for an apply of thousands of objects. Each request has a shorter limit. */
-const CALL_SECONDS = 1800;
-const MAX_MESSAGE = 500;
-/** Logs, and the lines in which kubectl repeats a patch, which may have the values of a Secret. */
-const NOISE = /^(Warning:|[EWI]\d{4} |\{"|to:$|Resource: |Name: |$)|error when (applying patch|retrieving current configuration of):$/;
-const NOISE_IN_LINE = /((from server )?for: |error when \w+ )"STDIN": |patch: Invalid value: "(\\.|[^"\\])*": /g;
+/** The time limit of a call. Admission webhooks may delay each object. */
+const SECONDS = { call: 90, object: 5, deletion: 600 };
 /** A dry run creates nothing, so it misses the namespace or the Role that the same apply creates. */
 const NOT_YET = /(namespaces|(cluster)?role(binding)?s\.rbac\S+) "[^"]+" not found$/;
 
@@ -18,7 +12,7 @@ const NOT_YET = /(namespaces|(cluster)?role(binding)?s\.rbac\S+) "[^"]+" not fou
 export class ClusterWriter {
   private readonly applying: string[];
 
-  constructor(private readonly kubectl: Kubectl, private readonly serverSide: boolean, private readonly warn: (line: string) => void) {
+  constructor(private readonly kubectl: Kubectl, private readonly serverSide: boolean) {
     this.applying = ['apply', ...serverSide ? ['--server-side'] : []];
   }
 
@@ -48,7 +42,7 @@ export class ClusterWriter {
 
   /** Returns when the objects are gone, which a finalizer can delay. */
   public async delete(objects: KubeObject[], signal: AbortSignal): Promise<void> {
-    await this.call(['delete', '--ignore-not-found', '--timeout=10m'], objects.map(withoutContent), { signal });
+    await this.call(['delete', '--ignore-not-found', '--timeout=10m'], objects.map(withoutContent), { signal, seconds: SECONDS.deletion + SECONDS.call });
   }
 
   /** Runs a command of kubectl for the objects, and returns the objects that it prints. */
@@ -74,21 +68,18 @@ export class ClusterWriter {
   }
 
   /** Ctrl-C doesn't reach kubectl, so it doesn't stop between two objects. */
-  private async call(args: string[], objects: KubeObject[], { harmless, signal }: { harmless?: RegExp; signal?: AbortSignal } = {}): Promise<string> {
+  private async call(args: string[], objects: KubeObject[], options: CallOptions = {}): Promise<string> {
     if (objects.length === 0) {
       return '';
     }
     const input = objects.map((object) => JSON.stringify(object)).join('\n');
-    const options = { input, signal, seconds: CALL_SECONDS, detached: process.platform !== 'win32' };
-    const { code, stdout, stderr } = await run(this.kubectl.program, [...this.kubectl.flags, ...args, '--filename=-', '--request-timeout=60s'], options);
-    if (args.includes('--dry-run=server')) {
-      new Set(stderr.match(/^Warning:.*/gm)).forEach((line) => this.warn(line));
-    }
-    const lines = stderr.split('\n').filter((line) => !NOISE.test(line));
-    const errors = lines.filter((line) => !harmless?.test(line)).map((line) => line.replace(NOISE_IN_LINE, '').slice(0, MAX_MESSAGE));
-    if (code !== 0 && (errors.length > 0 || lines.length === 0)) {
-      throw new InputError(`kubectl ${args[0]} failed: ${listed([...new Set(errors)]) || 'no response'}`);
-    }
+    const stdout = await this.kubectl.run([...args, '--filename=-'], {
+      input,
+      seconds: SECONDS.call + SECONDS.object * objects.length,
+      detached: process.platform !== 'win32',
+      showsWarnings: args.includes('--dry-run=server'),
+      ...options,
+    });
     return stdout.trim();
   }
 }

@@ -31,10 +31,10 @@ export const command: Command = {
     ...KUBECTL_OPTIONS,
   },
   details: `${SOURCES_HELP}\nA revision without a path has the path of the other source: cdk8s-patterns diff origin/main dist`,
-  run(invocation) {
+  async run(invocation) {
     const { options, print } = invocation;
     checkArguments(invocation);
-    const { findings, objects } = options.cluster ? compareWithCluster(invocation) : compareSources(invocation);
+    const { findings, objects } = options.cluster ? await compareWithCluster(invocation) : compareSources(invocation);
     const acknowledged = acknowledge(findings, options.allow);
     print(FORMATS[options.format]({ findings: acknowledged, objects }));
     return options['fail-on'] !== 'never' && failures(acknowledged, options['fail-on']).length > 0 ? ExitCode.FAILED : ExitCode.OK;
@@ -73,11 +73,11 @@ function compareSources(invocation: Invocation): DiffReport {
   return { findings: located(findings, [old, next], namespace), objects };
 }
 
-function compareWithCluster(invocation: Invocation): DiffReport {
+async function compareWithCluster(invocation: Invocation): Promise<DiffReport> {
   const { options, warn } = invocation;
-  const [[next], kubectl] = [read(invocation), new Kubectl(options)];
-  const namespace = options.namespace ?? kubectl.defaultNamespace();
-  const { previous, others } = liveObjects(new ClusterReader(kubectl), next.objects, { namespace, selector: options.selector, warn });
+  const [[next], kubectl] = [read(invocation), new Kubectl(options, warn)];
+  const namespace = options.namespace ?? await kubectl.defaultNamespace();
+  const { previous, others } = await liveObjects(await ClusterReader.open(kubectl), next.objects, { namespace, selector: options.selector, warn });
   const { findings, objects } = analyzeUpdate(previous, next.objects, { ...updateOptions(invocation), namespace, others });
   // a command must not reach another cluster than the comparison
   const forCluster = (line: string) => line.replace(/(?<=^|^kubectl patch pv \$\()kubectl/g, () => commandLine('kubectl', ...kubectl.flags));

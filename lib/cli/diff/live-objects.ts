@@ -1,5 +1,5 @@
 import { KubeObject, displayName, typeOf } from '../../analysis/objects';
-import { ObjectSet, idOf, inNamespace, isControllerConfig, isVersioned, listed, namespaceOf, wasApplied } from '../../analysis/updates';
+import { ObjectSet, hasUpgradeRecord, idOf, inNamespace, isControllerConfig, isVersioned, listed, namespaceOf, wasApplied } from '../../analysis/updates';
 import { InputError } from '../command';
 import type { ClusterReader } from '../input/cluster';
 
@@ -22,31 +22,46 @@ interface Scope {
 }
 
 /** Returns the objects of the cluster that the manifests replace, and the other objects in their namespaces. */
-export function liveObjects(cluster: ClusterReader, manifests: KubeObject[], scope: Scope): { previous: KubeObject[]; others: KubeObject[] } {
+export async function liveObjects(
+  cluster: ClusterReader, manifests: KubeObject[], scope: Scope,
+): Promise<{ previous: KubeObject[]; others: KubeObject[] }> {
   const placed = manifests.map((object) => inNamespace(object, scope.namespace));
   const namespaces = new Set<string>(placed.length > 0 ? placed.flatMap(({ metadata }) => metadata.namespace ?? []) : [scope.namespace]);
   const declared = new Set(placed.map(idOf));
-  const list = (selector?: string) => [...namespaces].flatMap((namespace) => listPermitted(cluster, RELATED, { ...scope, namespace, selector }))
+  const list = async (selector?: string) => (await inTurn(namespaces, (namespace) =>
+    listPermitted(cluster, RELATED, { ...scope, namespace, selector })))
     .filter((object) => !declared.has(idOf(object)) && (!isVersioned(object) || isControllerConfig(object)));
-  const [found, rest] = [cluster.find(manifests, scope.namespace), list()];
-  const removed = (scope.selector ? list(scope.selector) : ofSameApplication(rest, placed, found))
+  const [found, rest] = [await cluster.find(manifests, scope.namespace), await list()];
+  const removed = (scope.selector ? await list(scope.selector) : ofSameApplication(rest, placed, found))
     .filter((object) => object.metadata.namespace && wasApplied(object) && !isVersioned(object));
   const ids = new Set([...found, ...removed].map(idOf));
-  // controllers may add keys to their Secrets in the same update
-  const others = rest.filter((object) => !ids.has(idOf(object)) && (isVersioned(object) || !['ConfigMap', 'Secret'].includes(object.kind)));
+  const others = rest.filter((object) => !ids.has(idOf(object)) && isContext(object));
   warnAboutData(scope.selector ? [] : others, placed.filter((object) => !ids.has(idOf(object))), scope);
   return { previous: [...found, ...removed], others };
 }
 
-function listPermitted(cluster: ClusterReader, resources: string[], scope: Scope): KubeObject[] {
+/** Whether rules may read an object beside the manifests. Controllers may add keys to their Secrets in the same update. */
+export function isContext(object: KubeObject): boolean {
+  return isControllerConfig(object) || hasUpgradeRecord(object) || !['ConfigMap', 'Secret'].includes(object.kind);
+}
+
+async function inTurn(names: Iterable<string>, list: (name: string) => Promise<KubeObject[]>): Promise<KubeObject[]> {
+  const lists: KubeObject[][] = [];
+  for (const name of names) {
+    lists.push(await list(name));
+  }
+  return lists.flat();
+}
+
+async function listPermitted(cluster: ClusterReader, resources: string[], scope: Scope): Promise<KubeObject[]> {
   try {
-    return cluster.list(resources, scope.namespace, scope.selector);
+    return await cluster.list(resources, scope.namespace, scope.selector);
   } catch (error) {
     if (!(error instanceof InputError && error.message.includes('(Forbidden)'))) {
       throw error;
     }
     if (resources.length > 1) {
-      return resources.flatMap((resource) => listPermitted(cluster, [resource], scope));
+      return inTurn(resources, (resource) => listPermitted(cluster, [resource], scope));
     }
     scope.warn(`warning: listing ${resources[0]} in ${scope.namespace} is forbidden, so only those in the manifests are compared`);
     return [];

@@ -1,8 +1,8 @@
 import { KubeObject, groupOf } from '../../analysis/objects';
 import type { Kubectl } from '../kubectl';
 
-/** kubectl would wait forever for an API server that doesn't answer. */
-const TIMEOUT = '--request-timeout=60s';
+/** The first call of a command may include a login in a browser. */
+const LOGIN_SECONDS = 600;
 /** kubectl lists the other resources if an aggregated API, such as that of metrics-server, is down. */
 const PARTIAL_DISCOVERY = /unable to retrieve the complete list of server APIs/;
 
@@ -13,13 +13,18 @@ export function resourceOf(object: KubeObject): string {
 
 /** Reads objects from a cluster. It never writes. */
 export class ClusterReader {
+  /** Reads which resources the cluster has. */
+  public static async open(kubectl: Kubectl): Promise<ClusterReader> {
+    const options = { harmless: PARTIAL_DISCOVERY, seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
+    return new ClusterReader(kubectl, await kubectl.run(['api-resources', '--no-headers'], options));
+  }
+
   /** The plural of each resource of the cluster, with its group. */
   private readonly plurals: Map<string, string>;
   private readonly clusterWide = new Set<string>();
 
-  constructor(private readonly kubectl: Kubectl) {
-    const rows = kubectl.run(['api-resources', '--no-headers', TIMEOUT], '', PARTIAL_DISCOVERY)
-      .trim().split('\n').map((row) => row.trim().split(/\s+/));
+  private constructor(private readonly kubectl: Kubectl, resources: string) {
+    const rows = resources.trim().split('\n').map((row) => row.trim().split(/\s+/));
     this.plurals = new Map(rows.map((row) => {
       const [apiVersion, namespaced, kind] = row.slice(-3);
       if (namespaced === 'false') {
@@ -45,21 +50,22 @@ export class ClusterReader {
   }
 
   /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */
-  public list(resources: string[], namespace?: string, selector?: string): KubeObject[] {
+  public async list(resources: string[], namespace?: string, selector?: string): Promise<KubeObject[]> {
     const served = resources.filter((resource) => this.serves(resource));
     const scope = [namespace ? `--namespace=${namespace}` : '--all-namespaces', ...selector ? [`--selector=${selector}`] : []];
     return served.length === 0 ? [] : this.get([served.join(','), ...scope]);
   }
 
   /** Returns the live versions of the objects that exist, with `managedFields`. Objects without a namespace are in `namespace`. */
-  public find(objects: KubeObject[], namespace: string): KubeObject[] {
+  public async find(objects: KubeObject[], namespace: string): Promise<KubeObject[]> {
     const items = objects.filter((object) => object.metadata.name && this.serves(resourceOf(object))).map(({ apiVersion, kind, metadata }) =>
       ({ apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace || namespace } }));
     return items.length === 0 ? [] : this.get(['--filename=-', '--ignore-not-found'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   }
 
-  private get(args: string[], input?: string): KubeObject[] {
-    const result = JSON.parse(this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields', TIMEOUT], input).trim() || '{"items":[]}');
+  private async get(args: string[], input?: string): Promise<KubeObject[]> {
+    const output = await this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields'], { input });
+    const result = JSON.parse(output.trim() || '{"items":[]}');
     return result.items ?? [result];
   }
 }

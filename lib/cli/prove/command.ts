@@ -54,7 +54,7 @@ export const command: Command = {
       print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
       return ExitCode.OK;
     }
-    const kubectl = connect(invocation, plan.namespace);
+    const kubectl = await connect(invocation, plan.namespace);
     const report = await untilStopped(invocation, (signal) => new Proof(kubectl, plan, signal, warn).run());
     print(FORMATS[options.format](report));
     if (report.verdict === 'failed') {

@@ -1,4 +1,4 @@
-import type { KubectlCall } from './process';
+import type { KubectlCall } from '../process';
 
 /** Sends the signal `$0` to the processes with the given names, and fails if there is none. Needs no tool besides the shell. */
 const SIGNAL = `for p in /proc/[0-9]*; do

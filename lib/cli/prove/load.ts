@@ -1,7 +1,7 @@
 import { HistoryReport, checkHistory } from './ledger/check-history';
 import { LoadRecord, WriteWindow } from './ledger/load-record';
 import { LOAD } from './load-pod';
-import type { KubectlCall } from './process';
+import type { KubectlCall } from '../process';
 
 /** The longest time between two acknowledged writes while the load is undisturbed: the timeout of the client. */
 const UNDISTURBED_MS = 3000;

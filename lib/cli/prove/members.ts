@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../analysis/objects';
 import { DECLARED, isReady, reportedReason } from '../../analysis/status';
 import { Instance, partOf } from './instance';
-import type { KubectlCall } from './process';
+import type { KubectlCall } from '../process';
 
 export { isReady };
 

@@ -1,6 +1,6 @@
 import { dump, load } from 'js-yaml';
 import { KubeObject, isMap } from '../../analysis/objects';
-import type { KubectlCall } from './process';
+import type { KubectlCall } from '../process';
 import { queueReplicas } from './rabbitmq-api';
 
 /** The differences between the engines. */

@@ -5,11 +5,11 @@ import { HistoryReport, violationOf } from './ledger/check-history';
 import { Load } from './load';
 import { loadCommand } from './load-pod';
 import { readyMembers } from './members';
-import type { KubectlCall } from './process';
+import type { KubectlCall } from '../process';
 import type { Report, ScenarioResult } from './report';
 import { Sandbox } from './sandbox';
 import { SCENARIOS, Situation } from './scenarios';
-import { Waiting } from './waiting';
+import { Waiting } from '../waiting';
 
 /** The settings of a run. */
 export interface Plan {

@@ -1,4 +1,4 @@
-import type { KubectlCall } from './process';
+import type { KubectlCall } from '../process';
 
 /** Runs inside the member, because network policies allow only the controller to use its management API. */
 const REQUEST_SCRIPT = `

@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../analysis/objects';
 import { InputError } from '../command';
 import { Instance, partOf, wantOf } from './instance';
-import type { KubectlCall } from './process';
-import { Waiting } from './waiting';
+import type { KubectlCall } from '../process';
+import { Waiting } from '../waiting';
 
 /** The label of a namespace that the command has created. */
 const OWNED = 'cdk8s-patterns/prove';

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../analysis/objects';
 import type { Faults } from './faults';
 import type { Product } from './products';
-import type { Waiting } from './waiting';
+import type { Waiting } from '../waiting';
 
 /** A healthy instance, and the means to break it. */
 export interface Situation {

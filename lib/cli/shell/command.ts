@@ -1,4 +1,3 @@
-import { spawnSync } from 'child_process';
 import { isatty } from 'tty';
 import type { KubeObject } from '../../analysis/objects';
 import { isReady } from '../../analysis/status';
@@ -26,19 +25,24 @@ export const command: Command = {
     namespace: { value: 'NAME', short: 'n', description: 'The namespace, instead of the context\'s' },
     ...KUBECTL_OPTIONS,
   },
-  run(invocation) {
+  async run(invocation) {
     const [name, ...args] = invocation.args;
-    const kubectl = pinnedKubectl(invocation);
-    const namespace = invocation.options.namespace ?? kubectl.defaultNamespace();
-    const objects = new ObjectSet(new ClusterReader(kubectl).list(['StatefulSet.apps', 'Deployment.apps', 'ConfigMap', 'Pod'], namespace));
+    const kubectl = await pinnedKubectl(invocation);
+    const namespace = invocation.options.namespace ?? await kubectl.defaultNamespace();
+    const cluster = await ClusterReader.open(kubectl);
+    const objects = new ObjectSet(await cluster.list(['StatefulSet.apps', 'Deployment.apps', 'ConfigMap', 'Pod'], namespace));
     const members = membersCalled(name, namespace, objects);
     const engine = labelOf(members, 'name');
-    const client = CLIENTS.get(engine)?.(controllerConfigOf(members, objects)?.databases?.[0]?.name);
+    const database = controllerConfigOf(members, objects)?.databases?.[0];
+    const client = CLIENTS.get(engine)?.(database?.name);
     if (client === undefined) {
       throw new InputError(`${name} has the engine ${engine}, whose client isn't known: use kubectl -n ${namespace} exec -it ${name}-0`);
     }
     const exec = ['exec', primaryOf(members, objects), `--namespace=${namespace}`, `--container=${engine}`, '--stdin', `--tty=${isatty(0) && isatty(1)}`];
-    return spawnSync(kubectl.program, [...kubectl.flags, ...exec, '--', ...client, ...args], { stdio: 'inherit' }).status ?? ExitCode.ERROR;
+    if (engine === 'postgresql' && database?.owner) {
+      invocation.warn(`you are the superuser, whose new tables the app can't use: before you create any, run SET ROLE "${database.owner}";`);
+    }
+    return kubectl.attach([...exec, '--', ...client, ...args]) ?? ExitCode.ERROR;
   },
 };
 

@@ -1,5 +1,6 @@
 import { inNamespace } from '../../analysis/updates';
 import { Command, ExitCode, InputError, Invocation } from '../command';
+import { ClusterReader } from '../input/cluster';
 import { SOURCES_HELP, readManifests } from '../input/read';
 import { KUBECTL_OPTIONS, Kubectl } from '../kubectl';
 import { pinnedKubectl, secondsOf } from '../session';
@@ -23,9 +24,9 @@ export const command: Command = {
   async run(invocation) {
     const { options, print, warn } = invocation;
     const seconds = secondsOf(options, 'timeout');
-    const kubectl = options.wait ? pinnedKubectl(invocation) : new Kubectl(options);
-    const scope = scopeOf(invocation, kubectl);
-    const reader = new StatusReader(kubectl, scope);
+    const kubectl = options.wait ? await pinnedKubectl(invocation) : new Kubectl(options, warn);
+    const scope = await scopeOf(invocation, kubectl);
+    const reader = new StatusReader(kubectl, scope, await ClusterReader.open(kubectl));
     const { status, snapshot } = await (options.wait ? waitForResult(reader, seconds, invocation) : reader.read());
     const { state, constructs, notChecked } = status;
     if (constructs.length === 0 && scope.declared === undefined) {
@@ -45,9 +46,9 @@ export const command: Command = {
   },
 };
 
-function scopeOf({ args, options, warn }: Invocation, kubectl: Kubectl): Scope {
+async function scopeOf({ args, options, warn }: Invocation, kubectl: Kubectl): Promise<Scope> {
   const objects = args.flatMap((source) => readManifests(source, warn).objects);
-  const namespace = options.namespace ?? kubectl.defaultNamespace();
+  const namespace = options.namespace ?? await kubectl.defaultNamespace();
   const declared = args.length === 0 ? undefined : objects.map((object) => inNamespace(object, namespace));
   const namespaces = [...new Set<string>(declared?.flatMap(({ metadata }) => metadata.namespace ?? []))];
   const names = options.name.length > 0 ? options.name : undefined;

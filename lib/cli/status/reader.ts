@@ -3,7 +3,6 @@ import { LogRequest, Snapshot, Status, statusOf } from '../../analysis/status';
 import { InputError } from '../command';
 import { ClusterReader, resourceOf } from '../input/cluster';
 import type { Kubectl } from '../kubectl';
-import { CommandResult, run } from '../prove/process';
 
 /** Without these, there is no result. Owners come first, so that their pods are at least as new. */
 const REQUIRED = ['Deployment.apps', 'StatefulSet.apps', 'ReplicaSet.apps', 'Job.batch', 'Pod'];
@@ -12,9 +11,9 @@ const OPTIONAL = [
   'PersistentVolumeClaim', 'NetworkPolicy.networking.k8s.io', 'CiliumNetworkPolicy.cilium.io', 'Event', 'Cluster.postgresql.cnpg.io',
   'Certificate.cert-manager.io', 'ExternalSecret.external-secrets.io', 'SealedSecret.bitnami.com',
 ];
-const TIMEOUT = '--request-timeout=30s';
+const SECONDS = { list: 60, log: 20 };
 /** Enough for an error above a Java stack trace. */
-const LOG_OPTIONS = ['--tail=200', '--limit-bytes=1000000', '--request-timeout=10s'];
+const LOG_OPTIONS = ['--tail=200', '--limit-bytes=1000000'];
 /** The logs that one check reads, and how many at a time. */
 const LOGS = { total: 40, parallel: 4 };
 
@@ -39,8 +38,9 @@ export interface Reading {
 export class StatusReader {
   private readonly resources: string[];
 
-  constructor(private readonly kubectl: Kubectl, private readonly scope: Scope, private readonly cluster = new ClusterReader(kubectl)) {
-    this.resources = [...new Set([...REQUIRED, ...OPTIONAL, ...scope.declared?.map(resourceOf) ?? [], ...scope.resources ?? []])]
+  constructor(private readonly kubectl: Kubectl, private readonly scope: Scope, private readonly cluster: ClusterReader) {
+    const declared = scope.declared ? [...scope.declared.map(resourceOf), 'HorizontalPodAutoscaler.autoscaling'] : [];
+    this.resources = [...new Set([...REQUIRED, ...OPTIONAL, ...declared, ...scope.resources ?? []])]
       .filter((resource) => resource !== 'Secret' && this.cluster.serves(resource));
   }
 
@@ -66,12 +66,12 @@ export class StatusReader {
 
   private async withNamespace(snapshot: Snapshot, namespace: string): Promise<Snapshot> {
     // this is faster than indented JSON
-    const { code, stdout, stderr } = await this.call(['get', this.resources.join(','), `--namespace=${namespace}`, '--output=jsonpath={.items}', TIMEOUT]);
-    const errors = code === 0 ? [] : stderr.trim().split('\n').filter((line) => !/^(Warning:|[EWI]\d{4} )/.test(line));
+    const args = ['get', this.resources.join(','), `--namespace=${namespace}`, '--output=jsonpath={.items}'];
+    const { stdout, errors } = await this.kubectl.attempt(args, { seconds: SECONDS.list });
     const forbidden = errors.map((line) => this.forbiddenResource(line));
     const fatal = forbidden.findIndex((resource) => resource === undefined || REQUIRED.includes(resource));
-    if (fatal !== -1 || (code !== 0 && errors.length === 0)) {
-      throw new InputError(`kubectl get failed: ${errors[fatal] || 'no response'}${forbidden[fatal] ? ': the ClusterRole view has this right' : ''}`);
+    if (fatal !== -1) {
+      throw new InputError(`kubectl get failed: ${errors[fatal]}${forbidden[fatal] ? ': the ClusterRole view has this right' : ''}`);
     }
     const objects: KubeObject[] = JSON.parse(stdout.trim() || '[]');
     return {
@@ -94,15 +94,12 @@ export class StatusReader {
     await Promise.all(Array.from({ length: LOGS.parallel }, async () => {
       for (let request = queue.shift(); request; request = queue.shift()) {
         const { key, namespace, pod, container, previous } = request;
-        const { stdout } = await this.call(['logs', pod, `--namespace=${namespace}`, `--container=${container}`, `--previous=${previous}`, ...LOG_OPTIONS]);
+        const args = ['logs', pod, `--namespace=${namespace}`, `--container=${container}`, `--previous=${previous}`, ...LOG_OPTIONS];
+        const { stdout } = await this.kubectl.attempt(args, { seconds: SECONDS.log });
         logs[key] = stdout.startsWith('unable to retrieve container logs') ? '' : stdout;
       }
     }));
     return logs;
-  }
-
-  private call(args: string[]): Promise<CommandResult> {
-    return run(this.kubectl.program, [...this.kubectl.flags, ...args]);
   }
 }
 

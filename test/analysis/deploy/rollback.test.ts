@@ -177,11 +177,11 @@ describe('diff reports what can\'t be taken back', () => {
     expect(findings.filter(({ rule }) => rule === 'irreversible').map(({ severity }) => severity)).toEqual(severities);
   });
 
-  test('also with --cluster, and in the plan of deploy', () => {
+  test('also with --cluster, and in the plan of deploy', async () => {
     const inventory = { ...deployed(importing(false)), manifests: manifestsOf(importing(true)) };
     const { live, manifests } = inventory;
     const cluster: any = { list: () => live.all, find: () => manifests.flatMap((object) => live.get(idOf(object)) ?? []) };
-    const { previous, others } = liveObjects(cluster, manifests, { namespace: 'shop', warn: () => {} });
+    const { previous, others } = await liveObjects(cluster, manifests, { namespace: 'shop', warn: () => {} });
 
     for (const { findings } of [analyzeUpdate(previous, manifests, { others }), planOf(inventory, { allow: [] })]) {
       expect(findings.map(({ rule }) => rule)).toContain('irreversible');

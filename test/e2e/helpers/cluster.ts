@@ -1,6 +1,6 @@
 import { isReady } from '../../../lib/cli/prove/members';
-import { CommandResult, RunOptions, run } from '../../../lib/cli/prove/process';
-import { Condition, Waiting } from '../../../lib/cli/prove/waiting';
+import { CommandResult, RunOptions, run } from '../../../lib/cli/process';
+import { Condition, Waiting } from '../../../lib/cli/waiting';
 import { listDirectly } from './api-reader';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 

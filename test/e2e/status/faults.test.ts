@@ -1,6 +1,6 @@
 // With E2E_RECORD=1, this renews the recordings of test/analysis/status.
 import { Snapshot, Status } from '../../../lib/analysis/status';
-import { Kubectl } from '../../../lib/cli/kubectl';
+import { ClusterReader, Kubectl } from '../../../lib/cli';
 import { StatusReader } from '../../../lib/cli/status/reader';
 import { reportOf } from '../../../lib/cli/status/text';
 import { FAULTS, WAITS, manifestsOf } from '../../analysis/status/cases';
@@ -33,7 +33,8 @@ async function inNamespace(name: string, body: (namespace: string) => Promise<vo
 /** Applies the objects, and reads their status until the condition holds. */
 async function watch(namespace: string, declared: any[], until: (status: Status) => boolean) {
   await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: declared }), '-n', namespace);
-  const reader = new StatusReader(new Kubectl({}), { namespaces: [namespace], declared, withLogs: true });
+  const client = new Kubectl({}, () => {});
+  const reader = new StatusReader(client, { namespaces: [namespace], declared, withLogs: true }, await ClusterReader.open(client));
   const since = Date.now();
   const read = async () => ({ ...await reader.read(since), shownAt: Date.now() });
   const readings = [await read()];

@@ -20,8 +20,8 @@ function synthesised(code: string) {
   library.PatternDefaults.of(chart).set({ strict: true });
   const modules = { 'cdk8s': cdk8s, 'cdk8s-patterns': library };
   new Function('chart', 'modules', code.replace(/^import (.*) from (.*);$/gm, 'const $1 = modules[$2];'))(chart, modules);
-  const pod = chart.toJson().find(({ kind }) => kind === 'Deployment').spec.template.spec;
-  const isClaim = ({ name }: any) => pod.volumes.find((volume: any) => volume.name === name).persistentVolumeClaim;
+  const pod = chart.toJson().find(({ kind }) => /Deployment|StatefulSet/.test(kind)).spec.template.spec;
+  const isClaim = ({ name }: any) => pod.volumes?.find((volume: any) => volume.name === name)?.persistentVolumeClaim;
   return { pod, main: pod.containers[0], claims: (pod.containers[0].volumeMounts ?? []).filter(isClaim).map(({ mountPath }: any) => mountPath) };
 }
 
@@ -41,7 +41,7 @@ describe('the construct of an image', () => {
 
   test.each([
     [['22', '3000'], [], 3000], [['80', '443', '443/udp', '2019'], [], 80], [['8443', '9411'], [], 9411], [['80', '4000'], ['PORT=4000'], 4000],
-    [[], ['PORT=3000'], 3000], [['53/udp'], [], undefined],
+    [[], ['PORT=3000'], 3000], [['53/udp'], [], undefined], [['80'], ['PORT=4000'], 4000], [['4369', '5672'], [], 5672],
   ])('chooses from the ports %j with %j the port %s', (ports, Env, port) => {
     const ExposedPorts = Object.fromEntries(ports.map((one) => [one, {}]));
 
@@ -53,9 +53,22 @@ describe('the construct of an image', () => {
     [['CMD', 'wget', 'http://127.0.0.1:${WEB:-2368}/up'], { httpGet: { path: '/up' } }],
     [['CMD', '/healthcheck.sh'], { exec: { command: ['/healthcheck.sh'] } }],
     [['CMD-SHELL', 'check \'a\' "b"'], { exec: { command: ['/bin/sh', '-c', 'check \'a\' "b"'] } }],
-    [['NONE'], { tcpSocket: {} }],
+    [['NONE'], { httpGet: { path: '/' } }],
   ])('has the probe of the health check %j', (Test, probe) => {
     expect(synthesised(codeOf({ ...BLOG, Healthcheck: { Test } })).main.readinessProbe).toMatchObject(probe);
+  });
+
+  test.each([
+    [{ Healthcheck: { Test: ['CMD', 'check'] } }, /Worker.*Health.exec/s],
+    [{ ExposedPorts: { 80: {} }, Healthcheck: { Test: ['CMD', 'curl', 'http://localhost:8081/up'] } }, /port: 8081/],
+    [{ ExposedPorts: { 5432: {} }, Volumes: { '/a': {}, '/b': {} } }, /ReplicatedDatabase.*StatefulApp.*Port.tcp.*subPath/s],
+    [{ ExposedPorts: { 9000: {} }, Cmd: ['php-fpm'] }, /port: 9000, appProtocol: AppProtocol.TCP.*Health.tcp/s],
+    [{ Cmd: ['/bin/sh', '-c', 'migrate && serve'] }, /SIGTERM/],
+    [{ Cmd: ['/bin/sh', '-c', 'migrate && exec serve'] }, /^(?!.*SIGTERM)/s],
+    [{ User: '1000', Volumes: { '/run': {} } }, /'\/run': Volume.memory/],
+  ])('fits the image %j', (config, code) => {
+    expect(codeOf(config)).toMatch(code);
+    expect(synthesised(codeOf(config)).main.image).toBe(IMAGE);
   });
 
   test('has a claim for each volume with data, whatever the volumes and the user are called', () => {

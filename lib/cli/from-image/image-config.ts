@@ -20,7 +20,8 @@ export interface ImageConfig {
   readonly ports: ExposedPort[];
   readonly volumes: string[];
   readonly env: Map<string, string>;
-  readonly hasCommand: boolean;
+  /** `ENTRYPOINT` and `CMD`. */
+  readonly command: string[];
   /** The command of `HEALTHCHECK`. */
   readonly healthCheck?: string[];
 }
@@ -47,7 +48,7 @@ export function parseImageConfig(text: string, file: string): ImageConfig {
     ports: Object.keys(field('ExposedPorts', isMap) ?? {}).map((port) => portOf(port, invalid)).sort((a, b) => a.port - b.port),
     volumes: [...new Set(volumes)].sort(),
     env: new Map(strings('Env').map((entry) => entry.split(/=(.*)/s, 2) as [string, string])),
-    hasCommand: strings('Entrypoint').length + strings('Cmd').length > 0,
+    command: [...strings('Entrypoint'), ...strings('Cmd')],
     healthCheck: check.length === 0 ? undefined : kind === 'CMD-SHELL' ? ['/bin/sh', '-c', check.join(' ')] : check,
   };
 }

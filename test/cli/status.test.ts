@@ -33,7 +33,7 @@ describe('status', () => {
 
     expect(code).toBe(1);
     expect(stdout).toMatch(/app +web +failed +0\/1 .*\| OSError.*a guess.*\n +volumes: \{ '\/var\/cache\/shop'.*not checked: Secret a/s);
-    expect(calls.match(/^\S+/gm)).toEqual(['config', 'api-resources', 'get', 'logs']);
+    expect(calls.match(/^\S+/gm)).toEqual(['config', 'api-resources', 'get', 'logs', 'logs']);
     expect(calls).not.toMatch(/secret/i);
   });
 

@@ -30,6 +30,8 @@ export interface LogRequest {
   readonly pod: string;
   readonly container: string;
   readonly previous: boolean;
+  /** Whether its container is ready, so that the log can only add a remark. */
+  readonly isOptional: boolean;
 }
 
 /** Returns a time of the API in milliseconds, or 0. */
@@ -44,6 +46,15 @@ export const secondsSeen = (event: KubeObject): number => (lastSeen(event) - tim
 /** Returns a condition of an object. */
 export function conditionOf({ status }: { readonly [field: string]: any }, type: string): any {
   return status?.conditions?.find((condition: any) => condition.type === type);
+}
+
+/** Returns a value that a program has written as JSON, or nothing. */
+export function parsed(json: string | undefined): any {
+  try {
+    return JSON.parse(json!);
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the items by their key, in their order. */
@@ -113,12 +124,12 @@ export class ClusterView {
   }
 
   /** Returns the end of a container's log, or nothing if it wasn't read. */
-  public logOf(pod: KubeObject, container: string, previous: boolean): string {
+  public logOf(pod: KubeObject, container: string, previous: boolean, isOptional = false): string | undefined {
     const namespace = namespaceOf(pod);
     const key = [namespace, pod.metadata.name, container, previous ? 'previous' : 'current'].join('/');
     if (!(key in this.snapshot.logs)) {
-      this.missingLogs.set(key, { key, namespace, pod: pod.metadata.name, container, previous });
+      this.missingLogs.set(key, { key, namespace, pod: pod.metadata.name, container, previous, isOptional });
     }
-    return this.snapshot.logs[key] ?? '';
+    return this.snapshot.logs[key];
   }
 }

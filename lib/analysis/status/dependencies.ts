@@ -53,7 +53,8 @@ export function leadsTo(view: ClusterView, start: KubeObject, goal: KubeObject):
   return reached.has(goal);
 }
 
-function policiesOf(view: ClusterView, workload: KubeObject): KubeObject[] {
+/** Returns the NetworkPolicies of a workload's pods. */
+export function policiesOf(view: ClusterView, workload: KubeObject): KubeObject[] {
   const { labels } = podTemplateOf(workload).metadata ?? {};
   return view.list('NetworkPolicy', workload).filter(({ spec }) => selects(spec.podSelector, labels));
 }
@@ -67,7 +68,7 @@ function peersOf(view: ClusterView, workload: KubeObject): { namespace: string; 
 }
 
 /** Returns the servers that a workload's NetworkPolicy opens, or whose binding it mounts. A pooler stands for its database too. */
-function serversOf(view: ClusterView, workload: KubeObject): KubeObject[] {
+export function serversOf(view: ClusterView, workload: KubeObject): KubeObject[] {
   const bindings = (podTemplateOf(workload).spec.volumes ?? []).flatMap(({ name }: any) => /^binding-(.+)/.exec(name)?.[1] ?? []);
   const peers = [...peersOf(view, workload), ...bindings.map((name: string) => ({ namespace: namespaceOf(workload), labels: { [INSTANCE]: name } }))];
   return view.live.ofType('Deployment', 'StatefulSet', OPERATOR_CLUSTER).filter((server) => peers.some(({ namespace, labels }) =>

@@ -7,4 +7,4 @@ export * from './status';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
 export { DECLARED, OPERATOR_CLUSTER, constructName, isRunningJob } from './progress';
-export { parsed } from './workloads';
+export { isError } from './logs/log-lines';

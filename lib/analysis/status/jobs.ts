@@ -51,6 +51,8 @@ function failure(view: ClusterView, job: KubeObject, ofPod: Diagnosis | undefine
   const { reason, message } = conditionOf(job, 'Failed') ?? conditionOf(job, 'FailureTarget');
   const blocked = gatedBy(view, job).map(constructName);
   const longer = `Duration.seconds(${4 * job.spec.activeDeadlineSeconds})`;
+  const more = 'unless it hangs, give the Job more time';
+  const known = (ofPod?.solutions ?? []).filter(({ prop }) => reason !== 'DeadlineExceeded' || prop !== 'resources.memory');
   const again = `to run it again unchanged, run "kubectl -n ${job.metadata.namespace} delete job ${job.metadata.name}", and apply`;
   return {
     state: 'failed',
@@ -59,8 +61,8 @@ function failure(view: ClusterView, job: KubeObject, ofPod: Diagnosis | undefine
     object: ofPod?.object,
     evidence: [message, ...ofPod ? [ofPod.message, ...ofPod.evidence ?? []] : []],
     solutions: [
-      ...reason === 'DeadlineExceeded' ? [setProp({ workload: job }, 'deadline', longer, 'give the Job more time')] : [],
-      ...ofPod?.solutions ?? [],
+      // more time doesn't help a Job that hangs for a known reason
+      ...reason === 'DeadlineExceeded' && known.length === 0 ? [setProp({ workload: job }, 'deadline', longer, more)] : known,
       ...job.metadata.ownerReferences ? [] : [{ advice: again }],
     ],
   };

@@ -16,7 +16,7 @@ const RESOURCES = new Map([
 ]);
 /** The props of `security` that a sidecar or init container has itself. */
 const OWN_SECURITY = /^security\.(?=asBuilt|user|capabilities|writableRoot)/;
-const OF_CONTAINER = /^(image$|command|env|variables|volumes|resources|asBuilt|user|capabilities|writableRoot)/;
+const OF_CONTAINER = /^(image$|command|args|files|env|variables|volumes|resources|asBuilt|user|capabilities|writableRoot)/;
 
 /** A container of a workload, or its pod as a whole. */
 export interface Place {
@@ -71,6 +71,22 @@ export function setProp(place: Place, prop: string, value: string, advice: strin
   }
   const list = container.restartPolicy === 'Always' ? 'sidecars' : 'init';
   return { prop: `${list}.${inner.prop}`, code: `${list}: [{ name: ${literal(container.name)}, ${inner.code} }]`, advice };
+}
+
+/** Like `setProp`, for a change that has no code to paste. */
+export function adviseProp(place: Place, prop: string, advice: string): Solution {
+  return { prop: setProp(place, prop, '', advice).prop, advice };
+}
+
+/** Returns the solution that declares the port on which a container listens. */
+export function setPort(place: Place, port: number, advice: string): Solution {
+  const isWeb = isMain(place) && componentOf(place.workload) === 'web';
+  return isWeb ? setProp(place, 'port', String(port), advice) : { prop: 'ports', advice };
+}
+
+/** Marks solutions as inferred. */
+export function guesses(solutions: Solution[]): Solution[] {
+  return solutions.map((solution) => ({ ...solution, isGuess: true }));
 }
 
 /** Returns the solution that runs an image as it was built. */

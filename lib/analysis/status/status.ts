@@ -2,16 +2,18 @@ import { KubeObject, typeOf } from '../objects';
 import { HIBERNATED, componentOf, idOf, isOfMembers, namespaceOf } from '../updates';
 import { unappliedField } from './applied';
 import { unscaled } from './autoscaled';
-import { ClusterView, LogRequest, Snapshot, grouped } from './cluster-view';
+import { ClusterView, LogRequest, Snapshot, grouped, parsed } from './cluster-view';
 import { Diagnosis, State, stateOf, waiting } from './diagnosis';
 import { gatedBy, newestOf } from './jobs';
 import { RULES, WORKLOADS } from './kinds';
 import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
-import { parsed } from './workloads';
+import { terminatingClaims } from './remarks';
 
 const ORDER: State[] = ['failed', 'waiting', 'done'];
 const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
+/** Each log is a call of kubectl. */
+const MAX_OPTIONAL_LOGS = 8;
 
 /** The state of a construct, or of an object from elsewhere. */
 export interface ConstructStatus {
@@ -55,8 +57,15 @@ export function statusOf(snapshot: Snapshot): Status {
     constructs,
     notChecked: objects.filter((object) => !RULES.has(typeOf(object)) || !isCheckable(view, object))
       .map(({ kind, metadata }) => `${kind} ${metadata.name ?? metadata.generateName}`),
-    missing: { logs: [...view.missingLogs.values()], namespaces: [...view.missingNamespaces] },
+    missing: { logs: logsToRead(view, stateOf(constructs)), namespaces: [...view.missingNamespaces] },
   };
+}
+
+/** A wait reads the logs of ready containers only for its result. */
+function logsToRead({ missingLogs, snapshot }: ClusterView, state: State): LogRequest[] {
+  const all = [...missingLogs.values()];
+  const optional = state === 'waiting' && snapshot.since !== undefined ? [] : all.filter(({ isOptional }) => isOptional);
+  return [...all.filter(({ isOptional }) => !isOptional), ...optional.slice(0, MAX_OPTIONAL_LOGS)];
 }
 
 /** Returns the objects of the namespace that no other object owns. Of the Jobs of a construct, only one is current. */
@@ -113,10 +122,10 @@ function diagnose(view: ClusterView, object: KubeObject): Diagnosis[] {
   }
   const field = live === object || view.snapshot.rewritten?.includes(idOf(object)) ? undefined : unappliedField(object, unscaled(view, object, live));
   if (field !== undefined) {
-    return [waiting('not-applied', `${what} differs from its manifest in ${field}`)];
+    return [waiting('not-applied', `${what} differs from its manifest in ${field}`), ...terminatingClaims(view, live)];
   }
   const remarks: Diagnosis[] = live.metadata.annotations?.[HIBERNATED] ? [{ state: 'done', cause: 'hibernated', message: 'hibernated' }] : [];
-  return [...RULES.get(typeOf(live))?.(view, live) ?? [], ...remarks];
+  return [...terminatingClaims(view, live), ...RULES.get(typeOf(live))?.(view, live) ?? [], ...remarks];
 }
 
 function podsOf(view: ClusterView, workload: KubeObject): Pick<ConstructStatus, 'pods' | 'primary'> {

@@ -1,12 +1,14 @@
 import type { KubeObject } from '../objects';
 import { isOfMembers } from '../updates';
-import type { ClusterView } from './cluster-view';
+import { ClusterView, parsed } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';
 import { evictionProblem } from './pods/eviction';
 import { hasEnded } from './pods/pod-state';
 import { DECLARED, isConfirmed, progressOf } from './progress';
 import { rejectionProblem } from './rejections';
+import { weakCheck } from './remarks';
+import { withoutFalseAlarms } from './routine';
 
 /** The props behind the reasons of a controller. Its message has the details. */
 const PROPS = new Map([
@@ -14,30 +16,25 @@ const PROPS = new Map([
   ['ImageIncomplete', 'engine'], ['VolumeNotExpanded', 'expansion'], ['ImportBlocked', 'dataImport'],
 ]);
 
-/** Returns a value that a program has written as JSON, or nothing. */
-export function parsed(json: string | undefined): any {
-  try {
-    return JSON.parse(json!);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Diagnoses a Deployment, a StatefulSet or a DaemonSet. */
 export function diagnoseWorkload(view: ClusterView, workload: KubeObject): Diagnosis[] {
   const { pods, pending, creator } = progressOf(view, workload);
   const isGate = workload.spec.template.metadata?.annotations?.[DECLARED] !== undefined;
   const found = [
-    ...reportsOfController(workload, pending !== undefined),
+    ...reportsOfController(view, workload, pending !== undefined),
     evictionProblem(view, workload, pods),
     creator && rejectionProblem(view, workload, creator),
     ...pods.filter((pod) => !hasEnded(pod)).flatMap((pod) => diagnosePod({ view, workload, pod })),
   ].flatMap((diagnosis) => diagnosis ?? []).filter(({ cause }) => cause !== 'starting' || pending === undefined || !(isGate || isOfMembers(workload)));
-  const isExplained = pending === undefined || found.some(({ state }) => state !== 'done');
-  return isExplained ? found : [...found, waiting('rollout', isGate ? 'the controller hasn\'t finished this apply' : pending)];
+  if (found.some(({ state }) => state !== 'done')) {
+    return found;
+  }
+  return pending === undefined
+    ? [...found, ...weakCheck(view, workload, pods)]
+    : [...found, waiting('rollout', isGate ? 'the controller hasn\'t finished this apply' : pending)];
 }
 
-function reportsOfController(workload: KubeObject, isPending: boolean): Diagnosis[] {
+function reportsOfController(view: ClusterView, workload: KubeObject, isPending: boolean): Diagnosis[] {
   const { annotations = {} } = workload.metadata;
   const failure = parsed(annotations['cdk8s-patterns/apply-failed']);
   if (workload.spec.replicas === 0) {
@@ -51,7 +48,7 @@ function reportsOfController(workload: KubeObject, isPending: boolean): Diagnosi
   const state = isPending ? 'waiting' : 'done';
   const { 'cdk8s-patterns/why': why, 'cdk8s-patterns/import': phase = 'done', 'cdk8s-patterns/import-status': details } = annotations;
   return [
-    ...why ? [{ state, cause: 'controller', message: why } as const] : [],
+    ...why ? [{ state, cause: 'controller', message: withoutFalseAlarms(view, workload, why) } as const] : [],
     ...phase === 'done' ? [] : [{ state, cause: 'import', message: `the import is in the phase ${phase}`, evidence: details?.split('\n') } as const],
   ];
 }

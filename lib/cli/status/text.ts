@@ -60,9 +60,9 @@ function detailsOf({ namespace, name }: ConstructStatus, { state, message, objec
   ].map(forTerminal);
 }
 
-function solutionLines({ advice, code, isGuess }: Solution, index: number): string[] {
+function solutionLines({ advice, prop, code, isGuess }: Solution, index: number): string[] {
   const label = index > 0 ? 'or' : isGuess ? 'solution (a guess)' : 'solution';
-  return [`  ${label}: ${advice}`, ...code ? [`      ${code}${/^\w+: /.test(code) ? ',' : ''}`] : []];
+  return [`  ${label}: ${advice}${prop && !code ? ` (see ${prop})` : ''}`, ...code ? [`      ${code}${/^\w+: /.test(code) ? ',' : ''}`] : []];
 }
 
 function listOf(objects: string[]): string {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'timers/promises';
 import { InputError, Terminal } from '../command';
+import { KeptEvidence } from './kept-evidence';
 import type { Reading, StatusReader } from './reader';
 import { newsOf, reportOf, summaryOf } from './text';
 
@@ -15,17 +16,19 @@ export async function waitForResult(
   const end = since + seconds * 1000;
   const show = progressOn(terminal, since);
   let reading = await reader.read(since);
+  const kept = new KeptEvidence();
   let failedBefore: string[] = [];
   try {
     // the lists of one reading are from different moments, so a failure must be in two
     while (reading.status.state !== 'done' && !failedIn(reading).some((name) => failedBefore.includes(name)) && Date.now() < end) {
       show(reading);
+      kept.note(reading.status);
       // a slow cluster is read less often
       await sleep(Math.min(Math.max(pollMs, Date.now() - reading.snapshot.now), 5 * pollMs, end - Date.now()), undefined, { signal });
       failedBefore = failedIn(reading);
       reading = await readPatiently(() => reader.read(since), Math.min(end, Date.now() + OUTAGE_MS), pollMs, signal);
     }
-    return reading;
+    return { ...reading, status: kept.complete(reading.status) };
   } finally {
     terminal.redraw?.([]);
   }

@@ -40,13 +40,13 @@ const fromRegistry = (path: string): Build => (chart, changed) => web({
 const mail = AppSecret.existing('mail', ['password']);
 
 /**
- * The construct `app` of each has the fault. `paste`: the code of the solution, if it has no placeholder and mends the fault.
+ * The construct `app` of each has the fault. `paste`: the code of the solution, if it has no placeholder but a path, and mends the fault.
  * `waits`: the prop is named while the construct is still waiting, because a slow start looks the same.
  */
 export const FAULTS: { [name: string]: { build: Build; cause: string; prop: string; paste?: string; waits?: true } } = {
   'image-not-found': { build: fromRegistry('acme/shop'), cause: 'image-not-found', prop: 'image' },
   'pull-denied': { build: fromRegistry('private/shop'), cause: 'pull-denied', prop: 'imagePull' },
-  'no-probe-path': { build: web({ health: undefined }), cause: 'probe-rejected', prop: 'health', paste: 'health: Health.tcp()' },
+  'no-probe-path': { build: web({ health: undefined }), cause: 'probe-rejected', prop: 'health', paste: 'health: Health.single(\'/<path>\')' },
   'other-port': { build: web({ port: 3000 }), cause: 'port-closed', prop: 'port', paste: 'port: 8080', waits: true },
   'localhost': {
     build: web({ ...shell(`${SERVE} --bind $BIND`), env: { BIND: '127.0.0.1' } }),
@@ -54,7 +54,7 @@ export const FAULTS: { [name: string]: { build: Build; cause: string; prop: stri
   },
   'liveness': {
     build: web({ health: Health.of({ startup: Probe.tcp(), readiness: Probe.http('/'), liveness: Probe.http('/live', { period: Duration.seconds(2), failureThreshold: 1 }) }) }),
-    cause: 'probe-rejected', prop: 'health', paste: 'health: Health.tcp()',
+    cause: 'probe-rejected', prop: 'health', paste: 'health: Health.http(\'/\', \'/<path>\')',
   },
   'read-only': {
     build: web(python('import os; os.makedirs(\'/var/cache/shop/pages\', exist_ok=True)')),
@@ -166,6 +166,6 @@ export function manifestsOf(build: Build, namespace: string, paste = '', registr
   PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
   const chart = new Chart(app, 'shop', { namespace });
   const known = { ...cdk8s, ...library, chart };
-  build(chart, new Function(...Object.keys(known), `return { ${paste} };`)(...Object.values(known)));
+  build(chart, new Function(...Object.keys(known), `return { ${paste.replace('<path>', 'etc/')} };`)(...Object.values(known)));
   return chart.toJson();
 }

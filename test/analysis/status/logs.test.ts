@@ -22,9 +22,8 @@ test.each([
   ['/entrypoint.sh: line 9: /etc/passwd-: Read-only file system', 'asBuilt'],
   ['/usr/local/share/start.sh: line 9: config/database.yml: Read-only file system', 'asBuilt'],
   ['error: failed switching to "redis": operation not permitted', 'asBuilt'],
-  ['listen tcp :80: bind: permission denied', 'NET_BIND_SERVICE'],
+  ['listen tcp :80: bind: permission denied', 'port: 80'],
   ['FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory', 'memory: Size.gibibytes(1)'],
-  ['ReplyError: WRONGPASS invalid username-password pair', 'name: \'default\''],
   ['Error: APP_SECRET is required', 'variables: { APP_SECRET: Variable.secret('],
   ['curl: (28) Failed to connect to search port 80 after 2001 ms: Timeout was reached', 'app.connectTo(search);'],
   ['HTTPSConnectionPool(host=\'pay.example.com\', port=443): connect timeout', 'app.networkPolicy.allowTo(Peer.internet(), [443]);'],
@@ -41,9 +40,9 @@ test.each([
   ['[2026-01-01 10:15:42] [INFO] Listening at: http://0.0.0.0:8000 (1)', 'port: 8000'],
   ['10:15:42 Tomcat started on port 8080 (http) with context path \'/\'', 'port: 8080'],
   ['level=INFO msg="Starting HTTP server" listen_address=:9090', 'port: 9090'],
-  ['n8n Task Broker ready on 127.0.0.1, port 5679', 'port: <number>'],
-  ['* Listening on http://127.0.0.1:3000', 'env: { \'HOST\': \'0.0.0.0\' }'],
-])('a closed port 3000 and the log %s suggest %s', (log, code) => expect(solutionOf(log, CLOSED).code).toBe(code));
+  ['n8n Task Broker ready on 127.0.0.1, port 5679', undefined],
+  ['* Listening on http://127.0.0.1:3000', 'env: { \'<VARIABLE>\': \'0.0.0.0\' }'],
+])('a closed port 3000 and the log %s suggest %s', (log, code) => expect(solutionOf(log, CLOSED)?.code).toBe(code));
 
 test.each([
   'postgres://shop:hunter2@db/shop', 'redis://:a@hunter2@cache', 'shop:hunter2@tcp(db)/shop', 'PGPASSWORD=hunter2', '{"password": "a hunter2"}',

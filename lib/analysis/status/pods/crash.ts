@@ -1,11 +1,13 @@
 import { isOfMembers } from '../../updates';
+import { moreMemory } from '../checks/process';
+import { mentions } from '../checks/settings';
 import { conditionOf, lastSeen, timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
-import { moreMemory, readLog } from '../logs/hints';
-import { redacted } from '../logs/log-lines';
+import { isError, linesOf } from '../logs/log-lines';
+import { LogReading, readLastRun, readingOf } from '../logs/read-log';
 import { hasFailed } from '../progress';
-import { isApp, setProp } from '../solutions';
+import { adviseProp, guesses, isApp, setProp } from '../solutions';
 import { ContainerContext, containerEvents, hasEnded, isOnProbation, isReady, secondsOfRun, statusesOf } from './pod-state';
 import { failedProbe } from './probes';
 
@@ -39,7 +41,7 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     return startError(context, run.message ?? '');
   }
   const { pending, doneAt } = prerequisitesOf(view, workload);
-  const log = readLog(context, status.state.running !== undefined);
+  const log = readLastRun(context);
   if (pending.length > 0 && !hasFailed(workload)) {
     const solutions = log.solutions.filter(({ prop }) => /volumes|security|memory/.test(prop ?? ''));
     const message = `the container ${name} restarts while it waits for ${pending.join(', ')}`;
@@ -50,13 +52,15 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     const isFinal = !wasLong && timeOf(run.startedAt) > doneAt && (probe === 'startup' || status.restartCount > 1);
     return { ...failedProbe(context, log, probe), state: failedIf(isFinal), message: `the container ${name} was killed by its ${probe} probe` };
   }
+  const hook = containerEvents(context, 'FailedPostStartHook').find((event) => lastSeen(event) >= timeOf(run.startedAt));
+  const ofHook = hook && [{ prop: 'lifecycle.postStart', advice: 'the command of postStart has failed: correct it' }];
   const isEarly = timeOf(run.startedAt) <= doneAt;
   return {
     state: failedIf(workload.kind !== 'Job' && !wasLong && !status.state.running && isLoop(context, run, doneAt)),
     cause: 'crash',
     message: `the container ${name} exited with code ${run.exitCode}${isEarly ? ' before its connections were ready' : ''}`,
-    evidence: run.message ? [redacted(run.message.trim())] : log.evidence,
-    solutions: log.solutions.length > 0 ? log.solutions : byExitCode(context, run.exitCode),
+    evidence: [...new Set([...linesOf(hook?.message ?? run.message ?? ''), ...log.evidence])],
+    solutions: ofHook ?? (log.solutions.length > 0 ? log.solutions : byExitCode(context, run.exitCode, log)),
   };
 }
 
@@ -88,37 +92,59 @@ function hasStartedBeside({ view, pod }: ContainerContext, start: number): boole
 
 function outOfMemory(context: ContainerContext, hasRecovered: boolean, wasLong: boolean): Diagnosis {
   const { name, resources } = context.container;
+  const log = hasRecovered ? undefined : readLastRun(context);
   return {
     state: hasRecovered ? 'done' : failedIf(!wasLong),
     cause: 'out-of-memory',
     message: `the container ${name} was OOMKilled`,
-    evidence: [`its memory limit is ${resources?.limits?.memory ?? 'that of its node'}`],
+    evidence: [`its memory limit is ${resources?.limits?.memory ?? 'that of its node'}`, ...log?.lines.length ? log.evidence : []],
     solutions: [moreMemory(context)],
   };
 }
 
 function startError(context: ContainerContext, reported: string): Diagnosis {
   const isOfCommand = /exec: |executable file/.test(reported);
+  const error = reported.replace(/^.*unable to start container process: /, '');
   return {
     state: failedIf(isOfCommand || context.status.restartCount + 1 >= CRASHES.app),
     cause: 'start-error',
     message: `the container ${context.container.name} can't be started`,
-    evidence: [reported.replace(/^.*unable to start container process: /, '')],
-    solutions: isOfCommand ? byExitCode(context, 127) : /OOM-killed/.test(reported) ? [moreMemory(context)] : [],
+    evidence: [error],
+    solutions: isOfCommand ? missingProgram(context, error) : /OOM-killed/.test(reported) ? [moreMemory(context)] : [],
   };
 }
 
-function byExitCode(context: ContainerContext, code: number): Solution[] {
-  const command = (advice: string): Solution[] => isApp(context.workload) ? [setProp(context, 'command', '[\'<program>\', \'<argument>\']', advice)] : [];
-  switch (code) {
-    case 0:
-      return command('run a program that stays in the foreground, or use a OneOffJob or ScheduledJob for one that ends');
-    case 126:
-    case 127:
-      return command('name an executable file of the image, with each argument as an item, or leave command out');
-    case 137:
-      return [{ ...moreMemory(context), isGuess: true }];
-    default:
-      return [];
+function missingProgram(context: ContainerContext, error: string): Solution[] {
+  const ofMounts = readingOf(context, error, true).solutions.filter(({ prop = '' }) => /volumes|files/.test(prop));
+  const { command, args } = context.container;
+  if (ofMounts.length > 0 || (command ?? args) === undefined) {
+    return ofMounts;
   }
+  if (command?.[0].startsWith('-')) {
+    return [adviseProp(context, 'args', 'command replaces the image\'s ENTRYPOINT: move these options to args')];
+  }
+  return setCommand(context, 'name an executable file of the image, with each argument as an item, or leave command out');
+}
+
+function setCommand(context: ContainerContext, advice: string): Solution[] {
+  return isApp(context.workload) ? [setProp(context, 'command', '[\'<program>\', \'<argument>\']', advice)] : [];
+}
+
+function byExitCode(context: ContainerContext, code: number, { lines }: LogReading): Solution[] {
+  const rejected = /([\w./-]+): (?:command )?not found|(?:unknown|unrecognized|invalid|illegal|no such|not defined).*?[ '"](--?\w[\w-]*)/i;
+  const word = lines.map((line) => rejected.exec(line)?.slice(1).find(Boolean)).filter(Boolean).pop();
+  const prop = ['args', 'command'].find((one) => word && mentions(context.container[one]?.join(' ') ?? '', word));
+  if (prop !== undefined) {
+    return guesses([adviseProp(context, prop, `${prop} has ${word}, which the image doesn't know: correct it`)]);
+  }
+  if (lines.some(isError)) {
+    return [];
+  }
+  if (code === 0) {
+    return setCommand(context, 'run a program that stays in the foreground, or use a OneOffJob or ScheduledJob for one that ends');
+  }
+  if ([126, 127].includes(code) && lines.length === 0) {
+    return missingProgram(context, '');
+  }
+  return code === 137 ? guesses([moreMemory(context)]) : [];
 }

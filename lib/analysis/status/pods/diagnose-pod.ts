@@ -1,16 +1,18 @@
 import { timeOf } from '../cluster-view';
 import { Diagnosis, failedIf, waiting } from '../diagnosis';
-import { readLog } from '../logs/hints';
-import { asBuilt, setProp } from '../solutions';
+import { readLog } from '../logs/read-log';
+import { asBuilt, isApp, setProp } from '../solutions';
 import { crashProblem } from './crash';
 import { imageProblem } from './image';
 import { ContainerContext, PodContext, containersIn, hasEnded, isReady, reportedReason } from './pod-state';
-import { probeProblem } from './probes';
+import { probeProblem, stillRunning } from './probes';
 import { referenceProblem } from './references';
 import { schedulingProblem } from './scheduling';
 
 /** A member writes it while it restores a backup (progress_report.py). */
 const RESTORE_PROGRESS = 'cdk8s-patterns/restore-progress';
+/** The log of a shorter run is only noise. */
+const SHORT_JOB_SECONDS = 20;
 
 /** Returns the reasons why a pod isn't ready, or doesn't stay ready. */
 export function diagnosePod(context: PodContext): Diagnosis[] {
@@ -58,6 +60,8 @@ function hangingJob(context: ContainerContext): Diagnosis | undefined {
   if (context.workload.kind !== 'Job' || !context.status.state?.running) {
     return undefined;
   }
-  const { evidence, solutions } = readLog(context, false);
-  return solutions.length === 0 ? undefined : { ...waiting('running', `the container ${context.container.name} is running`), evidence, solutions };
+  const log = readLog(context);
+  const since = timeOf(context.status.state.running.startedAt);
+  const isLong = isApp(context.workload) && context.view.secondsSince(since) >= SHORT_JOB_SECONDS;
+  return isLong || log.solutions.length > 0 ? stillRunning(context, log, since) : undefined;
 }

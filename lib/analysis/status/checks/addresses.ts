@@ -1,0 +1,214 @@
+// Compares the address of a failed connection with the Services, the containers and the settings.
+import { isIP } from 'net';
+import { containersOf } from '../../objects';
+import { namespaceOf } from '../../updates';
+import type { Solution } from '../diagnosis';
+import { anyOf } from '../logs/log-lines';
+import { Address, addressesIn, lookedUpIn } from '../logs/names';
+import type { ContainerContext } from '../pods/pod-state';
+import { constructName } from '../progress';
+import { adviseProp } from '../solutions';
+import type { Clue } from './clue';
+import { serviceAt, serviceNameOf, toOutside, toService } from './policies';
+import { entryFor, isServerPort, passEntries, passedAddress, serverMeant } from './servers';
+import { Setting, mentions, settingsIn } from './settings';
+
+const UNRESOLVED = anyOf(
+  /\bENOTFOUND|EAI_AGAIN|NXDOMAIN|no such host|not known|Unknown ?(\w+ ){0,2}Host|getaddrinfo|gaierror|bad address/,
+  /name ?resolution|(not|n't|to) (resolve|translate host)|host not found|server misbehaving/,
+);
+/** A connection that has failed, or that a program waits for. */
+export const UNREACHED = anyOf(
+  /timed out|timeout(?!\w*["']?( is | ?=|: ?\d|\.))|ETIMEDOUT|deadline exceeded|refused|unreach|no route to host/,
+  /(not|n't|unable to|fail\w* to|error) (connect|reach)|connect\w* (\w+ )?(fail|error)|link failure|no response/,
+  /waiting (\w+ ){0,2}(for|on)|is unavailable|not (yet )?(ready|reachable)/, UNRESOLVED,
+);
+const LOOPBACK = /^(localhost$|127\.|0\.0\.0\.0$|::1?$)/;
+/** The sockets that clients use without a host, with the ports of their servers. */
+const SOCKETS: [socket: RegExp, port: number][] = [[/\.s\.PGSQL\./, 5432], [/mysqld?\.sock|\[2002\] No such/, 3306]];
+const BEFORE_HOST = /(\/\/|@|\b(host|server|address|to|at|tcp|for|reach|E[A-Z]{7,})\W{1,3})$/;
+const DNS_PORT = 53;
+
+interface Configured extends Address {
+  readonly setting: Setting;
+}
+
+/** Explains a failed connection. */
+export function checkAddress(context: ContainerContext, { line, nearby }: Clue): Solution[] {
+  const socket = SOCKETS.find(([one]) => one.test(line) && /connect|such file/i.test(line));
+  if (socket) {
+    return toLocalhost(context, { host: 'localhost', port: socket[1] });
+  }
+  if (!UNREACHED.test(line) || context.view.snapshot.unread.includes('Service')) {
+    return [];
+  }
+  const configured = configuredAddresses(context);
+  const logged = loggedAddresses(context, line);
+  const named = [...logged, ...configured.filter(({ host }) => mentions(line, host))];
+  if (UNRESOLVED.test(line)) {
+    const host = lookedUpIn(line) ?? named.find((one) => !isIP(one.host))?.host;
+    const port = [...named, ...nearby.flatMap(addressesIn)].find((one) => one.host === host && one.port)?.port;
+    return firstOf(host ? [{ host, port }] : configured.filter((one) => serviceNameOf(context, one.host)),
+      (address) => unresolved(context, address));
+  }
+  // of the names of one server, a Service says the most, and an IP address more than a host name
+  const services = named.filter(({ host }) => serviceAt(context, host));
+  const [closest] = [services, logged.filter(({ host }) => isIP(host)), named].filter(({ length }) => length > 0);
+  if (closest !== undefined) {
+    return firstOf(closest, (address) => unreached(context, address));
+  }
+  const awaited = /waiting for (?:\w+ )?['"]?([a-z][\w.-]*\w)['"]?\W*$/i.exec(line)?.[1];
+  const lookup = new RegExp(`(getent a?hosts|nslookup|ping|dig)( -\\w+( \\d+)?)* ${awaited}(?![\\w.-])`);
+  if (awaited && settingsIn(context).some(({ value }) => lookup.test(value))) {
+    return unresolved(context, { host: awaited });
+  }
+  if (nearby.some((other) => UNREACHED.test(other) && loggedAddresses(context, other).length > 0)) {
+    return [];
+  }
+  // a dropped packet causes no refusal, and a lock or a query can time out too
+  const dead = /refused|\b(lock|statement|query)\b/i.test(line) ? [] : deadAddress(context);
+  return dead.length > 0 ? dead : withoutAddress(context, line);
+}
+
+/** Explains an error that names only a kind of server, or localhost without a port. */
+function withoutAddress(context: ContainerContext, line: string): Solution[] {
+  const [, kind] = /\b(redis|postgres|mysql|rabbit|amqp|database|db\b)/i.exec(line) ?? [];
+  const server = kind === undefined ? undefined : serverMeant(context, kind);
+  const isLocal = /localhost|127\.0\.0\.1/.test(line) && !context.pod.spec.initContainers?.some(isSidecar);
+  if (server === undefined || (server.isConnected && !isLocal) || !/connect|waiting/i.test(line)) {
+    return [];
+  }
+  const problem = server.isConnected ? 'the app connects to localhost' : `the app isn't connected to ${server.name}`;
+  return [passEntries(context, server, addressEntry(undefined), `${problem}: pass the address of ${server.name}`)];
+}
+
+const isSidecar = ({ restartPolicy }: any): boolean => restartPolicy === 'Always';
+
+/** Explains a hang by an address in the settings that can't work. A public URL may be the app's own, so it is none. */
+export function deadAddress(context: ContainerContext): Solution[] {
+  const candidates = configuredAddresses(context).filter(({ host, port, setting }) => !LOOPBACK.test(host)
+    && (serviceAt(context, host) || (setting.prop !== 'files' && (isServerPort(port) || isIP(host)
+      || (serviceNameOf(context, host) && (port !== undefined || setting.variable === undefined))))));
+  return context.view.snapshot.unread.includes('Service') ? [] : firstOf(candidates, (one) => unreached(context, one));
+}
+
+/** A logger with a line number looks like a host with a port, and a server also logs the address of its client. */
+function loggedAddresses(context: ContainerContext, line: string): Address[] {
+  return addressesIn(line.replace(/\b(client|from|remote_addr)\W+[\d.:]+/g, '')).filter(({ host, port }) =>
+    port !== DNS_PORT && (isIP(host) || LOOPBACK.test(host) || isServerPort(port) || port === 443
+      || line.split(host).slice(0, -1).some((before) => BEFORE_HOST.test(before)) || serviceAt(context, host)));
+}
+
+function firstOf(addresses: Address[], explain: (address: Address) => Solution[]): Solution[] {
+  return addresses.map(explain).find(({ length }) => length > 0) ?? [];
+}
+
+function configuredAddresses(context: ContainerContext): Configured[] {
+  const settings = settingsIn(context);
+  return settings.flatMap((setting) => {
+    const { variable = '', value } = setting;
+    if (/^[\w.-]+$/.test(value) && /.(HOST(NAME)?|ADDR(ESS)?)$/i.test(variable)) {
+      const ofPort = variable.replace(/(HOST(NAME)?|ADDR(ESS)?)$/i, 'PORT').toUpperCase();
+      const port = Number(settings.find((other) => other.variable?.toUpperCase() === ofPort)?.value) || undefined;
+      return [{ host: value, port, setting }];
+    }
+    const tools =
+      /\b(?:nc|nslookup|getent a?hosts|pg_isready)(?: -\w+(?: \d+)?)* ([a-z][\w.-]*)(?: (?:-p )?(\d+)(?!>))?/g;
+    const awaited = [...value.matchAll(tools)].map(([, host, port]) => ({ host, port: Number(port) || undefined }));
+    // `name:80` may also be a tag or an owner
+    const written = addressesIn(value).filter(({ host, port }) => isServerPort(port) || host.includes('.')
+      || serviceAt(context, host) || [`//${host}`, `@${host}`].some((inUrl) => value.includes(inUrl)));
+    return [...awaited, ...written].map((address) => ({ ...address, setting }));
+  });
+}
+
+function settingWith(context: ContainerContext, { host, port }: Address): Setting | undefined {
+  return configuredAddresses(context).find((one) => one.host === host && (one.port ?? port) === (port ?? one.port))
+    ?.setting;
+}
+
+function unreached(context: ContainerContext, address: Address): Solution[] {
+  const { host, port } = address;
+  const setting = settingWith(context, address);
+  const service = serviceAt(context, host);
+  const alias = context.pod.spec.hostAliases?.find(({ hostnames }: any) => hostnames.includes(host));
+  if (LOOPBACK.test(host)) {
+    return toLocalhost(context, address);
+  }
+  if (alias !== undefined && !isIP(host)) {
+    return unreached(context, { host: alias.ip, port });
+  }
+  if (service) {
+    return toService(context, service, address, setting);
+  }
+  if (serviceNameOf(context, host)) {
+    return unresolved(context, address);
+  }
+  return toOutside(context, address);
+}
+
+function unresolved(context: ContainerContext, address: Address): Solution[] {
+  const { view, pod, workload } = context;
+  const { host, port } = address;
+  const setting = settingWith(context, address)
+    ?? settingsIn(context).find(({ prop, value }) => prop !== 'env' && mentions(value, host));
+  const isAlias = pod.spec.hostAliases?.some(({ hostnames }: any) => hostnames.includes(host));
+  if (isAlias || LOOPBACK.test(host) || host === pod.metadata.name) {
+    return [];
+  }
+  if (serviceAt(context, host)) {
+    const hasOwnDns = pod.spec.dnsConfig !== undefined || (pod.spec.dnsPolicy ?? 'ClusterFirst') !== 'ClusterFirst';
+    const advice = `the Service of ${host} exists, but the pod has its own DNS settings: leave ndots and policy out`;
+    return hasOwnDns ? [{ prop: 'dns', advice }] : [];
+  }
+  const { name, namespace } = serviceNameOf(context, host) ?? {};
+  if (name === undefined || !view.snapshot.namespaces.includes(namespace!)) {
+    const advice = `${setting?.source} names ${host}, which the cluster's DNS doesn't find: check the name`;
+    const blocked = name === undefined ? toOutside(context, address) : [];
+    return setting === undefined ? [] : [adviseProp(context, setting.prop, advice),
+      ...blocked.map((solution) => ({ ...solution, advice: `once the name resolves, ${solution.advice}` }))];
+  }
+  const problem =
+    `the namespace ${namespace} has no Service ${name}${setting ? `, which ${setting.source} names` : ''}`;
+  const server = serverMeant(context, name, port)
+    ?? (port === undefined ? serverMeant(context, setting?.variable ?? '') : undefined);
+  if (server && (setting === undefined || setting.variable)) {
+    return [passEntries(context, server, addressEntry(setting), `${problem}: pass the address of ${server.name}`)];
+  }
+  const others = view.list('Service', pod).filter((service) => service.spec.clusterIP !== 'None'
+    && (server ? constructName(service) === server.name : constructName(service) !== constructName(workload)));
+  const names = others.slice(0, 5).map(({ metadata }) => metadata.name).join(', ');
+  const advice = `${problem}: correct the name, or add that server${names && `. ${namespaceOf(pod)} has ${names}`}`;
+  return [setting ? adviseProp(context, setting.prop, advice) : { prop: 'connectTo', advice }];
+}
+
+function addressEntry(setting: Setting | undefined): { [variable: string]: string } {
+  const { variable = '<VARIABLE>', value = '://' } = setting ?? {};
+  return { [variable]: value.startsWith('jdbc:') ? 'jdbc' : value.includes('://') ? 'uri' : 'host' };
+}
+
+function toLocalhost(context: ContainerContext, { host, port }: Address): Solution[] {
+  const { pod, container } = context;
+  const portsOf = ({ ports = [] }: any): number[] => ports.map(({ containerPort }: any) => containerPort);
+  const containers = containersOf(pod.spec);
+  if (port === undefined || containers.flatMap(portsOf).includes(port)
+    || pod.spec.hostAliases?.some(({ ip }: any) => ip === host)) {
+    return [];
+  }
+  const server = serverMeant(context, '', port);
+  const setting = configuredAddresses(context).find((one) => LOOPBACK.test(one.host) && (one.port === port
+    || (one.port === undefined && server && serverMeant(context, one.setting.variable ?? '')?.name === server.name)))
+    ?.setting;
+  const others = containers.filter((one) => one !== container && (isSidecar(one) || pod.spec.containers.includes(one)));
+  const problem = `the app connects to localhost:${port}, which no container of the pod declares`;
+  // a sidecar, such as a proxy, needn't declare its port
+  if (isServerPort(port) && (server || others.every((one) => portsOf(one).length > 0))) {
+    const passed = server ? `, and ${passedAddress(context, server)}` : '';
+    const advice = `${problem}${passed}: pass the server's 'uri' or 'host' in the variable that the app reads`;
+    const env = addressEntry(entryFor(setting?.variable ?? '') ? setting : undefined);
+    return [passEntries(context, server, env, advice)];
+  }
+  const known = others.map((one) => `. ${one.name} has ${portsOf(one).join(', ')}`).join('');
+  return setting && others.every((one) => portsOf(one).length > 0)
+    ? [adviseProp(context, setting.prop, `${problem}: correct ${setting.source}${known}`)] : [];
+}

@@ -1,0 +1,250 @@
+// Compares the path in an error with the mounts and the security context.
+import { posix } from 'path';
+import { parseQuantity } from '../../objects';
+import type { Solution } from '../diagnosis';
+import { anyOf } from '../logs/log-lines';
+import { pathIn } from '../logs/names';
+import { mounted } from '../pods/claims';
+import type { ContainerContext } from '../pods/pod-state';
+import { adviseProp, asBuilt, literal, setProp, sizeCode } from '../solutions';
+import type { Clue } from './clue';
+import { writableFolder } from './read-only';
+import { Mount, isRestricted, isWithin, mentions, mountsIn, settingsIn, userOf } from './settings';
+
+/** Node.js reports a recursive `mkdir` on a read-only file system as ENOENT. */
+const READ_ONLY = /read-only file ?system|\bEROFS\b|ENOENT: no such file or directory, mkdir/i;
+const FULL = /no space left|ENOSPC(?!.*watch)|disk (is )?full|quota exceeded/i;
+const MODE = /(insecure|invalid|bad|wrong)\b.{0,20} permissions|world[- ](writable|access)|too open|by other users/i;
+const NOT_EMPTY = /lost\+found|(is not|isn't|must be) empty|has files in it/i;
+const DENIED = /permission denied(?! (for|to) | \(public)|\bEACCES\b|AccessDeniedException|path .* is denied/i;
+const MISSING = anyOf(
+  /no such file|ENOENT|not ?found|NoSuchFile|(does not|doesn't) exist|(cannot|can't|could not|unable to) (find|locate)/,
+  /failed opening|could not open input|unable to access|directory index of|cannot serve directory/,
+);
+const SQLITE = /unable to open (the )?database|SQLITE_CANTOPEN|readonly database/i;
+const UNWRITABLE = anyOf(
+  /(not|n't|must be|needs to be) writ(e)?able|write (access|permission)/, SQLITE,
+  /(cannot|can't|could not|couldn't|unable to|failed to) (create|write)/,
+);
+/** The kernel and the node provide these, so no prop changes them. */
+const OF_NODE = /^\/(proc|sys|dev(?!\/shm))(\/|$)|docker\.sock$/;
+const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
+const CONFIGURATION = /\.(conf|cfg|cnf|ini|ya?ml|toml|properties|pem|crt|key)$|config\.json$|\/run\/secrets\//;
+
+interface Access {
+  readonly line: string;
+  readonly path?: string;
+  readonly mount?: Mount;
+}
+
+const ERRORS: [error: RegExp, explain: (context: ContainerContext, access: Access) => Solution[]][] = [
+  [READ_ONLY, readOnly], [FULL, full], [NOT_EMPTY, notEmpty], [MODE, rejectedMode], [DENIED, denied],
+  [UNWRITABLE, unwritable], [MISSING, missing], [/error|fail|invalid|emerg|fatal/i, rejectedFile],
+];
+
+/** Explains an error of the file system. */
+export function checkPath(context: ContainerContext, { line, nearby }: Clue): Solution[] {
+  const [error, explain] = ERRORS.find(([one]) => one.test(line)) ?? [];
+  if (error === undefined) {
+    return [];
+  }
+  const path = (explain === rejectedFile ? mountedFileIn(context, line) : pathIn(line, error))
+    ?? impliedPath(context, line) ?? (error === READ_ONLY || error === DENIED ? pathNearby(nearby) : undefined);
+  const mount = mountsIn(context).find((one) => path !== undefined && isWithin(path, one.path));
+  return OF_NODE.test(path ?? '') ? [] : explain!(context, { line, path, mount });
+}
+
+/** An error that wraps the kernel's may have the path. */
+function pathNearby(lines: string[]): string | undefined {
+  return lines.filter((line) => UNWRITABLE.test(line)).map((line) => pathIn(line, UNWRITABLE)).find(Boolean);
+}
+
+function mountedFileIn(context: ContainerContext, line: string): string | undefined {
+  return mountsIn(context).find(({ kind, path }) => kind === 'files' && mentions(line, path))?.path;
+}
+
+function rejectedFile(context: ContainerContext, { line, mount }: Access): Solution[] {
+  const isOfContent =
+    /pars(e|ing)|syntax|unmarshal|(unknown|invalid) (directive|option|key|config)|unexpected/i.test(line);
+  if (mount?.kind !== 'files' || !(isOfContent || /(is|not) a directory|EISDIR|ENOTDIR/i.test(line))) {
+    return [];
+  }
+  return [adviseProp(context, 'files', `the app rejects what is mounted at ${mount.path}: correct it`)];
+}
+
+/** SQLite doesn't name its file, and a relative path needs the working directory. */
+function impliedPath(context: ContainerContext, line: string): string | undefined {
+  if (SQLITE.test(line)) {
+    const file = settingsIn(context).map(({ value }) => /(?<![\w./])\/[\w./-]+\.(db|sqlite3?)\b/.exec(value));
+    return file.find(Boolean)?.[0].replace(/^\/+/, '/');
+  }
+  const [, relative] = /['"‘]([\w.-]*[./][\w./-]+)['"’]/.exec(line) ?? [];
+  const { workingDir } = context.container;
+  return relative && workingDir && posix.resolve('/', workingDir, relative);
+}
+
+function readOnly(context: ContainerContext, { line, path, mount }: Access): Solution[] {
+  if (mount === undefined || mount.path === '/etc/passwd') {
+    return context.container.securityContext?.readOnlyRootFilesystem ? writableFolder(context, line, path) : [];
+  }
+  const problem = `${mount.path} is mounted read-only`;
+  if (mount.kind === 'files') {
+    const copy = 'mount it elsewhere, and copy it to a volume in an init container';
+    return [adviseProp(context, 'files', `${problem}: ${copy}`)];
+  }
+  return mount.readOnly && mount.kind !== 'binding'
+    ? [adviseProp(context, 'volumes', `${problem}: if the app is meant to write there, mount it writable`)] : [];
+}
+
+function full(context: ContainerContext, { path, mount: named }: Access): Solution[] {
+  // a failed write names no file, and a full scratch volume causes an eviction instead
+  const limited = mountsIn(context).filter(({ kind }) => ['claim', 'memory'].includes(kind));
+  const mount = path === undefined && limited.length === 1 ? limited[0] : named;
+  if (mount?.kind === 'memory') {
+    const larger = sizeCode(2 * (parseQuantity(mount.volume.emptyDir.sizeLimit) ?? 1));
+    return [mounted(context, mount.volume, `Volume.memory(${larger})`, `give ${mount.path} more room`)];
+  }
+  if (path?.startsWith('/dev/shm')) {
+    const advice = 'give /dev/shm more than its 64 MiB, within resources.memory';
+    const ofRuby = 'Ruby writes there because it rejects a Volume.scratch() at /tmp: mount a disk that it accepts';
+    const isFallback = settingsIn(context).some(({ variable, value }) => variable === 'TMP' && value === '/dev/shm');
+    const disk = setProp(context, 'volumes', '{ \'/tmp\': Volume.ephemeral(Size.gibibytes(1)) }', ofRuby);
+    // Ruby's temporary files have the date and the process in their names
+    return [
+      ...isFallback && /\d{8}-\d+-/.test(path) ? [disk] : [],
+      setProp(context, 'volumes', '{ \'/dev/shm\': Volume.memory(Size.mebibytes(128)) }', advice),
+    ];
+  }
+  const claim = mount?.volume.persistentVolumeClaim?.claimName;
+  const prop = context.workload.kind === 'StatefulSet' ? 'expansion' : 'size';
+  return claim ? [{ prop, advice: `the claim ${claim} at ${mount!.path} is full: expand it, with ${prop}` }] : [];
+}
+
+/** A program that wants an empty folder, or all of its files, fails on the `lost+found` of a disk. */
+function notEmpty(context: ContainerContext, { line, path, mount }: Access): Solution[] {
+  const claims = mountsIn(context).filter(({ kind, subPath }) => kind === 'claim' && subPath === undefined);
+  const isImplied = path === undefined && claims.length === 1 && /lost\+found|director/.test(line);
+  const claim = isImplied ? claims[0] : claims.find((one) => one.path === path?.replace(/\/lost\+found.*/, ''));
+  if (claim === undefined) {
+    return [];
+  }
+  const code = context.workload.kind === 'StatefulSet'
+    ? 'Volume.perPod(<size>, { subPath: \'data\' })' : 'Volume.claim(<folder>, \'data\')';
+  const advice = `${claim.path} is the root of a disk, which has lost+found: mount a subfolder. `
+    + 'If the claim has data already, move that there first';
+  return [mounted(context, (mount ?? claim).volume, code, advice)];
+}
+
+function rejectedMode(context: ContainerContext, { line, mount }: Access): Solution[] {
+  // Ruby only warns of /tmp, and then uses TMP
+  if (mount?.kind === 'scratch' && !/TMPDIR|system temporary/.test(line)) {
+    const advice = `the Volume.scratch() at ${mount.path} is writable by all, without the sticky bit: use a tmpfs`;
+    return [mounted(context, mount.volume, 'Volume.memory(Size.mebibytes(64))', advice)];
+  }
+  if (mount?.kind === 'files') {
+    const advice = `the group of the pod can always read ${mount.path}: copy it to a volume, and change its mode there`;
+    return [{ prop: 'init', advice }];
+  }
+  if (mount?.kind !== 'claim' || context.pod.spec.securityContext?.fsGroup === undefined) {
+    return [];
+  }
+  return [{ prop: 'init', advice: `fsGroup opens the files in ${mount.path} to the group: correct their mode` }];
+}
+
+function denied(context: ContainerContext, access: Access): Solution[] {
+  const { line, path, mount } = access;
+  const isExecuted = /\bexec\b/.test(line) || /\.sh$/.test(path ?? '');
+  if (mount?.kind === 'files' && isExecuted) {
+    return [adviseProp(context, 'files', `give the FileSource at ${mount.path} the option { executable: true }`)];
+  }
+  if (mount !== undefined) {
+    return mount.kind === 'claim' && !isExecuted ? claimOfOthers(context, mount) : [];
+  }
+  const user = userOf(context);
+  // a relative path may be in a claim
+  const hasFile = path !== undefined || (/\w[./]\w+['"’)]?(:|$)|mkdir|\bopen\b/.test(line)
+    && !mountsIn(context).some(({ kind }) => kind === 'claim'));
+  if (!user || !hasFile || /\b(bind|listen|connect|dial)\b/i.test(line)) {
+    return [];
+  }
+  if (/mkdir|creat|writ/i.test(line) && context.container.securityContext?.readOnlyRootFilesystem) {
+    return readOnly(context, access);
+  }
+  const advice = `the user ${user} has no access to ${path ?? 'this file'} of the image: `
+    + 'run as the image\'s user, which "cdk8s-patterns from-image" prints';
+  const wholeImage = isRestricted(context) ? [asBuilt(context, 'its files belong to its own user')] : [];
+  return [setProp(context, 'security.user', '<uid>', advice), ...wholeImage];
+}
+
+function claimOfOthers(context: ContainerContext, { path }: Mount): Solution[] {
+  const user = userOf(context);
+  if (user) {
+    const advice = `the files in the claim at ${path} don't belong to the user ${user}: run as their owner`;
+    return [setProp(context, 'security.user', '<uid>', advice)];
+  }
+  const advice = `the app's process isn't in the group of the claim at ${path}: `
+    + 'name the group that it changes to, such as 33 for www-data';
+  return [setProp(context, 'security.fsGroup', '<gid>', advice)];
+}
+
+/** The app doesn't give the kernel's reason, so the manifests have to. */
+function unwritable(context: ContainerContext, access: Access): Solution[] {
+  const { line, path, mount } = access;
+  if (mount !== undefined && MISSING.test(line)) {
+    return missing(context, access);
+  }
+  if (mount?.kind === 'claim' && !mount.readOnly) {
+    return userOf(context) || !/writ/i.test(line) ? [] : claimOfOthers(context, mount);
+  }
+  if (path === undefined && SQLITE.test(line) && context.container.securityContext?.readOnlyRootFilesystem
+    && !mountsIn(context).some(({ kind }) => kind === 'claim')) {
+    return [adviseProp(context, 'volumes', 'the container has no claim: mount one at the folder of the SQLite file')];
+  }
+  return path === undefined ? [] : readOnly(context, access);
+}
+
+function missing(context: ContainerContext, { line, path, mount }: Access): Solution[] {
+  const ofCode = mountsIn(context).find((one) => one.path === context.container.workingDir || APP_ROOT.test(one.path));
+  if (path === undefined && ofCode && ofCode.kind !== 'files' && /module|jarfile|Gemfile|input file|\.\//i.test(line)) {
+    return [hiddenBy(context, ofCode, ofCode.path)];
+  }
+  // a server logs the file behind a path of the default probes
+  if (path === undefined || /\/(readyz|healthz|favicon\.ico)$/.test(path) || mount?.path === '/tmp') {
+    return [];
+  }
+  const mounts = mountsIn(context);
+  if (isWithin(path, '/bindings')) {
+    const bound = mounts.filter(({ kind }) => kind === 'binding').map((one) => one.path).join(', ') || 'none';
+    const advice =
+      `no binding has ${path}, and the container has ${bound}: declare the connection, or correct the path`;
+    return [{ prop: 'connectTo', advice }];
+  }
+  if (mount !== undefined) {
+    return mount.path === path && mount.kind === 'files' ? [] : [hiddenBy(context, mount, path)];
+  }
+  const stem = (file: string): string => posix.parse(file).name;
+  const elsewhere = mounts.find((one) => one.kind === 'files' && stem(one.path) === stem(path));
+  if (elsewhere) {
+    return [adviseProp(context, 'files', `the file is mounted at ${elsewhere.path}: mount it at ${path}`)];
+  }
+  const setting = settingsIn(context).find(({ value }) => mentions(value, path));
+  if (CONFIGURATION.test(path) && /no such|ENOENT|file|exist/i.test(line)) {
+    const advice = `nothing is mounted at ${path}: add the file${setting ? `, or correct ${setting.source}` : ''}`;
+    const source =
+      /\.(pem|key)$|secrets/.test(path) ? 'FileSource.secret(<secret>, \'<key>\')' : 'FileSource.local(\'<file>\')';
+    return [setProp(context, 'files', `{ ${literal(path)}: ${source} }`, advice)];
+  }
+  return setting === undefined ? [] : [adviseProp(context, setting.prop,
+    `${setting.source} names ${path}, which neither the image nor a mount has: correct it, or mount it`)];
+}
+
+/** Returns the solution for a file that is missing under a mount. */
+export function hiddenBy(context: ContainerContext, { kind, path: folder }: Mount, path: string): Solution {
+  if (kind === 'files') {
+    return adviseProp(context, 'files', `the folder that is mounted at ${folder} lacks ${path}, and hides the `
+      + 'image\'s files there: add the file, or mount single files');
+  }
+  const what = kind === 'claim' ? kind : 'volume';
+  return adviseProp(context, 'volumes', `the ${what} at ${folder} starts empty, and hides `
+    + 'the image\'s files there: mount it only at the folder that the app writes to, or fill it in an init container');
+}

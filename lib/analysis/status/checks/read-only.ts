@@ -1,0 +1,57 @@
+import { posix } from 'path';
+import type { Solution } from '../diagnosis';
+import { anyOf } from '../logs/log-lines';
+import type { ContainerContext } from '../pods/pod-state';
+import { asBuilt, literal, setProp } from '../solutions';
+import { isWithin, mountsIn } from './settings';
+
+/** The usual folders from which servers serve the files of their image. */
+export const WEB_ROOT = /^\/(var|srv)\/www$|\/(html|htdocs|public|wwwroot|webapps)$/;
+/** Folders whose content a volume must not hide. */
+const OF_IMAGE = anyOf(
+  /^\/$|^\/(etc|bin|sbin|lib|usr\/(local\/)?(bin|sbin|lib|etc))(\/|$)|^\/[^/]+\.\w+$/,
+  /^\/(app|opt|srv|usr|var|var\/lib|home|usr\/src\/\w+|opt\/[^/]+)$/, WEB_ROOT,
+);
+/** A program that writes to one entry of such a folder usually writes to others. */
+const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/.]+(?=\/|$)|^\/(data|config)(?=\/)/;
+const TEMPORARY = /cache|(\b|_)te?mp\b|\b(logs?|run|pids?|lock|npm)\b|^\/var\/lib\/nginx/i;
+const DATA = /data|upload|storage|media|files|attachments|\bdb\b|sqlite|^\/var\/lib\/|\/\.\w|^\/config\b/i;
+const CREATES_FOLDER = /mkdir|creat\w+ (\w+ ){0,2}(dir|folder)|makedirs/i;
+/** An entry point that does this sets the whole image up, so one volume would only lead to the next error. */
+const INSTALLS = /ch(own|mod|grp)|changing (owner|perm)|\b(cp|tar|rsync|sed|ln|mv|rm):/;
+
+/** Returns the solutions for a write to the read-only root file system. */
+export function writableFolder(context: ContainerContext, line: string, path: string | undefined): Solution[] {
+  const wholeImage = asBuilt(context, `it writes to ${path ?? 'its own files'}`);
+  const folder = path && folderOf(path, line);
+  if (!folder || OF_IMAGE.test(folder) || (INSTALLS.test(line) && (/own|chgrp/.test(line) || !DATA.test(folder)))) {
+    return [wholeImage];
+  }
+  const volume = (code: string, advice: string): Solution =>
+    setProp(context, 'volumes', `{ ${literal(folder)}: ${code} }`, `no volume covers ${folder}: ${advice}`);
+  // s6-overlay requires the sticky bit of a tmpfs
+  const empty = isWithin(folder, '/run') ? 'Volume.memory(Size.mebibytes(16))' : 'Volume.scratch(Size.mebibytes(256))';
+  const scratch = volume(empty, 'mount an empty folder, whose files are deleted with the pod');
+  if (TEMPORARY.test(folder)) {
+    return [scratch, wholeImage];
+  }
+  const size = 'Size.gibibytes(10)';
+  const other = mountsIn(context).find(({ kind, readOnly }) => kind === 'claim' && !readOnly);
+  const keep = `keep the files in a claim${other ? `, such as the one that is now at ${other.path}` : ''}`;
+  const claim = context.workload.kind === 'StatefulSet'
+    ? volume(`Volume.perPod(${size})`, keep)
+    : volume(`Volume.claim(new PersistentFolder(chart, '${context.container.name}-data', { size: ${size} }))`,
+        context.workload.kind === 'Job' ? keep : `${keep}, with replicas: 1 and rollout: Rollout.recreate()`);
+  // any other folder may have files of the image
+  return DATA.test(folder) || CREATES_FOLDER.test(line) ? [claim, scratch] : [wholeImage];
+}
+
+function folderOf(path: string, line: string): string {
+  const [parent, name] = [posix.dirname(path), posix.basename(path)];
+  const isNamedLikeFolder = /^(cache|te?mp|logs|data|uploads?|storage|media|files)$/i.test(name);
+  if (/^(\/var)?\/run\/s6/.test(path)) {
+    return '/run';
+  }
+  const isFolder = CREATES_FOLDER.test(line) || isNamedLikeFolder || parent === '/';
+  return OWN_FOLDER.exec(path)?.[0] ?? (isFolder ? path : parent);
+}

@@ -1,0 +1,166 @@
+// Solutions for the result of a probe. None replaces a probe with one that checks less of an app that speaks HTTP.
+import { componentOf } from '../../updates';
+import { deadAddress } from '../checks/addresses';
+import { configuredPort } from '../checks/listeners';
+import { hiddenBy } from '../checks/paths';
+import { WEB_ROOT } from '../checks/read-only';
+import { mountsIn, settingsIn } from '../checks/settings';
+import type { Solution } from '../diagnosis';
+import { isError } from '../logs/log-lines';
+import type { LogReading } from '../logs/read-log';
+import { guesses, isMain, literal, setProp } from '../solutions';
+import type { ContainerContext } from './pod-state';
+
+/** The paths of the default probes. */
+export const DEFAULT_PATHS = ['/readyz', '/healthz'];
+/** The result of a probe whose port is closed. */
+export const REFUSED = /connection refused|failed to connect service/;
+/** Before this time, a closed port without other evidence is an ordinary start. */
+const SILENT_SECONDS = 60;
+const ABOUT_HOST = /(allowed|blocked|trusted|invalid|http)[_ ]?(host|domain)|host header/i;
+const ABOUT_TLS =
+  /malformed HTTP response "\\x15|HTTP request (was sent )?to (an )?HTTPS|TLS handshake error|HTTP_REQUEST/;
+
+/** A failure of a probe. */
+export interface ProbeResult {
+  /** `startup`, `readiness` or `liveness`. */
+  readonly kind: string;
+  readonly probe: any;
+  readonly port: number;
+  /** The message of the kubelet. */
+  readonly reported: string;
+  readonly log: LogReading;
+}
+
+/** Returns the solutions for a failed probe: for its protocol, else from the log, else for its result. */
+export function probeSolutions(context: ContainerContext, result: ProbeResult): Solution[] {
+  const { reported, log } = result;
+  const ofProtocol = wrongProtocol(context, result);
+  if (ofProtocol.length > 0) {
+    return ofProtocol;
+  }
+  const status = Number(/statuscode: (\d+)/.exec(reported)?.[1]);
+  if (status < 500) {
+    return rejectedRequest(context, result, status);
+  }
+  // an error in the log is a likelier cause than the probe, unless the probe's own timeout has caused it
+  const hasError = log.lines.some((line) => isError(line) && !/broken ?pipe|Exception occ/i.test(line));
+  if (log.solutions.length > 0 || hasError) {
+    return log.solutions;
+  }
+  return guesses(REFUSED.test(reported) ? closedPort(context, result) : slowResponse(context, result));
+}
+
+function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution[] {
+  const { kind, probe: { httpGet, exec }, port, reported, log } = result;
+  const isPlain = httpGet !== undefined && httpGet.scheme !== 'HTTPS';
+  const prop = isMain(context) ? 'health' : `sidecars.${kind}`;
+  const ofPort = isMain(context) && componentOf(context.workload) === 'web' ? 'service.appProtocol' : 'ports';
+  if (isPlain && /Get "https:/.test(reported)) {
+    return [withHeader(context, result, 'X-Forwarded-Proto', 'https', 'avoid the redirect to HTTPS')];
+  }
+  if (isPlain && ([reported, ...log.lines].some((line) => ABOUT_TLS.test(line) && !REFUSED.test(reported))
+    || (/443$/.test(String(port)) && /statuscode: 400|EOF|reset by peer/.test(reported)))) {
+    return [{ prop: ofPort, advice: `the port ${port} expects TLS: declare it as HTTPS in ${ofPort}` }];
+  }
+  if (/HTTP response to HTTPS/.test(reported)) {
+    return [{ prop: ofPort, advice: `the port ${port} is declared as HTTPS, but has no TLS: correct ${ofPort}` }];
+  }
+  if (/malformed HTTP/.test(reported)) {
+    const probe = /"\\x00\\x00/.test(reported) ? 'Health.grpc()' : 'Health.exec() or Health.tcp()';
+    return [{ prop, advice: `the port ${port} doesn't speak HTTP/1: name the port that does, or else use ${probe}` }];
+  }
+  if (exec && /executable file not found|exec: .*no such file|: (command )?not found/.test(reported)) {
+    return [{ prop, advice: 'the image lacks the program of the probe: name one that it has, or use an HTTP probe' }];
+  }
+  return /does not implement the grpc/.test(reported)
+    ? [{ prop, advice: 'the app lacks the gRPC health service: add it, or probe another endpoint' }] : [];
+}
+
+function rejectedRequest(context: ContainerContext, result: ProbeResult, status: number): Solution[] {
+  const { probe: { httpGet: { path = '', httpHeaders = [] } = {} }, log } = result;
+  const hasHosts = settingsIn(context).some(({ variable = '' }) => ABOUT_HOST.test(variable));
+  const hasHeader = httpHeaders.some(({ name }: any) => name.toLowerCase() === 'host');
+  const host = withHeader(context, result, 'Host', '<host>',
+    `send a host name that the app accepts${hasHeader ? '' : ', instead of the pod\'s address'}`);
+  if ([400, 403, 421].includes(status) && log.lines.some((line) => ABOUT_HOST.test(line))) {
+    return [host];
+  }
+  if (status === 400 || status === 421) {
+    return hasHeader && !hasHosts ? [] : guesses([host]);
+  }
+  if (![401, 403, 404, 405].includes(status)) {
+    return log.solutions;
+  }
+  // only missing files explain a missing page
+  const ofFiles =
+    status === 401 ? [] : log.solutions.filter(({ prop = '' }) => /volumes|files|security|asBuilt/.test(prop));
+  const isDefault = DEFAULT_PATHS.includes(path);
+  const otherPath = setProbe(context, result, '/<path>', [],
+    `${isDefault ? `${path} is only the default` : `unless the app should serve ${path}`}: `
+    + 'name a path that responds with 200 without a login');
+  if (ofFiles.length > 0) {
+    return isDefault ? [...ofFiles, otherPath] : ofFiles;
+  }
+  const root = mountsIn(context).find((mount) => WEB_ROOT.test(mount.path));
+  if (root && status !== 401 && /\/$|\.(html?|php)$/.test(path)) {
+    return guesses([hiddenBy(context, root, path)]);
+  }
+  return status === 403 && hasHosts && !hasHeader ? guesses([host, otherPath]) : [otherPath];
+}
+
+function closedPort(context: ContainerContext, { kind, probe, port, log }: ProbeResult): Solution[] {
+  const { view, workload, status } = context;
+  const known = [...configuredPort(context, port), ...deadAddress(context)];
+  const wasKilled = status.restartCount > 0 || !status.state.running;
+  if (known.length > 0 || kind !== 'startup' || !isMain(context)
+    || (!wasKilled && view.secondsSince(status.state.running.startedAt) < SILENT_SECONDS)) {
+    return known.slice(0, 1);
+  }
+  const allowed = `the startup probe allows ${probe.failureThreshold * probe.periodSeconds} s`;
+  const longer = { prop: 'health', advice: `${allowed}: if the app needs longer, raise its failureThreshold` };
+  const isAtWork = /migrat|load|initiali|compil|install|warm|wait|index/i.test(log.lines.at(-1) ?? '');
+  const advice = 'unless the app is still starting, name its port, and let it listen on 0.0.0.0';
+  const other = componentOf(workload) === 'web' && !isAtWork ? [setProp(context, 'port', '<number>', advice)] : [];
+  const isShort = probe.failureThreshold * probe.periodSeconds < SILENT_SECONDS;
+  return !wasKilled ? other : isShort ? [longer, ...other] : [...other, longer];
+}
+
+function slowResponse(context: ContainerContext, { kind, probe, reported }: ProbeResult): Solution[] {
+  if (!/deadline exceeded|Timeout|timed out/.test(reported)) {
+    return [];
+  }
+  const advice = `the ${kind} probe waits ${probe.timeoutSeconds} s: if a healthy app needs longer, raise its timeout`;
+  return [...deadAddress(context), { prop: isMain(context) ? 'health' : `sidecars.${kind}`, advice }].slice(0, 1);
+}
+
+function withHeader(
+  context: ContainerContext, result: ProbeResult, name: string, value: string, advice: string,
+): Solution {
+  return setProbe(context, result, undefined, [{ name, value }], advice);
+}
+
+/** Changes the path or adds headers, and keeps the other probe, the port and the other headers. */
+function setProbe(
+  context: ContainerContext, { kind, probe, port }: ProbeResult, path: string | undefined, added: any[], advice: string,
+): Solution {
+  const { name, ports, readinessProbe, livenessProbe } = context.container;
+  const { path: failing, httpHeaders = [] } = probe.httpGet ?? {};
+  const shown = (header: any): string => /^(host|x-forwarded-)/i.test(header.name) ? header.value : '<value>';
+  const headers = [...new Map([...httpHeaders, ...added].map((header) => [header.name, shown(header)]))]
+    .map((pair) => pair.map(literal).join(': '));
+  const options = [
+    ...port === ports?.[0].containerPort ? [] : [`port: ${port}`],
+    ...headers.length > 0 ? [`headers: { ${headers.join(', ')} }`] : [],
+  ];
+  const args = (...paths: string[]): string =>
+    [...paths.map(literal), ...options.length > 0 ? [`{ ${options.join(', ')} }`] : []].join(', ');
+  const single = args(path ?? failing ?? '/<path>');
+  if (!isMain(context)) {
+    return setProp(context, 'sidecars', `[{ name: ${literal(name)}, ${kind}: Probe.http(${single}) }]`, advice);
+  }
+  const both: string[] = [readinessProbe, livenessProbe].map((one) => one?.httpGet?.path);
+  const hasTwo = both.every(Boolean) && both.includes(failing) && !(path && both.join() === DEFAULT_PATHS.join());
+  const changed = both.map((one) => one === failing ? path ?? one : one);
+  return setProp(context, 'health', hasTwo ? `Health.http(${args(...changed)})` : `Health.single(${single})`, advice);
+}

@@ -1,0 +1,53 @@
+// What a user should know of a workload, although it changes no state.
+import { KubeObject, podTemplateOf, selects } from '../objects';
+import type { ClusterView } from './cluster-view';
+import type { Diagnosis } from './diagnosis';
+import { isBug } from './logs/log-lines';
+import { readingOf } from './logs/read-log';
+import { containersIn, isReady } from './pods/pod-state';
+import { isApp, isMain } from './solutions';
+
+/** The errors of an older container have little to do with its apply. */
+const NEW_SECONDS = 600;
+const RETAIN = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
+
+/** Names the deleted claims that a workload's pods still hold. As a failure, a rollback would end these pods. */
+export function terminatingClaims(view: ClusterView, workload: KubeObject): Diagnosis[] {
+  const template = podTemplateOf(workload);
+  const claims = template ? view.list('PersistentVolumeClaim', workload) : [];
+  const isHeld = (name: string): boolean => view.list('Pod', workload).some(({ metadata, spec }) =>
+    !metadata.deletionTimestamp && spec.volumes?.some((volume: any) => volume.persistentVolumeClaim?.claimName === name)
+    && selects(workload.spec.selector ?? { matchLabels: template.metadata?.labels }, metadata.labels));
+  return claims.filter(({ metadata, spec }) => metadata.deletionTimestamp && spec.volumeName && isHeld(metadata.name))
+    .map(({ metadata: { name }, spec: { volumeName } }) => ({
+      state: 'done',
+      cause: 'claim-terminating',
+      message: `the claim ${name} is Terminating: its volume can be deleted as soon as its pod ends`,
+      object: `PersistentVolumeClaim ${name}`,
+      solutions: [{
+        advice: 'retain the volume before any update or restart. When the claim is gone, remove the uid from the '
+          + 'volume\'s claimRef, so that the next claim of this name gets it (docs/how-to/troubleshooting-apps.md)',
+        code: `kubectl patch pv ${volumeName} -p '${RETAIN}'`,
+      }],
+    }));
+}
+
+/** Says so if an app is done without having answered a request, and shows the errors of its log. */
+export function weakCheck(view: ClusterView, workload: KubeObject, pods: KubeObject[]): Diagnosis[] {
+  const pod = isApp(workload) ? pods.find(isReady) : undefined;
+  const containers = pod ? containersIn({ view, workload, pod }) : [];
+  const main = containers.find((one) => one.container && isMain(one));
+  const probes = ['startup', 'readiness'].flatMap((kind) => main?.container[`${kind}Probe`] ?? []);
+  if (main === undefined || probes.some(({ tcpSocket }) => tcpSocket === undefined)) {
+    return [];
+  }
+  const remark: Diagnosis = probes.length > 0
+    ? { state: 'done', cause: 'port-only', message: 'only its port was checked: for HTTP, use Health.single(path)' }
+    : { state: 'done', cause: 'no-probe', message: 'it runs, and has no probe' };
+  if (view.secondsSince(main.status.state?.running?.startedAt) > NEW_SECONDS) {
+    return [remark];
+  }
+  const { evidence, solutions } = readingOf(main, view.logOf(main.pod, main.container.name, false, true), false);
+  const details = { message: `${remark.message}. Its log has errors`, object: `Pod ${main.pod.metadata.name}` };
+  return [solutions.length > 0 || evidence.some(isBug) ? { ...remark, ...details, evidence, solutions } : remark];
+}

@@ -1,0 +1,181 @@
+// The same line has another solution, or none, with other manifests. The lines follow the formats of their programs.
+import { Size } from 'cdk8s';
+import * as fc from 'fast-check';
+import { AppSecret, DatabasePrivileges, FileSource, Health, Port, Variable, Volume } from '../../../lib';
+import { Diagnosis } from '../../../lib/analysis/status';
+import { addressesIn, pathIn } from '../../../lib/analysis/status/logs/names';
+import { KeptEvidence } from '../../../lib/cli/status/kept-evidence';
+import { aDatabase, aWebApp } from '../../given';
+import {
+  CRASH, ago, claimAt, crashed, diagnosisOf, probed, running, toMysql, toPostgres, toRabbitmq, toValkey, unready,
+} from './failing-app';
+
+const security = { asBuilt: 'it starts as root' };
+const reader = { name: 'reader', privileges: DatabasePrivileges.READ_ONLY };
+const otherPassword = { DB_PASSWORD: Variable.secret(AppSecret.existing('old', ['password']), 'password') };
+const APPS = {
+  plain: running(),
+  claim: running({ security, ...claimAt('/var/www/html') }),
+  scratch: running({ volumes: { '/run': Volume.scratch(Size.mebibytes(8)) } }),
+  file: running({ files: { '/etc/app.yml': FileSource.text('a: 1') }, env: { LOG_LEVEL: 'loud', OPTS: '-Xmx32m' } }),
+  sidecar: running({ sidecars: [{ name: 'proxy', image: 'acme/proxy:1', ports: [Port.tcp('sql', 5432)] }] }),
+  postgres: running({ env: { DB_HOST: 'db' } }, toPostgres({ DATABASE_URL: 'uri' })),
+  reader: running({}, (app, chart) =>
+    app.connectTo(aDatabase(chart, { databases: [{ name: 'orders', users: [reader] }] }).user('reader'))),
+  mysql: running({ variables: otherPassword }, toMysql()),
+  valkey: running({}, toValkey({ REDIS_PASSWORD: 'password' }, { accounts: [{ name: 'a', keyPrefixes: ['a:'] }] })),
+  rabbitmq: running({}, toRabbitmq()),
+  unconnected: running({ env: { SEARCH_URL: 'http://search' } }, (_, chart) => aWebApp(chart, {}, 'search')),
+};
+type App = keyof typeof APPS;
+const firstOf = ({ solutions = [] }: Diagnosis) =>
+  solutions.slice(0, 1).map(({ prop, advice, code }) => `${prop}: ${advice} ${code}`).join();
+
+describe('a crash', () => {
+  test.each<[App, string, RegExp]>([
+    ['claim', 'Error: Cannot find module \'/var/www/html/a.js\'', /^volumes: the claim at \/var\/www\/html .* hides/],
+    ['claim', 'mkdir /var/www/html/uploads: permission denied', /^security.fsGroup/],
+    ['claim', 'initdb: error: directory "/var/www/html" exists but is not empty', /^volumes.*lost\+found/],
+    ['scratch', 'preinit: fatal: /run belongs to uid 0, has insecure permissions', /'\/run': Volume.memory/],
+    ['plain', 'mkdir: can\'t create directory \'/run/s6\': Read-only file system', /'\/run': Volume.memory/],
+    ['plain', 'No space left on device @ io_write - /dev/shm/upload20260101-7-a1', /'\/tmp': Volume.ephemeral/],
+    ['plain', 'missing variables:\n- SITE_URL', /^env.*SITE_URL/],
+    ['plain', 'dial tcp 10.96.0.1:443: i/o timeout', /^account/],
+    ['plain', 'connect to a.rds.example.com:5432 timed out', /Peer.cidrs/],
+    ['file', 'open /etc/app/app.yaml: no such file or directory', /^files: the file is mounted at \/etc\/app.yml/],
+    ['file', 'error: can\'t parse /etc/app.yml', /^files/],
+    ['file', 'error: LOG_LEVEL is invalid', /^env: the app rejects/],
+    ['file', 'ValueError: Unknown level: \'loud\'', /^env.*LOG_LEVEL/],
+    ['file', 'java.lang.OutOfMemoryError: Java heap space', /^env: the variable OPTS/],
+    ['sidecar', 'listen tcp :5432: bind: address already in use', /^sidecars.*proxy/],
+    ['postgres', 'dial tcp: lookup db on 10.96.0.10:53: no such host', /no Service db.*orders.*DB_HOST: 'host'/],
+    ['postgres', 'pq: permission denied to create extension "earthdistance"', /^extensions.*'earthdistance'/],
+    ['postgres', 'WARN type "vector" does not exist\nerror Command failed', /^extensions.*'vector'/],
+    ['postgres', 'FATAL: permission denied for database "postgres"', /^connectTo.*only connect to orders/],
+    ['postgres', 'FATAL: database "shop" does not exist', /^connectTo: orders declares orders/],
+    ['postgres', 'ERROR: permission denied to create database', /^connectTo: an owner can't/],
+    ['postgres', 'ERROR: permission denied to create role', /^databases.users/],
+    ['postgres', 'ERROR: permission denied to set parameter "wal_level"', /^parameters/],
+    ['postgres', 'FATAL: password authentication failed for user "postgres"', /^connectTo.*user in orders is orders/],
+    ['postgres', 'pq: SSL is not enabled on the server', /PGSSLMODE: 'sslmode'/],
+    ['postgres', 'KeyError: \'POSTGRES_PASSWORD\'', /POSTGRES_PASSWORD: 'password'/],
+    ['reader', 'ERROR: permission denied for table a', /^databases.users.privileges/],
+    ['mysql', 'Access denied for user \'orders\'@\'10.0.0.1\' (using password: YES)', /Secret old.*orders-db-orders/],
+    ['mysql', 'Connections using insecure transport are prohibited', /^env: orders requires TLS/],
+    ['valkey', 'WRONGPASS invalid username-password pair', /^connectTo: the account is a/],
+    ['valkey', 'NOPERM No permissions to access a key', /^accounts.keyPrefixes/],
+    ['rabbitmq', 'NOT_ALLOWED - vhost shop not found', /no virtual host shop/],
+    ['unconnected', 'TimeoutError: timed out', /app.connectTo\(search\)/],
+  ])('of the app %s with the log %j has a solution, and shows the line', (app, log, solution) => {
+    const diagnosis = crashed(APPS[app], log);
+
+    expect(firstOf(diagnosis)).toMatch(solution);
+    expect(diagnosis.evidence).toEqual(log.split('\n'));
+  });
+
+  test.each<[App, string]>([
+    ['plain', 'Error: Cannot find module \'/var/www/html/a.js\''],
+    ['plain', 'WRONGPASS invalid username-password pair'],
+    ['plain', 'git@example.com: Permission denied (publickey).'],
+    ['plain', 'setrlimit: Operation not permitted'],
+    ['plain', 'dial tcp 169.254.169.254:80: i/o timeout'],
+    ['plain', 'WARN open /app/cache/a: read-only file system\nFATAL the licence has expired'],
+    ['plain', 'touch: /app/a: Read-only file system\nSyntaxError: Unexpected token'],
+    ['plain', 'chown: /a: Operation not permitted\nlistening on :8080\npanic: index out of range'],
+    ['plain', 'Error: the request timed out, see https://docs.example.com/errors'],
+    ['plain', 'ERROR acme.pool.worker:594 the request timed out'],
+    ['plain', 'chown: /a: Operation not permitted\nStarting app\nError: no licence'],
+    ['plain', 'SMTP_HOST is not set, so there is no mail\nError: no licence'],
+    ['file', 'error: LOG_LEVEL is required'],
+    ['sidecar', 'connect ECONNREFUSED 127.0.0.1:5432'],
+    ['postgres', 'ERROR: permission denied for table a'],
+    ['postgres', 'connection to server at "orders-primary.shop.svc" (10.96.9.9), port 5432 failed: Connection refused'],
+  ])('of the app %s with the log %j has only its log', (app, log) => {
+    expect(crashed(APPS[app], log)).toMatchObject({ evidence: log.split('\n'), solutions: [] });
+  });
+
+  test('shows its own run, although the next has begun', () => {
+    const live = unready(APPS.plain, { ...CRASH, state: CRASH.lastState });
+
+    expect(diagnosisOf(live, { 'app/current': 'starting', 'app/previous': 'fatal' }).evidence).toEqual(['fatal']);
+  });
+
+  test('keeps its solution until the end of a wait', () => {
+    const statusWith = (log: string): any => ({ constructs: [{ diagnoses: [crashed(APPS.plain, log)] }] });
+    const kept = new KeptEvidence();
+    kept.note(statusWith('APP_KEY is not set'));
+
+    expect(kept.complete(statusWith('starting'))).toEqual(statusWith('APP_KEY is not set'));
+    expect(kept.complete(statusWith('another error'))).toEqual(statusWith('another error'));
+  });
+});
+
+test.each<[App, string, string, RegExp]>([
+  ['plain', 'statuscode: 404', 'cp: can\'t create \'/srv/site/a\': Read-only file system', /^security.asBuilt/],
+  ['plain', 'statuscode: 404', 'ERROR dial tcp 192.168.0.1:25: i/o timeout', /^health.*<path>/],
+  ['claim', 'statuscode: 403', 'AH01276: Cannot serve directory /var/www/html/: No index', /^volumes/],
+  ['plain', 'statuscode: 403', 'Blocked hosts: 10.0.0.1:8080', /'Host'/],
+  ['plain', 'Get "https://10.0.0.1:8080/": http: server gave HTTP response to HTTPS client', 'a', /X-Forwarded-Proto/],
+  ['plain', 'statuscode: 500', 'PHP Parse error: syntax error in /var/www/html/a.php on line 3', /^$/],
+  ['unconnected', 'context deadline exceeded', 'started', /^connectTo/],
+])('the probe of the app %s with the result %s and the log %j stays an HTTP probe', (app, result, log, solution) => {
+  const access = ['Listening on :8080', 'code 404, message File not found', ...Array(20).fill('"GET / HTTP/1.1"')];
+  const diagnosis = probed(APPS[app], result, [log, ...access].join('\n'));
+
+  expect(firstOf(diagnosis)).toMatch(solution);
+  expect(diagnosis.evidence).toContain(log);
+  expect(JSON.stringify(diagnosis)).not.toMatch(/tcp\(/);
+});
+
+test.each([[100, 'waiting'], [700, 'failed']])('an init container that has looped for %d s is %s', (seconds, state) => {
+  const live = running({ init: [{ name: 'wait', command: ['sh', '-c', 'until nslookup db; do sleep 1; done'] }] });
+  const status = { name: 'wait', state: { running: { startedAt: ago(seconds) } } };
+
+  expect(diagnosisOf(unready(live, status), { 'wait/current': 'waiting for db\nwaiting for db' }))
+    .toMatchObject({ state, evidence: ['waiting for db'], solutions: [{ prop: 'init.command' }] });
+});
+
+test('an app that is done by its port alone says so, and shows an error of its code', () => {
+  const live = running({ health: Health.tcp() });
+
+  expect(diagnosisOf(APPS.plain)).toBeUndefined();
+  expect(diagnosisOf(live)).toMatchObject({ state: 'done', cause: 'port-only' });
+  expect(diagnosisOf(live, { 'app/current': 'Parse error' }))
+    .toMatchObject({ state: 'done', evidence: ['Parse error'] });
+});
+
+test('a claim that is Terminating is named by the workload that holds it', () => {
+  const metadata = { name: 'data', namespace: 'shop', deletionTimestamp: ago(1) };
+  const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: { volumeName: 'pv-1' } };
+
+  expect(firstOf(diagnosisOf([...APPS.claim, claim]))).toMatch(/kubectl patch pv pv-1 .*Retain/);
+  expect(diagnosisOf([...APPS.plain, claim])).toBeUndefined();
+});
+
+test.each([
+  ['is new', 20, {}, '', /^the members are starting: 0 of 1 are ready; other$/],
+  ['was just upgraded', 900, {}, 'upgraded', /after the major upgrade to 18/],
+  ['is old', 900, {}, 'done', /doesn't respond/],
+  ['has crashed', 20, { lastState: CRASH.lastState }, '', /doesn't respond/],
+])('a silent member that %s is progress, or an alarm', (_, age, status, phase, message) => {
+  const live = JSON.parse(JSON.stringify(unready(APPS.postgres, status, 'orders-0')));
+  const metadataOf = (uid: string) => live.find(({ metadata }: any) => metadata.uid === uid).metadata;
+  metadataOf('orders').annotations['cdk8s-patterns/why'] = 'orders-0 doesn\'t respond: check its log; other';
+  metadataOf('orders-0').creationTimestamp = ago(age);
+  const annotations = { 'cdk8s-patterns/upgrade': JSON.stringify({ phase, major: 18 }) };
+  const metadata = { name: 'orders-config', namespace: 'shop', annotations, managedFields: [{ time: ago(5) }] };
+  live.push({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+
+  expect(diagnosisOf(live, {}, 'orders').message).toMatch(message);
+});
+
+test('a path and an address are found in any quotes', () => {
+  const [name, quote] = [fc.stringMatching(/^x[a-z\d]{1,8}$/), fc.constantFrom('', '\'', '"')];
+  const ports = fc.integer({ min: 10, max: 65535 });
+  fc.assert(fc.property(fc.array(name, { minLength: 1 }), quote, ports, (names, q, port) => {
+    const [path, host] = [`/${names.join('/')}`, names.join('.')];
+
+    expect(pathIn(`/start.sh: line 1: ${q}${path}${q}: denied`, /denied/)).toBe(path);
+    expect(addressesIn(`12:00:00 a.go:12 dial ${q}${host}:${port}${q}: refused`)).toEqual([{ host, port }]);
+  }), { seed: 1 });
+});

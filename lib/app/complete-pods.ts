@@ -1,32 +1,41 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { containersOf } from '../analysis/objects';
-import { warnNow } from '../core';
+import { Defaults, mirrored, warnNow } from '../core';
 import { changeLate } from '../core/manifest';
-import { RuntimeOptions, addRuntimeDefaults, unmetNeedOf } from '../pod';
-import { AppObjects, addInputsDigest, templateOf } from '../workload';
+import { RuntimeOptions, addRuntimeDefaults, prepareNewClaims, rejectedScratchOf, unmetNeedOf } from '../pod';
+import { AppObjects, addInputsDigest, pythonOf, templateOf } from '../workload';
 
 /** What is added to the patched pods of an app. */
 interface PodChanges extends RuntimeOptions {
   /** Whether the template has to remain that of earlier releases, so that it gets no digest. */
   readonly keepsTemplate?: boolean;
   readonly lacksRuntimeDefaults?: boolean;
+  /** The prop `security.fsGroup`. */
+  readonly fsGroup?: number;
 }
 
 /** Adds the runtime defaults and the digest of their inputs to the pods of a workload, after its patches. */
 export function completePods(scope: Construct, workload: ApiObject, changes: PodChanges): void {
   const objects = AppObjects.of(scope);
+  const python = (): string => mirrored(pythonOf(scope).image, Defaults.of(scope).each('registryMirrors')).image;
   changeLate(workload, (manifest) => {
     const template = templateOf(manifest);
     if (template === undefined) {
       return;
     }
+    const containers = containersOf(template.spec).filter(({ name }) => changes.containers.includes(name));
     if (!changes.lacksRuntimeDefaults) {
       addRuntimeDefaults(template, changes);
     } else {
-      containersOf(template.spec).filter(({ name }) => changes.containers.includes(name))
-        .flatMap((container) => unmetNeedOf(template.spec, container, changes.passwdFile) ?? [])
+      containers.flatMap((container) => unmetNeedOf(template.spec, container, changes.passwdFile) ?? [])
         .forEach((need) => warnNow(scope, 'job-keeps-old-defaults', `${need}: set runtimeDefaults: true. A Job that has run then runs once more`));
+    }
+    containers.flatMap((container) => rejectedScratchOf(template.spec, container) ?? [])
+      .forEach((problem) => warnNow(scope, 'scratch-without-sticky-bit', problem));
+    // a Job would run again
+    if (manifest.kind !== 'Job' && changes.fsGroup === undefined) {
+      prepareNewClaims(template.spec, python);
     }
     if (!changes.keepsTemplate) {
       addInputsDigest(objects, manifest, template);

@@ -206,6 +206,7 @@ export class Program {
     completePods(this.scope, ApiObject.of(workload), {
       containers: this.role.container ? helpers : [this.containerName, ...helpers],
       passwdFile: this.props.security?.passwdFile,
+      fsGroup: this.props.security?.fsGroup,
       keepsTemplate: this.keepsTemplate,
       lacksRuntimeDefaults: this.role.lacksRuntimeDefaults,
     });

@@ -90,6 +90,7 @@ export const WARNING_IDS = [
   'route-on-all-listeners',
   'route-timeout-ignored',
   'schedule-never-due',
+  'scratch-without-sticky-bit',
   'secrets-readable',
   'service-name-not-resolved',
   'service-not-selected',
@@ -119,6 +120,9 @@ export const WARNING_IDS = [
 /** The id of a kind of warning. */
 export type WarningId = typeof WARNING_IDS[number];
 
+/** Advisory warnings about a setting that many constructs share. Each message is printed once for a chart. */
+export const SHARED_CAUSE_IDS: WarningId[] = ['service-name-not-resolved'];
+
 /** Printed, but no errors with `strict`: their input can work, and strict programs of a release have it. */
 export const ADVISORY_IDS: WarningId[] = [
   'backup-deadline-too-short',
@@ -131,6 +135,7 @@ export const ADVISORY_IDS: WarningId[] = [
   'pooler-invalid-parameter',
   'probe-lacks-header',
   'route-on-all-listeners',
+  'scratch-without-sticky-bit',
   'service-name-not-resolved',
   'suspicious-address',
   'upload-above-disk-limit',

@@ -1,7 +1,8 @@
+import { Chart } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { Defaults } from './defaults';
 import { ValidationError } from './validation-error';
-import { ADVISORY_IDS, WarningId } from './warning-ids';
+import { ADVISORY_IDS, SHARED_CAUSE_IDS, WarningId } from './warning-ids';
 import { Slot } from './slot';
 
 /** The type of the metadata entries that carry warnings. */
@@ -55,6 +56,8 @@ export class Warnings {
   private readonly raised = new Map<string, WarningId>();
   private readonly acknowledged = new Set<WarningId>();
   private readonly late: (() => string[])[] = [];
+  /** For a chart: the messages that were printed for all of its constructs. */
+  private readonly shared = new Set<string>();
 
   private constructor(private readonly construct: IConstruct) {}
 
@@ -110,8 +113,25 @@ export class Warnings {
 
   private raise(id: WarningId, message: string): () => string[] {
     this.raised.set(message, id);
-    const report = this.reporter(`${message} (to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`, ADVISORY_IDS.includes(id));
+    const accept = `(to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`;
+    const report = SHARED_CAUSE_IDS.includes(id)
+      ? () => this.reportForChart(id, message, accept)
+      : this.reporter(`${message} ${accept}`, ADVISORY_IDS.includes(id));
     return () => this.isAcknowledged(id) ? [] : report();
+  }
+
+  /** Each construct keeps its warning, so that it can acknowledge it. */
+  private reportForChart(id: WarningId, message: string, accept: string): string[] {
+    const chart = Chart.of(this.construct);
+    const { shared } = Warnings.of(chart);
+    if (shared.has(message)) {
+      return [];
+    }
+    shared.add(message);
+    const others = chart.node.findAll().map((construct) => WARNINGS.get(construct))
+      .filter((other) => other !== this && other?.raised.has(message) && !other.isAcknowledged(id));
+    const where = others.length > 0 ? `, here and in ${others.length} more of the chart's constructs` : '';
+    return this.reporter(`${message}${where} ${accept}`, true)();
   }
 
   private get isStrict(): boolean {

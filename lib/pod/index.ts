@@ -6,6 +6,7 @@ export * from './helper-container';
 export * from './image-pull';
 export * from './lifecycle';
 export * from './mounted-files';
+export * from './new-claims';
 export * from './node-autoscaler';
 export * from './pod-dns';
 export * from './pod-limits';

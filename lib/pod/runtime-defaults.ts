@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { containersOf } from '../analysis/objects';
+import { containersOf, parseQuantity } from '../analysis/objects';
 import { tidy } from '../core';
 import { runsAsBuilt } from './as-built';
 import { DEFAULT_USER, USER_NAME } from './security';
@@ -15,6 +15,7 @@ export interface RuntimeOptions {
 const TMP = '/tmp';
 /** Container runtimes mount it with the sticky bit, and with 64 MiB. */
 const SHARED_MEMORY = '/dev/shm';
+const SHARED_MEMORY_BYTES = 64 * 1024 ** 2;
 const PASSWD = '/etc/passwd';
 /** The name of the volume. The annotations with its files have this name too. */
 const PASSWD_VOLUME = 'passwd';
@@ -72,6 +73,25 @@ export function unmetNeedOf(pod: k8s.PodSpec, container: k8s.Container, passwdFi
   const mayHaveHome = hasVariable(/HOME$|CACHE/i) || volumeMounts.some(({ mountPath }) => HOME_OF_MOUNT.test(mountPath))
     || runsAsBuilt(container) || ({ ...pod.securityContext, ...securityContext }.runAsUser ?? DEFAULT_USER) !== DEFAULT_USER;
   return needsHome && !mayHaveHome ? `${needsHome} writes to the home directory, which is read-only` : undefined;
+}
+
+/** Returns why a container with its runtime defaults is known not to use one of its scratch volumes. */
+export function rejectedScratchOf(pod: k8s.PodSpec, container: k8s.Container): string | undefined {
+  const { image = '', command = [], env = [], volumeMounts = [] } = container;
+  const emptyDirAt = (path: string): k8s.EmptyDirVolumeSource | undefined => pod.volumes?.find((volume) =>
+    volumeMounts.some(({ name, mountPath }) => name === volume.name && mountPath === path))?.emptyDir;
+  const hasVariable = (names: RegExp): boolean => env.some(({ name }) => names.test(name));
+  const [run, tmp] = ['/run', TMP].map(emptyDirAt);
+  const hasS6 = command.length > 0 ? command[0] === '/init' : /(^|\/)linuxserver\//.test(image) || hasVariable(/^S6_/);
+  if (hasS6 && run !== undefined && run.medium !== 'Memory' && !runsAsBuilt(container)) {
+    return 's6-overlay rejects the Volume.scratch() at /run, which has no sticky bit: use Volume.memory()';
+  }
+  const usesFallback = (runsRuby(container) || hasVariable(/^(RAILS|RACK)_ENV$/))
+    && env.some(({ name, value }) => name === 'TMP' && value === SHARED_MEMORY) && !emptyDirAt(SHARED_MEMORY);
+  return usesFallback && (parseQuantity(tmp?.sizeLimit) ?? 0) > SHARED_MEMORY_BYTES
+    ? 'Ruby rejects the Volume.scratch() at /tmp, which has no sticky bit, and writes to the 64 MiB of /dev/shm: '
+      + 'use Volume.memory(), or Volume.ephemeral() for a disk'
+    : undefined;
 }
 
 /** Adds annotations to a rendered pod template. */

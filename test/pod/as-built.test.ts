@@ -1,5 +1,5 @@
 import { Size } from 'cdk8s';
-import { AppSecret, ClusterProfile, FileSource, PatternDefaults, StatelessWebAppProps, Volume } from '../../lib';
+import { AppSecret, ClusterProfile, FileSource, PatternDefaults, Rollout, StatelessWebAppProps, Volume } from '../../lib';
 import { aChart, aDatabase, aMigration, aWebApp, objectOf, objectsOf, warningsOf } from '../given';
 
 const asBuilt = 'its entry point starts as root';
@@ -87,7 +87,39 @@ describe('an image that runs as it was built', () => {
   });
 });
 
+describe('the claim of an image that may change its user', () => {
+  const volumes = { '/data': Volume.existingClaim('data') };
+  const withClaim = { volumes, replicas: 1, rollout: Rollout.recreate() };
+
+  test('is prepared first, by the tools image of the scope', () => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ toolsImage: 'python:3.13', registryMirrors: { 'docker.io': 'mirror.example.com' } });
+
+    expect(podOf({ ...withClaim, security: { asBuilt }, init: [{ name: 'own' }] }, chart).initContainers).toMatchObject([
+      { image: 'mirror.example.com/library/python:3.13', volumeMounts: [{ mountPath: '/claims/0' }] }, { name: 'own' },
+    ]);
+  });
+
+  test.each([{}, { asBuilt, user: 0 }, { asBuilt, user: 33 }, { asBuilt, fsGroup: 33 }])('is left alone with %j', (security) => {
+    expect(podOf({ ...withClaim, security }).initContainers).toBeUndefined();
+  });
+
+  test('is left alone by a migration, which would run again', () => {
+    const chart = aChart();
+    const migration = aMigration(chart, { volumes, security: { asBuilt }, before: [aWebApp(chart)] });
+
+    expect(JSON.stringify(objectsOf(migration))).not.toContain('prepare-claims');
+  });
+});
+
 describe('a restricted app', () => {
+  test.each([['ruby:3.4', '/tmp'], ['lscr.io/linuxserver/wiki:1', '/run']])('is warned that %s rejects a scratch volume at %s', (image, path) => {
+    const warningsWith = (volume: Volume) => warningsOf(() => podOf({ image, volumes: { [path]: volume } }));
+
+    expect(warningsWith(Volume.scratch(Size.mebibytes(100)))).toEqual([expect.stringContaining('use Volume.memory()')]);
+    expect(warningsWith(Volume.memory(Size.mebibytes(100)))).toEqual([]);
+  });
+
   test('can have the root group', () => {
     expect(podOf({ security: { user: 1001, group: 0, supplementalGroups: [0] } }).securityContext)
       .toMatchObject({ runAsNonRoot: true, runAsUser: 1001, runAsGroup: 0, fsGroup: 0, supplementalGroups: [0] });

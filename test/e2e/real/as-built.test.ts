@@ -4,15 +4,15 @@ import { PYTHON } from '../../../lib/workload';
 import { NAMESPACE, apply, exec, find, isReady, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { scenario } from '../helpers/scenario';
 
-/** Like the entry points of official images: it prepares folders as root, and serves as another user. */
+/** Like the entry points of official images: it writes files as root, and serves as another user, without a chown. */
 const ENTRY_POINT = `
 import http.server, os, pathlib
 pathlib.Path('/etc/app.conf').write_text('written')
-os.chown('/data', 33, 33)
+is_new = not os.path.exists('/data/key')
 os.setgroups([])
 os.setgid(33)
 os.setuid(33)
-pathlib.Path('/data/key').write_text(pathlib.Path('/etc/keys/key').read_text())
+if is_new: pathlib.Path('/data/key').write_text(pathlib.Path('/etc/keys/key').read_text())
 http.server.HTTPServer(('', 80), http.server.BaseHTTPRequestHandler).serve_forever()`;
 
 describe('an image that runs as it was built', () => {
@@ -39,5 +39,12 @@ describe('an image that runs as it was built', () => {
 
     expect(await exec('site-0', ['sh', '-c', 'echo $HOME; stat -c %a /tmp; stat -c %u /data/key'], { container: 'site' })).toBe('/root\n1777\n33\n');
     expect(await exec('site-0', ['id', '-u'], { container: 'other' })).toBe('10001\n');
+
+    // a folder with data keeps its mode
+    await exec('site-0', ['chmod', '2770', '/data'], { container: 'site' });
+    await kubectl(['delete', 'pod/site-0', '--grace-period=1']);
+    await waitFor('the new pod', 120, () => find('pod/site-0').then((pod) => pod && isReady(pod)));
+
+    expect(await exec('site-0', ['stat', '-c', '%a', '/data'], { container: 'site' })).toBe('2770\n');
   });
 });

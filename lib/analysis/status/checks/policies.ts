@@ -18,7 +18,7 @@ const METADATA = /^169\.254\.|^fd00:ec2:|^metadata\./;
 const MAY_BE_NAMESPACE = /^(?!(com|org|net|io)$)[a-z][a-z\d-]+$/;
 const PRIVATE_NAME = /\.(internal|local|lan|corp|intra|home\.arpa)(\.|$)/;
 
-/** Returns the Service that a host name would belong to, and asks for its namespace. */
+/** Returns the Service that a host name would belong to, and requests its namespace. */
 export function serviceNameOf(
   { view, pod }: ContainerContext, host: string,
 ): { readonly name: string; readonly namespace: string } | undefined {

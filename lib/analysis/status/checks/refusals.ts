@@ -219,6 +219,6 @@ function virtualHost({ context, line, server, login }: Refusal): Solution[] {
   const problem = `${server.name} declares no virtual host ${name}`;
   return [
     passEntries(context, server, { '<VARIABLE>': 'virtual-host' }, `${problem}: pass the declared one`),
-    propSolution('virtualHosts', `[{ name: ${literal(name)} }]`, 'declare it in the engine, with the account\'s access'),
+    propSolution('virtualHosts', `[{ name: ${literal(name)} }]`, 'declare it in the engine, and grant access'),
   ];
 }

@@ -81,7 +81,7 @@ export function passEntries(
   return { prop: 'connectTo', code, advice };
 }
 
-/** Returns the entry of a binding that the name of a variable asks for. */
+/** Returns the entry of a binding that the name of a variable refers to. */
 export function entryFor(variable: string): string | undefined {
   const endings = {
     jdbc: /JDBC|DATASOURCE_URL$/i, uri: /(UR[LI]|DSN)$/i, host: /(HOST(NAME)?|SERVER)$/i, port: /PORT$/i,

@@ -52,14 +52,21 @@ export class StatusReader {
       snapshot = await this.withNamespace(snapshot, namespace);
     }
     let status = statusOf(snapshot);
-    if (withLogs && status.missing.logs.length > 0) {
-      snapshot = { ...snapshot, logs: await this.logs(status.missing.logs) };
-      status = statusOf(snapshot);
-    }
+    const addLogs = async (): Promise<void> => {
+      if (withLogs && status.missing.logs.length > 0) {
+        snapshot = { ...snapshot, logs: { ...snapshot.logs, ...await this.logs(status.missing.logs) } };
+        status = statusOf(snapshot);
+      }
+    };
+    await addLogs();
     for (const namespace of status.missing.namespaces) {
       // the diagnosis says so if the namespace of a connected server can't be read
       snapshot = await this.withNamespace(snapshot, namespace).catch(() => snapshot);
       status = statusOf(snapshot);
+    }
+    if (snapshot.namespaces.length > namespaces.length) {
+      // a container is judged only when its servers are known
+      await addLogs();
     }
     return { snapshot, status };
   }

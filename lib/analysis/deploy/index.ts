@@ -1,8 +1,15 @@
+export * from './baseline';
 export * from './charts';
+export * from './inventory';
 export * from './leftovers';
+export * from './marks';
+export * from './old-failures';
 export * from './order';
 export * from './ownership';
 export * from './probe-watch';
+export { isPlain, isWorkload } from './recognition';
 export * from './record';
 export * from './rollback';
+export * from './source';
+export { isDisposable } from './disposable';
 export { hasStarted } from './started';

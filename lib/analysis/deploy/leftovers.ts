@@ -1,25 +1,15 @@
 import { KubeObject, displayName, podTemplateOf } from '../objects';
 import { hasEnded, isRunningJob } from '../status';
 import { ObjectSet, componentOf, idOf, isKept, isVersioned, namespaceOf, targetsOfPod } from '../updates';
-import { applicationOf } from './charts';
 import { isDisposable } from './disposable';
+import type { Inventory } from './inventory';
 import { constructOf } from './order';
-import { managerOf } from './ownership';
-import { ChartRecord, isRecorded } from './record';
+import { Owners, holds, managerOf } from './ownership';
+import { applicationOf, isRecorded } from './record';
 import { hasStarted } from './started';
 
 /** The types that may name a ConfigMap, and that a user may be unable to list. */
 const OPTIONAL_USERS = ['ControllerRevision', 'CronJob', 'DaemonSet'];
-
-/** The manifests that are to run, and what the cluster has. */
-export interface Inventory {
-  readonly manifests: KubeObject[];
-  /** The records of their charts, and those of the other charts in their namespaces. */
-  readonly own: ChartRecord[];
-  readonly others: ChartRecord[];
-  readonly live: ObjectSet;
-  readonly unread: string[];
-}
 
 /** The objects that have left the manifests. */
 export interface Leftovers {
@@ -43,14 +33,14 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
   }
   const users = usersBeside(removed.filter((object) => !keep.has(object)), inventory);
   const current = users.filter(({ kind }) => kind !== 'ReplicaSet' && (kind !== 'Pod' || isRolledOut));
-  const busy = users.filter(({ kind, metadata }) => kind === 'Job' && !metadata.ownerReferences && metadata.uid).map(constructOf);
+  const busy = users.filter(({ kind, metadata }) => kind === 'Job' && metadata.uid).map(partOf);
   // a name with a digest is unique, so a search finds every kind of reference
   const specs = JSON.stringify(users.map(({ spec, data }) => spec ?? data));
   for (const object of removed.filter((one) => !keep.has(one))) {
     const user = isVersioned(object) ? undefined : current.find((one) => refersTo(one, object));
     const isNeeded = isVersioned(object)
       ? specs.includes(object.metadata.name) || OPTIONAL_USERS.some((type) => unread.includes(type))
-      : componentOf(object) === 'job' && object.kind !== 'Job' && busy.includes(constructOf(object));
+      : componentOf(object) && !object.kind.endsWith('Job') && busy.includes(partOf(object));
     if (user || isNeeded) {
       keep.set(object, user && `${displayName(user)} uses it`);
     }
@@ -58,21 +48,36 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
   return { prune: removed.filter((object) => !keep.has(object)), keep };
 }
 
+/** Returns the objects that an earlier plan has reported as removed, and that can't be pruned for lack of proof. */
+export function reportedIn({ manifests, own, live }: Inventory): KubeObject[] {
+  const declared = new ObjectSet(manifests);
+  return own.flatMap(({ entries }) => entries).filter(({ object, isLeft, uid }) => isLeft && !uid && !declared.get(idOf(object)))
+    .filter(({ fingerprints }) => fingerprints.length === 0).flatMap(({ object }) => live.get(idOf(object)) ?? []);
+}
+
 /** Returns the recorded objects that no chart has any more, and the old immutable ConfigMaps of the same applications. */
-function removedObjects({ manifests, own, others, live }: Inventory): KubeObject[] {
-  const ofOthers = others.flatMap(({ entries }) => entries.filter(({ isLeft }) => !isLeft).map(({ object }) => object));
-  const wanted = new Set([...manifests, ...ofOthers].map(idOf));
-  const recorded = own.flatMap(({ entries }) => entries).flatMap((entry) => {
+function removedObjects(inventory: Inventory): KubeObject[] {
+  const { manifests, own, live } = inventory;
+  const [wanted, owners] = [new Set(manifests.map(idOf)), new Owners(inventory)];
+  const recorded = own.flatMap((record) => record.entries.flatMap((entry) => {
     const object = live.get(idOf(entry.object));
-    return object && isRecorded(entry, object) ? [object] : [];
-  });
+    return object && isRecorded(entry, object) && holds(record, entry, object) ? [object] : [];
+  }));
   const placeOf = (object: KubeObject): string => `${namespaceOf(object)}/${applicationOf(object)}`;
   const applications = new Set(manifests.filter(applicationOf).map(placeOf));
   const versions = live.ofType('ConfigMap').filter((object) => isVersioned(object) && object.immutable && applications.has(placeOf(object)));
   return [...new Set([...recorded, ...versions])]
-    .filter((object) => !wanted.has(idOf(object)) && !managerOf(object) && !object.metadata.deletionTimestamp)
+    .filter((object) => !wanted.has(idOf(object)) && owners.of(object).length === 0 && !managerOf(object) && !object.metadata.deletionTimestamp)
     // the Job of a Migration or a OneOffJob is the proof that it has run
     .filter((object) => !(runsOnce(object) && !isRunningJob(object)));
+}
+
+const partOf = (object: KubeObject): string => `${constructOf(object)}/${componentOf(object)}`;
+
+/** Whether a CronJob has a run in progress, which must outlive it. */
+export function hasRunningJob({ kind, metadata: { uid } }: KubeObject, live: ObjectSet): boolean {
+  return kind === 'CronJob' && live.ofType('Job')
+    .some((job) => job.metadata.ownerReferences?.[0]?.uid === uid && isRunningJob(job) && hasStarted(job, live));
 }
 
 const runsOnce = (object: KubeObject): boolean => object.kind === 'Job' && componentOf(object) === 'job';
@@ -90,8 +95,10 @@ function reasonToKeep(object: KubeObject): string | undefined {
 /** Returns the pods, and all that can create pods, as they are once the manifests are applied and `pruned` is deleted. */
 function usersBeside(pruned: KubeObject[], { manifests, live }: Inventory): KubeObject[] {
   const byUid = new Map(live.all.map((object) => [object.metadata.uid, object]));
-  const isPruned = (object?: KubeObject): boolean =>
-    object !== undefined && (pruned.includes(object) || isPruned(byUid.get(object.metadata.ownerReferences?.[0]?.uid)));
+  const isPruned = (object: KubeObject): boolean => {
+    const owner = byUid.get(object.metadata.ownerReferences?.[0]?.uid);
+    return pruned.includes(object) || (owner !== undefined && isPruned(owner) && !hasRunningJob(owner, live));
+  };
   const declared = new ObjectSet(manifests);
   const running = [...live.workloads, ...live.ofType('ControllerRevision')]
     .filter((object) => !declared.get(idOf(object)) && !isPruned(object) && !object.metadata.deletionTimestamp)
@@ -99,7 +106,8 @@ function usersBeside(pruned: KubeObject[], { manifests, live }: Inventory): Kube
   return [...manifests.filter(({ spec }) => spec), ...running];
 }
 
-function refersTo(user: KubeObject, object: KubeObject): boolean {
+/** Whether the pods of a workload need an object. */
+export function refersTo(user: KubeObject, object: KubeObject): boolean {
   return namespaceOf(user) === namespaceOf(object)
     && targetsOfPod(podTemplateOf(user)?.spec ?? {}).some(({ type, name }) => type === object.kind && name === object.metadata.name);
 }

@@ -2,7 +2,7 @@ import { KubeObject, typeOf } from '../objects';
 import { ClusterView, OPERATOR_CLUSTER, constructName, leadsTo } from '../status';
 import { ObjectSet, componentOf, idOf, isOfMembers, lastApplied, namespaceOf } from '../updates';
 
-const CLIENTS = ['job', 'stateful', 'web', 'worker'];
+const CLIENTS = ['job', 'launcher', 'stateful', 'web', 'worker'];
 
 /** Identifies the construct that an object belongs to. */
 export const constructOf = (object: KubeObject): string => `${namespaceOf(object)}/${constructName(object)}`;
@@ -16,8 +16,11 @@ export function startOrder(manifests: KubeObject[], live: ObjectSet): { servers:
   const added = manifests.filter((object) => !live.get(idOf(object)));
   const apps = added.filter((object) => object.spec?.template?.spec && CLIENTS.includes(componentOf(object)!));
   const stores = [...view.live.ofType('StatefulSet').filter(isOfMembers), ...view.live.ofType(OPERATOR_CLUSTER)];
-  const needed = stores.filter((store) => apps.some((app) => leadsTo(view, app, store))).map(constructOf);
-  const waiting = apps.filter((app) => stores.some((store) => leadsTo(view, app, store)));
+  // the launcher of a BootstrapJob starts the pods of a CronJob
+  const connects = (app: KubeObject, store: KubeObject): boolean =>
+    leadsTo(view, (componentOf(app) === 'launcher' && view.find('CronJob', constructName(app), app)) || app, store);
+  const needed = stores.filter((store) => apps.some((app) => connects(app, store))).map(constructOf);
+  const waiting = apps.filter((app) => stores.some((store) => connects(app, store)));
   const autoscalers = added.filter((object) => isAutoscaler(object) && waiting.map(constructOf).includes(constructOf(object)));
   const clients = [...waiting, ...autoscalers];
   return { clients, servers: manifests.filter((object) => needed.includes(constructOf(object)) && !clients.includes(object)) };

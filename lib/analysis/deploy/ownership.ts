@@ -1,7 +1,11 @@
 import { KubeObject, displayName } from '../objects';
+import { grouped } from '../status';
 import { ObjectSet, idOf, listed } from '../updates';
-import type { SourceChart } from './charts';
-import { ChartRecord, isSameChart } from './record';
+import type { Inventory } from './inventory';
+import { hasMark, isSameChart, markOf, marksOn } from './marks';
+import { isPlain, isWorkload } from './recognition';
+import { ChartRecord, Entry, SourceChart, currentEntries } from './record';
+import { repositoryOf } from './source';
 
 /** The annotations, labels and field managers by which other tools mark their objects. */
 const MARKS: { [mark: string]: string } = {
@@ -12,7 +16,6 @@ const MARKS: { [mark: string]: string } = {
   'argocd.argoproj.io/instance': 'Argo CD',
   'argocd-controller': 'Argo CD',
 };
-const WORKLOADS = ['Cluster', 'CronJob', 'DaemonSet', 'Deployment', 'StatefulSet'];
 
 /** Returns the tool that manages an object in the cluster, with its mark. */
 export function managerOf({ metadata: { annotations, labels, managedFields = [] } }: KubeObject): string | undefined {
@@ -21,27 +24,60 @@ export function managerOf({ metadata: { annotations, labels, managedFields = [] 
   return mark && `${MARKS[mark]} (${mark})`;
 }
 
-/** Returns why the charts may be of another app than the records: they would prune or overwrite its workloads. */
-export function collisionOf(charts: SourceChart[], records: ChartRecord[], live: ObjectSet): string | undefined {
-  const declared = new ObjectSet(charts.flatMap(({ objects }) => objects));
-  for (const record of records) {
-    const workloads = record.entries.filter(({ isLeft }) => !isLeft).map(({ object }) => object)
-      .filter((object) => WORKLOADS.includes(object.kind) && live.get(idOf(object)));
-    const shared = workloads.filter((object) => declared.get(idOf(object)));
-    const isInSource = charts.some((chart) => isSameChart(chart, record));
-    if (isInSource && workloads.length > 0 && shared.length === 0) {
-      return `the chart ${record.name} was deployed with ${listed(workloads.map(displayName))}, and now has none of its workloads: `
-        + 'give another app another chart id, or replace them with --take-over';
+/** Whether an entry still counts. It doesn't if only other charts mark the object since they took it over or recreated it. */
+export function holds(record: ChartRecord, { isMarked, uid }: Entry, live?: KubeObject): boolean {
+  return live === undefined || marksOn(live).length === 0 || hasMark(live, record) || (!isMarked && (uid ?? live.metadata.uid) === live.metadata.uid);
+}
+
+/** Tells which other sources have an object. */
+export class Owners {
+  private readonly entries: Map<string, { record: ChartRecord; entry: Entry }[]>;
+  private readonly known: Set<string>;
+
+  constructor(private readonly inventory: Inventory) {
+    const { own, others } = inventory;
+    this.entries = grouped(others.flatMap((record) => currentEntries(record).map((entry) => ({ record, entry }))), ({ entry }) => idOf(entry.object));
+    this.known = new Set([...own, ...others].map(markOf));
+  }
+
+  /** Returns their names. A mark counts also if its record is deleted, or can't be read. */
+  public of(live: KubeObject): string[] {
+    const holders = this.entries.get(idOf(live))?.filter(({ record, entry }) => holds(record, entry, live)) ?? [];
+    return [
+      ...holders.map(({ record }) => `${isPlain(record) ? '' : 'the chart '}${record.name} in the namespace ${record.namespace}`),
+      ...marksOn(live).filter(([mark]) => !this.known.has(mark)).map(([, namespace]) => `another chart in the namespace ${namespace}`),
+      ...this.inventory.elsewhere.get(idOf(live)) ?? [],
+    ];
+  }
+}
+
+/** Returns why the charts may be of another app than their records, whose objects they would prune or overwrite. */
+export function collisionOf(charts: SourceChart[], { manifests, own, elsewhere, live }: Inventory): string | undefined {
+  const declared = new ObjectSet(manifests);
+  const solution = 'give another app another chart id or folder, or replace them with --take-over';
+  for (const records of grouped(own, (record) => isPlain(record) ? record.namespace : markOf(record)).values()) {
+    const [record] = records;
+    const entries = records.flatMap((one) => currentEntries(one).filter((entry) => {
+      const found = live.get(idOf(entry.object));
+      return found && holds(one, entry, found);
+    }));
+    const { objects, files } = charts.find((chart) => isSameChart(chart, record))!;
+    const workloads = entries.map(({ object }) => object).filter(isWorkload);
+    const isAtRisk = workloads.some((object) => !elsewhere.has(idOf(object)) || (!isPlain(record) && objects.some(isWorkload)));
+    if (isAtRisk && !workloads.some((object) => declared.get(idOf(object)))) {
+      return `the chart ${record.name} was deployed with ${listed(workloads.map(displayName))}, and now has none of its workloads: ${solution}`;
     }
-    if (!isInSource && shared.length > 0) {
-      return `${listed(shared.map(displayName))} was deployed with the chart ${record.name}: use another name, or move it with --take-over`;
+    const [before, now] = [entries.flatMap((entry) => entry.files ?? []), objects.flatMap((object) => files?.get(idOf(object)) ?? [])]
+      .map((locations) => locations.flatMap((file) => repositoryOf(file) ?? []));
+    if (before.length > 0 && now.length > 0 && !now.some((repository) => before.includes(repository))) {
+      return `the objects of the chart ${record.name} were deployed from the repository ${before[0]}, and this is ${now[0]}: ${solution}`;
     }
   }
   return undefined;
 }
 
-/** Returns the record of a chart outside of the source, without the objects that the source takes over. */
-export function withoutTaken(record: ChartRecord, declared: ObjectSet): ChartRecord {
-  const entries = record.entries.filter(({ object }) => !declared.get(idOf(object)));
+/** Returns the record of a chart outside of the source, without the objects that the source takes. */
+export function withoutTaken(record: ChartRecord, taken: ObjectSet): ChartRecord {
+  const entries = record.entries.filter(({ object }) => !taken.get(idOf(object)));
   return entries.length === record.entries.length ? record : { ...record, entries, previous: `objects have moved out of the chart ${record.name}` };
 }

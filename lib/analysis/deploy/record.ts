@@ -1,38 +1,66 @@
 import { createHash } from 'crypto';
-import { KubeObject, containersOf, displayName, podTemplateOf } from '../objects';
-import { ObjectSet, idOf, isVersioned, lastApplied, withoutContent } from '../updates';
-import { SourceChart, applicationOf } from './charts';
-import { isAutoscaler } from './order';
+import { KubeObject, containersOf, podTemplateOf } from '../objects';
+import { ObjectSet, componentOf, idOf, isVersioned, lastApplied, updateOf, withoutContent } from '../updates';
+import { ChartName, hasMark } from './marks';
 
-/** An object that `deploy` has applied, or was about to apply. */
+/** An object that `deploy` has applied, was about to apply, or has reported. */
 export interface Entry {
   /** Its type and name. */
   readonly object: KubeObject;
   readonly uid?: string;
   readonly application?: string;
-  /** One for each version that `deploy` has applied since the last success. */
+  /** That of the last success, and that of an apply since. */
   readonly fingerprints: string[];
   /** Whether it had left the manifests at the last success, and wasn't deleted. */
   readonly isLeft?: boolean;
+  /** The locations of the files that have it. Version 0.2.0 recorded neither these nor the fields below. */
+  readonly files?: string[];
+  /** Whether it got the mark of the chart. */
+  readonly isMarked?: boolean;
+  /** The fields in which the cluster differed from the manifest at the last success. */
+  readonly rewritten?: string[];
+}
+
+/** What a record keeps of the source of its chart. */
+interface ChartOrigin extends ChartName {
+  /** Whether the chart has a name, and was all in one file. Any source with this name then replaces it. */
+  readonly isWhole?: boolean;
+  /** For plain files, the workloads by which a copy in another folder is recognised. */
+  readonly workloads?: string[];
 }
 
 /** What the cluster remembers of a chart. */
-export interface ChartRecord {
-  readonly name: string;
-  readonly namespace: string;
+export interface ChartRecord extends ChartOrigin {
   readonly entries: Entry[];
   /** The manifests of the last success, or the reason why there are none to return to. */
   readonly previous: KubeObject[] | string;
 }
 
-export function isSameChart(one: SourceChart | ChartRecord, other: SourceChart | ChartRecord): boolean {
-  return one.name === other.name && one.namespace === other.namespace;
+/** The unit that is recorded and pruned. */
+export interface SourceChart extends ChartOrigin {
+  readonly objects: KubeObject[];
+  /** The files in and outside of the source that have each object, by its identity. */
+  readonly files?: Map<string, string[]>;
 }
 
+/** Returns the application that this library has rendered an object for. It defaults to the id of the chart. */
+export function applicationOf(object: KubeObject): string | undefined {
+  return componentOf(object) && object.metadata.labels['app.kubernetes.io/part-of'];
+}
+
+/** Returns the entries of the objects that a chart had in its last deploy. */
+export const currentEntries = ({ entries }: ChartRecord): Entry[] => entries.filter(({ isLeft }) => !isLeft);
+
 /** Changes with an apply and with `kubectl set`, but not by the work of controllers and autoscalers. */
-function fingerprintOf(live: KubeObject): string {
+export function fingerprintOf(live: KubeObject): string {
   const programs = containersOf(podTemplateOf(live)?.spec).map(({ image, command, args, env }) => [image, command, args, env]);
   return createHash('sha256').update(JSON.stringify([lastApplied(live), programs])).digest('base64').slice(0, 16);
+}
+
+/** Returns the fields that an apply of the manifest would change. Scaling counts only if it has stopped all pods. */
+export function driftedFields(manifest: KubeObject, live: KubeObject): string[] {
+  const fields = isNamedByContent(manifest) ? [] : updateOf([live], [manifest]).changes[0]?.fields ?? [];
+  return fields.filter((field) => field !== 'spec.replicas' || live.spec.replicas === 0);
 }
 
 /** Whether an object in the cluster is the one that `deploy` has applied. A run that was killed may not have recorded the UID. */
@@ -40,63 +68,73 @@ export function isRecorded({ uid, application, fingerprints }: Entry, live: Kube
   return application === applicationOf(live) && (uid ? uid === live.metadata.uid : fingerprints.includes(fingerprintOf(live)));
 }
 
-/** Returns the record to write before an apply. `predicted`: the result of its dry run. */
+/** Returns the record to write before an apply, which no later run can roll back to. `predicted`: the result of its dry run. */
 export function recordBefore(chart: SourceChart, record: ChartRecord | undefined, live: ObjectSet, predicted: ObjectSet): ChartRecord {
+  const { name, namespace, isWhole, workloads } = chart;
   const entries = new Map(record?.entries.map((entry) => [idOf(entry.object), entry]));
-  const adopted = chart.objects.find((object) => live.get(idOf(object)) && !entries.has(idOf(object)) && !isNamedByContent(object));
   for (const object of chart.objects) {
-    const id = idOf(object);
-    const fingerprints = [...entries.get(id)?.fingerprints ?? [], ...entryOf(object, predicted).fingerprints];
-    entries.set(id, { ...entryOf(object, live), fingerprints: [...new Set(fingerprints)] });
+    const fingerprints = [live, predicted].flatMap((objects) => objects.get(idOf(object)) ?? []).map(fingerprintOf);
+    entries.set(idOf(object), { ...entryOf(chart, object, live), fingerprints: [...new Set(fingerprints)] });
   }
-  const drift = record && (driftOf(record, live) ?? (adopted && `${displayName(adopted)} existed before it joined the chart ${chart.name}`));
-  const previous = drift ?? record?.previous ?? `no deploy of the chart ${chart.name} has succeeded yet`;
-  return { name: chart.name, namespace: chart.namespace, entries: [...entries.values()], previous };
+  const previous = `the last deploy of the chart ${name} hasn't succeeded, and its version may have run`;
+  return { name, namespace, isWhole, workloads, entries: [...entries.values()], previous };
 }
 
 /** Adds the UIDs of the objects that an apply has returned. */
 export function recordApplied(record: ChartRecord, applied: ObjectSet): ChartRecord {
-  return { ...record, entries: record.entries.map((entry) => ({ ...entry, uid: applied.get(idOf(entry.object))?.metadata.uid ?? entry.uid })) };
-}
-
-/** Returns the record of manifests that are running. `left`: the objects outside of them that a later run may prune. */
-export function recordAfter(record: ChartRecord, manifests: KubeObject[], live: ObjectSet, left: ObjectSet): ChartRecord {
-  const remaining = record.entries.filter(({ object }) => left.get(idOf(object))).map((entry) => ({ ...entry, isLeft: true }));
-  const previous = manifests.map((object) => isInCluster(object) ? { ...object, data: undefined, binaryData: undefined } : object);
-  return { ...record, previous, entries: [...manifests.map((object) => entryOf(object, live)), ...remaining] };
-}
-
-/** Returns the complete manifests of the last success, or the reason why they are no target of a rollback. */
-export function targetOf(record: ChartRecord, live: ObjectSet): KubeObject[] | string {
-  return typeof record.previous === 'string' ? record.previous : driftOf(record, live) ?? record.previous.map((object) => {
-    const { data, binaryData } = isInCluster(object) ? live.get(idOf(object))! : object;
-    return { ...object, data, binaryData };
+  const entries = record.entries.map((entry) => {
+    const live = applied.get(idOf(entry.object));
+    return live ? { ...entry, uid: live.metadata.uid } : entry;
   });
+  return { ...record, entries };
 }
 
-function driftOf({ entries, previous }: ChartRecord, live: ObjectSet): string | undefined {
-  const fingerprints = new Map(entries.map((entry) => [idOf(entry.object), entry.fingerprints]));
-  for (const object of typeof previous === 'string' ? [] : previous.filter(({ kind }) => kind !== 'Job')) {
-    const found = live.get(idOf(object));
-    const isIntact = found ? isVersioned(found) || fingerprints.get(idOf(object))?.includes(fingerprintOf(found)) : isAutoscaler(object);
-    if (!isIntact) {
-      return `${displayName(object)} was ${found ? 'changed' : 'deleted'} since the last successful deploy`;
+/** Returns the record of a chart that is running. `left`: the objects outside of it that a later run may prune. */
+export function recordAfter(chart: SourceChart, record: ChartRecord, live: ObjectSet, left: ObjectSet): ChartRecord {
+  const { name, namespace, isWhole, workloads, objects } = chart;
+  const declared = new ObjectSet(objects);
+  const isOutside = (object: KubeObject): boolean => !declared.get(idOf(object)) && Boolean(chart.files?.has(idOf(object)) && live.get(idOf(object)));
+  const entries: Entry[] = objects.map((object) =>
+    ({ ...entryOf(chart, object, live), rewritten: driftedFields(object, live.get(idOf(object)) ?? object) }));
+  for (const entry of record.entries.filter(({ object }) => !declared.get(idOf(object)))) {
+    if (isOutside(entry.object)) {
+      entries.push({ ...entry, files: entry.files && chart.files!.get(idOf(entry.object)) });
+    } else if (left.get(idOf(entry.object))) {
+      entries.push({ ...entry, isLeft: true });
     }
   }
-  return undefined;
+  const previous = [
+    ...objects.map((object) => isInCluster(object) ? { ...object, data: undefined, binaryData: undefined } : object),
+    ...typeof record.previous === 'string' ? [] : record.previous.filter(isOutside),
+  ];
+  return { name, namespace, isWhole, workloads, entries, previous };
 }
 
-function entryOf(object: KubeObject, objects: ObjectSet): Entry {
+/** Notes objects that a plan has reported. Without a UID and a fingerprint, they are never pruned. */
+export function recordReported(record: ChartRecord, objects: KubeObject[]): ChartRecord {
+  const ids = objects.map(idOf);
+  const reported = objects.map((object) => ({ object: withoutContent(object), fingerprints: [], isLeft: true }));
+  return { ...record, entries: [...record.entries.filter(({ object }) => !ids.includes(idOf(object))), ...reported] };
+}
+
+function entryOf(chart: SourceChart, object: KubeObject, objects: ObjectSet): Entry {
   const live = objects.get(idOf(object));
-  const fingerprints = live ? [fingerprintOf(live)] : [];
-  return { object: withoutContent(object), uid: live?.metadata.uid, application: applicationOf(object), fingerprints };
+  return {
+    object: withoutContent(object),
+    uid: live?.metadata.uid,
+    application: applicationOf(object),
+    fingerprints: live ? [fingerprintOf(live)] : [],
+    files: chart.files?.get(idOf(object)),
+    isMarked: live && hasMark(live, chart),
+  };
 }
 
 /** Whether the record leaves out the content of an object. Immutable ConfigMaps are most of the bytes. */
-function isInCluster(object: KubeObject): boolean {
+export function isInCluster(object: KubeObject): boolean {
   return isVersioned(object) && object.immutable;
 }
 
-function isNamedByContent(object: KubeObject): boolean {
+/** Whether another content gives an object another name. */
+export function isNamedByContent(object: KubeObject): boolean {
   return object.kind === 'Job' || isVersioned(object);
 }

@@ -1,10 +1,11 @@
 import { KubeObject, displayName, podTemplateOf } from '../objects';
 import { gatesOf, isRunningJob } from '../status';
 import { ObjectSet, analyzeUpdate, componentOf, followsRollout, idOf, updateOf } from '../updates';
-import type { SourceChart } from './charts';
-import type { Inventory } from './leftovers';
-import { constructOf } from './order';
-import { targetOf } from './record';
+import { baselineOf } from './baseline';
+import type { Inventory } from './inventory';
+import { isAutoscaler } from './order';
+import { isWorkload } from './recognition';
+import { SourceChart, driftedFields, fingerprintOf, isNamedByContent } from './record';
 import { unsafeChanges } from './safe-changes';
 import { hasStarted } from './started';
 
@@ -22,33 +23,51 @@ export interface Rollback {
   readonly started: KubeObject[];
 }
 
-/** `brokenBefore`: the constructs that have failed, if all of them were unwell before the apply. */
-export function rollbackOf({ manifests, own, live }: Inventory, brokenBefore: string[] = []): Rollback {
-  const targets = own.map((record) => targetOf(record, live));
+/** The cluster after a failed apply. */
+export interface Aftermath extends Inventory {
+  /** The cluster just before that apply. */
+  readonly before: Inventory;
+}
+
+/** Decides by the changes and the Jobs. `unwellIn` tells whether the charts of the result were healthy. */
+export function rollbackOf(now: Aftermath): Rollback {
+  const { before, manifests, live } = now;
+  const targets = before.own.map((record) => baselineOf(record, before));
   const missing = targets.filter((target): target is string => typeof target === 'string');
   if (missing.length > 0) {
     return { obstacles: missing, charts: [], unstarted: [], started: [] };
   }
-  const charts = own.map(({ name, namespace }, i) => ({ name, namespace, objects: targets[i] as KubeObject[] }));
+  const charts = targets as SourceChart[];
   const previous = new ObjectSet(charts.flatMap(({ objects }) => objects));
   const update = updateOf(previous.all, manifests);
   const changed = [...update.added, ...update.removed, ...update.changes.filter(({ fields }) => fields.length > 0).map(({ after }) => after)];
-  // these include the Jobs of earlier runs that didn't succeed
-  const jobs = own.flatMap(({ entries }) => entries).filter(({ object, isLeft }) => object.kind === 'Job' && !isLeft && !previous.get(idOf(object)))
-    .flatMap(({ object }) => live.get(idOf(object)) ?? []);
+  const existed = (object: KubeObject): boolean => before.live.get(idOf(object)) !== undefined;
+  const jobs = update.added.filter(({ kind }) => kind === 'Job').flatMap((job) => live.get(idOf(job)) ?? []);
   const started = jobs.filter((job) => hasStarted(job, live));
   const expired = update.added.filter((job) => job.spec.ttlSecondsAfterFinished !== undefined && !live.get(idOf(job)));
-  const isUnrelated = brokenBefore.length > 0 && !changed.some((object) => brokenBefore.includes(constructOf(object)));
   const rolledBack = [...previous.all, ...manifests.filter((object) => !previous.get(idOf(object)))];
   const obstacles = [
     ...changed.length === 0 ? ['the manifests are those of the last successful deploy'] : [],
-    ...changed.length > 0 && isUnrelated ? [`${brokenBefore.join(', ')} had a problem before this deploy, which doesn't change it`] : [],
+    ...manifests.filter((object) => !previous.get(idOf(object)) && existed(object))
+      .filter((object) => isWorkload(object) || driftedFields(object, before.live.get(idOf(object))!).length > 0)
+      .map((object) => `${displayName(object)} existed before it joined the source`),
+    ...changedByOthers(previous, now).map((object) => `${displayName(object)} was changed or deleted during this deploy`),
     ...[...started, ...expired].flatMap((job) => obstacleOf(job, manifests) ?? []),
     ...unsafeChanges(update, live),
     ...analyzeUpdate(manifests, rolledBack).findings.filter(({ effect }) => HARMFUL.includes(effect))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),
   ];
-  return { obstacles, charts, started, unstarted: jobs.filter((job) => isRunningJob(job) && !started.includes(job)) };
+  return { obstacles, charts, started, unstarted: jobs.filter((job) => isRunningJob(job) && !started.includes(job) && !existed(job)) };
+}
+
+/** Returns the objects that are neither as they were nor as this run has applied them. It may have deleted an autoscaler. */
+function changedByOthers(previous: ObjectSet, { own, live }: Inventory): KubeObject[] {
+  const entries = own.flatMap((record) => record.entries);
+  return previous.all.filter((object) => {
+    const found = live.get(idOf(object));
+    const known = entries.filter((entry) => idOf(entry.object) === idOf(object)).flatMap(({ fingerprints }) => fingerprints);
+    return !isNamedByContent(object) && (found ? !known.includes(fingerprintOf(found)) : !isAutoscaler(object));
+  });
 }
 
 /** A Job of the library runs while the previous version serves, which therefore bears its work. These are the exceptions. */

@@ -69,7 +69,9 @@ function filesOf(workload: KubeObject, objects: ObjectSet): object {
 
 /** In a rolling update of a Deployment, both versions use a volume at once. Otherwise the new version may convert it. */
 function convertingImages({ type, before, after }: Change, live: ObjectSet): string[] {
-  if ((type !== 'StatefulSet' && after.spec.strategy?.type !== 'Recreate') || dataMounts(after).length === 0) {
+  const { type: strategy, rollingUpdate } = after.spec.strategy ?? {};
+  const stopsFirst = type === 'StatefulSet' || strategy === 'Recreate' || parseInt(rollingUpdate?.maxSurge) === 0;
+  if (!stopsFirst || dataMounts(after).length === 0) {
     return [];
   }
   const [old, next] = [before, after].map((object) => containersOf(podTemplateOf(object).spec).map(({ image }): string => image));

@@ -2,6 +2,7 @@ export * from './acknowledge';
 export * from './analyze';
 export * from './apply/last-applied';
 export * from './apply/recall';
+export * from './apply/remnants';
 export * from './catalog';
 export { dataMounts, membersOf } from './claims';
 export * from './clients/calls';

@@ -22,9 +22,10 @@ export const command: Command = {
     'timeout': { value: 'TIME', default: '1h', description: 'The longest wait for each of the lock, the rollout and the rollback' },
     'probe-timeout': { value: 'TIME', default: '25s', description: 'How long the probes of an updated app may fail once it has started' },
     'no-rollback': { description: 'Leaves a failed rollout as it is' },
-    'take-over': { description: 'Accepts that workloads move from another chart, or that all of a chart are replaced' },
+    'take-over': { description: 'Takes objects from another source, or replaces all workloads of a chart' },
     'namespace': { value: 'NAME', short: 'n', description: 'The namespace of objects without one, instead of the context\'s' },
     'server-side': { description: 'Applies server-side' },
+    'force-conflicts': { description: 'With --server-side, takes fields from other field managers' },
     'no-logs': { description: 'Reads and shows no logs of containers' },
     ...KUBECTL_OPTIONS,
   },
@@ -33,6 +34,9 @@ export const command: Command = {
     const problem = invocation.options.allow.map(allowanceProblem).find(Boolean);
     if (problem) {
       throw new InputError(`--allow ${problem}`);
+    }
+    if (invocation.options['force-conflicts'] && !invocation.options['server-side']) {
+      throw new InputError('--force-conflicts has no effect without --server-side: leave it out');
     }
     const site = await Site.open(invocation);
     return untilInterrupted(invocation, (stop) => deploy(site, invocation, stop));

@@ -1,37 +1,56 @@
-import { Inventory, Leftovers, leftoversOf, releasedReplicas } from '../../analysis/deploy';
+import { Inventory, Leftovers, isDisposable, isWorkload, leftoversOf, releasedReplicas } from '../../analysis/deploy';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
-import { UpdateReport, acknowledge, analyzeUpdate, idOf, isControllerConfig, isVersioned, kubectl, listed, recallConflict } from '../../analysis/updates';
+import {
+  Finding, UpdateReport, acknowledge, analyzeUpdate, finding, idOf, isVersioned, kubectl, listed, recallConflict, remnantsOf,
+} from '../../analysis/updates';
 import type { Invocation } from '../command';
+import { isContext } from '../diff/live-objects';
 import { findingLines } from '../diff/text';
 import { forTerminal } from '../escape';
+import { Strays, straysOf } from './strays';
 
 /** The kinds that are no context for the rules of `diff`. */
-const TRANSIENT = ['ConfigMap', 'ControllerRevision', 'Event', 'Job', 'Pod', 'ReplicaSet', 'Secret'];
+const TRANSIENT = ['ControllerRevision', 'Event', 'Job', 'Pod', 'ReplicaSet'];
 /** Their warnings are about tools that prune before the rollout, or without showing it. */
 const OF_PRUNING = ['key-removed', 'pods-stopped', 'recreated', 'service-removed'];
 
 /** What a deploy changes and deletes, and the findings of `diff` for that. */
-export interface Plan extends UpdateReport, Leftovers {}
+export interface Plan extends UpdateReport, Leftovers {
+  readonly strays: Strays;
+}
 
-/** Compares the manifests with the cluster. The record has the objects that have left them. */
-export function planOf(inventory: Inventory, options: Invocation['options']): Plan {
+/** Compares the manifests with the cluster. `ofSource`: the findings of the files themselves. */
+export function planOf(inventory: Inventory, options: Invocation['options'], ofSource: Finding[] = []): Plan {
   const { manifests, own, live } = inventory;
   const serverSide = options['server-side'];
   const leftovers = leftoversOf(inventory, false);
   const accepted = new Set(own.flatMap(({ entries }) => entries).filter(({ isLeft }) => isLeft).map(({ object }) => idOf(object)));
   const removed = [...leftovers.prune, ...leftovers.keep.keys()].filter((object) => !isVersioned(object) && !accepted.has(idOf(object)));
+  const strays = straysOf(inventory);
+  // the other strays remain, and continue to serve
+  removed.push(...strays.replaced, ...strays.unreported.filter((object) => isWorkload(object) || !isDisposable(object)));
+  strays.unreported.forEach((object) => leftovers.keep.set(object, 'no record proves that this source has applied it'));
   const previous = new Set([...manifests.flatMap((object) => live.get(idOf(object)) ?? []), ...removed]);
-  const others = live.all.filter((object) => !previous.has(object) && (!TRANSIENT.includes(object.kind) || isControllerConfig(object)));
+  const others = live.all.filter((object) => !previous.has(object) && !TRANSIENT.includes(object.kind) && isContext(object));
   const { findings, objects } = analyzeUpdate([...previous], manifests, { serverSide, others });
   const wasRecalled = (object: KubeObject): boolean => recallConflict(object, live.get(idOf(object))) !== undefined;
   const released = (serverSide ? manifests.filter(wasRecalled) : releasedReplicas(manifests, live)).map(idOf);
   const isFirst = previous.size === 0;
-  const relevant = findings
+  const relevant = [...ofSource, ...findings, ...remnants(inventory)]
+    .filter(({ rule, object }) => rule === 'data-renamed' || !strays.replaced.includes(live.get(idOf(object))!))
     .filter(({ rule, object }) => !(rule === 'replicas-reset' && released.includes(idOf(object))))
     .filter(({ rule, severity, object }) => !(OF_PRUNING.includes(rule) && severity === 'warning' && removed.includes(live.get(idOf(object))!)))
     .filter(({ rule, object }) => !(OF_PRUNING.includes(rule) && leftovers.keep.has(live.get(idOf(object))!)))
     .filter(({ severity }) => !(isFirst && severity === 'note'));
-  return { ...leftovers, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
+  return { ...leftovers, strays, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
+}
+
+function remnants({ manifests, live }: Inventory): Finding[] {
+  return manifests.flatMap((manifest) => {
+    const fields = remnantsOf(manifest, live.get(idOf(manifest)) ?? manifest);
+    const message = `another tool or a manual change has set ${fields.join(', ')}, which the manifest lacks, and the apply doesn't remove`;
+    return fields.length === 0 ? [] : finding('change-ignored', manifest, message, { solution: 'remove it manually, or add it to the manifest', commands: [kubectl('edit', manifest)] });
+  });
 }
 
 /** Formats a plan. `flags` select the cluster in the commands that it suggests. */

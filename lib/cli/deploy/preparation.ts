@@ -1,11 +1,12 @@
-import { collisionOf, isSameChart, managerOf, recordAfter, recordBefore, withoutTaken } from '../../analysis/deploy';
-import { KubeObject, displayName } from '../../analysis/objects';
-import { ObjectSet, differences, failures, idFor, idOf, listed, namespaceOf } from '../../analysis/updates';
+import { ChartRecord, Owners, hasMark, recordAfter, recordBefore, reportedIn, repositoryOf, withoutTaken } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { resourceOf } from '../input/cluster';
 import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
 import { reportOf } from '../status/text';
+import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
 import { Plan, planOf, planText } from './plan';
 import { Conflict, LOCK_SECONDS } from './record-store';
 import type { Site, Survey } from './site';
@@ -26,8 +27,9 @@ export class Preparation {
   public async run(): Promise<Approved | ExitCode> {
     await this.awaitTurn();
     const before = await this.site.survey();
-    this.checkOwners(before);
-    const plan = planOf(before, this.invocation.options);
+    const plan = planOf(before, this.invocation.options, this.site.source.duplicates);
+    checkOwners(this.site, before, plan, this.invocation.options['take-over']);
+    warningsOf(this.site, before, plan, this.invocation.options).forEach((line) => this.invocation.warn(line));
     this.invocation.print(planText(plan, before.manifests, this.site.kubectl.flags, this.invocation.options['dry-run']));
     try {
       return this.earlyResult({ plan, before }) ?? await this.checkAndLock({ plan, before });
@@ -43,7 +45,7 @@ export class Preparation {
   private async awaitTurn(): Promise<void> {
     const { options, warn } = this.invocation;
     const end = Date.now() + secondsOf(options, 'timeout') * 1000;
-    let holder = await this.site.store.read();
+    let holder = await this.site.readRecords();
     if (holder !== undefined) {
       warn(`another deploy has the lock (${holder}). If it was killed, the lock expires in ${LOCK_SECONDS} s`);
     }
@@ -52,36 +54,24 @@ export class Preparation {
         throw new InputError(`the other deploy is still running after --timeout ${options.timeout}: try again when it has ended`);
       }
       await new Waiting(0, this.signal).sleep(POLL_SECONDS);
-      holder = await this.site.store.read();
+      holder = await this.site.readRecords();
     }
   }
 
-  private checkOwners({ manifests, live, others }: Survey): void {
-    const foreign = manifests.flatMap((object) => live.get(idOf(object)) ?? []).filter(managerOf);
-    if (foreign.length > 0) {
-      throw new InputError(`${managerOf(foreign[0])} manages ${listed(foreign.map(displayName))}: `
-        + 'deploy with that tool, or remove its marks (docs/reference/deploy.md)');
-    }
-    const collision = collisionOf(this.site.charts, this.site.store.records, live);
-    if (collision !== undefined && !this.invocation.options['take-over']) {
-      throw new InputError(collision);
-    }
-    const running = others.filter(({ entries }) => entries.some(({ object }) => live.get(idOf(object))));
-    if (running.length > 0) {
-      this.invocation.warn(`charts that aren't in the source remain as they are: ${listed(running.map(({ namespace, name }) => `${namespace}/${name}`))}`);
-    }
-  }
-
-  private earlyResult({ plan, before: { own, live, status, snapshot } }: Approved): ExitCode | undefined {
+  private earlyResult({ plan, before }: Approved): ExitCode | undefined {
+    const { manifests, own, live, status, snapshot } = before;
     const rules = new Set(failures(plan.findings, 'error').map(({ rule }) => `--allow ${rule}`));
     if (rules.size > 0) {
       this.invocation.print(`Nothing was changed. Correct the errors, or accept them with ${[...rules].join(' ')}`);
       return ExitCode.FAILED;
     }
-    const left = new ObjectSet([...plan.keep.keys()]);
-    const isRecorded = this.site.charts.every((chart) => own.some((record) =>
-      isSameChart(chart, record) && differences(record, recordAfter(record, chart.objects, live, left)).length === 0));
-    if (plan.objects.length + plan.prune.length > 0 || status.state !== 'done' || !isRecorded) {
+    const owners = new Owners(before);
+    const takesOver = this.invocation.options['take-over'] && manifests.some((object) => owners.of(live.get(idOf(object)) ?? object).length > 0);
+    const left = new ObjectSet([...plan.keep.keys(), ...reportedIn(before)]);
+    const isRecorded = (): boolean => this.site.charts.every((chart, i) =>
+      chart.objects.flatMap((object) => live.get(idOf(object)) ?? []).every((object) => hasMark(object, chart))
+      && differences(essenceOf(own[i]), essenceOf(recordAfter(chart, own[i], live, left))).length === 0);
+    if (plan.objects.length + plan.prune.length + plan.strays.unreported.length > 0 || status.state !== 'done' || takesOver || !isRecorded()) {
       return undefined;
     }
     this.invocation.print([...reportOf(status, snapshot.now), 'Up to date.'].join('\n'));
@@ -90,7 +80,7 @@ export class Preparation {
 
   private async checkAndLock({ plan, before }: Approved): Promise<Approved | ExitCode> {
     const { site: { charts, store, writer }, invocation: { options, print } } = this;
-    const { manifests, own, others, live } = before;
+    const { manifests, own, live } = before;
     const namespaces = await this.missingNamespaces(before);
     namespaces.forEach(({ metadata }) => print(`The namespace ${metadata.name} will be created.`));
     let predicted = await this.dryRun({ plan, before }, namespaces, 'nothing was changed');
@@ -103,9 +93,11 @@ export class Preparation {
       await writer.apply(namespaces, live).catch((error) => Promise.reject(/\(AlreadyExists\)/.test(error.message) ? new Conflict() : error));
       predicted = await this.dryRun({ plan, before }, [], 'only the namespace was created');
     }
+    const taken = manifests.filter((object) => options['take-over'] || !live.get(idOf(object)));
+    this.site.takeOver(taken);
     await store.save([
-      ...others.map((record) => options['take-over'] ? withoutTaken(record, new ObjectSet(manifests)) : record),
-      ...charts.map((chart) => recordBefore(chart, own.find((record) => isSameChart(chart, record)), live, predicted)),
+      ...store.records.filter((record) => !own.includes(record)).map((record) => withoutTaken(record, new ObjectSet(taken))),
+      ...charts.map((chart, i) => recordBefore(chart, own[i], live, predicted)),
     ]);
     return { plan, before };
   }
@@ -122,16 +114,24 @@ export class Preparation {
     const served = [...new Set([...namespaces, ...manifests])].filter((object) => this.site.cluster.serves(resourceOf(object)));
     const dependent = served.filter((object) => namespaces.some(({ metadata }) => metadata.name === object.metadata.namespace)
       || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));
-    return this.site.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, plan.prune, live)
-      .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}`)));
+    const changed = manifests.filter((manifest) => plan.objects.some(({ action, object }) => action === 'changed' && idOf(object) === idOf(manifest)));
+    const adviceFor = ({ message }: Error): string => /Apply failed with \d+ conflict/.test(message) ? ': take these fields with --force-conflicts' : '';
+    return this.site.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, changed, plan.prune, live)
+      .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}${adviceFor(error)}`)));
   }
 
   private async isConfirmed({ prune, findings }: Plan): Promise<boolean> {
     const { options, confirm } = this.invocation;
     const isFinal = findings.some(({ effect, allowed }) => ['data-loss', 'irreversible'].includes(effect) && !allowed);
-    if (confirm === undefined || options.yes || (prune.length === 0 && !isFinal)) {
+    const isAstray = foreignNamespaces(this.site.manifests, options).length > 0;
+    if (confirm === undefined || options.yes || (prune.length === 0 && !isFinal && !isAstray)) {
       return true;
     }
     return confirm(prune.length > 0 ? 'Deploy, and delete the objects that are marked with -?' : 'Deploy despite these warnings?', this.signal);
   }
+}
+
+/** Leaves out the folder of a whole chart, so that an unchanged deploy from another checkout only reads. */
+function essenceOf(record: ChartRecord): object {
+  return record.isWhole ? { ...record, entries: record.entries.map((entry) => ({ ...entry, files: entry.files?.map(repositoryOf) })) } : record;
 }

@@ -26,8 +26,20 @@ export class RecordStore {
   private queue: Promise<unknown> = Promise.resolve();
   private seen = { renewals: '', at: 0 };
 
-  /** `namespaces` are sorted, so that one of two runs gets all locks. */
-  constructor(private readonly writer: Pick<ClusterWriter, 'send'>, private readonly namespaces: string[], private readonly now = Date.now) {}
+  constructor(private readonly writer: Pick<ClusterWriter, 'send'>, private namespaces: string[], private readonly now = Date.now) {}
+
+  /** Adds namespaces whose records this run writes. Returns whether any is new. */
+  public include(namespaces: string[]): boolean {
+    const added = namespaces.filter((namespace) => !this.namespaces.includes(namespace));
+    this.namespaces = [...this.namespaces, ...added];
+    return added.length > 0;
+  }
+
+  /** Returns the records of further namespaces, as far as the user may read them. */
+  public async readBeside(namespaces: string[]): Promise<ChartRecord[]> {
+    const further = [...new Set(namespaces)].filter((namespace) => !this.namespaces.includes(namespace));
+    return (await this.get(further, /\(Forbidden\)/)).flatMap(decoded);
+  }
 
   /** Reads the records. Returns the run that holds a lock, if there is one. */
   public async read(): Promise<string | undefined> {
@@ -53,7 +65,8 @@ export class RecordStore {
 
   private inTurn(namespaces: string[], isLocked: boolean): Promise<void> {
     const written = this.queue.then(async () => {
-      for (const namespace of namespaces) {
+      // with one order, one of two runs gets all locks
+      for (const namespace of [...namespaces].sort()) {
         await this.write(namespace, isLocked);
       }
     });
@@ -83,9 +96,9 @@ export class RecordStore {
     }
   }
 
-  private get(namespaces: string[]): Promise<KubeObject[]> {
+  private get(namespaces: string[], harmless?: RegExp): Promise<KubeObject[]> {
     const secrets = namespaces.map((namespace) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace } }));
-    return this.writer.send(['get', '--ignore-not-found'], secrets);
+    return this.writer.send(['get', '--ignore-not-found'], secrets, { harmless });
   }
 }
 

@@ -1,8 +1,9 @@
 import {
-  ProbeWatch, Rollback, SourceChart, isAutoscaler, isSameChart, leftoversOf, recordAfter, recordApplied, rollbackOf, startOrder,
+  OldFailures, ProbeWatch, Rollback, SourceChart, isAutoscaler, isSameChart, leftoversOf, recordAfter, recordApplied, recordReported, reportedIn,
+  rollbackOf, startOrder, unwellIn,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { State, Status, constructName, isRunningJob, unappliedField } from '../../analysis/status';
+import { State, constructName, isRunningJob, unappliedField } from '../../analysis/status';
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { forTerminal } from '../escape';
@@ -11,6 +12,8 @@ import { secondsOf } from '../session';
 import type { Reading } from '../status/reader';
 import { reportOf } from '../status/text';
 import { POLL_MS, waitForResult } from '../status/wait';
+import { mark } from './marking';
+import { patiently } from './patience';
 import type { Approved } from './preparation';
 import type { Site, Survey } from './site';
 
@@ -18,7 +21,6 @@ import type { Site, Survey } from './site';
 export class Rollout {
   /** The end of the wait for the rollout, and later of that for the rollback. */
   private deadline = 0;
-  private failed: string[] = [];
   private readonly rewritten: string[] = [];
 
   constructor(
@@ -30,7 +32,7 @@ export class Rollout {
     const { options, print } = this.invocation;
     const state = await this.rollOut();
     if (state === 'done') {
-      await this.settle(this.site.charts, this.approved.plan.prune);
+      await this.settle(this.site.charts, this.approved.plan.prune, this.approved.plan.strays.unreported);
       print('Deployed.');
       return ExitCode.OK;
     }
@@ -40,17 +42,19 @@ export class Rollout {
   }
 
   private async rollOut(): Promise<State> {
-    const { plan, before: { manifests, live } } = this.approved;
+    const { plan, before } = this.approved;
+    const { manifests, live } = before;
     const { servers, clients } = startOrder(manifests, live);
     this.startClock();
-    await this.delete(plan.prune.filter(isAutoscaler));
+    await this.mark(this.site.charts, live);
+    await this.delete(plan.prune.filter(isAutoscaler), live);
     if (!await this.apply(manifests.filter((object) => !clients.includes(object)), live)) {
       return 'failed';
     }
     if (clients.length > 0) {
       const [first, second] = [servers, clients].map((objects) => listed([...new Set(objects.map(constructName))]));
       this.invocation.warn(`${second} will start after ${first}`);
-      const reading = await this.wait(servers);
+      const reading = await this.wait(servers, before);
       if (reading.status.state !== 'done') {
         return this.report(reading);
       }
@@ -58,7 +62,7 @@ export class Rollout {
         return 'failed';
       }
     }
-    return this.report(await this.wait(manifests, new ProbeWatch(live, secondsOf(this.invocation.options, 'probe-timeout'))));
+    return this.report(await this.wait(manifests, before, new ProbeWatch(live, secondsOf(this.invocation.options, 'probe-timeout'))));
   }
 
   /** Returns the last lines of the output. */
@@ -73,26 +77,27 @@ export class Rollout {
       return ['Failed, and not rolled back:', ...obstacles.map((obstacle) => `  ${forTerminal(obstacle)}`), 'Correct the failure, and deploy again.'].join('\n');
     }
     warn('rolling back to the last successful deploy');
-    const manifests = charts.flatMap(({ objects }) => objects);
-    await this.delete([...unstarted, ...leftoversOf({ ...survey, manifests }, false).prune.filter(isAutoscaler)]);
+    const manifests = objectsOf(charts);
+    const added = new ObjectSet(this.site.manifests.filter((object) => !this.approved.before.live.get(idOf(object))));
+    const autoscalers = leftoversOf({ ...survey, manifests }, false).prune.filter((object) => isAutoscaler(object) && added.get(idOf(object)));
+    await this.delete([...unstarted, ...autoscalers], survey.live);
     // a Job that is gone would run again
     const previous = manifests.filter(({ kind }) => kind !== 'Job');
-    if (!await this.apply(previous, survey.live) || this.report(await this.wait(previous)) !== 'done') {
+    if (!await this.apply(previous, survey.live, charts) || this.report(await this.wait(previous, survey)) !== 'done') {
       return 'Failed, and the rollback hasn\'t succeeded either.';
     }
-    await this.settle(charts, [...this.site.manifests, ...this.approved.plan.prune]);
+    await this.settle(charts, added.all);
     const ran = started.filter((job) => componentOf(job) !== 'credentials').map(displayName);
     return `Failed, and rolled back.${ran.length > 0 ? ` The changes of ${listed(ran)} to schemas and data remain.` : ''}`;
   }
 
   /** Decides about the rollback, once the Jobs that it must not interrupt have ended. */
   private async awaitJobs(): Promise<Rollback & { survey: Survey }> {
-    const { plan, before } = this.approved;
-    // after a run that was killed, the state before this one is already that of the new manifests
-    const unwell = plan.objects.length === 0 ? [] : namesOf(before.status, 'failed', 'waiting');
+    const { before } = this.approved;
     for (let isFirst = true; ; isFirst = false) {
-      const survey = await this.site.survey();
-      const rollback = rollbackOf(survey, this.failed.every((name) => unwell.includes(name)) ? this.failed : []);
+      const survey = await this.patiently(() => this.site.survey());
+      const rollback = rollbackOf({ ...survey, before });
+      rollback.obstacles.push(...unwellIn(before.snapshot, objectsOf(rollback.charts)).map((name) => `${name} wasn't healthy before this deploy`));
       const running = listed(rollback.started.filter(isRunningJob).map(displayName));
       if (rollback.obstacles.length > 0 || running === '') {
         return { ...rollback, survey };
@@ -107,64 +112,80 @@ export class Rollout {
     }
   }
 
-  /** Records charts as running, and then prunes, but only objects that the plan has shown. */
-  private async settle(charts: SourceChart[], shown: KubeObject[]): Promise<void> {
-    const { store } = this.site;
-    const survey = await this.site.survey(charts.flatMap(({ objects }) => objects));
+  /** Records charts as running, and then prunes, but only `shown`: what the plan has shown, or this run has added. */
+  private async settle(charts: SourceChart[], shown: KubeObject[], reported: KubeObject[] = []): Promise<void> {
+    const { site: { store }, approved: { before } } = this;
+    const survey = await this.patiently(() => this.site.survey(objectsOf(charts)));
     const { prune, keep } = leftoversOf(survey, true);
     const record = (left: KubeObject[]): void => {
-      store.records = store.records.map((one) => {
-        const chart = charts.find((other) => isSameChart(one, other));
-        return chart ? recordAfter(one, chart.objects, survey.live, new ObjectSet(left)) : one;
-      });
+      const remaining = new ObjectSet([...left, ...keep.keys(), ...reportedIn(survey)]);
+      const [first, ...rest] = charts.map((chart, i) =>
+        recordAfter(chart, { ...survey.own[i], previous: before.own[i].previous }, survey.live, remaining));
+      store.records = [...store.records.filter((one) => !charts.some((chart) => isSameChart(one, chart))), recordReported(first, reported), ...rest];
     };
     const ids = new Set(shown.map(idOf));
-    record([...prune, ...keep.keys()]);
-    await store.save();
-    await this.delete(prune.filter((object) => ids.has(idOf(object))));
-    record([...prune.filter((object) => !ids.has(idOf(object))), ...keep.keys()]);
+    record(prune);
+    await this.patiently(() => store.save());
+    await this.delete(prune.filter((object) => ids.has(idOf(object))), survey.live);
+    record(prune.filter((object) => !ids.has(idOf(object))));
+    [...keep].filter(([object, reason]) => reason && ids.has(idOf(object)))
+      .forEach(([object, reason]) => this.invocation.warn(`${displayName(object)} remains because ${reason}`));
   }
 
   /** Returns whether all objects were accepted. kubectl continues after one that is rejected. */
-  private async apply(objects: KubeObject[], live: ObjectSet): Promise<boolean> {
+  private async apply(objects: KubeObject[], live: ObjectSet, charts = this.site.charts): Promise<boolean> {
     const { store, writer } = this.site;
     this.signal.throwIfAborted();
-    await store.save();
+    await this.patiently(() => store.save());
+    let applied: ObjectSet;
     try {
-      const applied = await writer.apply(objects, live);
-      store.records = store.records.map((record) => recordApplied(record, applied));
-      this.rewritten.push(...objects.filter((object) => unappliedField(object, applied.get(idOf(object)) ?? object)).map(idOf));
-      return true;
+      applied = await writer.apply(objects, live);
     } catch (error) {
       if (!(error instanceof InputError)) {
         throw error;
       }
       this.invocation.warn(`error: ${error.message}`);
+      await this.mark(charts, (await this.patiently(() => this.site.survey())).live);
       return false;
     }
+    store.records = store.records.map((record) => charts.some((chart) => isSameChart(chart, record)) ? recordApplied(record, applied) : record);
+    this.rewritten.push(...objects.filter((object) => unappliedField(object, applied.get(idOf(object)) ?? object)).map(idOf));
+    await this.mark(charts, applied);
+    return true;
   }
 
-  private async delete(objects: KubeObject[]): Promise<void> {
+  /** Without its marks, an object is still protected by the record, so a failure doesn't stop the rollout. */
+  private async mark(charts: SourceChart[], live: ObjectSet): Promise<void> {
+    await this.patiently(() => mark(this.site, charts, live, this.invocation.options['take-over']))
+      .catch((error) => this.invocation.warn(`warning: not all objects are marked as those of this source: ${error.message}`));
+  }
+
+  private async delete(objects: KubeObject[], live: ObjectSet): Promise<void> {
     this.signal.throwIfAborted();
     if (objects.length > 0) {
-      await this.site.store.save();
-      await this.site.writer.delete(objects, this.signal);
+      await this.patiently(() => this.site.store.save());
+      await this.patiently(() => this.site.writer.delete(objects, live, this.signal));
       objects.forEach((object) => this.invocation.warn(`deleted ${displayName(object)}`));
     }
   }
 
-  private async wait(objects: KubeObject[], probes?: ProbeWatch): Promise<Reading> {
-    const reader = await this.site.readerOf(objects, this.rewritten);
+  /** `before`: the cluster just before the apply of the objects. */
+  private async wait(objects: KubeObject[], before: Survey, probes?: ProbeWatch): Promise<Reading> {
+    const reader = await this.patiently(() => this.site.readerOf(objects, this.rewritten));
+    const oldFailures = new OldFailures(before);
     const read = async (since?: number): Promise<Reading> => {
-      const { snapshot, status } = await reader.read(since);
-      return { snapshot, status: probes?.judge(status, snapshot.now) ?? status };
+      const { snapshot, status } = await this.patiently(() => reader.read(since));
+      return { snapshot, status: oldFailures.judge(probes?.judge(status, snapshot.now) ?? status, snapshot) };
     };
     return waitForResult({ read }, (this.deadline - Date.now()) / 1000, this.invocation, POLL_MS, this.signal);
   }
 
+  private patiently<T>(call: () => Promise<T>): Promise<T> {
+    return patiently(call, this.signal);
+  }
+
   private report({ status, snapshot }: Reading): State {
     this.invocation.print(reportOf(status, snapshot.now).join('\n'));
-    this.failed = namesOf(status, 'failed');
     return status.state;
   }
 
@@ -173,6 +194,7 @@ export class Rollout {
   }
 }
 
-function namesOf({ constructs }: Status, ...states: State[]): string[] {
-  return constructs.filter(({ state }) => states.includes(state)).map(({ namespace, name }) => `${namespace}/${name}`);
+/** Two charts can have the same object. */
+function objectsOf(charts: SourceChart[]): KubeObject[] {
+  return [...new Map(charts.flatMap(({ objects }) => objects).map((object) => [idOf(object), object])).values()];
 }

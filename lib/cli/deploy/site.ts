@@ -1,12 +1,13 @@
-import { Inventory, SourceChart, chartsOf, isSameChart } from '../../analysis/deploy';
+import { Division, Inventory, SourceChart, chartsOf, isSameChart, marksOn } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, idOf } from '../../analysis/updates';
 import type { Invocation } from '../command';
+import { RELATED } from '../diff/live-objects';
 import { ClusterReader, resourceOf } from '../input/cluster';
 import { Kubectl } from '../kubectl';
 import { Reading, StatusReader } from '../status/reader';
 import { RecordStore } from './record-store';
-import { placedIn, readSource } from './source';
+import { PlacedSource, placedIn, readSource } from './source';
 import { ClusterWriter } from './writer';
 
 /** The cluster at one moment. */
@@ -16,27 +17,47 @@ export interface Survey extends Inventory, Reading {}
 export class Site {
   /** Reads the source, and connects to the cluster. */
   public static async open(invocation: Invocation): Promise<Site> {
-    const source = readSource(invocation);
+    const definitions = readSource(invocation);
     const kubectl = new Kubectl(invocation.options, invocation.warn);
     const namespace = await kubectl.pin();
-    return new Site(invocation, kubectl, await ClusterReader.open(kubectl), source, namespace);
+    const cluster = await ClusterReader.open(kubectl);
+    return new Site(invocation, kubectl, cluster, placedIn(cluster, definitions, invocation.options.namespace ?? namespace));
   }
 
   public readonly writer: ClusterWriter;
   public readonly store: RecordStore;
-  public readonly charts: SourceChart[];
   public readonly manifests: KubeObject[];
+  private division: Division;
 
   private constructor(
     private readonly invocation: Invocation, public readonly kubectl: Kubectl, public readonly cluster: ClusterReader,
-    source: Map<KubeObject, string>, namespace: string,
+    public readonly source: PlacedSource,
   ) {
     const { options } = invocation;
-    const files = placedIn(this.cluster, source, options.namespace ?? namespace);
-    this.manifests = [...files.keys()];
-    this.charts = chartsOf(files, options.namespace ?? namespace);
-    this.writer = new ClusterWriter(this.kubectl, options['server-side']);
-    this.store = new RecordStore(this.writer, this.namespacesOf([]).sort());
+    this.manifests = [...source.files.keys()];
+    this.division = chartsOf(source, []);
+    this.writer = new ClusterWriter(kubectl, options['server-side'], options['force-conflicts']);
+    this.store = new RecordStore(this.writer, this.namespacesOf([]));
+  }
+
+  public get charts(): SourceChart[] {
+    return this.division.charts;
+  }
+
+  /** Reads the records, and finds those of the source. Returns the run that holds one of their locks, if there is one. */
+  public async readRecords(): Promise<string | undefined> {
+    const holder = await this.store.read();
+    this.division = chartsOf(this.source, [...this.store.records, ...await this.store.readBeside(this.namespacesOf(this.manifests))]);
+    return this.store.include(this.namespacesOf([])) ? this.readRecords() : holder;
+  }
+
+  /** Takes objects from the other charts and files that have them. */
+  public takeOver(objects: KubeObject[]): void {
+    for (const object of objects) {
+      this.division.elsewhere.delete(idOf(object));
+      this.charts.forEach((chart) => chart.objects.includes(object)
+        ? chart.files!.set(idOf(object), this.source.files.get(object)!) : chart.files!.delete(idOf(object)));
+    }
   }
 
   /** Returns the namespaces of the records and of the objects. */
@@ -50,19 +71,22 @@ export class Site {
     return new StatusReader(this.kubectl, scope, await this.clusterWith(declared));
   }
 
-  /** Reads all objects that the manifests or their records name, and the pods beside them. */
+  /** Reads all objects that the manifests or their records name, those beside them, and the records that may claim them. */
   public async survey(manifests = this.manifests): Promise<Survey> {
-    const own = this.store.records.filter((record) => this.charts.some((chart) => isSameChart(chart, record)));
-    const others = this.store.records.filter((record) => !own.includes(record));
+    const own = this.charts.map(({ name, namespace }) => this.store.records.find((record) => isSameChart({ name, namespace }, record))
+      ?? { name, namespace, entries: [], previous: `no deploy of the chart ${name} has succeeded yet` });
     const named = [...manifests, ...own.flatMap(({ entries }) => entries.map(({ object }) => object))];
-    const resources = ['ControllerRevision.apps', ...named.map(resourceOf)];
+    const resources = ['ControllerRevision.apps', ...RELATED, ...named.map(resourceOf)];
     const scope = { declared: manifests, namespaces: this.namespacesOf(named), resources, withLogs: false };
     const reading = await new StatusReader(this.kubectl, scope, await this.clusterWith(manifests)).read();
-    const { live, unread } = reading.snapshot;
+    const { unread } = reading.snapshot;
     const unlisted = named.filter((object) => unread.some((type) => idOf(object).startsWith(`${type}/`)));
-    const objects = [...live, ...await this.writer.send(['get', '--ignore-not-found'], unlisted)];
-    const distinct = new Map(objects.map((object) => [idOf(object), object]));
-    return { ...reading, manifests, own, others, unread, live: new ObjectSet([...distinct.values()]) };
+    const objects = [...reading.snapshot.live, ...await this.writer.send(['get', '--ignore-not-found'], unlisted)];
+    const live = new ObjectSet([...new Map(objects.map((object) => [idOf(object), object])).values()]);
+    const marked = named.flatMap((object) => live.get(idOf(object)) ?? []).flatMap(marksOn).map(([, namespace]) => namespace);
+    const beside = await this.store.readBeside([...scope.namespaces, ...marked]);
+    const others = [...this.store.records.filter((record) => !own.includes(record)), ...beside];
+    return { ...reading, manifests, own, others, unread, live, elsewhere: this.division.elsewhere };
   }
 
   private async clusterWith(objects: KubeObject[]): Promise<ClusterReader> {

@@ -1,22 +1,40 @@
+import { existsSync } from 'fs';
 import { basename } from 'path';
+import { OBJECT_FILE, Source } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { componentOf, hookOf, inNamespace } from '../../analysis/updates';
+import { grouped } from '../../analysis/status';
+import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
 import { InputError, Invocation } from '../command';
 import { ClusterReader, resourceOf } from '../input/cluster';
 import { readManifests } from '../input/read';
+import { locationOf, within } from './locations';
 
-/** The name of a file that cdk8s writes for one object. */
-const OBJECT_FILE = /^[A-Z]\w*\..+\.k8s\.yaml$/;
+const PIPE = /^-$|^\/(dev|proc\/self)\/(fd\/|stdin$)/;
 
-/** Reads the objects, each with the name of its file, and rejects those that only another tool can deploy. */
-export function readSource({ args, warn }: Invocation): Map<KubeObject, string> {
+/** An object as a file has it. */
+export interface Definition {
+  readonly object: KubeObject;
+  /** The file and the line, for messages. */
+  readonly place: string;
+  /** The locations of its file, and of the argument that named it. */
+  readonly file: string;
+  readonly root: string;
+}
+
+/** A source with the last definition of each object, and the errors for those that differ from it. */
+export interface PlacedSource extends Source {
+  readonly duplicates: Finding[];
+}
+
+/** Reads the objects, and rejects those that only another tool can deploy. */
+export function readSource({ args, warn }: Invocation): Definition[] {
   const part = args.find((source) => OBJECT_FILE.test(basename(source)));
   if (part !== undefined) {
     throw new InputError(`${part} is only a part of a chart, whose other objects would be pruned: give its folder`);
   }
-  const origins = (args.length > 0 ? args : ['dist']).flatMap((source) => [...readManifests(source, warn).origins]);
-  for (const [object, { file, line }] of origins) {
-    const what = `${file}:${line}: ${displayName(object)}`;
+  const definitions = (args.length > 0 ? args : ['dist']).flatMap((source) => definitionsIn(source, warn));
+  for (const { object, place } of definitions) {
+    const what = `${place}: ${displayName(object)}`;
     if (!object.metadata.name) {
       throw new InputError(`${what} has no name, which an apply needs: replace generateName`);
     }
@@ -24,19 +42,41 @@ export function readSource({ args, warn }: Invocation): Map<KubeObject, string> 
       throw new InputError(`${what} is ordered by Helm or Argo CD, and deploy would run it at once: use that tool, or Ordering.gate()`);
     }
   }
-  return new Map(origins.map(([object, { file }]) => [object, basename(file)]));
+  return definitions;
+}
+
+function definitionsIn(source: string, warn: Invocation['warn']): Definition[] {
+  const { origins } = readManifests(source, warn);
+  const isPipe = PIPE.test(source);
+  const path = existsSync(source) ? source : /:(.*)/s.exec(source)?.[1] ?? 'dist';
+  // no folder includes a pipe
+  const root = isPipe ? `pipe:${locationOf('.')}/standard input` : locationOf(path);
+  return [...origins].map(([object, { file, line }]) => ({ object, place: `${file}:${line}`, root, file: isPipe ? root : within(root, path, file) }));
 }
 
 /** Gives each object its namespace, and rejects kinds that the cluster won't have. */
-export function placedIn(cluster: ClusterReader, files: Map<KubeObject, string>, namespace: string): Map<KubeObject, string> {
-  const scopes = new Map([...files.keys()].filter(({ kind }) => kind === 'CustomResourceDefinition')
+export function placedIn(cluster: ClusterReader, definitions: Definition[], namespace: string): PlacedSource {
+  const scopes = new Map(definitions.map(({ object }) => object).filter(({ kind }) => kind === 'CustomResourceDefinition')
     .map(({ spec }) => [`${spec?.names?.kind}.${spec?.group}`, spec?.scope]));
-  return new Map([...files].map(([object, file]) => {
+  const placed = definitions.map(({ object, ...origin }) => {
     const resource = resourceOf(object);
     if (!cluster.serves(resource) && !scopes.has(resource)) {
       throw new InputError(`the cluster has no kind ${resource}, for ${displayName(object)}: install its operator or its definition first`);
     }
     const isClusterWide = cluster.isClusterWide(resource) || scopes.get(resource) === 'Cluster';
-    return [isClusterWide ? { ...object, metadata: { ...object.metadata, namespace: undefined } } : inNamespace(object, namespace), file];
-  }));
+    const metadata = { ...object.metadata, namespace: undefined };
+    return { ...origin, object: isClusterWide ? { ...object, metadata } : inNamespace(object, namespace) };
+  });
+  const byObject = [...grouped(placed, ({ object }) => idOf(object)).values()];
+  return {
+    namespace,
+    roots: [...new Set(definitions.map(({ root }) => root))],
+    files: new Map(byObject.map((all) => [all[all.length - 1].object, [...new Set(all.map(({ file }) => file))]])),
+    duplicates: byObject.filter((all) => all.some(({ object }) => differences(object, all[0].object).length > 0)).map(duplicate),
+  };
+}
+
+function duplicate(all: Definition[]): Finding {
+  return finding('duplicate-object', all[0].object, `it differs between ${listed(all.map(({ place }) => place))}, and only the last is applied`,
+    { severity: 'error', solution: 'remove a definition; if a file is left from an earlier synthesis, empty the folder, and synthesise again' });
 }

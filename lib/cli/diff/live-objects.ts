@@ -4,14 +4,14 @@ import { InputError } from '../command';
 import type { ClusterReader } from '../input/cluster';
 
 /** The resources whose removal has a rule, and those that rules read as context. */
-const RELATED = [
+export const RELATED = [
   'ConfigMap', 'Secret', 'Service', 'ServiceAccount', 'PersistentVolumeClaim', 'DaemonSet.apps', 'Deployment.apps', 'StatefulSet.apps', 'CronJob.batch',
   'HorizontalPodAutoscaler.autoscaling', 'PodDisruptionBudget.policy', 'Ingress.networking.k8s.io', 'NetworkPolicy.networking.k8s.io',
   'Gateway.gateway.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io', 'GRPCRoute.gateway.networking.k8s.io', 'Cluster.postgresql.cnpg.io',
   'Database.postgresql.cnpg.io', 'StorageClass.storage.k8s.io', 'MutatingWebhookConfiguration.admissionregistration.k8s.io',
   'ValidatingWebhookConfiguration.admissionregistration.k8s.io',
 ];
-const WITH_DATA = ['Cluster', 'PersistentVolumeClaim', 'StatefulSet'];
+export const WITH_DATA = ['Cluster', 'PersistentVolumeClaim', 'StatefulSet'];
 /** The labels that name an application. The first label that an object has counts. */
 const APPLICATION_LABELS = ['app.kubernetes.io/part-of', 'app.kubernetes.io/instance', 'release', 'app.kubernetes.io/name', 'app'];
 
@@ -69,7 +69,7 @@ async function listPermitted(cluster: ClusterReader, resources: string[], scope:
 }
 
 /** A cluster doesn't record which manifests an object is from. The evidence is the Helm release, a label, or the selector of a Service. */
-function ofSameApplication(candidates: KubeObject[], manifests: KubeObject[], found: KubeObject[]): KubeObject[] {
+export function ofSameApplication(candidates: KubeObject[], manifests: KubeObject[], found: KubeObject[]): KubeObject[] {
   const applications = new Set([...manifests, ...found].flatMap((object) => applicationOf(object) ?? []));
   const [outside, inside] = [new ObjectSet(candidates), new ObjectSet(found)];
   const [wasServed, isServed] = [inside, new ObjectSet(manifests)].map((side) => new Set(side.ofType('Service').flatMap((service) => outside.behind(service))));
@@ -78,10 +78,14 @@ function ofSameApplication(candidates: KubeObject[], manifests: KubeObject[], fo
     applications.has(applicationOf(object)!) || (wasServed.has(object) && !isServed.has(object)) || servesManifests(object));
 }
 
-/** Names the objects with data that may have left the manifests: those without labels, and those of a kind that the manifests add. */
-function warnAboutData(others: KubeObject[], added: KubeObject[], { warn }: Scope): void {
-  const unclear = others.filter((object) => WITH_DATA.includes(object.kind) && wasApplied(object)
+/** Returns the objects with data that may have left the manifests: those without labels, and those of a kind that the manifests add. */
+export function unclearData(others: KubeObject[], added: KubeObject[]): KubeObject[] {
+  return others.filter((object) => WITH_DATA.includes(object.kind) && wasApplied(object)
     && (!applicationOf(object) || added.some(({ kind }) => kind === object.kind)));
+}
+
+function warnAboutData(others: KubeObject[], added: KubeObject[], { warn }: Scope): void {
+  const unclear = unclearData(others, added);
   if (unclear.length > 0) {
     warn(`warning: no label links ${listed(unclear.map(displayName))} to the manifests: if the update removes or renames it, give --selector, or compare files`);
   }

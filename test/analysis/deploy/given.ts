@@ -1,5 +1,5 @@
 import { App, Chart } from 'cdk8s';
-import { ChartRecord, Inventory, recordAfter, recordApplied, recordBefore } from '../../../lib/analysis/deploy';
+import { Aftermath, ChartRecord, Inventory, recordAfter, recordApplied, recordBefore } from '../../../lib/analysis/deploy';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, ObjectSet, idOf, inNamespace } from '../../../lib/analysis/updates';
 import { aChart, warningsOf, withoutDigest } from '../../given';
@@ -32,23 +32,27 @@ export function clusterAfter(...applies: KubeObject[][]): ObjectSet {
 
 /** The record of a successful first deploy. */
 export function recordOf(manifests: KubeObject[], name = 'shop'): ChartRecord {
-  const record = recordAfter({ name, namespace: 'shop', entries: [], previous: '' }, manifests, clusterAfter(manifests), NOTHING);
+  const chart = { name, namespace: 'shop', objects: manifests };
+  const record = recordAfter(chart, { ...chart, entries: [], previous: '' }, clusterAfter(manifests), NOTHING);
   return JSON.parse(JSON.stringify(record));
 }
 
 /** The state after a successful deploy, and the applies of further deploys. */
-export function deployed(...builds: Build[]): Inventory {
+export function deployed(...builds: Build[]): Aftermath {
   const versions = builds.map((build) => manifestsOf(build));
-  let record = recordOf(versions[0]);
+  const common = { manifests: versions.at(-1)!, others: [], elsewhere: new Map(), unread: [] };
+  let now: Inventory = { ...common, own: [recordOf(versions[0])], live: clusterAfter(versions[0]) };
+  let before = now;
   for (let i = 1; i < versions.length; i += 1) {
-    const [before, after] = [i, i + 1].map((count) => clusterAfter(...versions.slice(0, count)));
-    record = recordApplied(recordBefore({ ...record, objects: versions[i] }, record, before, after), after);
+    const [[record], live] = [now.own, clusterAfter(...versions.slice(0, i + 1))];
+    before = now;
+    now = { ...common, live, own: [recordApplied(recordBefore({ ...record, objects: versions[i] }, record, before.live, live), live)] };
   }
-  return { manifests: versions.at(-1)!, own: [record], others: [], live: clusterAfter(...versions), unread: [] };
+  return { ...now, before };
 }
 
 /** Adds objects to the cluster. */
-export function beside(inventory: Inventory, ...objects: KubeObject[]): Inventory {
+export function beside(inventory: Aftermath, ...objects: KubeObject[]): Aftermath {
   return { ...inventory, live: new ObjectSet([...inventory.live.all, ...objects]) };
 }
 

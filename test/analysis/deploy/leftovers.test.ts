@@ -3,7 +3,7 @@ import { Connection, Expose, FileSource, Ordering } from '../../../lib';
 import { Inventory, leftoversOf } from '../../../lib/analysis/deploy';
 import { isKept, isVersioned } from '../../../lib/analysis/updates';
 import { aStore } from '../../backup/given';
-import { aDatabase, aMigration, aOneOffJob, aWebApp, aWorker } from '../../given';
+import { aDatabase, aMigration, aOneOffJob, aScheduledJob, aWebApp, aWorker } from '../../given';
 import { Build, beside, clusterAfter, deployed, manifestsOf, namesOf, podOf, recordOf } from './given';
 
 const SERVER = Connection.postgresql({ host: '203.0.113.1' });
@@ -105,6 +105,15 @@ describe('pruning keeps', () => {
     const inventory = beside(deployed(connected, web()), podOf(manifestsOf(connected).find(({ kind }) => kind === 'Deployment')!));
 
     expect([false, true].map((isRolledOut) => pruned(inventory, isRolledOut).length)).toEqual([1, 0]);
+  });
+
+  test('what the running Job of a removed schedule needs', () => {
+    const inventory = deployed((chart) => aScheduledJob(chart), web());
+    const [{ metadata, spec }] = inventory.live.ofType('CronJob');
+    const ofJob = { ...metadata, name: 'run', uid: 'Job/shop/run', ownerReferences: [{ uid: metadata.uid }] };
+    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: ofJob, spec: spec.jobTemplate.spec };
+
+    expect(pruned(beside(inventory, job, podOf(job, { run: { running: {} } })))).toEqual([`CronJob ${metadata.name}`]);
   });
 
   test('a OneOffJob that has run or runs, but not one that never started', () => {

@@ -1,8 +1,9 @@
+import { BootstrapJob } from '../../../lib';
 import { ProbeWatch, chartsOf, collisionOf, managerOf, releasedReplicas, startOrder } from '../../../lib/analysis/deploy';
 import type { Status } from '../../../lib/analysis/status';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { aDatabase, aWebApp, aWorker } from '../../given';
-import { NOTHING, clusterAfter, manifestsOf, namesOf, recordOf } from './given';
+import { NOTHING, clusterAfter, deployed, manifestsOf, namesOf } from './given';
 
 const WEB = manifestsOf((chart) => aWebApp(chart));
 const WORKER = manifestsOf((chart) => aWorker(chart));
@@ -12,17 +13,18 @@ test.each([
   ['front.k8s.yaml', 'front'], ['0001-front.k8s.yaml', 'front'], ['app.k8s.yaml', 'shop'], ['v2.yaml', 'shop'], ['standard input', 'shop'],
 ])('the objects in %s are the chart %s', (file, name) => {
   const objects = [NAMESPACE, ...WEB];
+  const files = new Map(objects.map((object) => [object, [`/dist/${file}`]]));
 
-  expect(chartsOf(new Map(objects.map((object) => [object, file])), 'default')).toEqual([{ name, namespace: 'shop', objects }]);
+  expect(chartsOf({ files, roots: ['/dist'], namespace: 'default' }, []).charts).toMatchObject([{ name, namespace: 'shop', objects }]);
 });
 
 test.each([
-  ['an update', 'shop', [...WEB, ...WORKER], /^$/],
-  ['a second app', 'other', WORKER, /^$/],
-  ['a second app with the same chart id', 'shop', WORKER, /none of its workloads/],
-  ['a second app with the same workload', 'other', WEB, /Deployment shop\/api was deployed with the chart shop/],
-])('only charts that would harm each other collide: %s', (_, name, objects, message) => {
-  expect(collisionOf([{ name, namespace: 'shop', objects }], [recordOf(WEB)], clusterAfter(WEB)) ?? '').toMatch(message);
+  ['an update', [...WEB, ...WORKER], /^$/],
+  ['a second app with the same chart id', WORKER, /none of its workloads/],
+])('only charts that would harm each other collide: %s', (_, objects, message) => {
+  const inventory = { ...deployed((chart) => aWebApp(chart)), manifests: objects };
+
+  expect(collisionOf([{ name: 'shop', namespace: 'shop', objects }], inventory) ?? '').toMatch(message);
 });
 
 test.each([
@@ -47,6 +49,12 @@ test('only new clients of a database, and their clients, wait for it', () => {
   expect(namesOf(clients)).toEqual(['Deployment api', 'Deployment front', 'HorizontalPodAutoscaler api']);
   expect(namesOf(servers)).toEqual(expect.arrayContaining(['StatefulSet orders', 'Deployment orders-controller']));
   expect(startOrder(manifests, clusterAfter(manifests))).toEqual({ servers: [], clients: [] });
+});
+
+test('the launcher of a BootstrapJob waits for the database of its template', () => {
+  const manifests = manifestsOf((chart) => new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/seed:1.0.0' }).connectTo(aDatabase(chart)));
+
+  expect(namesOf(startOrder(manifests, NOTHING).clients)).toEqual(['Job seed-launch']);
 });
 
 test('replicas is released only when an autoscaler takes it over', () => {

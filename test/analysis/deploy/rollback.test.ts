@@ -3,7 +3,7 @@ import {
   BrokerEngine, Connection, DatabaseEngine, Expose, FileSource, MysqlVersion, PostgresVersion, RabbitmqRemoval, RabbitmqVersion, Rollout, ServerTls,
   AppSecret, Volume,
 } from '../../../lib';
-import { Inventory, recordBefore, rollbackOf } from '../../../lib/analysis/deploy';
+import { Aftermath, rollbackOf } from '../../../lib/analysis/deploy';
 import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
 import { planOf } from '../../../lib/cli/deploy/plan';
 import { liveObjects } from '../../../lib/cli/diff/live-objects';
@@ -12,7 +12,7 @@ import {
   aBroker, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aStatefulApp, aWebApp, aWorker, mysql, postgresql, rabbitmq, valkey,
 } from '../../given';
 import { sampleOf } from '../../sweep';
-import { Build, NOTHING, beside, clusterAfter, deployed, manifestsOf, namesOf, podOf, recordOf } from './given';
+import { Build, beside, clusterAfter, deployed, manifestsOf, namesOf, podOf } from './given';
 
 const NEWER = { image: 'ghcr.io/acme/api:1.5.0' };
 const LARGER = { resources: { cpu: '3', memory: Size.gibibytes(8) } };
@@ -33,7 +33,7 @@ const importing = (cutOver: boolean): Build => (chart) =>
   aDatabase(chart, { dataImport: { sources: { orders: aDatabase(chart, {}, 'old') }, offline: true, cutOver } });
 const migrating = (order: 'before' | 'after', props = {}, ofApp = {}, ofJob = {}): Build => (chart) =>
   aMigration(chart, { ...props, ...ofJob, [order]: [aWebApp(chart, { ...props, ...ofApp })] }).connectTo(server());
-const obstaclesOf = (inventory: Inventory): string => rollbackOf(inventory).obstacles.join('\n');
+const obstaclesOf = (inventory: Aftermath): string => rollbackOf(inventory).obstacles.join('\n');
 
 describe('a failed deploy is rolled back', () => {
   test.each(sampleOf<[string, Build, Build]>([
@@ -55,10 +55,6 @@ describe('a failed deploy is rolled back', () => {
 
     expect(obstacles).toEqual([]);
     expect(charts[0].objects).toEqual(manifestsOf(before));
-  });
-
-  test('to the last success, after several failures', () => {
-    expect(rollbackOf(deployed(web(), web(NEWER), web({ port: 81 }))).charts[0].objects).toEqual(manifestsOf(web()));
   });
 });
 
@@ -94,8 +90,8 @@ describe('a failed deploy is not rolled back', () => {
     expect(obstaclesOf(deployed(before, after))).toContain(reason);
   });
 
-  test('after the migration of an earlier failed deploy', () => {
-    expect(obstaclesOf(deployed(web(), migrating('after', NEWER), web(NEWER)))).toContain('has started');
+  test('after an earlier deploy that hasn\'t succeeded', () => {
+    expect(obstaclesOf(deployed(web(), web(NEWER), web({ port: 81 })))).toContain('its version may have run');
   });
 
   test('after a migration that keepFor has deleted', () => {
@@ -104,23 +100,21 @@ describe('a failed deploy is not rolled back', () => {
     expect(obstaclesOf({ ...inventory, live: new ObjectSet(inventory.live.all.filter(({ kind }) => kind !== 'Job')) })).toContain('has started');
   });
 
-  test('for a construct that was broken before, unless the deploy changes it', () => {
+  test.each([[{ port: 81 }], [NEWER]])('after a manual apply of %j', (props) => {
     const inventory = deployed(web(), web(NEWER));
+    const before = { ...inventory.before, live: clusterAfter(manifestsOf(web(props))) };
 
-    expect([['shop/mailer'], ['shop/api']].map((broken) => rollbackOf(inventory, broken).obstacles.length)).toEqual([1, 0]);
+    expect(obstaclesOf({ ...inventory, before })).toContain('was changed since the last successful deploy');
   });
 
-  test.each<[string, Build | undefined, string]>([
-    ['a first deploy', undefined, 'no deploy of the chart shop has succeeded yet'],
-    ['a manual apply', web({ port: 81 }), 'was changed since the last successful deploy'],
-    ['a manual apply of the new manifests', web(NEWER), 'was changed since the last successful deploy'],
-  ])('after %s', (_, manual, reason) => {
-    const [first, manifests] = [web(), web(NEWER)].map((build) => manifestsOf(build));
-    const live = clusterAfter(manifests);
-    const chart = { name: 'shop', namespace: 'shop', objects: manifests };
-    const record = recordBefore(chart, manual && recordOf(first), manual ? clusterAfter(manifestsOf(manual)) : NOTHING, live);
+  test.each<[string, (spec: any) => unknown]>([
+    ['kubectl set resources', (spec) => spec.template.spec.containers[0].resources.limits.memory = '9Gi'],
+    ['a scale-down to zero', (spec) => spec.replicas = 0],
+  ])('after %s', (_, change) => {
+    const inventory = deployed(web(), web(NEWER));
+    change(inventory.before.live.ofType('Deployment')[0].spec);
 
-    expect(obstaclesOf({ manifests, live, own: [record], others: [], unread: [] })).toContain(reason);
+    expect(obstaclesOf(inventory)).toContain('was changed since the last successful deploy');
   });
 
   test('after kubectl set image, while an autoscaler is no obstacle', () => {

@@ -1,5 +1,3 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Duration } from 'cdk8s';
 import { Rollout } from '../../../lib';
 import { Build, NO_PROGRAM, ON_TERMINAL, Project, inProject, shows, worker } from './project';
@@ -8,13 +6,8 @@ const FIRST: Build = (chart) => [worker(chart), worker(chart, {}, 'old')];
 const second = (props = {}): Build => (chart) => [worker(chart, { env: { VERSION: '2' }, ...props }), worker(chart, {}, 'new')];
 const SLOW = { rollout: Rollout.rolling({ minReady: Duration.seconds(40) }) };
 
-/** Runs `deploy` with a kubectl that kills it before or after the nth call of a command. */
 async function killedAt(project: Project, when: string, command: string, nth: number): Promise<void> {
-  const program = join(project.folder, 'kubectl');
-  const kill = `case "$*" in *dry-run*) ;; *" ${command} "*) echo >> calls; [ $(wc -l < calls) != ${nth} ] || { kill -9 $PPID; exit; } ;; esac`;
-  const steps = [kill, `${process.env.KUBECTL ?? 'kubectl'} "$@" || exit`];
-  writeFileSync(program, ['#!/bin/sh', ...when === 'before' ? steps : steps.reverse()].join('\n'), { mode: 0o755 });
-  expect(await project.start(['deploy'], { KUBECTL: program }).ended).toMatchObject({ code: null });
+  expect(await project.start(['deploy'], project.killing(`${when} ${command} ${nth}`)).ended).toMatchObject({ code: null });
 }
 
 describe('the next deploy finishes', () => {
@@ -36,7 +29,8 @@ describe('the next deploy finishes', () => {
     await project.synth(FIRST).succeeds();
     await killedAt(project.synth(second(NO_PROGRAM)), when, command, nth);
 
-    await project.fails('Failed, and rolled back.');
+    await project.fails('Failed, and not rolled back');
+    await project.synth(FIRST).succeeds();
 
     expect(await project.names('deployments')).toEqual(['old', 'worker']);
   }));

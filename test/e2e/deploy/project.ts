@@ -1,5 +1,5 @@
 import { ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Chart, Duration } from 'cdk8s';
@@ -71,6 +71,16 @@ export class Project {
     const running: Running = { child, output: '', ended: new Promise((resolve) => child.on('close', (code) => resolve({ code, output: running.output }))) };
     [child.stdout, child.stderr].forEach((stream) => stream.on('data', (text) => running.output += text));
     return running;
+  }
+
+  /** Returns the variable for a kubectl that kills the command at a point such as `after apply 2`. */
+  public killing(point: string): { KUBECTL: string } {
+    const [[when, command, nth], KUBECTL] = [point.split(' '), join(this.folder, 'kubectl')];
+    const kill = `case "$*" in *dry-run*) ;; *" ${command} "*) echo >> calls; [ $(wc -l < calls) != ${nth} ] || { kill -9 $PPID; exit; } ;; esac`;
+    const steps = [kill, `${process.env.KUBECTL ?? 'kubectl'} "$@" || exit`];
+    writeFileSync(join(this.folder, 'calls'), '');
+    writeFileSync(KUBECTL, ['#!/bin/sh', ...when === 'before' ? steps : steps.reverse()].join('\n'), { mode: 0o755 });
+    return { KUBECTL };
   }
 
   /** Runs the command, and returns its output if it has the exit code and the message. */

@@ -27,6 +27,13 @@ export function lastApplied(object: KubeObject): KubeObject {
   return { apiVersion, kind, metadata: {}, ...fields };
 }
 
+/** Returns the fields of a live object that some field managers own, if it has any of these. */
+export function writtenBy(object: KubeObject, managers: RegExp): KubeObject | undefined {
+  const { apiVersion, kind, metadata: { managedFields = [] } } = object;
+  const sets = managedFields.filter(({ manager, fieldsV1 }: any) => managers.test(manager) && fieldsV1).map(({ fieldsV1 }: any) => fieldsV1);
+  return sets.length === 0 ? undefined : { apiVersion, kind, metadata: {}, ...owned(object, sets, true) };
+}
+
 function recorded({ metadata }: KubeObject): object | undefined {
   try {
     return { ...JSON.parse(metadata.annotations[LAST_APPLIED]) };
@@ -42,19 +49,24 @@ function appliers({ metadata: { managedFields } }: KubeObject): any[] {
 }
 
 /** Returns the part of a value that is in field sets. @see https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management */
-function owned(value: any, sets: any[]): any {
+function owned(value: any, sets: any[], withNames = false): any {
   const entries = sets.flatMap((set) => Object.entries(set));
   const within = (matches: (key: string) => boolean) => entries.filter(([key]) => matches(key)).map(([, set]) => set);
   if (sets.length === 0 || entries.length === 0) {
     return sets.length === 0 ? undefined : value;
   }
   if (Array.isArray(value)) {
-    return value.flatMap((item) => owned(item, within((key) => key.startsWith('k:')
-      ? Object.entries(JSON.parse(key.slice(2))).every(([field, wanted]) => item[field] === wanted)
-      : key === `v:${JSON.stringify(item)}`)) ?? []);
+    return value.flatMap((item) => {
+      const matches = (key: string): boolean => key.startsWith('k:')
+        ? Object.entries(JSON.parse(key.slice(2))).every(([field, wanted]) => item[field] === wanted)
+        : key === `v:${JSON.stringify(item)}`;
+      const part = owned(item, within(matches), withNames);
+      // a manager may own a field of an item without its name
+      return isMap(part) && item.name !== undefined && withNames ? { ...part, name: item.name } : part ?? [];
+    });
   }
   return !isMap(value) ? value : Object.fromEntries(Object.entries(value)
-    .map(([field, item]) => [field, owned(item, within((key) => key === `f:${field}`))]).filter(([, item]) => item !== undefined));
+    .map(([field, item]) => [field, owned(item, within((key) => key === `f:${field}`), withNames)]).filter(([, item]) => item !== undefined));
 }
 
 /** For the output of `kubectl get`, which has no `managedFields`. */

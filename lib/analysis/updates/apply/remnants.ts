@@ -1,0 +1,44 @@
+import { KubeObject, isMap, podTemplateOf, typeOf } from '../../objects';
+import { LAST_APPLIED, lastApplied, writtenBy } from './last-applied';
+import { stored } from './stored';
+
+/** The field managers of other deployment tools and of manual changes. An apply removes none of their fields. */
+const OTHER_WRITER = /^(helm|kustomize|argocd|kapp|pulumi|terraform|kubectl-(create|edit|patch|replace|set))/i;
+
+/** Returns the settings of a live object that its manifest lacks, and that the apply leaves in place. */
+export function remnantsOf(manifest: KubeObject, live: KubeObject): string[] {
+  const foreign = writtenBy(live, OTHER_WRITER);
+  if (foreign === undefined) {
+    return [];
+  }
+  const [actual, wanted, written] = [stored(live), stored(manifest), foreign].map(settingsOf);
+  const removable = live.metadata.annotations?.[LAST_APPLIED] && settingsOf(lastApplied(live));
+  return surplus(actual, written, [wanted, removable], '');
+}
+
+/** Returns the parts of an object whose defaults are known. */
+function settingsOf(object: KubeObject): object {
+  const { selector, ports } = typeOf(object) === 'Service' ? object.spec ?? {} : {} as any;
+  const routes = ports?.map((port: object) => ({ ...port, nodePort: undefined }));
+  return { ...podTemplateOf(object)?.spec, data: object.data, selector, ports: routes };
+}
+
+function surplus(actual: any, written: any, known: any[], path: string): string[] {
+  if (actual === undefined || written === undefined) {
+    return [];
+  }
+  if (known.every((value) => value === undefined)) {
+    // the names tell more than that of their list
+    return Array.isArray(actual) && actual.every(keyOf) ? surplus(actual, written, [[]], path) : [path];
+  }
+  if (Array.isArray(actual)) {
+    return actual.filter(keyOf).flatMap((item) => {
+      const same = (list: any): any => [list].flat().find((other) => keyOf(other) === keyOf(item));
+      return surplus(item, same(written), known.map(same), `${path}[${keyOf(item)}]`);
+    });
+  }
+  return Object.keys(isMap(actual) ? actual : {}).flatMap((key) =>
+    surplus(actual[key], written[key], known.map((value) => value?.[key]), path ? `${path}.${key}` : key));
+}
+
+const keyOf = (item: any): unknown => item?.mountPath ?? item?.containerPort ?? item?.port ?? item?.name;

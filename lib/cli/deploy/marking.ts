@@ -1,0 +1,29 @@
+import { SourceChart, hasMark, isSameChart, markOf, marksOn } from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { grouped } from '../../analysis/status';
+import { ObjectSet, idOf } from '../../analysis/updates';
+import type { Site } from './site';
+
+/** Gives the existing objects of charts their marks. Those of other sources remain, unless it takes them over. */
+export async function mark(site: Site, charts: SourceChart[], live: ObjectSet, takesOver: boolean): Promise<void> {
+  const declared = new Map(charts.map((chart) => [chart, new Set(chart.objects.map(idOf))]));
+  const changesOf = (object: KubeObject): string => {
+    const owners = charts.filter((chart) => declared.get(chart)!.has(idOf(object)));
+    const kept = charts.filter((chart) => owners.includes(chart) || chart.files?.has(idOf(object))).map(markOf);
+    const outdated = marksOn(object).map(([key]) => key)
+      .filter((key) => owners.length > 0 && !kept.includes(key) && (takesOver || charts.map(markOf).includes(key)));
+    return [
+      ...owners.filter((chart) => !hasMark(object, chart)).map((chart) => `${markOf(chart)}=${chart.namespace}`),
+      ...outdated.map((key) => `${key}-`),
+    ].join(' ');
+  };
+  for (const [changes, objects] of grouped(live.all, changesOf)) {
+    await site.writer.label(changes.split(' '), changes === '' ? [] : objects);
+  }
+  site.store.records = site.store.records.map((record) => {
+    const ids = declared.get(charts.find((chart) => isSameChart(chart, record))!);
+    const entries = record.entries.map((entry) =>
+      ids?.has(idOf(entry.object)) && live.get(idOf(entry.object)) ? { ...entry, isMarked: true } : entry);
+    return { ...record, entries };
+  });
+}

@@ -1,0 +1,149 @@
+/** @jest-environment node */
+import { execFileSync } from 'child_process';
+import { rmSync, writeFileSync } from 'fs';
+import { join } from 'path';
+import { gunzipSync, gzipSync } from 'zlib';
+import { folderWith } from '../invoke';
+import { Item, objectsOf } from './items';
+import { RECORD } from './play';
+import { SimulatedWorld } from './simulated-world';
+
+let mockWorld: SimulatedWorld;
+jest.mock('../../../lib/cli/process', () =>
+  ({ run: async (_: string, args: string[], { input }: any) => mockWorld.call(args, input) }));
+beforeEach(() => mockWorld = new SimulatedWorld());
+
+const app = (name: string, item: Partial<Item> = {}) =>
+  objectsOf({ type: 'app', namespace: 'one', name, version: 1, ...item });
+const keys = (version: number) => app('keys', { type: 'Secret', version });
+const shop = (...objects: object[][]) => folderWith({ 'shop.k8s.yaml': objects.flat() });
+const running = async () =>
+  (await mockWorld.objects()).map(({ metadata }) => metadata.name).filter((name) => name !== RECORD).sort().join();
+
+async function deploy(source: string, code = 0, message: string | RegExp = '', ...flags: string[]) {
+  expect(await mockWorld.deploy([source, ...flags])).toEqual({ code, output: expect.stringMatching(message) });
+}
+
+function checkout(repository: string, files: Parameters<typeof folderWith>[0]) {
+  const folder = folderWith(files);
+  execFileSync('sh', ['-c', `git init -q && git remote add origin /srv/${repository}.git`], { cwd: folder });
+  return folder;
+}
+
+/** Removes all that version 0.2.0 didn't write. */
+async function asOfFirstRelease(name: string) {
+  for (const { metadata, data } of await mockWorld.objects()) {
+    metadata.labels = { app: metadata.labels?.app };
+    if (metadata.name !== RECORD) continue;
+    const [{ namespace, entries, previous }] = JSON.parse(gunzipSync(Buffer.from(data.charts, 'base64')).toString());
+    const old = entries.map(({ object, uid, fingerprints }: any) => ({ object, uid, fingerprints }));
+    data.charts = gzipSync(JSON.stringify([{ name, namespace, entries: old, previous }])).toString('base64');
+  }
+}
+
+describe('plain files', () => {
+  const tree = { 'api/deployment.yaml': app('api'), 'web/deployment.yaml': app('web') };
+
+  test('are pruned by their folder, and not by another subfolder', async () => {
+    const folder = folderWith(tree);
+    await deploy(folder);
+    await deploy(join(folder, 'api'), 0, /one\/web isn't in the source, and remains.*Up to date/s);
+    rmSync(join(folder, 'web'), { recursive: true });
+
+    await deploy(folder, 0, 'deleted Deployment one/web');
+  });
+
+  test('are pruned from another checkout, and only updated from a copy', async () => {
+    await deploy(checkout('shop', { ...tree, 'job/deployment.yaml': app('job') }));
+    await deploy(checkout('shop', tree), 0, 'deleted Deployment one/job');
+    await deploy(folderWith({ 'api/deployment.yaml': app('api', { version: 2 }) }));
+
+    expect(await running()).toBe('api,web');
+  });
+
+  test('of two projects don\'t overwrite each other, although their names are equal', async () => {
+    await deploy(folderWith({ 'app.yaml': app('api'), 'secret.yaml': keys(1) }));
+    const other = folderWith({ 'app.yaml': app('web'), 'secret.yaml': keys(2) });
+
+    await deploy(other, 2, 'Secret one/keys was deployed with');
+    await deploy(other, 0, 'is taken from', '--take-over');
+  });
+
+  test('that version 0.2.0 has merged aren\'t pruned by one of them', async () => {
+    await deploy(folderWith(tree));
+    await asOfFirstRelease('deployment.yaml');
+
+    await deploy(folderWith({ 'deployment.yaml': app('api', { version: 2 }) }));
+    expect(await running()).toBe('api,web');
+  });
+});
+
+test.each(['all.yaml', 'shop.k8s.yaml'])('%s of a stage prunes nothing of one that it reaches into', async (file) => {
+  const stage = (namespace: string) => [app('api', { namespace }), app('web', { namespace }), app('agent')].flat();
+  const folder = folderWith({ [file]: stage('one') });
+  await deploy(folder);
+  writeFileSync(join(folder, file), JSON.stringify(stage('two')));
+
+  await deploy(folder, 0, 'one/agent is shared with');
+  expect(await running()).toBe('agent,api,api,web,web');
+});
+
+describe('a chart', () => {
+  test('of another repository with the same id is refused', async () => {
+    await deploy(checkout('shop', { 'shop.k8s.yaml': [...app('web'), ...app('api')] }));
+    await deploy(checkout('blog', { 'shop.k8s.yaml': app('web') }), 2, 'from the repository shop');
+  });
+
+  test('keeps its objects without its record', async () => {
+    await deploy(shop(keys(1)));
+    mockWorld.cluster.objects.delete(`Secret/one/${RECORD}`);
+
+    await deploy(folderWith({ 'blog.k8s.yaml': keys(2) }), 2, 'another chart in the namespace one');
+    await deploy(shop(keys(2)));
+  });
+
+  test('is rolled back and pruned by a record of version 0.2.0', async () => {
+    await deploy(shop(app('api'), app('old')));
+    await asOfFirstRelease('shop');
+
+    await deploy(shop(app('api', { fault: 'crash' })), 1, 'Failed, and rolled back');
+    await deploy(shop(app('api')), 0, 'deleted Deployment one/old');
+  });
+
+  test('is rolled back again beside the Secret that a failed deploy has left', async () => {
+    await deploy(shop(app('api')));
+    await deploy(shop(app('api', { fault: 'crash' }), keys(1)), 1, 'Failed, and rolled back');
+    await deploy(shop(app('api', { fault: 'crash' }), keys(1)), 1, 'Failed, and rolled back');
+  });
+
+  test('is not rolled back to a version that had stopped working', async () => {
+    await deploy(shop(app('api')));
+    mockWorld.cluster.objects.get('Deployment/one/api')!.status.observedGeneration = 0;
+
+    await deploy(shop(app('api', { fault: 'crash' })), 1, 'one/api wasn\'t healthy before');
+  });
+
+  test('is only read if it is unchanged, from whatever folder', async () => {
+    await deploy(shop(app('api')));
+    await deploy(shop(app('api')), 0, /--namespace is two, but objects name one.*Up to date/s, '--namespace=two');
+
+    expect(mockWorld.calls).toEqual(['config', 'api-resources', 'get', 'get']);
+  });
+});
+
+test('the first deploy after a plain apply stops at renamed data, until that is accepted once', async () => {
+  await mockWorld.kubectl('apply', app('db', { type: 'volume' }));
+  const renamed = shop(app('db-2', { type: 'volume' }));
+
+  await deploy(renamed, 1, '--allow data-renamed');
+  await deploy(renamed, 0, 'no record proves', '--allow=data-renamed', '--allow=volume-replaced');
+  await deploy(renamed, 0, 'Up to date');
+  expect(await running()).toBe('db,db,db-2,db-2');
+});
+
+test('two forms of an object are an error that can be accepted', async () => {
+  const folder = folderWith({ '0000-shop.k8s.yaml': app('api', { version: 2 }), 'shop.k8s.yaml': app('api') });
+
+  await deploy(folder, 1, /differs between \S+0000-shop.k8s.yaml:1, \S+shop.k8s.yaml:1/);
+  await deploy(folder, 0, 'Deployed', '--allow=duplicate-object');
+});

@@ -1,0 +1,57 @@
+import timers from 'timers/promises';
+import type { KubeObject } from '../../../lib/analysis/objects';
+import type { CommandResult } from '../../../lib/cli/process';
+import { run } from '../../../lib/cli/run';
+import { Waiting } from '../../../lib/cli/waiting';
+import type { Outcome, World } from './play';
+import type { Step } from './sequence';
+import { SimulatedCluster } from './simulated-cluster';
+
+const failure = (stderr: string): CommandResult => ({ code: 1, stdout: '', stderr });
+/** Nothing that a killed run does reaches the cluster. */
+const DEAD = failure('Error from server (Forbidden): killed');
+
+/** Runs the whole command in this process and in virtual time. The test passes its calls of kubectl to `call`. */
+export class SimulatedWorld implements World {
+  public readonly cluster = new SimulatedCluster();
+  /** The verbs of the last deploy, without its dry runs. */
+  public calls: string[] = [];
+  private faults: Pick<Step, 'kill' | 'losesRead'> = {};
+  private isKilled = false;
+  private now = 1e12;
+
+  public async deploy(args: string[], faults: Pick<Step, 'kill' | 'losesRead'> = {}): Promise<Outcome> {
+    Object.assign(this, { faults, calls: [], isKilled: false });
+    const lines: string[] = [];
+    const print = (line: string) => this.isKilled || lines.push(line);
+    const real = [Date.now, timers.setTimeout, Waiting.prototype.sleep] as const;
+    Date.now = () => this.now;
+    timers.setTimeout = async (ms = 0): Promise<any> => this.now += ms;
+    Waiting.prototype.sleep = (seconds) => timers.setTimeout(seconds * 1000);
+    const code = await run(['deploy', ...args], { print, warn: print });
+    [Date.now, timers.setTimeout, Waiting.prototype.sleep] = real;
+    return { code: this.isKilled ? null : code, output: lines.join('\n') };
+  }
+
+  public call(args: string[], input?: string): CommandResult {
+    const verb = args.includes('--dry-run=server') ? 'dry run' : args.find((word) => !word.startsWith('-'))!;
+    this.calls.push(verb);
+    const call = `${verb} ${this.calls.filter((one) => one === verb).length}`;
+    this.isKilled ||= this.faults.kill === `before ${call}`;
+    if (this.faults.losesRead && verb === 'get' && this.calls.includes('apply')) {
+      this.faults = { kill: this.faults.kill };
+      return failure('Unable to connect to the server: EOF');
+    }
+    const result = this.isKilled ? DEAD : this.cluster.kubectl(args, input);
+    this.isKilled ||= this.faults.kill === `after ${call}`;
+    return result;
+  }
+
+  public async kubectl(verb: string, objects: KubeObject[]): Promise<void> {
+    this.cluster.kubectl([verb], objects.map((object) => JSON.stringify(object)).join('\n'));
+  }
+
+  public async objects(): Promise<KubeObject[]> {
+    return [...this.cluster.objects.values()];
+  }
+}

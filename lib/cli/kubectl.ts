@@ -80,13 +80,13 @@ export class Kubectl {
     return (namespace ?? namespaceOfPod()) || 'default';
   }
 
-  /** Pins and names the context, so that `kubectl config use-context` can't redirect a running command. Returns its namespace. */
-  public async pin(): Promise<string> {
+  /** Pins and names the context, so that `use-context` can't redirect a running command. Returns its namespace, if there is a context. */
+  public async pin(): Promise<string | undefined> {
     const config = await this.config('json');
     if (config === undefined) {
-      const namespace = namespaceOfPod();
-      this.warn(`using the ServiceAccount of this pod (${process.env.KUBERNETES_SERVICE_HOST})`);
-      return namespace;
+      const server = process.env.KUBERNETES_SERVICE_HOST;
+      this.warn(server ? `using the ServiceAccount of this pod (${server})` : 'using no context');
+      return undefined;
     }
     const { contexts: [{ name, context }], clusters } = JSON.parse(config);
     this.options = { ...this.options, context: name };

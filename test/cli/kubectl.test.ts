@@ -58,7 +58,7 @@ test('in a pod, kubectl gets no flag that would turn its ServiceAccount off', as
   const script = '[ "$1" != config ] || { echo "error: current-context must exist" >&2; exit 1; }; echo "$@"';
   const { kubectl } = aKubectl(script, { KUBERNETES_SERVICE_HOST: 'unused.invalid', POD_NAMESPACE: 'ci' });
 
-  expect([await kubectl.pin(), await kubectl.defaultNamespace()]).toEqual(['ci', 'ci']);
+  expect([await kubectl.pin(), await kubectl.defaultNamespace()]).toEqual([undefined, 'ci']);
   expect(await kubectl.run(['get'])).toBe('get\n');
 });
 

@@ -16,6 +16,8 @@ const MARKS: { [mark: string]: string } = {
   'argocd.argoproj.io/instance': 'Argo CD',
   'argocd-controller': 'Argo CD',
 };
+/** The labels of tools that run no controller, and whose objects can therefore be taken over. */
+const SETS = { 'kapp.k14s.io/app': 'kapp', 'applyset.kubernetes.io/part-of': 'an ApplySet of kubectl' };
 
 /** Returns the tool that manages an object in the cluster, with its mark. */
 export function managerOf({ metadata: { annotations, labels, managedFields = [] } }: KubeObject): string | undefined {
@@ -43,7 +45,9 @@ export class Owners {
   /** Returns their names. A mark counts also if its record is deleted, or can't be read. */
   public of(live: KubeObject): string[] {
     const holders = this.entries.get(idOf(live))?.filter(({ record, entry }) => holds(record, entry, live)) ?? [];
+    const isOwn = (): boolean => this.inventory.own.some(({ entries }) => entries.some(({ uid }) => uid === live.metadata.uid));
     return [
+      ...Object.entries(SETS).filter(([label]) => live.metadata.labels?.[label] && !isOwn()).map(([, tool]) => tool),
       ...holders.map(({ record }) => `${isPlain(record) ? '' : 'the chart '}${record.name} in the namespace ${record.namespace}`),
       ...marksOn(live).filter(([mark]) => !this.known.has(mark)).map(([, namespace]) => `another chart in the namespace ${namespace}`),
       ...this.inventory.elsewhere.get(idOf(live)) ?? [],

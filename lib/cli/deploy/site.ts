@@ -19,7 +19,7 @@ export class Site {
   public static async open(invocation: Invocation): Promise<Site> {
     const definitions = readSource(invocation);
     const kubectl = new Kubectl(invocation.options, invocation.warn);
-    const namespace = await kubectl.pin();
+    const namespace = await kubectl.pin() ?? await kubectl.defaultNamespace();
     const cluster = await ClusterReader.open(kubectl);
     return new Site(invocation, kubectl, cluster, placedIn(cluster, definitions, invocation.options.namespace ?? namespace));
   }

@@ -141,6 +141,16 @@ test('the first deploy after a plain apply stops at renamed data, until that is 
   expect(await running()).toBe('db,db,db-2,db-2');
 });
 
+test.each(['kapp.k14s.io/app', 'applyset.kubernetes.io/part-of'])('an object with %s is taken once', async (label) => {
+  const [secret] = keys(1);
+  await mockWorld.kubectl('apply', [secret]);
+  mockWorld.cluster.kubectl(['label', `${label}=1`], JSON.stringify(secret));
+
+  await deploy(shop(keys(2)), 2, 'with --take-over');
+  await deploy(shop(keys(2)), 0, '', '--take-over');
+  await deploy(shop(keys(3)));
+});
+
 test('two forms of an object are an error that can be accepted', async () => {
   const folder = folderWith({ '0000-shop.k8s.yaml': app('api', { version: 2 }), 'shop.k8s.yaml': app('api') });
 

@@ -185,7 +185,7 @@ export const STRUCTS = {
     props: ['mode', 'optional'],
   },
   ConnectOptions: {
-    props: ['name', 'env', 'networkOnly'],
+    props: ['name', 'env', 'networkOnly', 'proxy'],
   },
   ControllerSpec: {
     props: ['programs', 'config', 'want', 'env', 'passwords', 'rights', 'recallsMembers'],
@@ -467,7 +467,7 @@ export const STRUCTS = {
     required: ['host'],
   },
   MysqlEngineProps: {
-    props: ['version', 'image', 'parameters', 'tls', 'withoutTls', 'lowerCaseTableNames', 'innodbPageSize'],
+    props: ['version', 'image', 'parameters', 'tls', 'withoutTls', 'lowerCaseTableNames', 'innodbPageSize', 'tcpKeepalive'],
     required: ['version'],
   },
   MysqlImageOptions: {

@@ -37,6 +37,11 @@ export abstract class BuiltInEngine<Props extends { readonly version: Release; r
     return this.props?.version?.version;
   }
 
+  /** The kernel parameters of the members' pods. */
+  public get sysctls(): { [name: string]: string } {
+    return {};
+  }
+
   public bind(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const given = this.props?.tls;
     const tls = given instanceof ServerTls ? given._forCluster(scope, cluster.name) : given;

@@ -3,6 +3,7 @@ import { WHEN_SCALED } from '../analysis/updates';
 import { Configuration, withImports } from '../pod/config';
 import { CONTENT, Check, Defaults, digest, sizeQuantity } from '../core';
 import { Names } from '../core/manifest';
+import { BuiltInEngine } from '../engines';
 import type { SecretEntries } from '../pod/network';
 import {
   ContainerOptions, HostSpread, Mount, ResolvedHelper, Volumes, checkCommand, checkProbes, defaultGroups, mountConfigurations, resolveHelpers,
@@ -104,7 +105,7 @@ export class Members {
   }
 
   private createWorkload(): StatefulWorkload {
-    const { scope, account, container, cluster: { name, labels, members, spec, storage, scheduling, imagePull, metadata } } = this;
+    const { scope, account, container, cluster: { name, engine, labels, members, spec, storage, scheduling, imagePull, metadata } } = this;
     const { user, terminationGrace, exemptions } = spec;
     const workload = new StatefulWorkload(scope, 'Workload', {
       name, labels, members, account, container, user, terminationGrace, exemptions,
@@ -115,7 +116,10 @@ export class Members {
       isHibernated: this.cluster.isHibernated,
       restoreFrom: this.cluster.snapshots.restoreFrom,
       hostSpread: HostSpread.REQUIRED,
-      pod: { scheduling, pull: imagePull, userName: spec.userName, outsideMesh: spec.outsideMesh, supplementalGroups: this.supplementalGroups() },
+      pod: {
+        scheduling, pull: imagePull, userName: spec.userName, outsideMesh: spec.outsideMesh, supplementalGroups: this.supplementalGroups(),
+        security: engine instanceof BuiltInEngine ? { sysctls: engine.sysctls } : undefined,
+      },
       podAnnotations: metadata.podAnnotations,
       memberPorts: spec.ports.filter(({ betweenMembers }) => betweenMembers),
       // one eviction at a time keeps the quorum

@@ -72,6 +72,15 @@ export interface MysqlEngineProps {
    * @see https://dev.mysql.com/doc/refman/8.4/en/innodb-parameters.html#sysvar_innodb_page_size
    */
   readonly innodbPageSize?: Size;
+
+  /**
+   * Whether the members get the sysctls `net.ipv4.tcp_keepalive_*`, so that the locks of a client on a lost node are freed within a minute instead
+   * of two hours. The restricted Pod Security Standard allows them, but Kyverno's policy `restrict-sysctls` rejects them.
+   *
+   * @default false
+   * @see https://kubernetes.io/docs/tasks/administer-cluster/sysctl-cluster/#safe-and-unsafe-sysctls
+   */
+  readonly tcpKeepalive?: boolean;
 }
 
 const PRODUCT = 'mysql';
@@ -86,6 +95,8 @@ const MIN_MEMORY = Size.mebibytes(896);
 const RUN_SIZE = Size.mebibytes(4);
 /** For mysqlsh, and the buffers of an upload. */
 const ARCHIVER_MEMORY = Size.mebibytes(384);
+/** The server has no settings for them. A connection ends after 25 s of silence. */
+const KEEPALIVE = { 'net.ipv4.tcp_keepalive_time': '10', 'net.ipv4.tcp_keepalive_intvl': '5', 'net.ipv4.tcp_keepalive_probes': '3' };
 
 /** @internal */
 export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
@@ -94,6 +105,10 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
   /** A group always replicates a write to a majority before it acknowledges it, so `AVAILABLE` can't be configured. */
   public override get durabilities(): Durability[] {
     return [Durability.ZERO_LOSS, Durability.BEST_EFFORT];
+  }
+
+  public override get sysctls(): { [name: string]: string } {
+    return this.props.tcpKeepalive ? KEEPALIVE : {};
   }
 
   protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
@@ -166,7 +181,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
   }
 
   private check(check: Check, cluster: ClusterFacts): void {
-    const { version, image, tls } = check.props('DatabaseEngine.mysql()', this.props, 'MysqlEngineProps');
+    const { version, image, tls, tcpKeepalive = false } = check.props('DatabaseEngine.mysql()', this.props, 'MysqlEngineProps');
     RELEASES.checkVersion(check, 'DatabaseEngine.mysql()', version);
     check.all(
       () => {
@@ -176,6 +191,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
         this.image._check(check, version);
       },
       () => checkServerTls(check, tls),
+      () => check.boolean('tcpKeepalive', tcpKeepalive),
       () => checkWithoutTls(check, cluster, this.props.withoutTls),
       () => checkBootstrapSettings(check, this.props),
       () => checkReservedNames(check, cluster, RESERVED_NAMES),

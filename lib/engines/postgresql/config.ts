@@ -1,6 +1,7 @@
 import { Durability, Parameters, ServerTls } from '..';
 import { writeYaml } from '../../core/manifest';
 import type { InitdbOption } from './initdb';
+import { LOST_CLIENT_PARAMETERS } from './lost-clients';
 import { splitParameters } from './tuning';
 
 export const PRODUCT = 'postgresql';
@@ -224,6 +225,7 @@ function defaultParameters({ derived, isEncrypted }: PatroniConfigOptions): Para
     // a container has none unless it requests them: if its node has some, a server that tries them crashes
     huge_pages: 'off',
     ...RESERVED_CONNECTIONS,
+    ...LOST_CLIENT_PARAMETERS,
     ...(isEncrypted ? { ssl: 'on', ssl_cert_file: ServerTls.CERTIFICATE, ssl_key_file: ServerTls.KEY } : {}),
     log_line_prefix: '%m [%p] %q%u@%d ',
     ...splitParameters(derived).local,

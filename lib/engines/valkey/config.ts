@@ -35,6 +35,8 @@ export function parametersOf({ memory }: ClusterFacts, { isCache, parameters }: 
     'repl-backlog-size': String(share(1 / 100)),
     // of two limits for a class, the later one applies. A soft limit would end each long full sync, although its buffer fits
     'client-output-buffer-limit': `replica ${share(1 / 4)} 0 0 ${buffers}`.trim(),
+    // the server ends the session of a lost client after twice this time, and then gives it no more jobs
+    'tcp-keepalive': '15',
     ...!isCache && { appendfsync: 'everysec' },
     ...Object.fromEntries(Object.entries(others).sort()),
   };

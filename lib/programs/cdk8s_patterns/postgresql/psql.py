@@ -8,9 +8,9 @@ Sql = Callable[..., str]
 
 TIMEOUT_SECONDS = 60
 # Overrides the defaults of the server and of the database, which its owner controls. With another search path, the superuser could run a user's
-# functions. A lock that an application holds must not stall the controller.
+# functions. A lock that an application holds must not stall the controller. A statement that outlasts the timeout still finishes.
 OPTIONS = ('-c search_path=pg_catalog -c role=postgres -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed '
-           '-c statement_timeout=0 -c lock_timeout=5s -c client_min_messages=error')
+           '-c statement_timeout=0 -c lock_timeout=5s -c client_min_messages=error -c client_connection_check_interval=0')
 
 
 def run(program: str, connection: str, text: str, variables: Optional[dict[str, str]] = None) -> str:

@@ -17,7 +17,7 @@ from .. import group, healing, requirements
 from ..bootstrap_marker import Marker, data_holders
 from ..member_status import Status, Statuses
 from ..sql import LOGIN_SECONDS, Session, command, is_down
-from . import accounts, given_up_data, metrics, restore_request, server_metrics, settings, shutdown, transaction_limit
+from . import accounts, given_up_data, lost_sessions, metrics, restore_request, server_metrics, settings, shutdown, transaction_limit
 from .bootstrap_gate import BootstrapGate
 from .maintenance import Maintenance
 from .probes import ProbeServer
@@ -251,6 +251,7 @@ def main() -> None:
     image_check.exit_if(requirements.lacking())
     actor = Actor(os.environ['HOSTNAME'], kube_api.read('namespace'))
     ProbeServer(actor.readiness, actor.metrics).start()
+    lost_sessions.start()
     Maintenance(actor.me, actor.namespace, lambda: recent(actor.last_status), actor.gate.reason).start()
     password_rotation.Rotation(
         sys.argv[1], accounts.VARIABLES, accounts.change_passwords, group.MAX_PASSWORD_BYTES, repair=accounts.Repair()).start()

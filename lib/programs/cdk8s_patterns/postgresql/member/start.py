@@ -29,6 +29,7 @@ from .. import requirements
 from ..patroni_state import Store
 from . import memory_limit, other_volumes, parameter_trial, pre_promote, runtime_config, service_label, state_restore, system_passwords, watchdog
 from .control_file import system_identifier
+from .lost_sessions import LostSessions
 from .pending_bootstrap import PendingBootstrap
 from .pipe_hook import PipeHook
 from .pruning import Protection, annotations_at
@@ -164,6 +165,7 @@ def run_patroni(programs: str, folder: str, upgrade: Any = None) -> int:
     store = Store(*cluster())
     tasks.append(service_label.ServiceLabel(store.namespace, os.environ['PATRONI_NAME']).poll)
     tasks.append(WalLimit(store.namespace, os.environ['PATRONI_NAME'], folder, sql).poll)
+    tasks.append(LostSessions(sql).poll)
     tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)
     tasks.append(PendingBootstrap(folder, lambda: annotations_at(store.path('config')).get('initialize')).poll)
     if os.environ.get('BACKUP_AGENT'):

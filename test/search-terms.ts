@@ -159,6 +159,8 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'RabbitmqEngineProps': ['management UI'],
   'RabbitmqQueue.queueType': ['x-queue-type', 'quorum'],
   'RabbitmqQueue.deadLetterExchange': ['dead-letter-exchange', 'DLX'],
+  'ConnectOptions.proxy': ['HAProxy', 'keepalive', 'lost node'],
+  'MysqlEngineProps.tcpKeepalive': ['sysctls', 'locks'],
   'CloudNativePgDatabase': ['CNPG', 'operator'],
   'ReplicatedDatabaseProps.pooler': ['PgBouncer', 'connection pooling'],
   'RabbitmqQueue.messageTtl': ['message-ttl'],

@@ -1,3 +1,4 @@
+import { Chart } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { POD_NAME_LABEL } from '../analysis/objects';
@@ -22,6 +23,10 @@ export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clien
   readonly withoutUri?: boolean;
   readonly isPooler?: boolean;
   readonly poolsTransactions?: boolean;
+  /** Whether it refers clients to single members. */
+  readonly refersToMembers?: boolean;
+  /** See `ProxiedService`. */
+  readonly withoutAffinity?: () => string;
   /** The `sslmode` of PostgreSQL for clients that can't verify the server. */
   readonly sslmode?: string;
   /** The end of the binding's name, for an additional endpoint. */
@@ -78,7 +83,8 @@ export function additionalConnection(
   const { memberPorts = [], entries } = endpoint.login!;
   const ports = [...new Set([...server.ports, ...portsCalled(cluster.spec, memberPorts).map(({ port }) => port)])];
   const clientEntries = { ...server.clientEntries, ...entries };
-  return loginConnection(scope, { ...server, ports, clientEntries, withoutUri: true, suffix: endpoint.suffix }, login);
+  const refersToMembers = memberPorts.length > 0;
+  return loginConnection(scope, { ...server, ports, clientEntries, refersToMembers, withoutUri: true, suffix: endpoint.suffix }, login);
 }
 
 /** Returns the Service of an endpoint, as clients see it. */
@@ -102,6 +108,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const binding = suffix === undefined || suffix === name ? name : `${name}-${suffix}`;
   const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined, isPooler: server.isPooler });
   const isImplied = sslmode !== undefined && clientEntries?.sslmode === undefined;
+  const proxied = { host, service, ports, namespace: Chart.of(scope).namespace, withoutAffinity: server.withoutAffinity };
   return Connection._toPods({
     scope,
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,
@@ -111,6 +118,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
     facts: {
       legacyFolder,
       server: scope,
+      proxied: server.refersToMembers ? undefined : proxied,
       isPooled: server.isPooler,
       keyPrefixes: login?.keyPrefixes,
       requiredUsername: product === 'redis' && login?.username !== 'default' ? login?.username : undefined,

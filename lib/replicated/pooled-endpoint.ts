@@ -26,7 +26,10 @@ export function emitPooledEndpoint(scope: Construct, cluster: Cluster, networkPo
     port: direct.ports[0],
     pod: toolPodOptions(cluster),
   });
-  const server = { ...direct, service: settings.name, labels: pooler.labels, networkPolicy: pooler.workload.networkPolicy, isPooler: true };
+  const server = {
+    ...direct, service: settings.name, labels: pooler.labels, networkPolicy: pooler.workload.networkPolicy, isPooler: true,
+    withoutAffinity: () => pooler.serviceWithoutAffinity(),
+  };
   const connections = new DatabaseConnections(scope, cluster, (login, legacyFolder) => {
     new Check(scope).that(isPoolable(login), `'${login.name}' is a replication user, which the pooler doesn't accept: use user('${login.name}')`);
     return loginConnection(scope, { ...server, poolsTransactions: settings.poolMode === PoolMode.TRANSACTION }, login, legacyFolder);

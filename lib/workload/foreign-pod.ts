@@ -1,6 +1,9 @@
 import type { k8s } from 'cdk8s-plus-28';
-import type { Check } from '../core';
-import { Mount, escapeVariable } from '../pod';
+import type { Construct } from 'constructs';
+import { Check, Defaults, mirrored, tidy } from '../core';
+import {
+  ConnectionProxy, DEFAULT_USER, Mount, PULL, USER_IDS, UserIds, checkContainer, escapeVariable, renderContainer,
+} from '../pod';
 import type { BoundPod } from './connector';
 import type { GatedPod } from './workload';
 
@@ -18,13 +21,17 @@ export function templateOf({ kind, metadata, spec }: any): Template | undefined 
 
 /** The variables, volumes and mounts that are added to the pods of a `ForeignWorkload`. */
 export class ForeignPod implements BoundPod, GatedPod {
+  private readonly check: Check;
+  private readonly proxies: ConnectionProxy[] = [];
   private readonly env: k8s.EnvVar[] = [];
   private readonly volumes: k8s.Volume[] = [];
   private readonly mounts: Mount[] = [];
   private readonly gates: (() => k8s.EnvVar)[] = [];
 
   /** `read` renders the original manifest. `containers` names the containers that get the bindings, by default all. */
-  public constructor(private readonly check: Check, private readonly read: () => any, private readonly containers?: string[]) {}
+  public constructor(private readonly scope: Construct, private readonly read: () => any, private readonly containers?: string[]) {
+    this.check = new Check(scope);
+  }
 
   /** The volumes that were added. */
   public get volumeNames(): string[] {
@@ -45,6 +52,10 @@ export class ForeignPod implements BoundPod, GatedPod {
     this.mounts.push(mount);
   }
 
+  public addProxy(proxy: ConnectionProxy): void {
+    this.proxies.push(proxy);
+  }
+
   public addGate(name: string, produce: () => k8s.EnvVar): void {
     this.checkEnv([{ name }]);
     this.gates.push(produce);
@@ -52,7 +63,7 @@ export class ForeignPod implements BoundPod, GatedPod {
 
   /** Returns the manifest with the additions. Checks for conflicts again, because the user may have patched it since `connectTo`. */
   public addTo(manifest: any): any {
-    if (this.volumes.length + this.gates.length === 0) {
+    if (this.volumes.length + this.gates.length + this.proxies.length === 0) {
       return manifest;
     }
     const env = [...this.env.map(escapeVariable), ...this.gates.map((produce) => produce())];
@@ -71,7 +82,17 @@ export class ForeignPod implements BoundPod, GatedPod {
       container.env = [...env, ...own];
       container.volumeMounts = [...container.volumeMounts ?? [], ...this.mounts.map((mount) => this.mountIn(container, mount))];
     }
+    this.proxies.forEach((proxy) => this.addProxyTo(spec, proxy));
     return copy;
+  }
+
+  private addProxyTo(spec: any, proxy: ConnectionProxy): void {
+    const { image } = mirrored(proxy.container.image, Defaults.of(this.scope).each('registryMirrors'));
+    // the image names its user without a number, and the pod may have no user, or root
+    const securityContext = USER_IDS.of(this.scope) === UserIds.ASSIGNED ? {} : { runAsUser: DEFAULT_USER };
+    const checked = checkContainer(this.check, { ...proxy.container, image, securityContext }, PULL.policy);
+    spec.hostAliases = proxy.redirect(this.check, spec).hostAliases;
+    spec.initContainers = [tidy({ ...renderContainer(checked, [], []), restartPolicy: 'Always' }, true), ...spec.initContainers ?? []];
   }
 
   private mountIn({ name, volumeMounts = [] }: any, { volume, path, readOnly }: Mount): object {

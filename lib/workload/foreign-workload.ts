@@ -72,7 +72,7 @@ export class ForeignWorkload extends Construct implements IWorkload {
     super(object, ID);
 
     const read = object.toJson.bind(object);
-    const pod = new ForeignPod(check, read, containers);
+    const pod = new ForeignPod(object, read, containers);
     pod.checkEnv([]);
     // This wraps a public method of the user's object, which can't be a subclass. Released programs rely on bindings
     // that are added after all patches, and cdk8s has no hook there: with a resolver or a patch of ours, a later patch

@@ -17,6 +17,7 @@ const ENGINES = {
 };
 /** The other default images, with the date of their review. */
 const IMAGES = {
+  'docker.io/library/haproxy:3.2.26-alpine': '2026-12-31',
   'docker.io/library/python:3.13.18-alpine3.24': '2026-12-28',
   'ghcr.io/cloudnative-pg/pgbouncer:1.26.1': '2026-12-28',
 };

@@ -31,6 +31,19 @@ export interface BindingContent {
   readonly caSecret?: string;
   /** The Secret whose `ca.crt` is also mounted at `mountedCaFile()`. */
   readonly mountedCa?: string;
+  /** The Service, if all connections of a client go through it. Not an entry. */
+  readonly proxied?: ProxiedService;
+}
+
+/** A Service that clients can reach through a proxy in their pod. */
+export interface ProxiedService {
+  /** Its name in the binding. */
+  readonly host: string;
+  readonly service: string;
+  readonly namespace?: string;
+  readonly ports: number[];
+  /** If session affinity keeps a client with a lost pod: creates a Service without it, and returns its name. */
+  readonly withoutAffinity?: () => string;
 }
 
 /** The key of the CA certificate in Secrets and bindings. */

@@ -190,6 +190,14 @@ export interface ConnectOptions {
    * @default false
    */
   readonly networkOnly?: boolean;
+
+  /**
+   * Whether the pods connect through an HAProxy sidecar, which closes the connections to a lost node (TCP keepalive and user timeout). Most
+   * drivers would hang for 15 minutes or longer. It is for the databases, stores and brokers of this library, and changes no binding entry.
+   *
+   * @default false
+   */
+  readonly proxy?: boolean;
 }
 
 const CONNECTED = new Slot<Set<string>>('connections');

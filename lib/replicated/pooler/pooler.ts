@@ -57,6 +57,15 @@ export class Pooler extends Construct {
     database.networkPolicy.allowFrom(Peer.pods(labels.selector), [port]);
   }
 
+  /** Returns the name of the Service that a client's proxy tries if its own pooler doesn't respond. The first call creates it. */
+  public serviceWithoutAffinity(): string {
+    const identity = { id: 'Service-any', name: `${this.pooler.name}-any`, labels: this.labels };
+    if (this.node.tryFindChild(identity.id) === undefined) {
+      emitPodService(this, identity, [{ name: PORT_NAME, target: PORT_NAME, port: this.database.port }]);
+    }
+    return identity.name;
+  }
+
   private container(): ContainerOptions {
     const { pooler: { image, resources, tls, poolMode }, database: { host, port } } = this;
     const env = {

@@ -1,0 +1,114 @@
+import { Duration, Size } from 'cdk8s';
+import type { k8s } from 'cdk8s-plus-28';
+import type { Construct } from 'constructs';
+import { createHash } from 'crypto';
+import { containersOf } from '../analysis/objects';
+import type { Check } from '../core';
+import type { HelperOptions } from './container';
+import type { ProxiedService } from './network';
+import { Probe } from './probe';
+import { ContainerKind, resolveResources } from './resources';
+
+const IMAGE = 'docker.io/library/haproxy:3.2.26-alpine';
+const RESOURCES: ContainerKind = { kind: 'helpers', cpu: '50m', cpuLimit: '1', memory: Size.mebibytes(64) };
+const MAX_NAME_LENGTH = 63;
+
+/**
+ * How long the server's kernel may leave data or keepalive probes unacknowledged (TCP_USER_TIMEOUT). A query that is
+ * sent just before an idle connection ends waits as long again, so a lost node is detected within twice this time.
+ */
+const SILENCE_SECONDS = 12;
+const KEEPALIVE_SECONDS = 3;
+/** An attempt stays with the pod that kube-proxy has chosen for it, so only another attempt can reach another pod. */
+const CONNECT_SECONDS = 2;
+/** They are at least a second apart, so a new connection outlasts the expiry of Patroni's leader lock. */
+const RETRIES = 30;
+/** The longest time that HAProxy accepts. */
+const UNLIMITED = '24d';
+/** Without a limit, HAProxy allocates memory for all file descriptors that the container may open. */
+const MAX_CONNECTIONS = 4000;
+
+/** HAProxy's resolver ignores the search domains, so it needs the domain of the cluster. */
+const FIND_DOMAIN = [
+  'export DOMAIN=svc.cluster.local',
+  'while read -r key names; do',
+  '  [ "$key" = search ] || continue',
+  '  for name in $names; do case $name in "$NAMESPACE".svc.*) DOMAIN=${name#*.} && break ;; esac; done',
+  'done < /etc/resolv.conf',
+];
+
+/**
+ * HAProxy in the pod of a client, which closes the connections to a lost node. In `/etc/hosts`, the host of the binding
+ * gets the proxy's loopback address, so URIs stay the same, and clients still verify the server's certificate.
+ */
+export class ConnectionProxy {
+  public readonly container: HelperOptions;
+  /** It depends only on the host, so that the order of connections doesn't matter. */
+  private readonly address: number[];
+
+  /** `upstreams`: the Services to try in turn. */
+  public constructor(scope: Construct, private readonly target: ProxiedService, private readonly upstreams: string[]) {
+    this.address = [127, ...createHash('sha256').update(target.host).digest().subarray(0, 3).map((n) => 1 + n % 254)];
+    const name = `proxy-${target.service}`.slice(0, MAX_NAME_LENGTH).replace(/-+$/, '');
+    // with -W, process 1 handles both SIGTERM and the image's stop signal
+    const script = [...FIND_DOMAIN, 'exec haproxy -W -db -f /dev/stdin <<\'END\'', ...this.configuration(), 'END', ''];
+    // the kubelet can't connect to a loopback address
+    const isListening = ['grep', '-qi', `: ${Buffer.from(this.address).reverse().toString('hex')}:`, '/proc/net/tcp'];
+    const timing = { period: Duration.seconds(1), timeout: Duration.seconds(10), failureThreshold: 60 };
+    this.container = {
+      name,
+      role: 'sidecar',
+      sharesAll: false,
+      image: IMAGE,
+      command: ['sh', '-c', script.join('\n')],
+      env: [{ name: 'NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } }],
+      startup: Probe.exec(isListening, timing),
+      resources: resolveResources(scope, undefined, RESOURCES, { prop: `${name}.resources` }),
+    };
+  }
+
+  /** Returns a pod in which the host leads to the proxy. Throws if the pod uses the host or a port otherwise. */
+  public redirect(check: Check, pod: k8s.PodSpec): k8s.PodSpec {
+    const { host, ports } = this.target;
+    const { hostAliases = [] } = pod;
+    check.that(!hostAliases.some(({ hostnames }) => hostnames?.includes(host)),
+      `connectTo: proxy needs the name ${host}, which is in hostAliases: leave one of them out`);
+    const declared: k8s.ContainerPort[] = containersOf(pod).flatMap((container) => container.ports ?? []);
+    const taken = declared.find(({ containerPort, protocol }) => protocol !== 'UDP' && ports.includes(containerPort));
+    check.that(taken === undefined,
+      `connectTo: the proxy for ${host} listens on port ${taken?.containerPort}, and so does a container of the pod: `
+      + 'give that container another port, or leave proxy out');
+    return { ...pod, hostAliases: [...hostAliases, { ip: this.address.join('.'), hostnames: [host] }] };
+  }
+
+  /** @see https://docs.haproxy.org/3.2/configuration.html */
+  private configuration(): string[] {
+    const { service, ports, namespace = '${NAMESPACE}' } = this.target;
+    return [
+      ...section('global', [
+        'nbthread 1', `maxconn ${MAX_CONNECTIONS}`, 'hard-stop-after 1s', 'log stdout format iso daemon',
+      ]),
+      // it follows a Service that is recreated, and keeps the address if the DNS server is on the lost node
+      ...section('resolvers cluster', [
+        'parse-resolv-conf',
+        'timeout resolve 5s',
+        ...['nx', 'other', 'refused', 'timeout'].map((failure) => `hold ${failure} ${UNLIMITED}`),
+      ]),
+      ...section(`listen ${service}`, [
+        ...ports.map((port) => `bind ${this.address.join('.')}:${port}`),
+        'log global', 'option tcplog', 'option dontlog-normal',
+        `timeout connect ${CONNECT_SECONDS}s`, `timeout client ${UNLIMITED}`, `timeout server ${UNLIMITED}`,
+        `retries ${RETRIES}`,
+        ...this.upstreams.length > 1 ? ['balance first', 'option redispatch 1'] : [],
+        'option srvtcpka', `srvtcpka-idle ${KEEPALIVE_SECONDS}s`, `srvtcpka-intvl ${KEEPALIVE_SECONDS}s`,
+        `default-server tcp-ut ${SILENCE_SECONDS}s resolvers cluster init-addr libc,none resolve-prefer ipv4`,
+        // without a port, a server gets the port that the client has connected to
+        ...this.upstreams.map((upstream) => `server ${upstream} "${upstream}.${namespace}.\${DOMAIN}"`),
+      ]),
+    ];
+  }
+}
+
+function section(title: string, lines: string[]): string[] {
+  return [title, ...lines.map((line) => `  ${line}`)];
+}

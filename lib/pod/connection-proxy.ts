@@ -101,9 +101,9 @@ export class ConnectionProxy {
         `retries ${RETRIES}`,
         ...this.upstreams.length > 1 ? ['balance first', 'option redispatch 1'] : [],
         'option srvtcpka', `srvtcpka-idle ${KEEPALIVE_SECONDS}s`, `srvtcpka-intvl ${KEEPALIVE_SECONDS}s`,
-        `default-server tcp-ut ${SILENCE_SECONDS}s resolvers cluster init-addr libc,none resolve-prefer ipv4`,
-        // without a port, a server gets the port that the client has connected to
-        ...this.upstreams.map((upstream) => `server ${upstream} "${upstream}.${namespace}.\${DOMAIN}"`),
+        'default-server resolvers cluster init-addr libc,none resolve-prefer ipv4',
+        // A server without a port gets that of the client. HAProxy ignores tcp-ut in default-server.
+        ...this.upstreams.map((name) => `server ${name} "${name}.${namespace}.\${DOMAIN}" tcp-ut ${SILENCE_SECONDS}s`),
       ]),
     ];
   }

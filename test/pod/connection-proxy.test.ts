@@ -20,6 +20,7 @@ describe('the proxy of a connection', () => {
 
     expect(hostAliases).toEqual([{ ip: expect.stringMatching(/^127\./), hostnames: ['orders-primary.shop.svc'] }]);
     expect(scriptOf(proxied)).toContain(`bind ${hostAliases[0].ip}:5432`);
+    expect(scriptOf(proxied)).toMatch(/^ {2}server .* tcp-ut 12s$/m);
     expect(others).toEqual(podOf(direct));
     expect(schemaErrors(objectOf(proxied, 'Deployment', 'api'), KUBERNETES_MINORS[0])).toEqual([]);
   });

@@ -12,7 +12,7 @@ from unittest import mock
 
 from cdk8s_patterns.engine.member import lost_clients
 
-SCRIPT = pathlib.Path(__file__).parents[2] / 'lib/replicated/pooler/programs/lost-clients.sh'
+SCRIPT = pathlib.Path(__file__).parents[2] / 'lib/replicated/pooler/programs/lost_clients.sh'
 HEADER = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n'
 PORT = 5432
 # The local port, the state, the unacknowledged bytes, the retransmissions and the unanswered probes.

@@ -19,7 +19,7 @@ export function compileFolder(folder: string): ProgramFolder {
   const subpackage = relative(PYTHON_PACKAGE, folder).split(sep).join('/');
   const files: { [file: string]: string } = {};
   const imports: { [file: string]: string[] } = {};
-  for (const name of readdirSync(folder).filter((file) => /^[a-z]\w*\.(py|sh)$/.test(file))) {
+  for (const name of readdirSync(folder).filter((file) => /^[a-z][\w-]*\.(py|sh)$/.test(file))) {
     const source = readFileSync(join(folder, name), 'utf8').replace(/\r\n/g, '\n');
     const file = subpackage.startsWith('..') ? name : dotted(`${subpackage}/${name}`);
     const isPython = name.endsWith('.py');

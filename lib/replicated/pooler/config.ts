@@ -22,7 +22,7 @@ const DEFAULTS: Parameters = {
   max_prepared_statements: '200',
   // the JDBC driver sends it
   ignore_startup_parameters: 'extra_float_digits',
-  // a lost client frees its server connection after 25 s of silence, or else by lost-clients.sh
+  // a lost client frees its server connection after 25 s of silence, or else by lost_clients.sh
   tcp_keepidle: '10', tcp_keepintvl: '5', tcp_keepcnt: '3',
   log_connections: '0', log_disconnections: '0',
 };

@@ -34,7 +34,7 @@ trap 'kill $follower; kill -INT $pgbouncer; wait $pgbouncer; exit' TERM INT
 while kill -0 $pgbouncer && kill -0 $follower; do
   sleep 5 &
   wait -n
-  bash "$here/lost-clients.sh" /proc/net/tcp*
+  bash "$here/lost_clients.sh" /proc/net/tcp*
   mounted=$(versions)
   if [ "$mounted" != "$loaded" ]; then
     loaded=$mounted

@@ -1,5 +1,5 @@
 #!/bin/bash
-# lost-clients.sh TABLE…: disconnects the clients that acknowledge no reply, by the rule of lost_clients.py.
+# lost_clients.sh TABLE…: disconnects the clients that acknowledge no reply, by the rule of lost_clients.py.
 #
 # The kernel's tables and PgBouncer write addresses differently. So a client is known by its port, and stays connected
 # while a living client has the same port.

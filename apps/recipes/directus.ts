@@ -25,7 +25,10 @@ export function directus(chart: Chart): void {
     health: Health.single('/server/ping'),
     expose: Expose.ingress({ host: 'cms.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
-  web.connectTo(database, { env: { DB_HOST: 'host', DB_PORT: 'port', DB_DATABASE: 'database', DB_USER: 'username', DB_PASSWORD: 'password' } });
-  web.connectTo(cache, { env: { REDIS: 'uri' } });
+  web.connectTo(database, {
+    proxy: true,
+    env: { DB_HOST: 'host', DB_PORT: 'port', DB_DATABASE: 'database', DB_USER: 'username', DB_PASSWORD: 'password' },
+  });
+  web.connectTo(cache, { proxy: true, env: { REDIS: 'uri' } });
   web.connectTo(seaweedfs(chart), { env: { STORAGE_S3_KEY: 'access-key-id', STORAGE_S3_SECRET: 'secret-access-key' } });
 }

@@ -21,6 +21,6 @@ export function django(chart: Chart): void {
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   const migrate = new Migration(chart, 'migrate', { ...program, command: ['python', 'manage.py', 'migrate'], before: [web] });
-  web.connectTo(database, { env: { DATABASE_URL: 'uri' } });
+  web.connectTo(database, { proxy: true, env: { DATABASE_URL: 'uri' } });
   migrate.connectTo(database, { env: { DATABASE_URL: 'uri' } });
 }

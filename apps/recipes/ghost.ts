@@ -19,6 +19,7 @@ export function ghost(chart: Chart): void {
     expose: Expose.ingress({ host: 'news.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
+    proxy: true,
     env: {
       database__connection__host: 'host', database__connection__database: 'database',
       database__connection__user: 'username', database__connection__password: 'password',

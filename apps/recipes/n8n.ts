@@ -1,7 +1,7 @@
-import { Chart, Size } from 'cdk8s';
+import { Chart, Duration, Size } from 'cdk8s';
 import {
   DatabaseEngine, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, Port, PostgresVersion, RandomSecret, ReplicatedDatabase,
-  Rollout, StatelessWebApp, Tls, ValkeyPurpose, ValkeyVersion, Variable, Worker,
+  Rollout, StatelessWebApp, TaintEffect, Tls, Toleration, ValkeyPurpose, ValkeyVersion, Variable, Worker,
 } from '../../lib';
 
 export function n8n(chart: Chart): void {
@@ -25,6 +25,7 @@ export function n8n(chart: Chart): void {
     },
     variables: { N8N_ENCRYPTION_KEY: Variable.secret(keys.secret, 'encryption') },
     health: Health.http('/healthz/readiness', '/healthz'),
+    scheduling: { tolerations: [Toleration.of('node.kubernetes.io/unreachable', { effect: TaintEffect.NO_EXECUTE, evictAfter: Duration.seconds(10) })] },
   };
   const web = new StatelessWebApp(chart, 'n8n', {
     ...program, port: 5678, replicas: 1, rollout: Rollout.recreate(),
@@ -32,9 +33,8 @@ export function n8n(chart: Chart): void {
   });
   const worker = new Worker(chart, 'worker', { ...program, args: ['worker'], ports: [Port.http('health', 5678)], replicas: 1 });
   for (const client of [web, worker]) {
-    client.connectTo(database, {
-      env: { DB_POSTGRESDB_HOST: 'host', DB_POSTGRESDB_DATABASE: 'database', DB_POSTGRESDB_USER: 'username', DB_POSTGRESDB_PASSWORD: 'password' },
-    });
-    client.connectTo(queue, { env: { QUEUE_BULL_REDIS_HOST: 'host', QUEUE_BULL_REDIS_PASSWORD: 'password' } });
+    const env = { DB_POSTGRESDB_HOST: 'host', DB_POSTGRESDB_DATABASE: 'database', DB_POSTGRESDB_USER: 'username', DB_POSTGRESDB_PASSWORD: 'password' };
+    client.connectTo(database, { proxy: true, env });
+    client.connectTo(queue, { proxy: true, env: { QUEUE_BULL_REDIS_HOST: 'host', QUEUE_BULL_REDIS_PASSWORD: 'password' } });
   }
 }

@@ -11,5 +11,5 @@ export function nextjs(chart: Chart): void {
     health: Health.single('/'),
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
-  web.connectTo(database, { env: { DATABASE_URL: 'uri' } });
+  web.connectTo(database, { proxy: true, env: { DATABASE_URL: 'uri' } });
 }

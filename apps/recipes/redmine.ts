@@ -20,6 +20,7 @@ export function redmine(chart: Chart): void {
     expose: Expose.ingress({ host: 'issues.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
+    proxy: true,
     env: { REDMINE_DB_POSTGRES: 'host', REDMINE_DB_DATABASE: 'database', REDMINE_DB_USERNAME: 'username', REDMINE_DB_PASSWORD: 'password' },
   });
 }

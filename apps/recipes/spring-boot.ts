@@ -11,5 +11,8 @@ export function springBoot(chart: Chart): void {
     health: Health.http('/actuator/health/readiness', '/actuator/health/liveness'),
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
-  web.connectTo(database, { env: { SPRING_DATASOURCE_URL: 'jdbc', SPRING_DATASOURCE_USERNAME: 'username', SPRING_DATASOURCE_PASSWORD: 'password' } });
+  web.connectTo(database, {
+    proxy: true,
+    env: { SPRING_DATASOURCE_URL: 'jdbc', SPRING_DATASOURCE_USERNAME: 'username', SPRING_DATASOURCE_PASSWORD: 'password' },
+  });
 }

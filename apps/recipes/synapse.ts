@@ -26,5 +26,8 @@ export function synapse(chart: Chart): void {
     health: Health.single('/health'),
     expose: Expose.ingress({ host: 'matrix.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
-  web.connectTo(database, { env: { PGHOST: 'host', PGDATABASE: 'database', PGUSER: 'username', PGPASSWORD: 'password' } });
+  web.connectTo(database, {
+    proxy: true,
+    env: { PGHOST: 'host', PGDATABASE: 'database', PGUSER: 'username', PGPASSWORD: 'password' },
+  });
 }

@@ -27,6 +27,7 @@ export function wordpress(chart: Chart): void {
     expose: Expose.ingress({ host: 'blog.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
+    proxy: true,
     env: { WORDPRESS_DB_HOST: 'host', WORDPRESS_DB_NAME: 'database', WORDPRESS_DB_USER: 'username', WORDPRESS_DB_PASSWORD: 'password' },
   });
 }

@@ -9,7 +9,7 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 const OWN_APPS = [
   'status', 'walkthroughs', 'deploy',
   'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
-  'pooler', 'import', 'cert-manager', 'monitoring', 'recipes', 'helm', 'pauses', 'pg-upgrade',
+  'pooler', 'import', 'cert-manager', 'monitoring', 'recipes', 'helm', 'pauses', 'pg-upgrade', 'drivers',
 ];
 
 /** Scenarios, operations and mutations share one app. Files that discard it follow, so that it is started again as seldom as possible. */

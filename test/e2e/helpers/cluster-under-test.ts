@@ -22,7 +22,7 @@ const CLUSTERS: Record<string, (chart: Chart, props: Props) => ReplicatedWorkloa
   postgresql: (chart, { tls, parameters = LITTLE_WAL, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
     { ...props, engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, tls }) }),
   mysql: (chart, { tls, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
-    { ...props, engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, tls }), databases: [{ name: 'blog' }] }),
+    { ...props, engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, tls, tcpKeepalive: true }), databases: [{ name: 'blog' }] }),
   rabbitmq: (chart, { tls, ...props }) => new MessageBroker(chart, engine.cluster,
     { ...props, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE, tls }) }),
   valkey: (chart, { tls, ...props }) => new KeyValueStore(chart, engine.cluster,

@@ -2,7 +2,7 @@ import { execSync } from 'node:child_process';
 import { KubeObject, get, isReady, waitFor } from './cluster';
 import { CLUSTER_TOOL, whilePartitioned } from './faults';
 import type { Gap, Ledger } from './ledger';
-import { PodSignaller } from './pod-signaller';
+import { PodSignaller, STRIKE_MS } from './pod-signaller';
 import { SETTLED_SECONDS } from './time-budgets';
 
 const { E2E_KUBELET_STOP: STOP, E2E_KUBELET_START: START } = process.env;
@@ -10,29 +10,38 @@ const { E2E_KUBELET_STOP: STOP, E2E_KUBELET_START: START } = process.env;
 /** The first arguments of `scenarioIf`. */
 export const CAN_LOSE_NODE = [Boolean(CLUSTER_TOOL && STOP && START), 'CLUSTER_TOOL, E2E_KUBELET_STOP or E2E_KUBELET_START is not set'] as const;
 
+const nodeIs = (node: string, ready: boolean): Promise<true> =>
+  waitFor(`${node} to be ${ready ? 'Ready' : 'NotReady'}`, SETTLED_SECONDS, async () => isReady(await get(`node/${node}`)) === ready);
+
 /**
- * Takes a pod's node away until Kubernetes has noticed that and writes continue, and returns their pause. Unlike in a partition, the pod can't step
- * down, and no probe makes it unready. When the node returns, the pod's processes start again, as after a reboot.
+ * Runs `body` while a node is lost, with the time of the loss in milliseconds. Unlike in a partition, no probe makes its pods unready, and the
+ * `frozen` ones can't step down. When the node returns, their processes start again, as after a reboot.
  */
-export async function loseNodeOf(pod: KubeObject, ledger: Ledger): Promise<Gap> {
-  const node: string = pod.spec.nodeName;
+export async function withoutNode(node: string, frozen: KubeObject[], body: (since: number) => Promise<void>): Promise<void> {
   const kubelet = (command: string): Buffer => execSync(command, { env: { ...process.env, NODE: node } });
-  const nodeIs = (ready: boolean): Promise<true> =>
-    waitFor(`${node} to be ${ready ? 'Ready' : 'NotReady'}`, SETTLED_SECONDS, async () => isReady(await get(`node/${node}`)) === ready);
-  const signaller = await PodSignaller.prepare([pod]);
-  await ledger.mark('lost node');
-  await signaller.send([pod], { signal: 'SIGSTOP' });
+  const signaller = await PodSignaller.prepare(frozen);
+  // first, or the kernel of a frozen pod would still acknowledge what clients send
   await whilePartitioned(node, async () => {
+    const since = Date.now();
+    await signaller.send(frozen, { signal: 'SIGSTOP', later: -STRIKE_MS / 1000 });
     kubelet(STOP!);
     try {
-      await nodeIs(false);
-      await ledger.waitForWrites(SETTLED_SECONDS);
+      await body(since);
     } finally {
       kubelet(START!);
+      await signaller.send(frozen);
     }
-    await signaller.send([pod]);
   });
-  await nodeIs(true);
+  await nodeIs(node, true);
   await signaller.remove();
+}
+
+/** Takes a pod's node away until Kubernetes has noticed that and writes continue, and returns their pause. */
+export async function loseNodeOf(pod: KubeObject, ledger: Ledger): Promise<Gap> {
+  await ledger.mark('lost node');
+  await withoutNode(pod.spec.nodeName, [pod], async () => {
+    await nodeIs(pod.spec.nodeName, false);
+    await ledger.waitForWrites(SETTLED_SECONDS);
+  });
   return ledger.gap();
 }

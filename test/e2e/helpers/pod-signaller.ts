@@ -2,7 +2,7 @@ import { KubeObject, OUTSIDE, exec } from './cluster';
 import { IDLE, startPod, stopPod } from './load';
 
 /** Delay until the signal, so that `kubectl exec` has started on all nodes. */
-const STRIKE_MS = 2500;
+export const STRIKE_MS = 2500;
 
 /** The only writable folder of a signalling pod is its shared memory. */
 const REPORT = '/dev/shm/signal.json';

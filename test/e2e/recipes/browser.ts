@@ -38,10 +38,15 @@ export class Browser {
     return JSON.parse(await this.send('POST', path, lines.join('\r\n'), 'multipart/form-data; boundary=part'));
   }
 
+  /** A request with the cookies of the session, as JSON. */
+  public request(method: string, path: string, body = '', type = 'text/plain'): string {
+    const headers = { ...this.headers, 'content-type': type, 'cookie': [...this.cookies.values()].join('; ') };
+    return JSON.stringify({ service: this.service, method, path, body, headers });
+  }
+
   /** Returns the body of the response. A status from 400 is an error. */
   public async send(method: string, path: string, body = '', type = 'text/plain'): Promise<string> {
-    const headers = { ...this.headers, 'content-type': type, 'cookie': [...this.cookies.values()].join('; ') };
-    const input = JSON.stringify({ service: this.service, method, path, body, headers });
+    const input = this.request(method, path, body, type);
     const { status, cookies, text } = JSON.parse(await exec(CLIENT, ['python3', '-c', SEND], { input, seconds: 120 }));
     if (status >= 400) throw new Error(`${method} ${path}: status ${status}: ${text.slice(0, 1000)}`);
     for (const cookie of cookies) this.cookies.set(cookie.split('=')[0], cookie.split(';')[0]);

@@ -9,7 +9,7 @@ import { manifests } from '../real/application';
 
 const CLI = join(__dirname, '../../../lib/cli/main.ts');
 /** The image of the library's Jobs, so the client needs no other. */
-const PYTHON = 'docker.io/library/python:3.13.9-alpine3.22';
+export const PYTHON = 'docker.io/library/python:3.13.9-alpine3.22';
 const READY_SECONDS = 900;
 
 /** A recipe, and what its test needs around it. */

@@ -6,6 +6,7 @@ import { keepsItsData } from './keeps-its-data';
 
 describe('the starter of Django, with a group in its admin site', () => keepsItsData({
   recipe: django, name: 'django', port: 8000, host: 'app.example.com', page: '/admin/login/',
+  load: { method: 'GET', path: '/admin/auth/group/', seconds: 40 },
 
   async signIn(browser) {
     const password = randomUUID();

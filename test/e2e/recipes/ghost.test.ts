@@ -8,6 +8,7 @@ describe('Ghost, with a post and an upload', () => keepsItsData({
     privacy__useTinfoil: 'true', updateCheck__url: '', explore__update_url: '',
     security__staffDeviceVerification: 'false', mail__transport: 'stub',
   },
+  load: { method: 'GET', path: '/ghost/api/admin/posts/', seconds: 30 }, hasVolume: true,
 
   async signIn(browser) {
     const [email, password] = ['admin@example.com', randomUUID()];

@@ -10,6 +10,7 @@ describe('n8n in queue mode, with a job that a worker runs', () => keepsItsData(
     N8N_DIAGNOSTICS_ENABLED: 'false', N8N_VERSION_NOTIFICATIONS_ENABLED: 'false', N8N_TEMPLATES_ENABLED: 'false',
     N8N_COMMUNITY_PACKAGES_ENABLED: 'false', N8N_LICENSE_AUTO_RENEW_ENABLED: 'false', N8N_DISABLED_MODULES: 'mcp-registry',
   },
+  load: { method: 'POST', path: '/webhook/note', seconds: 40 },
 
   async signIn(browser) {
     await browser.json('POST', '/rest/owner/setup', { email: 'admin@example.com', firstName: 'A', lastName: 'B', password: `A1${randomUUID()}` });

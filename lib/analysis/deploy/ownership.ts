@@ -31,7 +31,7 @@ export function holds(record: ChartRecord, { isMarked, uid }: Entry, live?: Kube
   return live === undefined || marksOn(live).length === 0 || hasMark(live, record) || (!isMarked && (uid ?? live.metadata.uid) === live.metadata.uid);
 }
 
-/** Tells which other sources have an object. */
+/** The other sources that have an object. */
 export class Owners {
   private readonly entries: Map<string, { record: ChartRecord; entry: Entry }[]>;
   private readonly known: Set<string>;

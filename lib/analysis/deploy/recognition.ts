@@ -9,7 +9,7 @@ const WORKLOADS = ['Cluster', 'CronJob', 'DaemonSet', 'Deployment', 'StatefulSet
 const PLAIN_NAME = /[/: ]|\.(ya?ml|json)$|^stdin$/;
 const UNKNOWN_FILE = 'a file that wasn\'t recorded';
 
-/** Whether an object tells one app from another. Apps often share the names of their Secrets and namespaces. */
+/** Whether an object distinguishes one app from another. Apps often share the names of their Secrets and namespaces. */
 export const isWorkload = ({ kind }: KubeObject): boolean => WORKLOADS.includes(kind);
 
 /** Whether a chart is of plain files, which no cdk8s program has named. */

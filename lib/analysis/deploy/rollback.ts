@@ -29,7 +29,7 @@ export interface Aftermath extends Inventory {
   readonly before: Inventory;
 }
 
-/** Decides by the changes and the Jobs. `unwellIn` tells whether the charts of the result were healthy. */
+/** Decides by the changes and the Jobs. `unwellIn` checks whether the charts of the result were healthy. */
 export function rollbackOf(now: Aftermath): Rollback {
   const { before, manifests, live } = now;
   const targets = before.own.map((record) => baselineOf(record, before));

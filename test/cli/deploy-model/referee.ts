@@ -9,7 +9,7 @@ export class Referee {
   /** The subfolders whose last deploy has left an object in the cluster, by its UID. */
   private readonly holders = new Map<string, Set<string>>();
   /** `PROJECT OBJECT` for all that a project has ever given to `deploy`. */
-  private readonly given = new Set<string>();
+  private readonly offered = new Set<string>();
 
   /** Returns the rules that a step has broken. */
   public judge(step: Step, outcome: Outcome, before: ObjectSet, after: ObjectSet): string[] {
@@ -20,7 +20,7 @@ export class Referee {
     if (step.action !== 'deploy') return [];
     const read = Object.entries(step.files).filter(([path]) => path.startsWith(step.source));
     const declared = new ObjectSet(read.flatMap(([, objects]) => objects));
-    declared.all.forEach((object) => this.given.add(`${step.project} ${idOf(object)}`));
+    declared.all.forEach((object) => this.offered.add(`${step.project} ${idOf(object)}`));
     const violations = [
       ...before.all.flatMap((old) =>
         broken(idOf(old), this.rulesFor(old, after.get(idOf(old)), declared, step, outcome))),
@@ -40,26 +40,26 @@ export class Referee {
 
   private rulesFor(old: KubeObject, now: KubeObject | undefined, declared: ObjectSet, step: Step, outcome: Outcome) {
     const { code, output } = outcome;
-    const asked = declared.get(idOf(old));
+    const given = declared.get(idOf(old));
     const isGone = now?.metadata.uid !== old.metadata.uid;
     const isChanged = !isGone && contentOf(now) !== contentOf(old);
-    const isUnasked = isChanged && contentOf(now) !== contentOf(asked);
+    const isUnwanted = isChanged && contentOf(now) !== contentOf(given);
     const holders = [...this.holders.get(old.metadata.uid) ?? []];
     const isForeign = holders.some((part) => part !== step.project && !(part in step.wanted))
-      && !(asked && step.flags.includes('--take-over'));
+      && !(given && step.flags.includes('--take-over'));
     const isRolledBack = output.includes('rolling back');
-    const hasConverted = [old, isRolledBack ? asked : old].some((one) => containerOf(one)?.image === IMAGES[1]);
+    const hasConverted = [old, isRolledBack ? given : old].some((one) => containerOf(one)?.image === IMAGES[1]);
     return {
       'deleted, although another source has it': isGone
-        && (isForeign || !this.given.has(`${step.project} ${idOf(old)}`)),
+        && (isForeign || !this.offered.has(`${step.project} ${idOf(old)}`)),
       'overwritten, although another source has it': isChanged && isForeign,
       'deleted without a plan or a success': isGone && (Boolean(code) || !output.includes(`  - ${displayName(old)}\n`)),
       'its data is gone': isGone && ['PersistentVolumeClaim', 'Secret'].includes(old.kind),
-      'an older version runs': isUnasked && old.kind === 'Deployment' && versionOf(now!) < versionOf(old),
-      'neither as before nor as asked': isUnasked,
+      'an older version runs': isUnwanted && old.kind === 'Deployment' && versionOf(now!) < versionOf(old),
+      'neither as before nor as declared': isUnwanted,
       'an old image runs on converted data': hasConverted && containerOf(now)?.image === IMAGES[0]
-        && contentOf(now) !== contentOf(asked),
-      'rolled back to a broken version': isRolledBack && asked !== undefined && isBroken(old),
+        && contentOf(now) !== contentOf(given),
+      'rolled back to a broken version': isRolledBack && given !== undefined && isBroken(old),
     };
   }
 

@@ -4,7 +4,7 @@ import { ApiObject } from 'cdk8s';
 import { ScheduledJob, Volume } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
 import { waitFor } from '../helpers/cluster';
-import { Build, inProject, worker } from './project';
+import { Build, inProject, shows, worker } from './project';
 
 test.concurrent('a kuberc doesn\'t change what is deleted', () => inProject('kuberc', async (project) => {
   const KUBERC = join(project.folder, 'kuberc');
@@ -62,7 +62,8 @@ test.concurrent('an object can use the new field of its definition', () => inPro
 }));
 
 test.concurrent('the run of a renamed schedule finishes', () => inProject('schedule', async (project) => {
-  const props = { image: PYTHON, command: ['sleep', '45'], schedule: '0 0 1 7 *' };
+  const command = ['sh', '-c', 'until [ -e /tmp/end ]; do sleep 1; done; sleep 2'];
+  const props = { image: PYTHON, command, schedule: '0 0 1 7 *' };
   const named = (id: string): Build => (chart) => [worker(chart), new ScheduledJob(chart, id, props)];
   await project.synth(named('old')).succeeds();
   await project.kubectl('create', 'job', 'run', '--from=cronjob/old');
@@ -71,18 +72,25 @@ test.concurrent('the run of a renamed schedule finishes', () => inProject('sched
   await project.synth(named('new')).succeeds();
 
   expect(await project.names('cronjobs')).toEqual(['new']);
+  await project.kubectl('exec', 'job/run', '--', 'touch', '/tmp/end');
   await project.kubectl('wait', 'job/run', '--for=condition=Complete', '--timeout=100s');
 }));
 
 test.concurrent('old crashes don\'t fail the change that ends them', () => inProject('mend', async (project) => {
   const command = ['sh', '-c', 'grep yes /settings/works && exec sleep 9999'];
-  const version = (works: string): Build => (chart) => [
-    new ApiObject(chart, 'settings', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { works } }),
-    worker(chart, { command, volumes: { '/settings': Volume.configMap('a') } }),
-  ];
-  await project.synth(version('no')).fails('exited with code 1');
-  await waitFor('a long back-off', 200, async () =>
-    (await project.list('pods'))[0].status.containerStatuses[0].restartCount > 2);
+  await project.kubectl('create', 'namespace', project.namespace);
+  // a ConfigMap of the chart would replace the pod
+  await project.kubectl('create', 'configmap', 'a', '--from-literal=works=no');
+  await project.synth((chart) => worker(chart, { command, volumes: { '/settings': Volume.configMap('a') } }))
+    .fails('exited with code 1');
+  await waitFor('a long back-off', 300, async () =>
+    (await project.list('pods'))[0].status.containerStatuses[0].restartCount > 3);
 
-  expect(await project.synth(version('yes')).succeeds()).toContain('the next attempt decides');
+  const running = project.start(['deploy']);
+  await shows(running, 'the next attempt decides');
+  await project.kubectl('patch', 'configmap/a', '--patch={"data":{"works":"yes"}}');
+  // makes the kubelet refresh the volume
+  await project.kubectl('annotate', 'pods', '--all', 'refresh=1');
+
+  expect(await running.ended).toMatchObject({ code: 0 });
 }));

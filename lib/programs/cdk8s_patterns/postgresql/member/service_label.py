@@ -9,7 +9,7 @@ import http.client
 import json
 import time
 import urllib.error
-from typing import Iterator, Optional
+from typing import Callable, Iterator, Optional
 
 from ...common import kube_api
 from ...common.log_once import LogOnce
@@ -28,8 +28,13 @@ RETRY_SECONDS = 1
 CONFLICT = 409
 
 
+def is_own_primary(metadata: dict) -> bool:
+    return metadata.get('uid') == peers.own_uid() and metadata['labels'].get(PATRONI_LABEL) == PRIMARY
+
+
 class ServiceLabel(PolledThread):
-    def __init__(self, namespace: str, name: str) -> None:
+    def __init__(self, namespace: str, name: str, on_deleted_primary: Callable[[], None] = lambda: None) -> None:
+        self.on_deleted_primary = on_deleted_primary
         self.namespace = namespace
         self.name = name
         self.held_until: Optional[float] = None
@@ -53,6 +58,8 @@ class ServiceLabel(PolledThread):
             connection.request('GET', '/api/v1/namespaces/%s/pods?%s' % (self.namespace, query), headers=headers)
             for line in connection.getresponse():
                 event = json.loads(line)
+                if event.get('type') == 'DELETED' and is_own_primary(event['object']['metadata']):
+                    self.on_deleted_primary()
                 if event.get('type') not in ('ADDED', 'MODIFIED'):
                     raise OSError(event.get('message') or 'the watch has ended with %s' % event.get('type'))
                 yield event['object']

@@ -29,6 +29,7 @@ from .. import requirements
 from ..patroni_state import Store
 from . import memory_limit, other_volumes, parameter_trial, pre_promote, runtime_config, service_label, state_restore, system_passwords, watchdog
 from .control_file import system_identifier
+from .force_deletion import step_down
 from .lost_sessions import LostSessions
 from .pending_bootstrap import PendingBootstrap
 from .pipe_hook import PipeHook
@@ -163,7 +164,8 @@ def run_patroni(programs: str, folder: str, upgrade: Any = None) -> int:
     promotion = PipeHook(runtime_config.PRE_PROMOTE, lambda: pre_promote.succeeds(os.environ['PATRONI_NAME'], folder))
     tasks = [promotion.poll, ServerExit(folder).poll, lambda: memory_limit.apply(folder, limit), rotation.poll]
     store = Store(*cluster())
-    tasks.append(service_label.ServiceLabel(store.namespace, os.environ['PATRONI_NAME']).poll)
+    me = os.environ['PATRONI_NAME']
+    tasks.append(service_label.ServiceLabel(store.namespace, me, lambda: step_down(me, programs, folder)).poll)
     tasks.append(WalLimit(store.namespace, os.environ['PATRONI_NAME'], folder, sql).poll)
     tasks.append(LostSessions(sql).poll)
     tasks.append(Protection(store, os.environ['PATRONI_NAME']).poll)

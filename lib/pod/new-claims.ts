@@ -4,13 +4,18 @@ import { tidy } from '../core';
 import { runsAsBuilt } from './as-built';
 
 const NAME = 'prepare-claims';
-/** A folder with files, or with another owner, keeps its mode. A refusal, as by NFS, must not stop the app. */
+/**
+ * A folder with files, or with another owner, keeps its mode. The kubelet has already created the empty folder of each
+ * `subPath`. A refusal, as by NFS, must not stop the app.
+ */
 const PROGRAM = `import os, sys
+def is_new(folder):
+  return os.stat(folder).st_uid == os.getuid() and all(
+    entry.name == 'lost+found' or entry.is_dir(follow_symlinks=False) and is_new(entry) for entry in os.scandir(folder))
 for folder in sys.argv[1:]:
   try:
-    status = os.stat(folder)
-    if status.st_uid == 0 and all(entry.name == 'lost+found' for entry in os.scandir(folder)):
-      os.chmod(folder, status.st_mode | 0o777)
+    if is_new(folder):
+      os.chmod(folder, os.stat(folder).st_mode | 0o777)
   except OSError as error:
     print(error)
 `;

@@ -1,3 +1,7 @@
+import { execFileSync } from 'child_process';
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'fs';
+import { tmpdir } from 'os';
+import { join } from 'path';
 import { Size } from 'cdk8s';
 import { AppSecret, ClusterProfile, FileSource, PatternDefaults, Rollout, StatelessWebAppProps, Volume } from '../../lib';
 import { aChart, aDatabase, aMigration, aWebApp, objectOf, objectsOf, warningsOf } from '../given';
@@ -102,6 +106,20 @@ describe('the claim of an image that may change its user', () => {
 
   test.each([{}, { asBuilt, user: 0 }, { asBuilt, user: 33 }, { asBuilt, fsGroup: 33 }])('is left alone with %j', (security) => {
     expect(podOf({ ...withClaim, security }).initContainers).toBeUndefined();
+  });
+
+  test('is opened while it has no files, also with the folders of other mounts', () => {
+    const root = mkdtempSync(join(tmpdir(), 'claims-'));
+    ['new/lost+found', 'split/a/b', 'used/a'].forEach((one) => mkdirSync(join(root, one), { recursive: true, mode: 0o700 }));
+    writeFileSync(join(root, 'used/a/file'), '');
+    const claims = ['new', 'split', 'used'].map((one) => join(root, one));
+    const [python, ...program] = podOf({ ...withClaim, security: { asBuilt } }).initContainers[0].command.slice(0, -1);
+
+    execFileSync(python, [...program, join(root, 'missing'), ...claims]);
+
+    const modes = claims.map((claim) => statSync(claim).mode.toString(8).slice(-3));
+    rmSync(root, { recursive: true });
+    expect(modes).toEqual(['777', '777', '700']);
   });
 
   test('is left alone by a migration, which would run again', () => {

@@ -2,7 +2,7 @@
 import { KubeObject, podTemplateOf, selects } from '../objects';
 import type { ClusterView } from './cluster-view';
 import type { Diagnosis } from './diagnosis';
-import { isBug } from './logs/log-lines';
+import { isBug, isError } from './logs/log-lines';
 import { readingOf } from './logs/read-log';
 import { containersIn, isReady } from './pods/pod-state';
 import { isApp, isMain } from './solutions';
@@ -49,5 +49,6 @@ export function weakCheck(view: ClusterView, workload: KubeObject, pods: KubeObj
   }
   const { evidence, solutions } = readingOf(main, view.logOf(main.pod, main.container.name, false, true), false);
   const details = { message: `${remark.message}. Its log has errors`, object: `Pod ${main.pod.metadata.name}` };
-  return [solutions.length > 0 || evidence.some(isBug) ? { ...remark, ...details, evidence, solutions } : remark];
+  const hasErrors = solutions.length > 0 || evidence.some(isBug) || evidence.slice(-1).some(isError);
+  return [hasErrors ? { ...remark, ...details, evidence, solutions } : remark];
 }

@@ -1,5 +1,6 @@
 import { KubeObject, forTerminal, podTemplateOf } from '../objects';
 import { componentOf, isOfMembers } from '../updates';
+import { AddedContainer, addedContainer } from './added-containers';
 import type { Solution } from './diagnosis';
 
 /** Bytes. */
@@ -45,6 +46,11 @@ export function isApp(workload: KubeObject): boolean {
   return APPS.includes(componentOf(workload)!);
 }
 
+/** Whether a container runs a user's program, whose log and probes the props can explain. */
+export function isOfUser({ workload, container }: Place): boolean {
+  return isApp(workload) && addedContainer(container) === undefined;
+}
+
 /** Whether a container is the one that the construct's own props describe. That of a `Migration` can be an init container. */
 export function isMain({ workload, container }: Place): boolean {
   const { metadata, spec } = podTemplateOf(workload);
@@ -61,6 +67,10 @@ export function propSolution(prop: string, value: string, advice: string): Solut
 /** Like `propSolution` for a prop of an app's main container, which it translates to the place. If there is no such prop, the advice remains. */
 export function setProp(place: Place, prop: string, value: string, advice: string): Solution {
   const { workload, container } = place;
+  const added = addedContainer(container);
+  if (added !== undefined && OF_CONTAINER.test(prop.replace(OWN_SECURITY, ''))) {
+    return propOfAdded(added, prop, value, advice);
+  }
   if (!isApp(workload)) {
     const own = isMain(place) ? propOfCluster(workload, prop) : undefined;
     return own === undefined ? { advice } : propSolution(own, value, advice);
@@ -92,6 +102,16 @@ export function guesses(solutions: Solution[]): Solution[] {
 /** Returns the solution that runs an image as it was built. */
 export function asBuilt(place: Place, reason: string): Solution {
   return setProp(place, 'security.asBuilt', literal(reason), 'run the image with its own user and a writable root file system');
+}
+
+/** Apart from its resources, only the image of such a container can be at fault. */
+function propOfAdded({ imageProp, kind }: AddedContainer, prop: string, value: string, advice: string): Solution {
+  if (!prop.startsWith('resources')) {
+    const source = `check that ${imageProp} of PatternDefaults leads to a copy of its image that the nodes can pull`;
+    return { prop: imageProp, advice: `the library adds this container: ${source}` };
+  }
+  return kind === undefined ? propSolution(prop, value, advice)
+    : propSolution(prop.replace('resources', `resources.${kind}`), value, `${advice}, in PatternDefaults`);
 }
 
 function propOfCluster(workload: KubeObject, prop: string): string | undefined {

@@ -1,7 +1,9 @@
 // The same line has another solution, or none, with other manifests. The lines follow the formats of their programs.
 import { Size } from 'cdk8s';
 import * as fc from 'fast-check';
-import { AppSecret, DatabasePrivileges, FileSource, Health, Port, Variable, Volume } from '../../../lib';
+import {
+  AppSecret, DatabaseEngine, DatabasePrivileges, FileSource, Health, Port, PostgresVersion, ServerTls, Variable, Volume,
+} from '../../../lib';
 import { Diagnosis } from '../../../lib/analysis/status';
 import { addressesIn, pathIn } from '../../../lib/analysis/status/logs/names';
 import { KeptEvidence } from '../../../lib/cli/status/kept-evidence';
@@ -13,6 +15,7 @@ import {
 const security = { asBuilt: 'it starts as root' };
 const reader = { name: 'reader', privileges: DatabasePrivileges.READ_ONLY };
 const otherPassword = { DB_PASSWORD: Variable.secret(AppSecret.existing('old', ['password']), 'password') };
+const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls: ServerTls.certManager('internal') });
 const APPS = {
   plain: running(),
   claim: running({ security, ...claimAt('/var/www/html') }),
@@ -24,6 +27,9 @@ const APPS = {
     app.connectTo(aDatabase(chart, { databases: [{ name: 'orders', users: [reader] }] }).user('reader'))),
   mysql: running({ variables: otherPassword }, toMysql()),
   valkey: running({}, toValkey({ REDIS_PASSWORD: 'password' }, { accounts: [{ name: 'a', keyPrefixes: ['a:'] }] })),
+  tls: running({}, toPostgres({}, { engine })),
+  proxy: running({}, (app, chart) => app.connectTo(aDatabase(chart), { proxy: true })),
+  shared: running({ volumes: { '/data': Volume.existingClaim('data', true) } }),
   rabbitmq: running({}, toRabbitmq()),
   unconnected: running({ env: { SEARCH_URL: 'http://search' } }, (_, chart) => aWebApp(chart, {}, 'search')),
 };
@@ -59,6 +65,12 @@ describe('a crash', () => {
     ['postgres', 'FATAL: password authentication failed for user "postgres"', /^connectTo.*user in orders is orders/],
     ['postgres', 'pq: SSL is not enabled on the server', /PGSSLMODE: 'sslmode'/],
     ['postgres', 'KeyError: \'POSTGRES_PASSWORD\'', /POSTGRES_PASSWORD: 'password'/],
+    ['plain', 'The "SALT" Environment Variable is missing', /^env.*SALT/],
+    ['plain', 'mkdir() "/var/cache/web/tmp/body" failed (30: Read-only file system)', /'\/var\/cache\/web\/tmp':/],
+    ['tls', 'Error: self-signed certificate in certificate chain', /'ca-file'/],
+    ['tls', 'no pg_hba.conf entry for host "10.0.0.1", no encryption', /'sslmode'/],
+    ['proxy', 'can\'t connect to the database on localhost', /^connectTo.*address of orders/],
+    ['proxy', 'connect ECONNREFUSED 127.0.0.1:6379', /^connectTo/],
     ['reader', 'ERROR: permission denied for table a', /^databases.users.privileges/],
     ['mysql', 'Access denied for user \'orders\'@\'10.0.0.1\' (using password: YES)', /Secret old.*orders-db-orders/],
     ['mysql', 'Connections using insecure transport are prohibited', /^env: orders requires TLS/],
@@ -86,12 +98,33 @@ describe('a crash', () => {
     ['plain', 'ERROR acme.pool.worker:594 the request timed out'],
     ['plain', 'chown: /a: Operation not permitted\nStarting app\nError: no licence'],
     ['plain', 'SMTP_HOST is not set, so there is no mail\nError: no licence'],
+    ['plain', 'ERROR: Environment variable is missing'],
+    ['postgres', 'no pg_hba.conf entry for host "10.0.0.1", no encryption'],
+    ['tls', 'GET https://example.com: self-signed certificate'],
+    ['proxy', 'listen tcp :8080: bind: address already in use'],
+    ['claim', 'The site was not found in /var/www/html - copying it\nError: no licence'],
+    ['claim', '/var/www/html/a does not exist\nError: getaddrinfo failed'],
+    ['shared', 'error: /data/index is locked'],
     ['file', 'error: LOG_LEVEL is required'],
     ['sidecar', 'connect ECONNREFUSED 127.0.0.1:5432'],
     ['postgres', 'ERROR: permission denied for table a'],
     ['postgres', 'connection to server at "orders-primary.shop.svc" (10.96.9.9), port 5432 failed: Connection refused'],
   ])('of the app %s with the log %j has only its log', (app, log) => {
     expect(crashed(APPS[app], log)).toMatchObject({ evidence: log.split('\n'), solutions: [] });
+  });
+
+  test('on a locked file names the other pod that has the claim', () => {
+    const pod = APPS.shared.find(({ kind }) => kind === 'Pod');
+    const old = { ...pod, metadata: { ...pod.metadata, name: 'old', uid: 'old', ownerReferences: [] } };
+
+    expect(firstOf(crashed([...APPS.shared, old], 'error: /data/index is locked'))).toMatch(/^rollout: the pod old/);
+  });
+
+  test('at the address of a proxy is compared with its Service', () => {
+    const [{ ip }] = APPS.proxy.find(({ metadata }) => metadata.uid === 'app-0').spec.hostAliases;
+
+    expect(firstOf(crashed(APPS.proxy, `connect ECONNREFUSED ${ip}:6432`))).toMatch(/orders-primary has no port 6432/);
+    expect(firstOf(crashed(APPS.proxy, `connect ETIMEDOUT ${ip}:5432`))).toBe('');
   });
 
   test('shows its own run, although the next has begun', () => {
@@ -135,6 +168,29 @@ test.each([[100, 'waiting'], [700, 'failed']])('an init container that has loope
     .toMatchObject({ state, evidence: ['waiting for db'], solutions: [{ prop: 'init.command' }] });
 });
 
+test.each<[string, App, string[]]>([
+  ['proxy-orders-primary', 'proxy', ['registryMirrors', 'resources.helpers.memory']],
+  ['prepare-claims', 'claim', ['toolsImage', 'resources.memory']],
+  ['proxy', 'sidecar', ['sidecars.image', 'sidecars.resources.memory']],
+])('the solutions for the container %s have the props that change it', (name, app, props) => {
+  const faults = [
+    { state: { waiting: { reason: 'ErrImagePull', message: 'not found' } } },
+    { ...CRASH, lastState: { terminated: { ...CRASH.lastState.terminated, reason: 'OOMKilled' } } },
+  ];
+
+  expect(faults.map((fault) => diagnosisOf(unready(APPS[app], { name, ...fault })).solutions![0].prop)).toEqual(props);
+});
+
+test('a Job that hangs shows the log of its program, not that of its proxy', () => {
+  const live = JSON.parse(JSON.stringify(APPS.proxy));
+  const [job, pod] = ['app', 'app-0'].map((uid) => live.find(({ metadata }: any) => metadata.uid === uid));
+  Object.assign(job, { apiVersion: 'batch/v1', kind: 'Job', status: {} });
+  pod.metadata.ownerReferences = [{ uid: 'app' }];
+  pod.status.initContainerStatuses = [{ ...pod.status.containerStatuses[0], name: 'proxy-orders-primary' }];
+
+  expect(diagnosisOf(live, { 'app/current': 'step 1' }).evidence).toEqual(['step 1']);
+});
+
 test('an app that is done by its port alone says so, and shows an error of its code', () => {
   const live = running({ health: Health.tcp() });
 
@@ -142,6 +198,7 @@ test('an app that is done by its port alone says so, and shows an error of its c
   expect(diagnosisOf(live)).toMatchObject({ state: 'done', cause: 'port-only' });
   expect(diagnosisOf(live, { 'app/current': 'Parse error' }))
     .toMatchObject({ state: 'done', evidence: ['Parse error'] });
+  expect(diagnosisOf(live, { 'app/current': 'FATAL: no licence' }).evidence).toEqual(['FATAL: no licence']);
 });
 
 test('a claim that is Terminating is named by the workload that holds it', () => {

@@ -1,7 +1,8 @@
 // Compares the address of a failed connection with the Services, the containers and the settings.
 import { isIP } from 'net';
-import { containersOf } from '../../objects';
+import { KubeObject, containersOf } from '../../objects';
 import { namespaceOf } from '../../updates';
+import { neighboursOf } from '../added-containers';
 import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';
 import { Address, addressesIn, lookedUpIn } from '../logs/names';
@@ -74,15 +75,13 @@ export function checkAddress(context: ContainerContext, { line, nearby }: Clue):
 function withoutAddress(context: ContainerContext, line: string): Solution[] {
   const [, kind] = /\b(redis|postgres|mysql|rabbit|amqp|database|db\b)/i.exec(line) ?? [];
   const server = kind === undefined ? undefined : serverMeant(context, kind);
-  const isLocal = /localhost|127\.0\.0\.1/.test(line) && !context.pod.spec.initContainers?.some(isSidecar);
+  const isLocal = /localhost|127\.0\.0\.1/.test(line) && neighboursOf(context.pod, context.container).length === 0;
   if (server === undefined || (server.isConnected && !isLocal) || !/connect|waiting/i.test(line)) {
     return [];
   }
   const problem = server.isConnected ? 'the app connects to localhost' : `the app isn't connected to ${server.name}`;
   return [passEntries(context, server, addressEntry(undefined), `${problem}: pass the address of ${server.name}`)];
 }
-
-const isSidecar = ({ restartPolicy }: any): boolean => restartPolicy === 'Always';
 
 /** Explains a hang by an address in the settings that can't work. A public URL may be the app's own, so it is none. */
 export function deadAddress(context: ContainerContext): Solution[] {
@@ -132,6 +131,10 @@ function unreached(context: ContainerContext, address: Address): Solution[] {
   const setting = settingWith(context, address);
   const service = serviceAt(context, host);
   const alias = context.pod.spec.hostAliases?.find(({ hostnames }: any) => hostnames.includes(host));
+  const proxied = proxiedService(context, host);
+  if (proxied) {
+    return toService(context, proxied, { host: proxied.metadata.name, port }, setting);
+  }
   if (LOOPBACK.test(host)) {
     return toLocalhost(context, address);
   }
@@ -145,6 +148,13 @@ function unreached(context: ContainerContext, address: Address): Solution[] {
     return unresolved(context, address);
   }
   return toOutside(context, address);
+}
+
+/** The proxy of a connection has a loopback address of its own, and the ports of its Service. */
+function proxiedService(context: ContainerContext, address: string): KubeObject | undefined {
+  const isOfProxy = address.startsWith('127.') && address !== '127.0.0.1';
+  const alias = context.pod.spec.hostAliases?.find(({ ip }: any) => isOfProxy && ip === address);
+  return alias && serviceAt(context, alias.hostnames[0]);
 }
 
 function unresolved(context: ContainerContext, address: Address): Solution[] {
@@ -199,7 +209,7 @@ function toLocalhost(context: ContainerContext, { host, port }: Address): Soluti
   const setting = configuredAddresses(context).find((one) => LOOPBACK.test(one.host) && (one.port === port
     || (one.port === undefined && server && serverMeant(context, one.setting.variable ?? '')?.name === server.name)))
     ?.setting;
-  const others = containers.filter((one) => one !== container && (isSidecar(one) || pod.spec.containers.includes(one)));
+  const others = neighboursOf(pod, container);
   const problem = `the app connects to localhost:${port}, which no container of the pod declares`;
   // a sidecar, such as a proxy, needn't declare its port
   if (isServerPort(port) && (server || others.every((one) => portsOf(one).length > 0))) {

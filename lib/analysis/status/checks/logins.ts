@@ -1,10 +1,11 @@
 // Compares a rejected login with the declared users, and with the sources of the container's variables.
+import { policiesOf } from '../dependencies';
 import type { Solution } from '../diagnosis';
 import { nameAfter } from '../logs/names';
 import type { ContainerContext } from '../pods/pod-state';
 import { literal, propSolution } from '../solutions';
 import type { Clue } from './clue';
-import { Login, Server, entryFor, passEntries, variablesFor } from './servers';
+import { Login, Server, entryFor, passEntries, serversAround, variablesFor } from './servers';
 import { settingsIn } from './settings';
 
 /** The error of a server in the log of its client. */
@@ -81,7 +82,9 @@ export function lacksTls({ context, server }: Refusal): Solution[] {
 /** Explains a client that doesn't trust the certificate of a server. The error alone could be about any server. */
 export function unverified({ context, nearby, server }: Refusal): Solution[] {
   const { host, sslmode, 'ca-file': authority } = server.entries;
-  if (sslmode === 'disable' || !nearby.some((line) => /sql|\bpg\b|database/i.test(line) || line.includes(host))) {
+  const isNamed = nearby.some((line) => /sql|\bpg\b|database/i.test(line) || line.includes(host));
+  const isImplied = reachesOneServer(context) && !nearby.some((line) => /https/i.test(line));
+  if (sslmode === 'disable' || !(isNamed || isImplied)) {
     return [];
   }
   const problem = `the app doesn't trust the certificate of ${server.name}`;
@@ -90,8 +93,19 @@ export function unverified({ context, nearby, server }: Refusal): Solution[] {
     : propSolution('tls', 'ServerTls.certManager(\'<issuer>\')', `${problem}: issue it from a CA, and pass 'ca-file'`)];
 }
 
+/** Whether the pod has one connection, and its NetworkPolicies allow only that and DNS, whose rules have UDP. */
+function reachesOneServer(context: ContainerContext): boolean {
+  const rules = policiesOf(context.view, context.workload).flatMap(({ spec }) => spec.egress ?? [])
+    .filter(({ ports }) => !ports?.some(({ protocol }: any) => protocol === 'UDP'));
+  return rules.length === 1 && serversAround(context).filter(({ isConnected }) => isConnected).length === 1;
+}
+
 /** Explains a server that has said that it demands TLS. */
 export function needsTls({ context, server, login }: Refusal): Solution[] {
+  // then the error is of another server
+  if (server.entries.sslmode === 'disable') {
+    return [];
+  }
   const advice = `${server.name} requires TLS: turn it on in the app's settings`;
   if (server.type !== 'mysql') {
     const variable = context.container.env?.find(({ name }: any) => /SSL_?MODE$/.test(name))?.name ?? 'PGSSLMODE';

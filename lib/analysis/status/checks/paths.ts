@@ -1,6 +1,6 @@
 // Compares the path in an error with the mounts and the security context.
 import { posix } from 'path';
-import { parseQuantity } from '../../objects';
+import { parseQuantity, selects } from '../../objects';
 import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';
 import { pathIn } from '../logs/names';
@@ -21,6 +21,7 @@ const MISSING = anyOf(
   /no such file|ENOENT|not ?found|NoSuchFile|(does not|doesn't) exist|(cannot|can't|could not|unable to) (find|locate)/,
   /failed opening|could not open input|unable to access|directory index of|cannot serve directory/,
 );
+const LOCKED = /already locked|is locked|(held|locked|in use|opened) by another|\block\b.*temporarily unavailable/i;
 const SQLITE = /unable to open (the )?database|SQLITE_CANTOPEN|readonly database/i;
 const UNWRITABLE = anyOf(
   /(not|n't|must be|needs to be) writ(e)?able|write (access|permission)/, SQLITE,
@@ -39,7 +40,7 @@ interface Access {
 
 const ERRORS: [error: RegExp, explain: (context: ContainerContext, access: Access) => Solution[]][] = [
   [READ_ONLY, readOnly], [FULL, full], [NOT_EMPTY, notEmpty], [MODE, rejectedMode], [DENIED, denied],
-  [UNWRITABLE, unwritable], [MISSING, missing], [/error|fail|invalid|emerg|fatal/i, rejectedFile],
+  [LOCKED, locked], [UNWRITABLE, unwritable], [MISSING, missing], [/error|fail|invalid|emerg|fatal/i, rejectedFile],
 ];
 
 /** Explains an error of the file system. */
@@ -133,6 +134,18 @@ function notEmpty(context: ContainerContext, { line, path, mount }: Access): Sol
   const advice = `${claim.path} is the root of a disk, which has lost+found: mount a subfolder. `
     + 'If the claim has data already, move that there first';
   return [mounted(context, (mount ?? claim).volume, code, advice)];
+}
+
+/** An embedded database admits one process, so it fails while another pod of the app has its claim. */
+function locked({ view, workload, pod }: ContainerContext, { mount }: Access): Solution[] {
+  const claim = mount?.volume.persistentVolumeClaim?.claimName;
+  if (claim === undefined || workload.kind !== 'Deployment') {
+    return [];
+  }
+  const other = view.list('Pod', pod).find((one) => one !== pod && one.status?.phase === 'Running'
+    && selects(workload.spec.selector, one.metadata.labels));
+  const advice = `the pod ${other?.metadata.name} has the claim ${claim} too: run one at a time, with replicas: 1`;
+  return other ? [setProp({ workload }, 'rollout', 'Rollout.recreate()', advice)] : [];
 }
 
 function rejectedMode(context: ContainerContext, { line, mount }: Access): Solution[] {

@@ -1,5 +1,6 @@
 // Compares what a process was refused with its limits, its security context and its ServiceAccount.
-import { containersOf, parseQuantity } from '../../objects';
+import { parseQuantity } from '../../objects';
+import { neighboursOf } from '../added-containers';
 import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';
 import { nameAfter, pathIn } from '../logs/names';
@@ -90,8 +91,7 @@ function lowPort(context: ContainerContext, line: string): Solution[] {
 function takenPort(context: ContainerContext, line: string): Solution[] {
   const { pod, container } = context;
   const port = portIn(line) || container.ports?.[0].containerPort;
-  const running = containersOf(pod.spec).filter((one) => one.restartPolicy || pod.spec.containers.includes(one));
-  const others = running.filter((one) => one !== container);
+  const others = neighboursOf(pod, container);
   const other = others.find(({ ports, command, args, env }) =>
     mentions(JSON.stringify([ports, command, args, env]), String(port)))
     ?? (others.length === 1 ? others[0] : undefined);

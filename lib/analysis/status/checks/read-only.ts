@@ -53,5 +53,10 @@ function folderOf(path: string, line: string): string {
     return '/run';
   }
   const isFolder = CREATES_FOLDER.test(line) || isNamedLikeFolder || parent === '/';
-  return OWN_FOLDER.exec(path)?.[0] ?? (isFolder ? path : parent);
+  const own = OWN_FOLDER.exec(path)?.[0];
+  // the image has the parent, and a program that relies on it fails in a volume that hides it
+  if (own !== undefined && TEMPORARY.test(own) && isWithin(parent, own)) {
+    return parent;
+  }
+  return own ?? (isFolder ? path : parent);
 }

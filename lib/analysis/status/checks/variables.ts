@@ -9,8 +9,11 @@ import { settingsIn } from './settings';
 
 /** Without the codes of errors, which look the same. */
 const NAME = /(?<![\w/.-])(?!ERR?_|E_|SQLITE_|\w*(?:NOT_FOUND|ERROR)\b)[A-Z][A-Z\d]*(?:_+[A-Z\d]+)+(?![\w/(-]|\.\w)/g;
-const SHORT_NAME =
-  /(?<=(?:variable|KeyError:|not found:) \W?)[A-Z]{3,}\b|\b[A-Z]{3,}(?=\W? (?:env|unbound|parameter))/g;
+/** A single word is a name only where the line says so. Levels are written in capitals too. */
+const SHORT_NAME = new RegExp([
+  /(?<=(?:[Vv]ar(?:iable)?s?:?|KeyError:|not found:) \W{0,2})[A-Z]{3,}\b/,
+  /\b(?!ERR|FATAL|WARN|INFO|CRIT|DEBUG|PANIC)[A-Z]{3,}(?=\W{0,2} (?:[Ee]nv|unbound|parameter))/,
+].map(({ source }) => source).join('|'), 'g');
 const UNSET = anyOf(
   /KeyError|key not found|placeholder|missing|\brequired\b|unbound variable|\bunset\b|undefined|\bempty\b/,
   /(not|n't|must) (been |be )?(set|defined?|specif|provide|configured)/,

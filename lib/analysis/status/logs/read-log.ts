@@ -7,7 +7,7 @@ import { checkRefusal } from '../checks/refusals';
 import { checkVariable } from '../checks/variables';
 import type { Solution } from '../diagnosis';
 import type { ContainerContext } from '../pods/pod-state';
-import { guesses, isApp } from '../solutions';
+import { guesses, isOfUser } from '../solutions';
 import { GOES_ON, STACK_FRAME, excerptOf, isBug, isError, isTolerated, linesOf, shapeOf } from './log-lines';
 
 const CHECKS: Check[] = [checkRefusal, checkProcess, checkPath, checkAddress, checkVariable];
@@ -49,7 +49,7 @@ export function readingOf(context: ContainerContext, log: string | undefined, ha
   if (lines.length === 0) {
     return { lines, evidence: log === undefined ? [] : ['(the log is empty, or can\'t be read)'], solutions: [] };
   }
-  for (const index of isApp(context.workload) ? suspectsIn(lines, hasEnded) : []) {
+  for (const index of isOfUser(context) ? suspectsIn(lines, hasEnded) : []) {
     const nearby = lines.slice(Math.max(0, index - NEARBY_LINES), index + NEARBY_LINES + 1);
     for (const check of CHECKS) {
       const solutions = check(context, { line: lines[index], nearby });
@@ -59,6 +59,16 @@ export function readingOf(context: ContainerContext, log: string | undefined, ha
     }
   }
   return { lines, evidence: excerptOf(lines), solutions: [] };
+}
+
+/** Whether a line only notes an absence: it says what follows from it, or the program got as far as to connect. */
+function isOnlyNote(line: string, laterErrors: string[]): boolean {
+  if (laterErrors.length === 0 || isError(line)) {
+    return false;
+  }
+  const hasConnected = !UNREACHED.test(line) && laterErrors.every((error) => UNREACHED.test(error));
+  return /^(?=\w).*\b(not set|not found)\b.*([,;]| -) /.test(line)
+    || (hasConnected && /not (found|exist|empty)/.test(line) && line.includes('/'));
 }
 
 /** Returns the indexes of the lines that may have the cause, from the end. Most logs also have harmless errors. */
@@ -78,9 +88,8 @@ function suspectsIn(lines: string[], hasEnded: boolean): number[] {
     // a warning counts if the program ends with it, or keeps repeating it
     const isLast = hasEnded ? index >= lines.length - NEARBY_LINES : shapes.indexOf(shapes[index]) < index;
     const counts = !isTolerated(line) || (!GOES_ON.test(line) && (isRetry || (isLast && later.length === 0)));
-    const isOnlyNote =
-      later.length > 0 && /^\w/.test(line) && /\b(not set|not found)\b.*[,;] /.test(line) && !isError(line);
-    if (counts && !isOnlyNote && !CALLS_HOME.test(line) && !STACK_FRAME.test(line) && !suspects.has(line)) {
+    if (counts && !isOnlyNote(line, later) && !CALLS_HOME.test(line) && !STACK_FRAME.test(line)
+      && !suspects.has(line)) {
       suspects.set(line, index);
     }
     if (isBug(line)) {

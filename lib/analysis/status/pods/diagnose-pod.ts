@@ -62,6 +62,8 @@ function hangingJob(context: ContainerContext): Diagnosis | undefined {
   }
   const log = readLog(context);
   const since = timeOf(context.status.state.running.startedAt);
-  const isLong = isApp(context.workload) && context.view.secondsSince(since) >= SHORT_JOB_SECONDS;
+  // a sidecar runs for as long as the Job does
+  const isAwaited = isApp(context.workload) && context.container.restartPolicy !== 'Always';
+  const isLong = isAwaited && context.view.secondsSince(since) >= SHORT_JOB_SECONDS;
   return isLong || log.solutions.length > 0 ? stillRunning(context, log, since) : undefined;
 }

@@ -1,5 +1,6 @@
 // Solutions for the result of a probe. None replaces a probe with one that checks less of an app that speaks HTTP.
 import { componentOf } from '../../updates';
+import { addedContainer } from '../added-containers';
 import { deadAddress } from '../checks/addresses';
 import { configuredPort } from '../checks/listeners';
 import { hiddenBy } from '../checks/paths';
@@ -34,6 +35,9 @@ export interface ProbeResult {
 
 /** Returns the solutions for a failed probe: for its protocol, else from the log, else for its result. */
 export function probeSolutions(context: ContainerContext, result: ProbeResult): Solution[] {
+  if (addedContainer(context.container)) {
+    return [];
+  }
   const { reported, log } = result;
   const ofProtocol = wrongProtocol(context, result);
   if (ofProtocol.length > 0) {

@@ -7,7 +7,7 @@ import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { excerptOf, isError, redacted } from '../logs/log-lines';
 import { LogReading, readLog } from '../logs/read-log';
-import { guesses, isApp } from '../solutions';
+import { guesses, isApp, isOfUser } from '../solutions';
 import { ContainerContext, containerEvents } from './pod-state';
 import { DEFAULT_PATHS, REFUSED, probeSolutions } from './probe-solutions';
 
@@ -71,7 +71,7 @@ export function stillRunning(context: ContainerContext, log: LogReading, since: 
   const { view, workload, container: { name } } = context;
   const deadline = workload.spec.progressDeadlineSeconds;
   const isOverdue = view.secondsSince(since) > deadline;
-  const found = log.lines.length > 0 || !isApp(workload) ? log.solutions : guesses(deadAddress(context));
+  const found = log.lines.length > 0 || !isOfUser(context) ? log.solutions : guesses(deadAddress(context));
   const longer = { prop: 'rollout', advice: 'if its log shows progress, raise progressDeadline' };
   return {
     state: failedIf(isOverdue),

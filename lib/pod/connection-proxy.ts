@@ -21,13 +21,15 @@ const SILENCE_SECONDS = 12;
 const KEEPALIVE_SECONDS = 3;
 /** An attempt stays with the pod that kube-proxy has chosen for it, so only another attempt can reach another pod. */
 const CONNECT_SECONDS = 2;
-/** They are at least a second apart, so a new connection outlasts the expiry of Patroni's leader lock. */
+/** They are at least a second apart, so a new connection outlasts the expiry of a leader lock. */
 const RETRIES = 30;
 /** The longest time that HAProxy accepts. */
 const UNLIMITED = '24d';
 /** Without a limit, HAProxy allocates memory for all file descriptors that the container may open. */
 const MAX_CONNECTIONS = 4000;
 
+/** HAProxy silently ignores tcp-ut for a server whose address family it doesn't know when it reads the line. */
+const FIND_FAMILY = 'case $POD_IP in *:*) export FAMILY=ipv6 ;; *) export FAMILY=ipv4 ;; esac';
 /** HAProxy's resolver ignores the search domains, so it needs the domain of the cluster. */
 const FIND_DOMAIN = [
   'export DOMAIN=svc.cluster.local',
@@ -51,7 +53,8 @@ export class ConnectionProxy {
     this.address = [127, ...createHash('sha256').update(target.host).digest().subarray(0, 3).map((n) => 1 + n % 254)];
     const name = `proxy-${target.service}`.slice(0, MAX_NAME_LENGTH).replace(/-+$/, '');
     // with -W, process 1 handles both SIGTERM and the image's stop signal
-    const script = [...FIND_DOMAIN, 'exec haproxy -W -db -f /dev/stdin <<\'END\'', ...this.configuration(), 'END', ''];
+    const start = 'exec haproxy -W -db -f /dev/stdin <<\'END\'';
+    const script = [FIND_FAMILY, ...FIND_DOMAIN, start, ...this.configuration(), 'END', ''];
     // the kubelet can't connect to a loopback address
     const isListening = ['grep', '-qi', `: ${Buffer.from(this.address).reverse().toString('hex')}:`, '/proc/net/tcp'];
     const timing = { period: Duration.seconds(1), timeout: Duration.seconds(10), failureThreshold: 60 };
@@ -61,7 +64,10 @@ export class ConnectionProxy {
       sharesAll: false,
       image: IMAGE,
       command: ['sh', '-c', script.join('\n')],
-      env: [{ name: 'NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } }],
+      env: [
+        { name: 'NAMESPACE', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
+        { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
+      ],
       startup: Probe.exec(isListening, timing),
       resources: resolveResources(scope, undefined, RESOURCES, { prop: `${name}.resources` }),
     };
@@ -101,9 +107,10 @@ export class ConnectionProxy {
         `retries ${RETRIES}`,
         ...this.upstreams.length > 1 ? ['balance first', 'option redispatch 1'] : [],
         'option srvtcpka', `srvtcpka-idle ${KEEPALIVE_SECONDS}s`, `srvtcpka-intvl ${KEEPALIVE_SECONDS}s`,
-        'default-server resolvers cluster init-addr libc,none resolve-prefer ipv4',
-        // A server without a port gets that of the client. HAProxy ignores tcp-ut in default-server.
-        ...this.upstreams.map((name) => `server ${name} "${name}.${namespace}.\${DOMAIN}" tcp-ut ${SILENCE_SECONDS}s`),
+        'default-server resolvers cluster init-addr libc,none resolve-prefer "${FAMILY}"',
+        // a server without a port gets the port that the client has connected to
+        ...this.upstreams.map((name) =>
+          `server ${name} "\${FAMILY}@${name}.${namespace}.\${DOMAIN}" tcp-ut ${SILENCE_SECONDS}s`),
       ]),
     ];
   }

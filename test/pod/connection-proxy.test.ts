@@ -82,7 +82,7 @@ describe('the proxy of a connection', () => {
 
     const options = { input: `nameserver ::1\n${search}\n`, env: { ...process.env, NAMESPACE: 'shop' } };
     expect(String(execFileSync('sh', ['-c', script], options))).toBe(`${domain}\n`);
-    expect(scriptOf(chart)).toContain('"orders-primary.${NAMESPACE}.${DOMAIN}"');
+    expect(scriptOf(chart)).toContain('"${FAMILY}@orders-primary.${NAMESPACE}.${DOMAIN}"');
   });
 
   test.each<[string, (chart: Chart) => void, string]>([

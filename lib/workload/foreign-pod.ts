@@ -2,7 +2,7 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Defaults, mirrored, tidy } from '../core';
 import {
-  ConnectionProxy, DEFAULT_USER, Mount, PULL, USER_IDS, UserIds, checkContainer, escapeVariable, renderContainer,
+  ConnectionProxy, DEFAULT_USER, ImagePull, Mount, PULL, USER_IDS, UserIds, checkContainer, escapeVariable, renderContainer,
 } from '../pod';
 import type { BoundPod } from './connector';
 import type { GatedPod } from './workload';
@@ -87,10 +87,15 @@ export class ForeignPod implements BoundPod, GatedPod {
   }
 
   private addProxyTo(spec: any, proxy: ConnectionProxy): void {
-    const { image } = mirrored(proxy.container.image, Defaults.of(this.scope).each('registryMirrors'));
+    const defaults = Defaults.of(this.scope);
+    const { image } = mirrored(proxy.container.image, defaults.each('registryMirrors'));
+    const { policy = PULL.policy, secrets = [] } = defaults.each<ImagePull>('imagePull');
+    for (const name of secrets.filter((secret) => !spec.imagePullSecrets?.some((own: any) => own.name === secret))) {
+      spec.imagePullSecrets = [...spec.imagePullSecrets ?? [], { name }];
+    }
     // the image names its user without a number, and the pod may have no user, or root
     const securityContext = USER_IDS.of(this.scope) === UserIds.ASSIGNED ? {} : { runAsUser: DEFAULT_USER };
-    const checked = checkContainer(this.check, { ...proxy.container, image, securityContext }, PULL.policy);
+    const checked = checkContainer(this.check, { ...proxy.container, image, securityContext }, policy);
     spec.hostAliases = proxy.redirect(this.check, spec).hostAliases;
     spec.initContainers = [tidy({ ...renderContainer(checked, [], []), restartPolicy: 'Always' }, true), ...spec.initContainers ?? []];
   }
@@ -118,5 +123,5 @@ export class ForeignPod implements BoundPod, GatedPod {
 }
 
 function readableByAll(volume: k8s.Volume): k8s.Volume {
-  return { ...volume, projected: { ...volume.projected!, defaultMode: 0o444 } };
+  return volume.projected ? { ...volume, projected: { ...volume.projected, defaultMode: 0o444 } } : volume;
 }

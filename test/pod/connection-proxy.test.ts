@@ -1,6 +1,8 @@
 import { execFileSync } from 'child_process';
 import { ApiObject, App, Chart } from 'cdk8s';
-import { ClusterProfile, Connection, ForeignWorkload, PatternDefaults, ServiceMesh } from '../../lib';
+import {
+  ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, PatternDefaults, PostgresVersion, ServerTls, ServiceMesh,
+} from '../../lib';
 import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
@@ -38,6 +40,14 @@ describe('the proxy of a connection', () => {
     expect(namesOf(initContainers[0].volumeMounts)).toEqual(['tmp']);
   });
 
+  test('is left out of the utilization that an autoscaler measures', () => {
+    const chart = aChart();
+    aWebApp(chart, { resources: { cpu: '100m' }, autoscaling: { maxReplicas: 9 } }).connectTo(aDatabase(chart), PROXY);
+
+    expect(objectOf(chart, 'HorizontalPodAutoscaler', 'api').spec.metrics)
+      .toMatchObject([{ containerResource: { container: podOf(chart).containers[0].name } }]);
+  });
+
   test('lets a Job complete', () => {
     const chart = aChart();
     aOneOffJob(chart).connectTo(aKeyValueStore(chart), PROXY);
@@ -58,17 +68,20 @@ describe('the proxy of a connection', () => {
 
   test('is added to a workload of another chart, from the mirror and with a numeric user', () => {
     const chart = aChart();
-    PatternDefaults.of(chart).set({ registryMirrors: { 'docker.io': 'mirror.example.com' } });
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls: ServerTls.certManager('ca') });
+    PatternDefaults.of(chart).set({ registryMirrors: { 'docker.io': 'mirror.test' }, imagePull: { secrets: ['pull'] } });
     const [labels, containers] = [{ app: 'reports' }, [{ name: 'reports', image: 'ghcr.io/acme/reports:2.0.0' }]];
     const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
     const reports = new ApiObject(chart, 'r', { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'r' }, spec });
 
-    ForeignWorkload.of(reports).connectTo(aDatabase(chart), PROXY);
+    ForeignWorkload.of(reports).connectTo(aDatabase(chart, { engine }), PROXY);
 
     expect(podOf(chart, 'r')).toMatchObject({
+      imagePullSecrets: [{ name: 'pull' }],
       hostAliases: [{ hostnames: ['orders-primary.shop.svc'] }],
       initContainers: [{ image: expect.stringMatching(/^mirror/), securityContext: { runAsUser: 10001 } }],
     });
+    expect(podOf(chart, 'r').volumes.map(Object.keys)).toEqual([['name', 'projected'], ['name', 'secret']]);
     expect(schemaErrors(reports.toJson(), KUBERNETES_MINORS[0])).toEqual([]);
   });
 

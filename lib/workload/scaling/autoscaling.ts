@@ -142,26 +142,30 @@ function warnOfCpuTarget(check: Check, cpuUtilization: number, { cpu, cpuLimit, 
 /** @see https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/ */
 export function emitAutoscaler(scope: Construct, pods: ProgramPodProps, autoscaling: ResolvedAutoscaling): ApiObject {
   const { name, labels } = pods;
-  const containers = measuredContainers(scope, pods) ?? [undefined];
+  const measured = measuredContainers(scope, pods);
+  const behavior = renderBehavior(new Check(scope), 'autoscaling', autoscaling);
   const { cpuUtilization = CPU_UTILIZATION, memoryUtilization, podMetrics = {} } = autoscaling;
+  const others = [
+    ...Object.keys(podMetrics).sort().map((metric): k8s.MetricSpecV2 => ({
+      type: 'Pods', pods: { metric: { name: metric }, target: { type: 'AverageValue', averageValue: quantity(podMetrics[metric]) } },
+    })),
+    ...(autoscaling.externalMetrics ?? []).map(externalMetric),
+  ];
   return emit(scope, 'Autoscaler', Kube.HorizontalPodAutoscaler, {
     metadata: { name, labels: labels.all },
-    props: {
+    props: () => ({
       spec: {
         minReplicas: autoscaling.minReplicas,
         maxReplicas: autoscaling.maxReplicas,
         scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name },
         metrics: [
-          ...containers.map((container) => utilizationMetric('cpu', cpuUtilization, container)),
-          ...(memoryUtilization === undefined ? [] : [utilizationMetric('memory', memoryUtilization, containers[0])]),
-          ...Object.keys(podMetrics).sort().map((metric): k8s.MetricSpecV2 => ({
-            type: 'Pods', pods: { metric: { name: metric }, target: { type: 'AverageValue', averageValue: quantity(podMetrics[metric]) } },
-          })),
-          ...(autoscaling.externalMetrics ?? []).map(externalMetric),
+          ...(measured() ?? [undefined]).map((container) => utilizationMetric('cpu', cpuUtilization, container)),
+          ...(memoryUtilization === undefined ? [] : [utilizationMetric('memory', memoryUtilization, measured()?.[0])]),
+          ...others,
         ],
-        behavior: renderBehavior(new Check(scope), 'autoscaling', autoscaling),
+        behavior,
       },
-    },
+    }),
   });
 }
 

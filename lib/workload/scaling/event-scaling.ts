@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { emit } from '../../core/manifest';
 import type { ProgramPodProps } from '../program-pod';
-import { AUTHENTICATION, KedaScaling, ResolvedKeda, emitScaledObject, resolveKeda } from './keda';
+import { AUTHENTICATION, KedaScaling, KedaTrigger, ResolvedKeda, emitScaledObject, resolveKeda } from './keda';
 import { measuredContainers } from './measured-containers';
 import { ResolvedTrigger, ScalingTrigger } from './scaling-trigger';
 
@@ -34,9 +34,13 @@ function resolveTriggers(construct: Construct, triggers: ScalingTrigger[]): Reso
 
 /** Creates KEDA's objects, and allows KEDA to connect to the targets. */
 export function emitEventScaling(scope: Construct, workload: ProgramPodProps, scaling: ResolvedEventScaling): ApiObject {
-  return emitScaledObject(scope, workload, scaling, scaling.triggers.map(({ parameters, target, ...given }, i) => {
-    const [containerName] = ['cpu', 'memory'].includes(given.type) ? measuredContainers(scope, workload) ?? [] : [];
-    const trigger = containerName === undefined ? given : { ...given, metadata: { containerName, ...given.metadata } };
+  const isUtilization = ({ type }: KedaTrigger): boolean => ['cpu', 'memory'].includes(type);
+  const measured = scaling.triggers.some(isUtilization) ? measuredContainers(scope, workload) : undefined;
+  const withContainer = (trigger: KedaTrigger): KedaTrigger => {
+    const containerName = isUtilization(trigger) ? measured?.()?.[0] : undefined;
+    return containerName === undefined ? trigger : { ...trigger, metadata: { containerName, ...trigger.metadata } };
+  };
+  return emitScaledObject(scope, workload, scaling, scaling.triggers.map(({ parameters, target, ...trigger }, i) => {
     target?.targetSide?.networkPolicy._allow('from', scaling.keda, target.ports);
     if (parameters.length === 0) {
       return trigger;
@@ -44,5 +48,5 @@ export function emitEventScaling(scope: Construct, workload: ProgramPodProps, sc
     const metadata = { name: `${workload.name}-trigger-${i}`, labels: workload.labels.all };
     emit(scope, `TriggerAccess-${i}`, AUTHENTICATION, { metadata, props: { spec: { secretTargetRef: parameters } } });
     return { ...trigger, authenticationRef: { name: metadata.name } };
-  }));
+  }), withContainer);
 }

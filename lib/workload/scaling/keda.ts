@@ -124,7 +124,10 @@ export function resolveKeda(check: Check, prop: string, scaling: KedaScaling): R
   return { minReplicas, maxReplicas, interval, cooldown, keda, behavior };
 }
 
-export function emitScaledObject(scope: Construct, { name, labels }: ScaleTarget, scaling: ResolvedKeda, triggers: KedaTrigger[]): ApiObject {
+export function emitScaledObject(
+  scope: Construct, { name, labels }: ScaleTarget, scaling: ResolvedKeda, triggers: KedaTrigger[],
+  atSynthesis = (trigger: KedaTrigger): KedaTrigger => trigger,
+): ApiObject {
   Names.of(scope).claim(scope, { kind: 'autoscaling/HorizontalPodAutoscaler', name: `keda-hpa-${name}`, creator: 'KEDA creates' });
   const metadata = { name, labels: labels.all };
   // KEDA's webhook warns of these fields unless the workload scales to zero
@@ -132,7 +135,7 @@ export function emitScaledObject(scope: Construct, { name, labels }: ScaleTarget
     scaling.minReplicas > 0 && time.toSeconds() === byDefault.toSeconds() ? undefined : time.toSeconds();
   return emit(scope, 'Autoscaler', SCALED_OBJECT, {
     metadata,
-    props: {
+    props: () => ({
       spec: {
         scaleTargetRef: { name },
         minReplicaCount: scaling.minReplicas,
@@ -140,8 +143,8 @@ export function emitScaledObject(scope: Construct, { name, labels }: ScaleTarget
         pollingInterval: seconds(scaling.interval, INTERVAL),
         cooldownPeriod: seconds(scaling.cooldown, COOLDOWN),
         advanced: { horizontalPodAutoscalerConfig: { behavior: scaling.behavior } },
-        triggers,
+        triggers: triggers.map(atSynthesis),
       },
-    },
+    }),
   });
 }

@@ -20,8 +20,8 @@ const ENTRIES = { URI: 'uri', HOST: 'host', USERNAME: 'username', PASSWORD: 'pas
 const CLIENT_LABEL = 'app.kubernetes.io/component=worker';
 const SERVER = {
   resources: { cpu: '500m', cpuLimit: '2', memory: Size.gibibytes(3) },
+  ...IS_SQL && { parameters: { max_connections: IS_POSTGRESQL ? '500' : '300' } },
   ...IS_POSTGRESQL && {
-    parameters: { max_connections: '500' },
     pooler: { resources: { cpu: '50m' } },
     tls: ServerTls.fromSecret(AppSecret.existing('certificate', ['tls.crt', 'tls.key', 'ca.crt'])),
   },

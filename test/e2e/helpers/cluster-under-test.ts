@@ -11,7 +11,7 @@ import {
 } from '../engines/images';
 import { LOAD_LABELS } from './load';
 
-/** `parameters` are for PostgreSQL. */
+/** `parameters` are for databases. */
 type Props = Omit<ReplicatedDatabaseProps, 'engine'> & { tls?: ServerTls; parameters?: Record<string, string> };
 
 /** Little WAL, so that it fits on a small volume. */
@@ -21,8 +21,10 @@ const LITTLE_WAL = { max_wal_size: '128MB', min_wal_size: '32MB' };
 const CLUSTERS: Record<string, (chart: Chart, props: Props) => ReplicatedWorkload> = {
   postgresql: (chart, { tls, parameters = LITTLE_WAL, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
     { ...props, engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, tls }) }),
-  mysql: (chart, { tls, ...props }) => new ReplicatedDatabase(chart, engine.cluster,
-    { ...props, engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, tls, tcpKeepalive: true }), databases: [{ name: 'blog' }] }),
+  mysql: (chart, { tls, parameters, ...props }) => new ReplicatedDatabase(chart, engine.cluster, {
+    ...props, databases: [{ name: 'blog' }],
+    engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters, tls, tcpKeepalive: true }),
+  }),
   rabbitmq: (chart, { tls, ...props }) => new MessageBroker(chart, engine.cluster,
     { ...props, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE, tls }) }),
   valkey: (chart, { tls, ...props }) => new KeyValueStore(chart, engine.cluster,

@@ -29,7 +29,7 @@ describe('an upgrade in place that is disturbed', () => {
     before: async () => {
       await resetNamespaces();
       await startManifests(synthDatabase(OLD));
-      await inProof("raise 'unfit'");
+      await inProof("raise data_corrupted using message = 'unfit'");
       await sql('create table hooked as select 1 id; create statistics hooked on hook(id) from hooked');
     },
   });

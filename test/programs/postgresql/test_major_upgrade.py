@@ -33,6 +33,8 @@ CASES = [
     ('a revert ends that report', want(), reporting(upgrade=RETURNED), 'done'),
     ('statistics are awaited', UPGRADING, reporting(major=18, upgrade={**DONE, 'phase': 'upgraded'}), 'wait .*ANALYZE'),
     ('the prop may remain', UPGRADING, reporting(major=18, upgrade=DONE, outdated=(0, 1)), 'evict orders-1'),
+    ('a warning is shown', UPGRADING, reporting(major=18, upgrade={**DONE, 'warning': 'no statistics'}), 'wait .*complete.*no statistics'),
+    ('until the prop is removed', {**want(), 'major': 18}, reporting(major=18, upgrade={**DONE, 'warning': 'no statistics'}), 'done'),
     ('a new cluster may have it', UPGRADING, reporting(major=18), 'done'),
     ('a late revert is refused', want(), reporting(major=18, upgrade=DONE, outdated=ALL), 'wait .*PostgreSQL 18: set version to it'),
     ('so is an early removal of the prop', {**want(), 'major': 18}, reporting(CHECKED, outdated=ALL), 'wait .*PostgreSQL 17: set version or'),

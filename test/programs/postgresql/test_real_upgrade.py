@@ -12,7 +12,7 @@ import time
 import unittest
 from pathlib import Path
 
-from cdk8s_patterns.postgresql.upgrade import catalog_bundle, upgrade_check, upgrade_servers
+from cdk8s_patterns.postgresql.upgrade import catalog_bundle, changed_answers, upgrade_check, upgrade_jobs, upgrade_servers
 from cdk8s_patterns.postgresql.upgrade.upgrade_volume import Volume
 
 NEW = os.environ.get('POSTGRES_PROGRAMS', '')
@@ -34,6 +34,34 @@ CONTENT = """
     select md5(string_agg(name, '' order by id)), lo_get(4711), bt_index_check('public.items_pkey', true),
         current_setting('server_encoding'), current_setting('data_checksums'), current_setting('wal_segment_size'), current_setting('work_mem')
       from public.items"""
+# Since PostgreSQL 17, ANALYZE runs the function without the search path.
+AWKWARD = """
+    create function unaccent(text) returns text immutable return $1;
+    create function plain(text) returns text immutable language plpgsql as 'begin return unaccent($1); end';
+    create schema awkward;
+    create table awkward.towns (name text);
+    create index on awkward.towns (plain(name));
+    insert into awkward.towns values ('Bonn');
+    alter database :"DBNAME" set default_transaction_isolation = serializable;
+    alter database :"DBNAME" set default_transaction_read_only = on;
+    alter database :"DBNAME" set exit_on_error = on;
+    alter database :"DBNAME" set statement_timeout = 1"""
+SEARCHED = """
+    create extension pg_trgm;
+    create extension ltree;
+    create function inner_words(text) returns tsvector immutable return to_tsvector('simple', $1);
+    create function "Outer words"(text) returns tsvector immutable language plpgsql as 'begin return public.INNER_WORDS($1); end';
+    create function wörter(text) returns tsvector immutable return inner_words($1);
+    create function public.name(text) returns tsquery stable return to_tsquery($1);
+    create table towns (name text, path ltree, words tsvector) partition by list (name);
+    create table all_towns partition of towns default;
+    create index trigrams on towns using gin (name gin_trgm_ops);
+    create index nested on towns using gin ("Outer words"(name));
+    create index paths on towns using gist (path);
+    create index composed on towns (normalize(name));
+    create index on towns (lower(name));
+    create index on towns using gin (words);
+    create materialized view counted as select length("Outer words"(name)) from towns"""
 SETTINGS = "listen_addresses = ''\nfsync = off\nautovacuum = off\nwal_level = logical\nshared_preload_libraries = pg_stat_statements\n"
 
 
@@ -89,6 +117,8 @@ class RealUpgrade(unittest.TestCase):
 
     def test_a_replica_follows_the_new_primary_with_its_own_files(self):
         primary, replica = self.primary, self.member('replica')
+        self.sql(primary, AWKWARD)
+        self.sql(primary, 'drop extension plpgsql', 'template1')
         replica.run(OLD + '/pg_basebackup', '-RN', '-c', 'fast', '-h', primary.socket, '-U', 'postgres', '-D', replica.volume.data)
         self.start(replica, OLD)
         self.await_replay(replica)
@@ -124,6 +154,27 @@ class RealUpgrade(unittest.TestCase):
         self.assertEqual('3', self.sql(replica, "select count(distinct tablename) from pg_stats where schemaname = 'public'"))
         self.assertEqual((inode, 1), (table.stat().st_ino, table.stat().st_nlink))
         self.sql(replica, 'select pg_promote(); insert into scratch values (1)')
+        self.assertRegex(upgrade_jobs.analyze(primary), r'^ANALYZE fails for "shop.s = 1".awkward.towns \(function unaccent[^,]*: correct')
+        table.unlink()
+        self.assertRaisesRegex(OSError, 'can.t read .*public.items', replica.analyze)
+
+    def test_objects_that_a_newer_version_computes_differently_are_named(self):
+        if not self.sql(self.primary, "select 1 from pg_collation where collname = 'und-x-icu'"):
+            self.skipTest('the old server is built without ICU')
+        for provider in ("icu icu_locale 'de-DE'", 'libc'):
+            name = provider.split()[0]
+            self.sql(self.primary, "create database %s template template0 encoding 'UTF8' locale_provider %s" % (name, provider))
+            self.sql(self.primary, SEARCHED, name)
+
+        def named(changes, old, new):
+            self.primary.old_major, self.primary.major = lambda: old, new
+            return [' '.join(re.findall(r'\w+\.public[.\w]+', text)).replace('.public', '')
+                    for text in changed_answers.findings(self.primary, changes)]
+        self.assertEqual([], named(changed_answers.REFUSED, 16, 17))
+        self.assertEqual(['icu.counted libc.counted'], named(changed_answers.WARNED, 16, 17))
+        self.assertEqual(['icu.counted icu.towns.words', 'icu.composed libc.composed'], named(changed_answers.WARNED, 17, 18))
+        self.assertEqual(['icu.nested icu.trigrams icu.paths libc.paths'], named(changed_answers.REFUSED, 16, 18))
+        self.assertRaisesRegex(OSError, 'trigrams.* would miss rows', upgrade_check.check, self.primary)
 
     def test_the_old_server_starts_again_after_pg_upgrade(self):
         before = self.sql(self.primary, CONTENT)
@@ -135,7 +186,7 @@ class RealUpgrade(unittest.TestCase):
 
     def test_the_check_names_each_obstacle(self):
         """Each obstacle is found before the previous one."""
-        with self.refusal('rejects the schema of .*"unknown"'):
+        with self.refusal('rejects the schema of .*"unknown"; in CREATE TABLE "public"."items"'):
             self.sql(self.primary, "update pg_class set reloptions = '{unknown=1}' where relname = 'items'")
         with self.refusal('libraries.*absent'):
             self.sql(self.primary, "update pg_proc set probin = 'absent' where proname = 'bt_index_check'")

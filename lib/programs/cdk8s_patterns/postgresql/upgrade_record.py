@@ -35,6 +35,8 @@ class Record(TypedDict, total=False):
     digest: str
     # why the attempt has returned to the old version
     reason: Optional[str]
+    # what the user has to do after it is done
+    warning: str
 
 
 def timeline_of(annotations: dict) -> int:

@@ -40,6 +40,8 @@ def problems(want: Want, seen: Seen) -> Iterator[Problem]:
     if 'upgradeFrom' in want and record['phase'] == 'returned' and record['generation'] == seen['statefulset']['generation']:
         retry = 'kubectl --namespace %s annotate configmap %s-config %s-' % (seen['statefulset']['namespace'], want['name'], ANNOTATION)
         yield Problem('UpgradeFailed', 'the upgrade has returned to the old version: %s; to try again: %s' % (record['reason'], retry))
+    if 'upgradeFrom' in want and record.get('warning') and record['major'] == want['major']:
+        yield Problem('UpgradeWarning', 'the upgrade is complete, with a warning that ends when you remove upgradeFrom: ' + record['warning'])
 
 
 def progress(want: Want, seen: Seen) -> Optional[Step]:

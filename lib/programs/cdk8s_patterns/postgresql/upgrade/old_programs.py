@@ -18,7 +18,12 @@ ROOT = FOLDER / 'root'
 LIBRARIES = FOLDER / 'libraries'
 PROGRAMS = FOLDER / 'programs'
 # LLVM is larger than all the rest. Without it, the server runs without JIT compilation.
-SKIPPED = ('bitcode', 'llvmjit*', 'pgxs', 'man', 'locale', '*.a')
+SKIPPED = ('bitcode', 'llvmjit*', 'pgxs', 'man', 'locale', '*.a', 'contrib', 'doc')
+# What Patroni, the hooks and pg_upgrade run. Other tools, such as those of PostGIS, can need hundreds of MiB of libraries.
+NEEDED = ('initdb', 'pg_basebackup', 'pg_checksums', 'pg_controldata', 'pg_ctl', 'pg_isready', 'pg_resetwal', 'pg_rewind', 'pg_waldump',
+          'postgres', 'psql')
+# The size of the emptyDir, less room for install(). The kubelet would evict the pod only later, perhaps during the upgrade.
+MAX_MEBIBYTES = 159
 
 
 def below(root: Path, path: str) -> Path:
@@ -28,13 +33,21 @@ def below(root: Path, path: str) -> Path:
 def copy(programs: str) -> None:
     folders = subprocess.check_output([programs + '/pg_config', '--bindir', '--pkglibdir', '--sharedir'], text=True).splitlines()
     shutil.rmtree(ROOT, ignore_errors=True)
-    for folder in folders:
+    needed = [path for path in Path(folders[0]).iterdir() if path.name in NEEDED]
+    below(ROOT, folders[0]).mkdir(parents=True)
+    for program in needed:
+        shutil.copy(program, below(ROOT, folders[0]))
+    for folder in folders[1:]:
         shutil.copytree(folder, below(ROOT, folder), symlinks=True, ignore=shutil.ignore_patterns(*SKIPPED))
     # ldd fails for scripts. The new image has the libraries of the extensions, which can be large
-    linked = subprocess.run(['ldd', *Path(folders[0]).iterdir()], capture_output=True, text=True).stdout
+    linked = subprocess.run(['ldd', *needed], capture_output=True, text=True).stdout
     for library in set(re.findall(r'=> (/\S+)', linked)):
         below(LIBRARIES, library).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(library, below(LIBRARIES, library))
+    size = sum(path.lstat().st_blocks * 512 for folder in (ROOT, LIBRARIES) for path in folder.rglob('*')) >> 20
+    if size >= MAX_MEBIBYTES:
+        shutil.rmtree(ROOT)
+        sys.exit('the old programs need %d MiB, and only %d fit: set upgradeFromImage to an image without unused extensions' % (size, MAX_MEBIBYTES))
     PROGRAMS.write_text(folders[0])
 
 

@@ -5,6 +5,7 @@ import time
 from pathlib import Path
 from typing import Iterator
 
+from . import changed_answers
 from .upgrade_servers import ARCHIVE_SECONDS, Servers, connection
 
 # The directory of parameter_trial.py, which never runs at the same time.
@@ -110,6 +111,7 @@ def refuse(reasons: Iterator[str]) -> None:
 
 def obstacles(servers: Servers) -> Iterator[str]:
     yield from named(servers, OF_SERVER, 'postgres')
+    yield from changed_answers.findings(servers, changed_answers.REFUSED)
     needed = WAL_SEGMENTS * int(servers.control()['Bytes per WAL segment'])
     for database in servers.databases():
         yield from named(servers, OF_DATABASE, database)

@@ -10,18 +10,23 @@ import time
 from pathlib import Path
 from typing import Callable, NamedTuple, Optional
 
+from ...common import logger
+from . import changed_answers
 from .upgrade_check import check
 from .upgrade_servers import Servers
 from .upgrade_volume import Volume
 
 RESULT = Path('/tmp/upgrade-job')
+# Warnings follow it.
 SUCCESS = 'ok'
+MAX_WARNING_LENGTH = 4000
 
 
 class Result(NamedTuple):
     error: Optional[str]
     # the seconds since the job has ended
     age: float
+    warning: str = ''
 
 
 class Jobs:
@@ -47,7 +52,8 @@ class Jobs:
             return None
         self.ended = self.ended or time.monotonic()
         text = RESULT.read_text(encoding='utf-8')
-        return Result(None if text == SUCCESS else text or 'it has no result', time.monotonic() - self.ended)
+        age = time.monotonic() - self.ended
+        return Result(None, age, text[len(SUCCESS):]) if text.startswith(SUCCESS) else Result(text or 'it has no result', age)
 
 
 def archive(servers: Servers) -> None:
@@ -57,15 +63,29 @@ def archive(servers: Servers) -> None:
         pgbackrest_push.push(str(wal / status.stem))
 
 
-JOBS: dict[str, Callable[[Servers], None]] = {'check': check, 'archive': archive, 'analyze': Servers.analyze}
+def analyze(servers: Servers) -> str:
+    """Returns what the user has to do after the upgrade."""
+    failed = servers.analyze()
+    try:
+        warnings = list(changed_answers.findings(servers, changed_answers.WARNED))
+    except OSError as error:
+        warnings = ['can\'t search for values that the new version computes differently: %s' % error]
+    if failed:
+        warnings.append('ANALYZE fails for %s: correct that and run it again; a function in an index may need SET search_path'
+                        % changed_answers.listed(failed))
+    for warning in warnings:
+        logger.warning(warning)
+    return '; '.join(warnings)[:MAX_WARNING_LENGTH]
+
+
+JOBS: dict[str, Callable[[Servers], Optional[str]]] = {'check': check, 'archive': archive, 'analyze': analyze}
 
 
 def main() -> None:
     name, data, old, new, major = sys.argv[1:]
     servers = Servers(Volume(data), old, new, int(major))
     try:
-        JOBS[name](servers)
-        RESULT.write_text(SUCCESS)
+        RESULT.write_text(SUCCESS + (JOBS[name](servers) or ''), encoding='utf-8')
     except OSError as error:
         RESULT.write_text(str(error), encoding='utf-8')
         sys.exit(str(error))

@@ -1,6 +1,7 @@
 """Runs the programs of both major versions. A failure is an OSError with the program's own message."""
 import base64
 import contextlib
+import functools
 import json
 import os
 import re
@@ -18,6 +19,7 @@ from .. import psql
 from ..member import pooler_drain
 from ..member.pid_file import postmaster
 from ..member.system_passwords import SOCKET, local_sql
+from . import upgrade_statistics
 from .catalog_bundle import CHUNK_BYTES
 from .upgrade_volume import Volume, carry_settings
 
@@ -32,24 +34,11 @@ PRIVATE = {
     'archive_command': '', 'synchronous_standby_names': '', 'max_worker_processes': '0', 'autovacuum': 'off',
     'statement_timeout': '0', 'idle_session_timeout': '0', 'default_transaction_read_only': 'off',
 }
-PRIVATE_NEW = {**PRIVATE, 'archive_mode': 'off', 'transaction_timeout': '0'}
+PRIVATE_NEW = {**PRIVATE, 'archive_mode': 'off', 'transaction_timeout': '0', 'event_triggers': 'off'}
 # From this version, initdb turns checksums on.
 POSTGRESQL_18 = 18
-# pg_upgrade keeps the statistics from PostgreSQL 18 on, except for extended ones. Clients wait, so the sample is a tenth of the default.
-# vacuumdb would skip partitioned tables. They come first, because their partitions are analysed with them.
-MISSING_STATISTICS = """
-    do $$
-    declare
-      one regclass;
-    begin
-      set default_statistics_target = 10;
-      for one in select oid from pg_class where relkind in ('p', 'r', 'm') order by relispartition loop
-        if not exists (select from pg_statistic where starelid = one) or exists (select from pg_statistic_ext where stxrelid = one) then
-          execute format('analyze %s', one);
-          commit;
-        end if;
-      end loop;
-    end $$"""
+# For all clients, those of pg_upgrade too: the defaults of a database take precedence over those of a server.
+CLIENT_OPTIONS = psql.OPTIONS + ' -c lock_timeout=0 -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0'
 DATABASES = 'select json_agg(datname order by datname) from pg_database where datallowconn and datconnlimit <> -2'
 # With Patroni's name. It retains the WAL from the bundle's checkpoint on.
 CREATE_SLOT = """
@@ -67,6 +56,7 @@ def connection(host: str, database: str = 'postgres') -> str:
 def summary(text: str) -> str:
     """Returns the errors of a log, or else its lines without those of the steps that have succeeded."""
     errors = re.findall(r'(?:ERROR|FATAL|PANIC):  .*|(?<=LOG:  ).*parameter.*', text)
+    errors += ['in ' + line for line in re.findall(r'(?ms)^Command was:.*?\b((?:CREATE|ALTER) [^\n]*)', text)]
     failed = re.split(r'(?m) ok$', text)[-1]
     return ' '.join(('; '.join(dict.fromkeys(errors)) or failed).split())[:MAX_MESSAGE_LENGTH]
 
@@ -82,7 +72,7 @@ class Servers:
     def run(self, *command: object, cancellable: bool = True, **variables: str) -> str:
         with tempfile.TemporaryFile('w+', errors='replace') as output:
             process = subprocess.Popen(list(map(str, command)), stdout=output, stderr=output, start_new_session=True,
-                                       cwd=tempfile.gettempdir(), env={**os.environ, 'LC_ALL': 'C', **variables})
+                                       cwd=tempfile.gettempdir(), env={**os.environ, 'LC_ALL': 'C', 'PGOPTIONS': CLIENT_OPTIONS, **variables})
             try:
                 while cancellable and process.poll() is None:
                     self.pause(POLL_SECONDS)
@@ -98,6 +88,9 @@ class Servers:
 
     def query(self, host: str, text: str, variables: Optional[dict[str, str]] = None, database: str = 'postgres') -> str:
         return psql.run(self.new + '/psql', connection(host, database), text, variables).strip()
+
+    def old_major(self) -> int:
+        return int(re.findall(r'\(PostgreSQL\) (\d+)', self.run(self.old + '/pg_ctl', '--version', cancellable=False))[0])
 
     def control(self) -> dict[str, str]:
         return dict(re.findall(r'(?m)^(.+?): +(.*)$', self.run(self.old + '/pg_controldata', self.volume.data, cancellable=False)))
@@ -188,7 +181,7 @@ class Servers:
         self.start(self.volume.new, {'hba_file': str(rules), 'ident_file': str(self.volume.new / 'pg_ident.conf')})
         for name in replicas:
             self.query(self.socket, CREATE_SLOT, {'SLOT': name.replace('-', '_')})
-        self.analyze(MISSING_STATISTICS)
+        self.analyze(upgrade_statistics.MISSING)
 
     def enter_recovery(self) -> None:
         """Starts and stops a new replica. With the bundle's control file, Patroni would take it for an old primary, and run pg_rewind."""
@@ -205,10 +198,16 @@ class Servers:
     def databases(self) -> list[str]:
         return json.loads(self.query(self.socket, DATABASES))
 
-    def analyze(self, statement: str = 'analyze') -> None:
+    def analyze(self, which: str = upgrade_statistics.ALL) -> list[str]:
+        """Returns the tables that can't be analysed, each with its error."""
+        failed: list[str] = []
         for database in self.databases():
-            self.run(self.new + '/psql', '-Xqc', statement, connection(self.socket, database),
-                     PGOPTIONS=psql.OPTIONS + ' -c lock_timeout=0 -c transaction_timeout=0')
+            client = functools.partial(self.run, self.new + '/psql', '-XAtq', '--dbname', connection(self.socket, database),
+                                       PGOPTIONS=CLIENT_OPTIONS + ' -c transaction_timeout=0 -c event_triggers=off -c exit_on_error=off')
+            failed += upgrade_statistics.analyze(client, which)
+        for table in failed:
+            logger.warning('ANALYZE has failed for ' + table)
+        return failed
 
     def fetch(self, host: str) -> None:
         """Copies the bundle through the new server, which has the members' authentication, TLS and NetworkPolicy."""

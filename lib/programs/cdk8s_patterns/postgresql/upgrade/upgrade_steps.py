@@ -111,7 +111,7 @@ class Steps:
             cluster.report('UpgradeFailed', 'the upgrade is complete, but ANALYZE has failed, and is repeated every minute: ' + result.error)
         else:
             cluster.report(None)
-            cluster.write({'phase': 'done'})
+            cluster.write({'phase': 'done', 'warning': result.warning})
 
     def is_healthy(self, cluster: Cluster) -> bool:
         status = cluster.status(self.me)

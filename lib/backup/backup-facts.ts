@@ -96,7 +96,7 @@ export interface RestoreFacts {
 
   /**
    * The time in UTC (`2026-11-24T03:46:12Z`, with up to six decimals), the transaction or the restore point. The engine checks the syntax of the last
-   * two.
+   * two. For the end of a backup, it is `immediate`.
    *
    * @default - the target is the latest state
    */

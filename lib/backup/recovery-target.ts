@@ -10,6 +10,8 @@ export enum RecoveryTargetType {
   TRANSACTION = 'transaction',
   /** A named restore point. */
   RESTORE_POINT = 'restore-point',
+  /** The end of a backup. */
+  BACKUP_END = 'backup-end',
 }
 
 /** RFC 3339, and the format in which PostgreSQL prints a time. */
@@ -35,6 +37,11 @@ export class RecoveryTarget {
   /** The state at a named restore point, which `pg_create_restore_point()` has created. */
   public static restorePoint(name: string): RecoveryTarget {
     return new RecoveryTarget(RecoveryTargetType.RESTORE_POINT, name);
+  }
+
+  /** The state at the end of `restoreFrom.backup`, or of the newest usable backup. It needs no later WAL. Only for PostgreSQL. */
+  public static backupEnd(): RecoveryTarget {
+    return new RecoveryTarget(RecoveryTargetType.BACKUP_END, 'immediate');
   }
 
   private constructor(

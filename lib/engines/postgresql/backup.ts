@@ -65,7 +65,7 @@ export function withBackups({ name, backup, restoreFrom }: ClusterFacts, options
     folder: { ...spec.folder!, files: { ...spec.folder!.files, ...memberPrograms() } },
     backup: {
       storeTypes: [BackupStoreType.S3, BackupStoreType.GCS, BackupStoreType.AZURE],
-      recoveryTargets: [RecoveryTargetType.TIME, RecoveryTargetType.TRANSACTION, RecoveryTargetType.RESTORE_POINT],
+      recoveryTargets: [RecoveryTargetType.TIME, RecoveryTargetType.TRANSACTION, RecoveryTargetType.RESTORE_POINT, RecoveryTargetType.BACKUP_END],
       cloudIdentity: true,
       differential: true,
       incremental: true,

@@ -55,7 +55,8 @@ function recoveryFields(check: Check, settings: Settings, application: object): 
   check.that(backupID !== undefined || [RecoveryTargetType.LATEST, RecoveryTargetType.TIME].includes(targetType),
     `restoreFrom.target is a ${targetType}, and CloudNativePG can't find the base backup for it: use RecoveryTarget.time(), or set restoreFrom.backup`);
   warnAboutDefaultDatabase(check, settings, settings.props);
-  const recoveryTarget = (target ?? backupID) && { backupID, ...target && { [TARGET_FIELDS[targetType]]: target } };
+  const end = targetType === RecoveryTargetType.BACKUP_END ? { targetImmediate: true } : target && { [TARGET_FIELDS[targetType]]: target };
+  const recoveryTarget = (target ?? backupID) && { backupID, ...end };
   return {
     bootstrap: { recovery: { ...application, source: SOURCE, recoveryTarget } },
     externalClusters: [{ name: SOURCE, plugin: pluginFor(sourceStoreName(settings), location, false) }],

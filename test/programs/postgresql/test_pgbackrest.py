@@ -117,7 +117,7 @@ class InvalidPageChecksums(unittest.TestCase):
 
     def test_are_skipped_by_every_kind_of_restore(self):
         for target, options in (('latest', '--set=1'), ('time', '--set=1'), ('transaction', '--set=1'),
-                                ('restore-point', '--set=1'), ('standby', '--set=1 --type=standby')):
+                                ('restore-point', '--set=1'), ('backup-end', '--set=1'), ('standby', '--set=1 --type=standby')):
             self.assertEqual([options], self.restored('FIfi', target))
             self.assertNotIn('WARNING', self.log.getvalue())
 

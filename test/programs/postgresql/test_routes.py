@@ -35,6 +35,7 @@ ROUTES = {
     'a time before a hole': ('1:1-7 1:9', {}, THREE, AT_65, ['05', '02']),
     'a time, and a backup without its own WAL': ('1:1-4 1:6-9', {}, THREE, AT_65, ['02']),
     'a time before all backups': ('1:1-9', {}, THREE[2:], AT_65, 'after 1970-01-01T00:01:10Z, the end of 07'),
+    'the end of a backup, right before a hole': ('1:1-7 1:9', {}, THREE, {'targetType': 'backup-end'}, ['07', '05', '02']),
     'a named backup': ('1:1-9', {}, THREE, {**LATEST, 'backup': '02'}, ['02']),
     'a named backup before a hole': ('1:1-3 1:5-9', {}, THREE, {**LATEST, 'backup': '02'}, 'lacks the WAL segment'),
     'a named backup after the time': ('1:1-9', {}, THREE, {**AT_65, 'backup': '07'}, 'no backup was complete before'),

@@ -182,6 +182,7 @@ describe('backups', () => {
   test.each([
     [RecoveryTarget.latest(), {}],
     [RecoveryTarget.transaction('7'), { targetXID: '7' }],
+    [RecoveryTarget.backupEnd(), { targetImmediate: true }],
     [RecoveryTarget.restorePoint('before'), { targetName: 'before' }],
   ])('are restored from a named backup: %j', (target, fields) => {
     const restoreFrom = { store: aStore(), path: 'old', backup: '20261124T020000', target };

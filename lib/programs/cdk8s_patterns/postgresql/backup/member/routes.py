@@ -9,7 +9,7 @@ from ..repository import Damaged, Repository, is_flagged
 from ..wal_archive import Archive
 
 PARAMETERS = {'time': 'recovery_target_time', 'transaction': 'recovery_target_xid',
-              'restore-point': 'recovery_target_name'}
+              'restore-point': 'recovery_target_name', 'backup-end': 'recovery_target'}
 LIST = '`cdk8s-patterns backups` shows what can be restored'
 # More reasons wouldn't fit into an Event.
 MAX_REASONS = 2
@@ -40,7 +40,7 @@ def candidates(backups: list[dict], archive: Archive, source: dict) -> list[dict
               if (not archive.hole(backup) if is_latest else archive.replayable(backup))]
     if not usable:
         raise OSError('the backup %s doesn\'t reach the target, because %s: take a new backup of the source, or '
-                      'restore to a time before the gap; %s'
+                      'restore to a time before the gap or to RecoveryTarget.backupEnd(); %s'
                       % (backups[-1]['label'], archive.hole(backups[-1]), LIST))
     # the backup of a replaced primary has writes that the cluster has discarded
     return sorted(usable, key=lambda backup: (not archive.descends_from(backup), is_flagged(backup)))
@@ -70,6 +70,8 @@ def first_success(repository: Repository, backups: list[dict], is_ordered: bool,
             failures.append((backup, error))
             repository.all_stanzas()  # raises if the store is down
     reasons = ['from %s: %s' % (backup['label'], str(error)[:300]) for backup, error in failures[:MAX_REASONS]]
+    if any(isinstance(error, recovery.EndsEarly) for _, error in failures):
+        reasons.append('RecoveryTarget.backupEnd() needs no WAL after a backup')
     raise OSError('; '.join([*reasons, LIST]))
 
 

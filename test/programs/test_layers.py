@@ -20,7 +20,7 @@ SHARED = [
 INDEPENDENT = [
     ['jobs'], ['rollback'], ['prove'], ['engine.deprecated'],
     ['mysql', 'mysql.member', 'mysql.controller', 'mysql.backup'],
-    ['postgresql', 'postgresql.member', 'postgresql.controller', 'postgresql.exporter', 'postgresql.importer',
+    ['postgresql', 'postgresql.member', 'postgresql.controller', 'postgresql.exporter', 'postgresql.importer.catalog', 'postgresql.importer',
      'postgresql.backup', 'postgresql.backup.member', 'postgresql.backup.job', 'postgresql.upgrade'],
     ['rabbitmq.controller', 'rabbitmq.backup'],
     ['valkey', 'valkey.member', 'valkey.controller', 'valkey.backup'],

@@ -82,6 +82,12 @@ describe('an import', () => {
     expect(warnings(declared)).toEqual([]);
   });
 
+  test.each([aDatabase, anOperatorDatabase])('warns of the other databases of its source', (aSource) => {
+    const chart = aChart();
+    const sources = { orders: aSource(chart, { databases: [{ name: 'shop' }, { name: 'billing' }] }, 'old').database('shop') };
+    expect(warningsOf(() => objectsOf(anImport(chart, { sources, offline: true })))).toEqual([expect.stringContaining('also has billing, which')]);
+  });
+
   test('reads a database of the library as its superuser', () => {
     const { containers: [{ command }], volumes } = podOf(anUpgrade({}));
 

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import {
-  BackupStore, BootstrapJob, DatabaseEngine, FolderBackup, MessageBroker, Metrics, PersistentFolder, PodManagementPolicy,
+  BackupStore, BootstrapJob, DatabaseEngine, FolderBackup, MessageBroker, Metrics, PatternDefaults, PersistentFolder, PodManagementPolicy,
   PostgresVersion, UpdateStrategy, Volume, VolumeAttributesClass,
 } from '../../lib';
 import { podTemplateOf } from '../../lib/analysis/objects';
@@ -32,6 +32,7 @@ export function render(chart = aChart()): any[] {
   const expansion = { maxSize: Size.gibibytes(100) };
   const storage = { size: Size.gibibytes(10), expansion, volumeAttributes: VolumeAttributesClass.existing('fast') };
   const props = { storage, backup: { store: aStore() }, restoreFrom: { store: aStore(), path: 'old' } };
+  PatternDefaults.of(chart).acknowledge('import-omits-databases', 'one import has all rules');
   const source = anOperatorDatabase(chart, { databases: [{ name: 'orders' }, { name: 'audit' }] }, 'cnpg');
   const dataImport = { sources: { orders: source.database('orders') }, offline: true };
   const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, upgradeFrom: PostgresVersion.V17 });

@@ -6,7 +6,7 @@ import { Check, Labels, checkScope } from '../../core';
 import { REQUESTED_CERTIFICATE } from '../../engines';
 import { clientSpec } from '../../engines/postgresql';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
-import { DatabaseConnections, IDatabase, SOURCE_SERVER, emitServerCertificate, loginConnection, throughPooler } from '..';
+import { DatabaseConnections, IDatabase, SOURCE_SERVER, databasesOf, emitServerCertificate, loginConnection, throughPooler } from '..';
 import { PoolMode } from '../pooler';
 import { alerts, panels } from './alerts';
 import { emitBackups, storesOf } from './backups';
@@ -100,6 +100,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
       name,
       engine: props.engine,
       storage: settings.storage,
+      databases: databasesOf(settings.logins),
       hasBackup: props.backup !== undefined,
       hasMetrics: props.metrics !== undefined,
       direct: (database) => this.database(database),

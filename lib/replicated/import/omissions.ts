@@ -12,6 +12,13 @@ export function warnOfOmissions(check: Check, successor: DeclaredServer, source:
     `dataImport: the source '${source.name}' has ${omitted.join(', ')}, which this cluster lacks: declare the same here`);
 }
 
+export function warnOfOtherDatabases(check: Check, source: DeclaredServer, imported: string[]): void {
+  const others = source.databases.filter((name) => !imported.includes(name));
+  check.should(others.length === 0, 'import-omits-databases',
+    `dataImport: the source '${source.name}' also has ${others.join(', ')}, which this cluster doesn't import: `
+    + 'add each database to sources, or keep the source after the cut-over');
+}
+
 function declarationsOf({ engine, hasBackup, hasMetrics, storage }: DeclaredServer): string[] {
   const { parameters, extensions, logicalSlots, localeProps, tls } = engine._postgres!();
   const given = { 'backup': hasBackup, 'metrics': hasMetrics, 'tls': tls, 'storage.expansion': storage.claim.expansion };

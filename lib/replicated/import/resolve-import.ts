@@ -5,7 +5,7 @@ import { Connection, IConnectable } from '../../pod/network';
 import type { Cluster, ImportSource, ResolvedImport } from '../cluster';
 import type { DataImport } from '../data-import';
 import { isAdditionalUser } from '../login';
-import { warnOfOmissions } from './omissions';
+import { warnOfOmissions, warnOfOtherDatabases } from './omissions';
 import { SOURCE_SERVER, SourceServer, declaredServer } from './source-server';
 
 /** Returns the cluster with its import. Its controller doesn't create the imported databases, so no client finds them empty. */
@@ -42,7 +42,10 @@ function resolveImport(scope: Construct, cluster: Cluster, given: DataImport): R
     () => check.each(servers, (source) => checkServer(check, cluster, source, offline)),
     () => offline || checkWorkers(check, cluster, sources.length),
   );
-  servers.forEach((source) => warnOfOmissions(check, declaredServer(cluster), source));
+  for (const source of servers) {
+    warnOfOmissions(check, declaredServer(cluster), source);
+    warnOfOtherDatabases(check, source, sources.filter(({ server }) => server === source).map(({ database }) => database));
+  }
   return { sources, cutOver, offline };
 }
 

@@ -29,6 +29,8 @@ create function audit() returns trigger language plpgsql as 'begin insert into a
 create trigger audit after insert on keyless for each row execute function audit();
 create procedure nothing() language sql as 'select';
 create aggregate total(int) (sfunc = int4pl, stype = int);
+create aggregate rows_seen(*) (sfunc = int8inc, stype = bigint, initcond = 0);
+create view json_table with (check_option = local, security_barrier) as table items;
 create statistics related on id, name from items;
 create materialized view z_first as select count(*) from items;
 create view between_them as table z_first;

@@ -76,6 +76,7 @@ STEPS = [
     ('a second import', given(None, target=IMPORTED), 'blocked close'),
     ('that has closed the first copy', given(None, target={**IMPORTED, 'is_closed': True}), 'blocked'),
     ('a second import without its source', given(source=None, target=IMPORTED), 'waiting'),
+    ('the cluster was upgraded since', given(SEALED, target={**IMPORTED, 'cluster': '2', 'predecessors': ['1']}), 'done'),
     ('another cluster has imported the source since', given({**SEALED, 'cluster': '2'}, target=IMPORTED), 'blocked close'),
     ('finished, and dropped', given(SEALED, None, None), 'blocked'),
     ('another database has the name', given(None, None, None, target={'exists': True}), 'blocked'),
@@ -91,6 +92,7 @@ STEPS = [
 TARGET = {'major': 17, 'locale': 'UTF8 C', 'extensions': ['plpgsql'], 'declares_locale': True}
 FIT = {
     **TARGET, 'user': 'admin', 'wal_level': 'logical', 'wal_limit': '1GB', 'has_capacity': True, 'may_replicate': True, 'has_large_objects': False,
+    **dict.fromkeys(('hidden_mappings', 'definers', 'settings', 'invalid_indexes', 'reordered'), []),
     **dict.fromkeys(('foreign_owners', 'hidden_rows', 'unfollowed', 'unlogged', 'materialized', 'replica_triggers', 'subscriptions'), []),
     'publications': [], 'roles': ['shop'], 'superuser_owner': [], 'usable_keys': [],
 }
@@ -99,6 +101,7 @@ FINDINGS = [
     ('major', 18, 'runs PostgreSQL 18', 'blocks', 'blocks'),
     ('extensions', ['aws_s3'], 'lacks the extensions aws_s3', 'blocks', 'blocks'),
     ('foreign_owners', ['a', 'b'], 'GRANT a, b TO admin', 'blocks', 'blocks'),
+    ('hidden_mappings', ['a on b'], 'user mappings', 'blocks', 'blocks'),
     ('hidden_rows', ['t'], 'BYPASSRLS', 'blocks', 'blocks'),
     ('subscriptions', ['s'], 'disable them', 'blocks', 'blocks'),
     ('major', 12, 'older than PostgreSQL 13', 'blocks', None),

@@ -133,6 +133,9 @@ class Transfer:
     def rehearse(self) -> None:
         """Roles and settings aren't modelled."""
 
+    def check_copy(self, attempt: str, original: dict) -> None:
+        """Catalogs aren't modelled."""
+
     def copy_access(self, attempt: str, original: dict) -> None:
         self.target.find(attempt)
 

@@ -140,7 +140,9 @@ class DatabaseImport:
         elif not is_stopped(claim):
             if not self.check_schema(target, staging):
                 return
-            self.transfer.copy_access(claim['attempt'], self.source.describe())
+            original = self.source.describe()
+            self.transfer.copy_access(claim['attempt'], original)
+            self.transfer.check_copy(claim['attempt'], original)
             self.run_round(target, staging)
             if not self.is_compared:
                 return

@@ -2,10 +2,12 @@
 
 Privileges that reach beyond the database, such as CREATEROLE or a predefined role, are never copied: they are differences, which block the import.
 """
+import functools
 import json
 from typing import Iterator, Sequence
 
-from .import_findings import listed
+from .catalog import objects, roles
+from .import_findings import MAX_NAMES, listed
 from .import_session import Session
 
 # The comment of the group roles of a controller (roles.py). Their members follow the declaration.
@@ -115,6 +117,23 @@ class Access:
         differences = [text for old, new in self.counterparts() for text in self.differences(old, new)]
         if differences:
             raise OSError('; '.join(differences))
+
+    def compare(self, successors: dict[str, str]) -> None:
+        """Raises OSError unless the objects, and the roles that they depend on, are equal."""
+        source, copy = (functools.partial(session.sql, timeout=None) for session in (self.source, self.copy))
+        copied = {name for name in self.roles if not self.is_managed(name)}
+        messages = []
+        for role, lacking, added in roles.differences(source, copy, successors, [old for old, _ in self.counterparts()], copied):
+            if lacking:
+                messages.append('%s would lack %s: grant that in this cluster, or revoke it in the source' % (role, listed(lacking)))
+            if added:
+                messages.append('%s would get %s: give its objects another owner in the source, or give it the same rights on both sides'
+                                % (role, listed(added)))
+        unequal = [*objects.differences(source, copy, successors), *roles.lost_default_privileges(source, copy, successors)]
+        if unequal:
+            messages.append('in the copy, %s: undo that change in the source, and repeat it after the import' % listed(unequal))
+        if messages:
+            raise OSError('; '.join(messages[:MAX_NAMES]))
 
     def differences(self, old: str, new: str) -> Iterator[str]:
         before = abilities(self.source, old)

@@ -8,7 +8,8 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple, Optional
 
-from . import import_catalog, import_changes
+from . import import_changes
+from .catalog import import_catalog
 from .import_changes import Changes, Keys
 from .import_findings import MAX_NAMES
 from .import_session import Session, literal

@@ -63,6 +63,8 @@ class Staging(TypedDict, total=False):
 
 class TargetState(TypedDict):
     cluster: str
+    # its system identifiers before major upgrades
+    predecessors: list[str]
     # changes with each restart and failover
     server: str
     exists: bool
@@ -103,7 +105,7 @@ def decide(now: Situation) -> Step:
     if target and target['is_imported']:
         return after_opening(now, target)
     if target and target['exists']:
-        has_begun = claim and (claim['name'], claim['cluster']) == (now.name, target['cluster']) and not claim['sealed']
+        has_begun = claim and claim['name'] == now.name and is_of(target, claim) and not claim['sealed']
         return Step('blocked', 'the database exists already, and is never overwritten: import into another name, or drop it',
                     'release' if has_begun else None)
     if source is None:
@@ -116,7 +118,7 @@ def decide(now: Situation) -> Step:
     if staging and staging.get('source', source['identity']) != source['identity']:
         return Step('blocked', 'the source isn\'t the database that %s was copied from: connect the previous source, or %s'
                     % (staging['attempt'], WAY_BACK))
-    if claim and (claim['name'], claim['cluster']) != (now.name, target['cluster']):
+    if claim and not (claim['name'] == now.name and is_of(target, claim)):
         return Step('blocked', 'the source %s by another cluster (%s): if that has no newer data, %s'
                     % ('was replaced' if claim['sealed'] else 'is being imported', claim['name'], WAY_BACK))
     if staging and staging.get('different') and staging['is_retry'] and now.cut_over and not (claim and claim['sealed']):
@@ -216,13 +218,17 @@ def after_opening(now: Situation, target: TargetState) -> Step:
     if now.source is None:
         return Step('done', 'imported earlier') if is_in_use else Step('waiting', 'can\'t check that the source is still read-only')
     claim = now.source['claim']
-    if claim and claim['sealed'] and claim['cluster'] == target['cluster'] and not target['is_closed']:
+    if claim and claim['sealed'] and is_of(target, claim) and not target['is_closed']:
         return Step('done', 'imported')
     if is_in_use:
         return Step('blocked', LEFT_OPEN + ': remove dataImport to keep it, or rename it to import again')
     return Step('blocked', 'the database is from an earlier import, and is closed, because the source has been writable since: rename or drop it to '
                 'import again, or remove dataImport and run ALTER DATABASE with CONNECTION LIMIT -1 to keep it',
                 None if target['is_closed'] else 'close')
+
+
+def is_of(target: TargetState, claim: Claim) -> bool:
+    return claim['cluster'] in (target['cluster'], *target.get('predecessors', []))
 
 
 def is_stopped(claim: Claim) -> bool:

@@ -18,6 +18,9 @@ def blockers(source: dict, target: dict, offline: bool, has_slot: bool) -> Itera
             ', '.join(source['foreign_owners']), user)
     if source['hidden_rows']:
         yield 'row-level security hides rows of %s: run ALTER ROLE %s BYPASSRLS' % (listed(source['hidden_rows']), user)
+    if source['hidden_mappings']:
+        yield '%s can\'t read the options of the user mappings for %s: connect as a superuser, or drop them and create them after the import' % (
+            user, listed(source['hidden_mappings']))
     if source['subscriptions']:
         yield 'the subscriptions %s write to the source, and aren\'t copied: disable them' % listed(source['subscriptions'])
     obstacles = [] if offline else list(obstacles_to_following(source, has_slot))
@@ -54,6 +57,10 @@ def notes(source: dict, target: dict, offline: bool, owner: str, logins: Sequenc
         ([name for name in source['roles'] if name not in (*logins, 'postgres')],
          'passwords, attributes and settings of undeclared users aren\'t copied'),
         (source['superuser_owner'], '%s gets all privileges within the database, but is no superuser, unlike its owner in the source' % owner),
+        (source['definers'], 'these SECURITY DEFINER functions will run as %s, and no longer as a superuser' % owner),
+        (source['settings'], 'these settings of the source\'s server differ here, unless you add them to parameters'),
+        (source['invalid_indexes'], 'invalid indexes aren\'t copied'),
+        (source['reordered'], 'the inherited columns of these tables come first in the copy, which changes SELECT *'),
         (source['publications'], 'publications and their slots aren\'t copied'),
         ([name for name in source['extensions'] if name == 'pg_cron'], 'the extension and its jobs aren\'t copied'),
     ]

@@ -4,7 +4,7 @@ import re
 from typing import Sequence
 
 from .import_access import Access
-from .import_session import Session
+from .import_session import PSQL, Session
 
 # The settings of the server that can change the answer to a query. Custom settings are only in the files, which few users may read.
 OF_SERVER = r"""
@@ -18,6 +18,10 @@ OF_SERVER = r"""
         where applied and name ~ '\.' and not exists (select from pg_settings s where s.name = f.name);
     \endif
 """
+# What a session could set itself, the timeouts first.
+OF_SESSIONS = """
+    select json_agg(json_build_array(name, current_setting(name), source in ('configuration file', 'command line', 'global'))
+      order by name !~ '_timeout$', name) from pg_settings where context = 'user'"""
 NOT_COPIED = re.compile(r'default_tablespace|temp_tablespaces|cdk8s_patterns\.\w+')
 # The values of these settings are lists of names, which the catalog has with quotes. A declared search path has a marker (roles.py).
 APPLY = r"""
@@ -46,6 +50,14 @@ def copy_settings(access: Access, target: Session, declared: Sequence[str]) -> N
         access.copy.sql(APPLY, settings=json.dumps(settings))
     except OSError as error:
         raise OSError('a setting of the source can\'t be kept (%s): reset it there, or override it with parameters' % error) from None
+
+
+def left_behind(source: Session, target: Session, declared: Sequence[str]) -> list[str]:
+    """Returns the settings of the source's server that are neither copied nor declared, and have another value here."""
+    theirs, ours = (json.loads(one.without(*one.settings).run(*PSQL, '--command', OF_SESSIONS)) for one in (source, target))
+    copied, values = of_server(source), {name: value for name, value, _ in ours}
+    return ['%s = %s' % (name, value) for name, value, is_set in theirs
+            if is_set and name not in copied and name.lower() not in declared and values.get(name, value) != value]
 
 
 def of_server(session: Session) -> dict[str, str]:

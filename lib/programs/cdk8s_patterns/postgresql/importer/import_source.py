@@ -1,12 +1,14 @@
 """What the import changes in the source. It needs the privileges of the owners, and no superuser."""
+import contextlib
 import json
 import time
 from typing import ContextManager, Optional
 
 from . import import_findings
-from .import_catalog import DATABASE, FACTS, RELATIONS, USABLE_KEYS
+from .catalog.import_catalog import DATABASE, FACTS, RELATIONS, USABLE_KEYS
 from .import_decision import CATCH_UP_SECONDS, Claim, SourceState
 from .import_session import Session, require
+from .import_settings import left_behind
 from .import_target import Target
 
 OLDEST = 10
@@ -128,11 +130,17 @@ class Source:
     def __init__(self, session: Session, target: Target, config: dict) -> None:
         self.session, self.target, self.config = session, target, config
         self.major = 0
+        # read once, for a note
+        self.settings: Optional[list[str]] = None
 
     def observe(self) -> SourceState:
         claim, facts = map(json.loads, self.session.sql(OBSERVE).split('\n', 1))
         slot, offline, target = facts['slots'].get(claim and claim['attempt']), self.config['offline'], self.target.facts
         self.major = facts['major']
+        if self.settings is None and target:
+            with contextlib.suppress(OSError):  # the source has to be observed while the target is down
+                self.settings = left_behind(self.session, self.target.session, self.config.get('parameters', []))
+        facts['settings'] = self.settings
         return {
             'identity': facts['identity'], 'position': facts['position'], 'claim': claim, 'slot': slot, 'is_published': facts['is_published'],
             'blockers': list(import_findings.blockers(facts, target, offline, slot is not None)) if target else [],

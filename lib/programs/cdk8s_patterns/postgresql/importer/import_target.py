@@ -3,7 +3,8 @@ import hashlib
 import json
 from typing import Sequence
 
-from .import_catalog import LOCALE
+from .catalog.import_catalog import LOCALE
+from .catalog.roles import DEFAULT_PRIVILEGES
 from .import_decision import Staging, TargetState
 from .import_session import NAME, Session, require
 
@@ -18,6 +19,7 @@ SERVER = """(select left(pg_walfile_name(pg_current_wal_lsn()), 8) || ' ' || bac
 ON_SAME_SERVER = require("select where %s = :'server'" % SERVER, 'the primary has changed')
 OBSERVE = """
     select json_build_object('cluster', (select system_identifier::text from pg_control_system()), 'server', %s,
+        'predecessors', array(select split_part(line, ' ', 2) from string_to_table(pg_read_file('upgraded-from', true), chr(10)) line),
         'exists', exists (select from pg_database where datname = :'database'),
         'is_closed', exists (select from pg_database where datname = :'database' and datconnlimit = 0),
         'is_imported', exists (select from pg_db_role_setting join pg_database on oid = setdatabase
@@ -40,6 +42,7 @@ ROLES = r"""
       from json_to_recordset(:'roles') r (name text, login boolean, comment text) where not exists (select from pg_roles where rolname = name) \gexec
 """
 # REASSIGN OWNED rejects the role postgres, and would move other databases. Dependent objects move with their table or type.
+# The identity of an aggregate lacks `*`, and that of a procedure is ambiguous without the modes of its arguments.
 OWNED = {
     'pg_namespace': 'nspowner', 'pg_class': 'relowner', 'pg_type': 'typowner', 'pg_proc': 'proowner', 'pg_operator': 'oprowner',
     'pg_collation': 'collowner', 'pg_statistic_ext': 'stxowner', 'pg_ts_config': 'cfgowner', 'pg_ts_dict': 'dictowner',
@@ -47,21 +50,23 @@ OWNED = {
 }
 CHANGE_OWNER = r"""
     begin;
-    select format('alter %%s %%s owner to %%I', replace(type, 'statistics object', 'statistics'), identity, :'owner')
+    select format('alter %%s %%s owner to %%I', replace(replace(type, ' object', ''), 'aggregate', 'routine'),
+        coalesce((select format('%%s.%%I(%%s)', pronamespace::regnamespace, proname, pg_get_function_identity_arguments(oid))
+          from pg_proc where oid = id and type = 'procedure'), identity), :'owner')
       from (%s) o (catalog, id, owner), pg_identify_object(catalog, id, 0)
       where pg_get_userbyid(owner) = :'former' and (id >= 16384 or identity = 'public') and type !~ 'index|toast|composite' and identity !~ '^pg_'
         and not exists (select from pg_depend where (classid, objid, objsubid) = (catalog, id, 0)
           and (deptype in ('e', 'i') or deptype = 'a' and type = 'sequence')) \gexec
-    select format('alter default privileges for role %%I %%s grant %%s on %%s to %%s', :'owner',
-        'in schema ' || nullif(defaclnamespace, 0)::regnamespace, privilege_type,
-        '{"r": "tables", "S": "sequences", "f": "functions", "T": "types", "n": "schemas", "L": "large objects"}'::json ->> defaclobjtype::text,
-        coalesce(nullif(grantee, 0)::regrole::text, 'public'))
-      from pg_default_acl, aclexplode(defaclacl) where pg_get_userbyid(defaclrole) = :'former' and grantee <> defaclrole \gexec
+    select format('alter default privileges for role %%I %%s %%s %%s %%s %%I %%s', :'owner', scope, action, privilege,
+        case action when 'grant' then 'to' else 'from' end, case grantee when creator then :'owner' else grantee end,
+        case when is_grantable then 'with grant option' end)
+      from (%s) p where creator = :'former' \gexec
     commit;
     set synchronous_commit = off;
     select format('alter large object %%s owner to %%I', oid, :'owner')
       from pg_largeobject_metadata where pg_get_userbyid(lomowner) = :'former' \gexec
-""" % ' union all '.join("select '%s'::regclass, oid, %s from %s" % (catalog, owner, catalog) for catalog, owner in OWNED.items())
+""" % (' union all '.join("select '%s'::regclass, oid, %s from %s" % (catalog, owner, catalog) for catalog, owner in OWNED.items()),
+       DEFAULT_PRIVILEGES)
 # Without its slot, a subscription is dropped without a connection to the source.
 UNSUBSCRIBE = r"""
     select 'alter subscription cdk8s_import disable', 'alter subscription cdk8s_import set (slot_name = none)', 'drop subscription cdk8s_import'
@@ -114,12 +119,15 @@ class Target:
         roles = [{key: role[key] for key in ('name', 'login', 'comment')} for role in original['roles']]
         self.session.sql(ROLES + '\n'.join(original['grants']), staging=staging, roles=json.dumps(roles))
 
-    def change_owners(self, staging: str, original: dict) -> None:
-        """The views and functions of other superusers keep working as those of this cluster's superuser."""
+    def successors(self, original: dict) -> dict[str, str]:
+        """Returns the new owners. The views and functions of other superusers keep working as those of this cluster's superuser."""
         superusers = [role['name'] for role in original['roles'] if role['is_superuser'] and role['name'] not in (original['owner'], *self.logins)]
-        for former, owner in [(original['owner'], self.owner), *((name, self.session.parameters()['user']) for name in superusers)]:
-            if former != owner:
-                self.session.using(dbname=staging).sql(CHANGE_OWNER, None, former=former, owner=owner)
+        pairs = [(original['owner'], self.owner), *((name, self.session.parameters()['user']) for name in superusers)]
+        return {former: owner for former, owner in pairs if former != owner}
+
+    def change_owners(self, staging: str, original: dict) -> None:
+        for former, owner in self.successors(original).items():
+            self.session.using(dbname=staging).sql(CHANGE_OWNER, None, former=former, owner=owner)
 
     def close(self) -> None:
         self.session.sql(CLOSE, database=self.database)

@@ -5,7 +5,7 @@ import pathlib
 import re
 import time
 
-from . import import_catalog
+from .catalog import import_catalog
 from .import_access import Access
 from .import_comparison import Comparison
 from .import_session import NAME, NETWORK, NEWER_SETTINGS, PSQL, Session, conninfo
@@ -43,6 +43,24 @@ RECONNECT = r"""
     select format('alter subscription cdk8s_import connection %L', :'connection') from pg_subscription
       where subslotname = :'slot' and subconninfo <> :'connection' \gexec
 """
+# The kinds of statements that end a cut-over, or undo it. If they failed then, neither side would accept writes.
+TRY_STATEMENTS = r"""
+    select exists (select from pg_event_trigger where evtenabled <> 'D') as has_triggers \gset
+    \if :has_triggers
+      begin;
+      create schema cdk8s_import_trial;
+      create view cdk8s_import_trial.v as select;
+      create function cdk8s_import_trial.f() returns trigger language plpgsql as 'begin end';
+      create trigger t before insert on cdk8s_import_trial.v execute procedure cdk8s_import_trial.f();
+      drop trigger t on cdk8s_import_trial.v;
+      drop schema cdk8s_import_trial cascade;
+      \if :follows
+        create publication cdk8s_import_trial;
+      \endif
+      drop publication if exists cdk8s_import_trial;
+      rollback;
+    \endif
+"""
 # The short timeout of this library's members would disconnect a busy subscriber.
 SENDER_OPTIONS = '-c wal_sender_timeout=60s -c role=none'
 # A cut-over observes the servers after each of its steps, and runs statements for each table that take about as long.
@@ -70,6 +88,7 @@ class Transfer:
             self.dump_schema()
             self.restore_section(name, 'pre-data')
             self.complete_schema(name, original)
+            self.check_copy(name, original)
         finally:
             self.target.drop(name)
 
@@ -121,6 +140,16 @@ class Transfer:
         access.equalise()
         of_locale = LOCALE_SETTINGS if self.target.declares_locale else ()
         copy_settings(access, self.target.session, [*self.source.config.get('parameters', []), *of_locale])
+
+    def check_copy(self, attempt: str, original: dict) -> None:
+        """Raises OSError if the copy would answer differently, or if a cut-over could neither be finished nor undone."""
+        source, staging = self.source.session, self.staging(attempt)
+        Access(source, staging, original, self.target.owner, self.target.logins).compare(self.target.successors(original))
+        try:
+            for session in (source, staging):
+                session.sql(TRY_STATEMENTS, follows=not self.offline)
+        except OSError as error:
+            raise OSError('a trial of the import\'s statements has failed (%s): disable the event trigger that rejects them' % error) from None
 
     def dump_schema(self, *options: str) -> str:
         """Stores the schema of the source, and returns its digest."""

@@ -106,6 +106,15 @@ FACTS = RELATIONS + """
         'superuser_owner', array(select rolname from pg_roles o where o.oid = datdba and o.rolsuper),
         'usable_keys', array(select statement from (%s) k),
         'hidden_rows', array(select name from tables where relforcerowsecurity and row_security_active(oid) order by 1),
+        'hidden_mappings', array(select usename || ' on ' || m.srvname from pg_user_mappings m join pg_foreign_server s on s.oid = srvid
+          where umoptions is null and not rolsuper and not (usename in (current_user, 'public') and pg_has_role(srvowner, 'usage')) order by 1),
+        'invalid_indexes', array(select indexrelid::regclass::text from pg_index join tables t on t.oid = indrelid where not indisvalid order by 1),
+        'reordered', array(select name from tables t where oid in (select inhrelid from pg_inherits join pg_class on oid = inhrelid
+            where not relispartition) and (select max(attnum) filter (where attinhcount > 0) > min(attnum) filter (where attinhcount = 0)
+          from pg_attribute where attrelid = t.oid and attnum > 0 and not attisdropped) order by 1),
+        'definers', array(select p.oid::regprocedure::text from pg_proc p join pg_roles o on o.oid = proowner
+          where prosecdef and o.oid = datdba and o.rolsuper
+            and not exists (select from pg_depend where (classid, objid, deptype) = (p.tableoid, p.oid, 'e')) order by 1),
         'unfollowed', array(select name from tables where not is_followed and not of_extension and relpersistence = 'p' order by relpages desc, 1),
         'unlogged', array(select name from tables where relpersistence = 'u' order by 1),
         'materialized', array(select name from relations where relkind = 'm' order by 1),

@@ -68,6 +68,8 @@ MUTATIONS = [
              script='promotion_before_the_rewrite'),
     Mutation('replicas wait for a primary that cannot load its files', 'start_rule.py', "status.get('start_fails')", 'False',
              script='damaged_last_primary', invariant='expectation'),
+    Mutation('a damaged primary is awaited like an absent one', 'start_rule.py', ' and not group.peers.get(name) and', ' and',
+             script='damaged_last_primary', invariant='expectation'),
     Mutation('a replica does not wait for the last primary', 'start_rule.py', 'away < RETURN_SECONDS', 'False',
              script='late_last_primary', invariant='expectation'),
     Mutation('a replica volunteers while another is silent', 'start_rule.py', 'if silent or (', 'if (',

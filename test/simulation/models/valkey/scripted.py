@@ -85,7 +85,7 @@ def damaged_last_primary(stage: Stage) -> Waits:
     for ordinal in range(3):
         stage.stop(ordinal, 0)
     stage.pod(0).volume.data.is_damaged = True
-    yield 150
+    yield 60
     stage.expect(stage.model.primary(), 'the sound members have no primary')
     stage.fault('lost_claim', on=0)
 

@@ -118,7 +118,8 @@ def decide_promotion(group: Group, away: float) -> Verdict:
     silent = [one for one in group.silent if one != name]
     if silent or (primary is None and not all(one['position'] and one['counted'] for one in others)):
         return WAIT, needs(group, sorted({*silent, *([] if primary else [name])}))
-    if primary is None and away < RETURN_SECONDS:
+    # one that responds without being present can't load its files, so a wait wouldn't help
+    if primary is None and not group.peers.get(name) and away < RETURN_SECONDS:
         return WAIT, 'waits up to %d s for the last primary, %s, before it can be promoted' % (RETURN_SECONDS, name)
     return VOLUNTEER, ''
 

@@ -16,6 +16,8 @@ import { MemberFiles } from './member-files';
 const TMP = '/tmp';
 /** An annotation of the StatefulSet, so that a change restarts no pod. The controller and the members read it (approval.py). */
 const CONFIRM_DATA_DELETION = 'cdk8s-patterns/confirm-data-deletion';
+/** While the StatefulSet has it, empty members don't bootstrap (snapshot_restore.py). */
+const RESTORES_SNAPSHOTS = 'cdk8s-patterns/restores-snapshots';
 /** The preStop hook tells its own pod from a replacement by it (peers.py). */
 const POD_UID = { name: 'POD_UID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } };
 
@@ -129,6 +131,9 @@ export class Members {
     });
     if (this.cluster.confirmDataDeletion) {
       workload.statefulSet.metadata.addAnnotation(CONFIRM_DATA_DELETION, 'true');
+    }
+    if (this.cluster.snapshots.restoreFrom !== undefined) {
+      workload.statefulSet.metadata.addAnnotation(RESTORES_SNAPSHOTS, this.cluster.snapshots.restoreFrom);
     }
     if (deletesRemovedClaims(this.cluster)) {
       workload.statefulSet.metadata.addAnnotation(WHEN_SCALED, 'Delete');

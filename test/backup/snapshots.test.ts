@@ -124,6 +124,10 @@ describe('a database with a snapshot store', () => {
     expect(objectOf(chart, 'PersistentVolumeClaim', 'data-orders-2').spec.dataSource.name).toBe('orders-20261124-020000-data-2');
   });
 
+  test('keeps empty members from bootstrapping', () => {
+    expect(objectOf(chart, 'StatefulSet', 'orders').metadata.annotations['cdk8s-patterns/restores-snapshots']).toBe('orders-20261124-020000');
+  });
+
   test('has the same members as without backups', () => {
     expect(objectOf(chart, 'StatefulSet', 'orders').spec).toEqual(aDatabase(aChart()).statefulSet.toJson().spec);
   });

@@ -131,11 +131,12 @@ class ObserveCluster(unittest.TestCase):
         runs.pods, runs.secrets = mock.Mock(statefulset={'metadata': {}}), mock.Mock()
         runs.pods.observe.return_value = {'settled': True, 'pods': {'orders-0': {}}, 'refused': {}}
         runs.removed_claims = mock.Mock(observe=lambda want: {'orders-1': 'uid'})
+        runs.deleted_claims = mock.Mock(observe=list)
         runs.secrets.missing.return_value = {}
         sample.observe.side_effect = lambda want, pods: {'members': dict.fromkeys(pods), 'leader': None}
         sample.provisioned = 'abc'
         self.assertEqual({'settled': True, 'pods': {'orders-0': {}}, 'refused': {}, 'members': {'orders-0': None}, 'leader': None, 'gone': {},
-                          'provisioned': 'abc', 'deletable_claims': {'orders-1': 'uid'},
+                          'provisioned': 'abc', 'deletable_claims': {'orders-1': 'uid'}, 'deleted_claims': ['orders-0'],
                           'recalled': [], 'recall': None, 'is_recall_due': False, 'added': []}, runs.observe(ReconcileLoop.WANT))
 
 

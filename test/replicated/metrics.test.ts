@@ -63,7 +63,9 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known, ofExporter })
 
   test('alerts and panels use metrics that members have, of this database only', () => {
     const database = aMonitored({ metrics: Metrics.prometheus({ dashboard: true }) });
-    for (const { expr } of [...rulesOf(database), ...panelsOf(database).flatMap(({ targets }) => targets)]) {
+    const rules = rulesOf(database);
+    expect(rules.at(-1).expr).toBe('kube_persistentvolumeclaim_deletion_timestamp{namespace="shop",persistentvolumeclaim=~"data-orders-[0-9]+"} > 0');
+    for (const { expr } of [...rules.slice(0, -1), ...panelsOf(database).flatMap(({ targets }) => targets)]) {
       const names: string[] = expr.match(/\b(?!mysql_user\b)(patroni|pg|mysql)_\w+/g);
       expect(names.length).toBeGreaterThan(0);
       expect(names.filter((name) => !known.includes(name))).toEqual([]);

@@ -27,6 +27,7 @@ STALL_SECONDS, STALL_LOOPS = 45, 10
 MAX_INTERVENTIONS = 30
 CONFIRM = re.compile(r'kubectl --namespace \S+ annotate statefulset \S+ (?:\S+ )?--overwrite (\S+)=([\w.-]+)')
 REPLACE = re.compile(r'kubectl --namespace \S+ delete pvc/data-(\S+) pod/')
+GIVE_UP = re.compile(r'To give it up: kubectl --namespace \S+ delete pod ([\w-]+)')
 SHARE = re.compile(r'(\S+) runs on the node that has the volume of (\S+), and both may have data')
 
 
@@ -143,6 +144,10 @@ class History:
             self.world.count('manual replacement of a claim')
             self.cluster.volumes[replace[1]].deleted = True
             self.cluster.terminate(self.cluster.pods[replace[1]])
+        elif (held := GIVE_UP.search(why)) and held[1] in self.cluster.pods:
+            self.world.note('MANUAL ' + held[0])
+            self.world.count('manual replacement of a claim')
+            self.cluster.terminate(self.cluster.pods[held[1]])
         elif share and not self.cluster.shares_nodes:
             self.world.note('MANUAL hostSpread PREFERRED')
             self.world.count('manual sharing of a node')

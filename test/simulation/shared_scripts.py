@@ -80,7 +80,36 @@ def member_with_data_occupies_a_node(stage: Stage) -> Waits:
     stage.move(2, own_node)
 
 
+def update_with_a_terminating_claim(stage: Stage) -> Waits:
+    """The claim is deleted right before the eviction."""
+    yield 15
+    stage.fault('new_revision')
+    stage.faults.replace_controller_at = stage.world.now + 45
+    yield 9
+    pod = stage.pod(0)
+    pod.volume.deleted = True
+    yield 120
+    stage.expect('the claim data-%s is Terminating' % pod.name in stage.why(), stage.why())
+    # as if the user had retained the volume, and bound it again
+    pod.volume.deleted = False
+    stage.cluster.terminate(pod)
+
+
+def scale_down_to_a_terminating_claim(stage: Stage) -> Waits:
+    yield 15
+    stage.pod(0).volume.deleted = True
+    yield 90
+    stage.expect('kubectl patch pv pvc-' in stage.why(), stage.why())
+    stage.apply(members=1)
+    yield stage.is_healthy
+    yield 30
+    stage.expect(len(stage.cluster.volumes) == 3, 'a claim was deleted')
+    stage.pod(0).volume.deleted = False
+
+
 SCRIPTS = [
+    Script(update_with_a_terminating_claim, {'members': 1}, seeds=2),
+    Script(scale_down_to_a_terminating_claim, DELETING, seeds=1),
     Script(deletions_wait_for_confirmations, manual=('confirmation',), seeds=1),
     Script(member_with_data_occupies_a_node, seeds=2),
     Script(each_call_is_refused, DELETING, seeds=1),
@@ -90,6 +119,10 @@ SCRIPTS = [
     Script(retained_claims_outlast_a_new_policy, seeds=1),
 ]
 MUTATIONS = [
+    Mutation('an eviction relies on an earlier look at the claims', 'controller.py', 'self.deleted_claims.confirm()', 'pass',
+             script='update_with_a_terminating_claim'),
+    Mutation('a terminating claim counts as a copy', 'order.py', "if seen.get('deleted_claims') else", 'if False else',
+             script='scale_down_to_a_terminating_claim', invariant='expectation'),
     Mutation('no step needs a confirmation', 'order.py', 'if loss is None:', 'if True:',
              script='deletions_wait_for_confirmations', invariant='confirmation'),
     Mutation('any value confirms a deletion', 'approval.py', 'annotations.get(APPROVED) == value', 'annotations.get(APPROVED)',
@@ -98,7 +131,7 @@ MUTATIONS = [
              script='deletions_wait_for_confirmations', invariant='confirmation'),
     Mutation('a member with data is deleted for its node', 'placement.py', "bool(member['empty']) if member", 'True if member',
              script='member_with_data_occupies_a_node', invariant='deletion', guards=('free_node',)),
-    Mutation('claims that cannot be read are not reported', 'controller.py', ', *self.removed_claims.problems', '',
+    Mutation('claims that cannot be read are not reported', 'controller.py', ', *self.removed_claims.problems, *self.deleted_claims.errors', '',
              script='each_call_is_refused', invariant='done'),
     Mutation('a claim is deleted with its pod', 'order.py', '    yield restore_secret(seen, KNOWN)\n',
              "    yield None if unsettled(want, seen) else delete_claim(Engine(''), want, seen)\n",

@@ -67,8 +67,8 @@ describe('the YAML of PostgreSQL', () => {
     return Buffer.byteLength(objectsOf(chart).map(toYaml).join('---\n')) / 1000;
   }
 
-  test('has less than 325 kB with the required props', () => {
-    expect(kilobytes({})).toBeLessThan(325);
+  test('has less than 335 kB with the required props', () => {
+    expect(kilobytes({})).toBeLessThan(335);
   });
 
   test.each([

@@ -6,6 +6,7 @@ import unittest
 from unittest import mock
 
 from cdk8s_patterns.engine import approval
+from cdk8s_patterns.engine.member import snapshot_restore
 from cdk8s_patterns.mysql import bootstrap_marker, group
 from cdk8s_patterns.mysql.member import actor, role_publisher, roles
 from mysql import entered
@@ -22,6 +23,7 @@ class ActorTest(unittest.TestCase):
         self.found, self.answers, self.now, self.error = None, {}, 0, None
         self.actor, self.number = actor.Actor('shop-1', 'default'), 3
         self.actor.responded_at = 0
+        entered(self, mock.patch.object(snapshot_restore, 'reason_to_wait', return_value=None))
         do = self.done.append
         for where, name, what in [
             (group, 'declared', lambda: HOSTS), (actor.time, 'monotonic', lambda: self.now),

@@ -17,6 +17,7 @@ def seen(declared, pods, queues=None, **nodes):
         'statefulset': {'name': 'events', 'namespace': 'shop'}, 'declared': declared, 'queues': queues, 'removals': [],
         'failed_check': None,
         'links': {'wrong': [], 'waits': []}, 'plugins_enabled': True, 'lacks_leader': False, 'shrunk': [], 'lagging': {}, 'orders': {},
+        'may_lag': False, 'other_claims': {},
         'just_deleted': [], 'members': {}, 'claim_uids': {},
         'pods': {name: {'uid': 'u' + name[-1], 'leaving': how == 'stops'} for name, how in names.items() if how != 'away'},
         'nodes': {name: {'node': 'rabbit@' + name, 'running': how != 'gone', 'drained': how == 'drained'}

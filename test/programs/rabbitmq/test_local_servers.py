@@ -167,6 +167,7 @@ class OnThreeServers(unittest.TestCase):
 
     def test_a_removed_member_is_held_without_a_command_and_then_gives_up_its_streams_which_it_can_get_again(self) -> None:
         self.declare('log', 'stream')
+        self.declare('work')
         (self.first.etc / 'members').write_text('1\n')
         self.addCleanup(self.first.configure, 'small')
         self.addCleanup(self.third.shell, 'rabbitmq-upgrade revive')
@@ -176,6 +177,11 @@ class OnThreeServers(unittest.TestCase):
 
         self.order({'uid-orders-2': 'drain'})
         eventually(lambda: self.is_drained(self.third))
+        # its own stopped replica doesn't hold the scale-down
+        self.publish('work', 3)
+        lag, queue = engine.ReplicaLag(), {'name': 'work', 'vhost': '/', 'type': 'quorum', 'members': self.replicas('work'), 'messages': 3}
+        cluster = {'nodes': {'orders-2': {'node': self.third.node, 'running': True, 'drained': True}}, 'queues': [queue]}
+        eventually(lambda: not (lag.check(self.api, cluster, ['orders-2']) or lag.is_undecided))
         self.order({'uid-orders-2': 'shed'})
         eventually(lambda: sorted(self.replicas('log')) == [self.first.node, self.second.node])
         self.order({'uid-orders-2': 'end'})

@@ -1,8 +1,16 @@
 """The annotation by which the controller records that it has scaled its StatefulSet up (controller/recall.py)."""
-from typing import Optional
+from typing import Optional, Tuple
 
 # The declared members, the raised replicas, and the digest of the apply.
 RECALLED = 'cdk8s-patterns/recalled'
+# The number of members when all were last healthy, and the highest number since. Claims beyond that have outdated data, which only a user may start.
+COUNTED = 'cdk8s-patterns/counted-members'
+
+
+def counts(metadata: dict) -> Tuple[int, int]:
+    """Until all members have been healthy once, they are the first number that a controller has seen, and 0."""
+    finished, _, most = ((metadata.get('annotations') or {}).get(COUNTED) or '').partition('/')
+    return (int(finished), int(most)) if finished.isdecimal() and most.isdecimal() else (0, 0)
 
 
 def record(statefulset: dict, members: int, replicas: int) -> str:

@@ -4,6 +4,10 @@ from simulation.loader import Mutation
 # The members' programs make a history slower than those of other engines.
 SEEDS = 100
 MUTATIONS = [
+    Mutation('a restore from snapshots starts empty', 'snapshot_restore.py', 'return backup and', 'return None and',
+             script='statefulset_precedes_the_restored_claims', invariant='expectation'),
+    Mutation('a recovery without binary logs never clones', 'simulation/models/mysql/replication.py', 'if online and not donors:', 'if False:',
+             script='logs_are_purged_during_a_recovery', invariant='expectation'),
     Mutation('the member with all transactions restarts the group', 'healing.py',
              'candidates = [name for name in up_to_date if', 'candidates = [name for name in with_data if',
              script='restart_without_the_newest_members', invariant='rollback'),

@@ -172,6 +172,8 @@ class Group:
         if online and not donors:
             # the threshold doesn't apply if the binary logs are gone
             self.world.count('model clone within the group')
+            # Group Replication does this for its own clone
+            server.set_super_read_only(False)
             server.begin_clone(self.world.random.choice(online))
         elif not donors and seat is not self.primary:
             if now - seat.served_at >= RECOVERY_RETRY_SECONDS or 'ONLINE' not in dict(self.view.states).values():

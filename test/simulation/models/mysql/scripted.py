@@ -167,7 +167,32 @@ def restart_waits_for_an_added_member_without_a_node(stage: Stage) -> Waits:
         stage.stop(ordinal, 0)
 
 
+def statefulset_precedes_the_restored_claims(stage: Stage) -> Waits:
+    stage.annotate('cdk8s-patterns/restores-snapshots', 'nightly')
+    yield 120
+    stage.expect(not stage.model.primary(), 'an empty database has started')
+    # the thread that publishes it isn't modelled
+    stage.expect('apply the claims first' in stage.pod(0).server.actor.gate.reason(), 'the member gives no reason')
+    stage.annotate('cdk8s-patterns/restores-snapshots', '')
+
+
+def logs_are_purged_during_a_recovery(stage: Stage) -> Waits:
+    """Group Replication then clones by itself."""
+    def recovering() -> list:
+        return [seat for seat in stage.model.groups[-1].seats if seat.state == 'RECOVERING']
+    yield 15
+    while 'model clone within the group' not in stage.world.counted:
+        stage.expect(stage.world.now < 2000, 'no recovery has lasted long enough')
+        stage.stop(2, 40)
+        yield 30
+        yield lambda: recovering() or stage.is_healthy()
+        stage.fault('purged_logs')
+        yield stage.is_healthy
+
+
 SCRIPTS = [
+    Script(statefulset_precedes_the_restored_claims, from_start=True, seeds=1),
+    Script(logs_are_purged_during_a_recovery, seeds=2),
     Script(restart_waits_for_an_added_member_without_a_node),
     Script(restart_without_the_newest_members),
     Script(newest_volumes_are_lost, manual=('accept a loss',), allowances=(LAST_COPY.name,)),

@@ -6,6 +6,8 @@ THREE = {'members': 3, 'durability': 'zero-loss', 'confirmDataDeletion': False}
 
 SEEDS = 300
 MUTATIONS = [
+    Mutation('a restore from snapshots starts empty', 'snapshot_restore.py', 'return backup and', 'return None and',
+             script='statefulset_precedes_the_restored_claims', invariant='expectation'),
     Mutation('a failover ignores members that do not respond', 'failover.py', "    if not absent:\n", "    if answers(want, seen):\n",
              seed=21, invariant='promotion', faults=OUTAGE, props=THREE),
     Mutation('a failover ignores the durability', 'failover.py', 'not_paused, synchronous, ', 'not_paused, ',

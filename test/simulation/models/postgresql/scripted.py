@@ -262,7 +262,16 @@ def lost_volume_of_the_only_confirming_replica(stage: Stage) -> Waits:
     yield OUTAGE_SECONDS
 
 
+def statefulset_precedes_the_restored_claims(stage: Stage) -> Waits:
+    stage.annotate('cdk8s-patterns/restores-snapshots', 'nightly')
+    yield 120
+    stage.expect(not stage.model.primary(), 'an empty database has started')
+    stage.expect('apply the claims first' in stage.why(), stage.why())
+    stage.annotate('cdk8s-patterns/restores-snapshots', '')
+
+
 SCRIPTS = [
+    Script(statefulset_precedes_the_restored_claims, from_start=True, seeds=1),
     Script(outage_just_after_a_promotion),
     Script(outage_while_the_old_primary_follows),
     Script(crash_of_the_successor_after_a_bulk_load),

@@ -5,6 +5,16 @@ from simulation.loader import Mutation
 SHELL = 'simulation/models/rabbitmq/scripts.py'
 
 MUTATIONS = [
+    Mutation('a queue that keeps a stopped member names no way out', 'decision.py', ': if that lasts, scale up again', '',
+             script='quick_changes_of_members', invariant='expectation'),
+    Mutation('a recalled member without a node gets no advice', 'placement.py', "pending(seen.get('recalled', []), seen)", '{}',
+             script='recalled_members_find_no_node', invariant='convergence'),
+    Mutation('a new cluster deletes the claims of the earlier one', 'decision.py', ' or wait(earlier_claims.reason_to_wait(seen))', '',
+             script='new_cluster_beside_the_last_copies', invariant='expectation'),
+    Mutation('only its age shows the claim of an earlier cluster', 'earlier_claims.py', ' or ordinal(name) < most', '',
+             script='new_cluster_on_an_emptied_volume', invariant='expectation'),
+    Mutation('a member leaves while another one copies', 'decision.py', "bool(seen['lagging']) or seen['may_lag']", 'False',
+             script='scale_down_while_a_member_copies', invariant='expectation'),
     Mutation('a member is told to leave with the only replica of a queue', 'decision.py',
              'has_replicas(name, seen) or unreplicated_queues(name, seen) else', 'has_replicas(name, seen) else',
              script='messages_in_a_classic_queue', invariant='expectation', guards=('order',)),

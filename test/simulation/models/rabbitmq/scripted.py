@@ -215,8 +215,64 @@ def removed_members_return_beside_a_new_cluster(stage: Stage) -> Waits:
     stage.apply(members=3)
 
 
+def new_cluster_beside_the_last_copies(stage: Stage, loss: str = 'lost_claim') -> Waits:
+    yield 15
+    stage.apply(members=1)
+    stage.stop(1, 0)
+    stage.stop(2, 0)
+    yield 6
+    stage.fault(loss, on=0)
+    stage.cluster.shares_nodes = True
+    yield stage.is_healthy
+    stage.faults.replace_controller_at = stage.world.now
+    yield 90
+    stage.expect(len(stage.cluster.volumes) == 3, 'the last copies were deleted')
+    stage.expect('delete pvc data-orders-1 data-orders-2' in stage.why(), stage.why())
+
+
+def new_cluster_on_an_emptied_volume(stage: Stage) -> Waits:
+    yield from new_cluster_beside_the_last_copies(stage, 'emptied_volume')
+
+
+def scale_down_while_a_member_copies(stage: Stage) -> Waits:
+    yield 15
+    group = queue(stage, 'work').group
+    group.copy_seconds = (150,)
+    stage.fault('emptied_volume', on=0)
+    yield lambda: stage.pod(0).ready
+    stage.apply(members=3)
+    yield 90
+    stage.expect(len(group.current().members) == 5, 'a replica was deleted while another one was empty')
+    stage.expect('is still copying' in stage.why(), stage.why())
+
+
+def quick_changes_of_members(stage: Stage) -> Waits:
+    yield 15
+    stage.apply(members=1)
+    yield lambda: 'step shrink' in stage.world.counted
+    for members in (5, 3, 1):
+        yield stage.world.random.choice((0, 3, 6, 9, 15, 21))
+        stage.apply(members=members)
+    yield 60
+    stage.expect('has stopped' not in stage.why() or 'scale up again' in stage.why(), stage.why())
+
+
+def recalled_members_find_no_node(stage: Stage) -> Waits:
+    yield 15
+    stage.apply(members=1)
+    for ordinal in (1, 2):
+        stage.stop(ordinal, 0)
+        stage.pod(ordinal).volume.node = stage.pod(0).node
+
+
+OVERLOOKED = ('a bootstrap overlooks a volume', 'the user accepts a loss')
 SCALE_UP = ('scale up',)
 SCRIPTS = [
+    *(Script(play, {'whenScaled': 'Delete'}, manual=(*SCALE_UP, 'replacement of a claim'), allowances=OVERLOOKED, seeds=1)
+      for play in (new_cluster_beside_the_last_copies, new_cluster_on_an_emptied_volume)),
+    Script(scale_down_while_a_member_copies, {'members': 5}, seeds=2),
+    Script(recalled_members_find_no_node, manual=('sharing of a node',), seeds=1, recalls=True),
+    Script(quick_changes_of_members, manual=SCALE_UP, recalls=True),
     Script(scale_down_without_controller, {'whenScaled': 'Delete'}),
     Script(scale_down_during_a_restart, {'members': 5}),
     Script(hibernation_during_a_scale_down, {'stream': True}),
@@ -235,8 +291,7 @@ SCRIPTS = [
     Script(volume_is_lost_in_an_interrupted_scale_down, {'members': 5}, manual=SCALE_UP),
     Script(restart_after_an_interrupted_scale_down, manual=SCALE_UP),
     Script(classic_queue_on_a_stopped_member, {'members': 5}, seeds=2, recalls=True),
-    Script(removed_members_return_beside_a_new_cluster, manual=('replacement of a claim',), seeds=2,
-           allowances=('a bootstrap overlooks a volume', 'the user accepts a loss')),
+    Script(removed_members_return_beside_a_new_cluster, manual=('replacement of a claim',), seeds=2, allowances=OVERLOOKED),
     Script(forgotten_member_is_added_again, {'members': 5}, seeds=2),
     Script(forgotten_member_returns_with_another_claim, {'members': 5}, manual=('replacement of a claim',), seeds=1),
 ]

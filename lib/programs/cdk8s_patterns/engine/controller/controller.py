@@ -22,6 +22,7 @@ from ...daemon.status_report import StatusReport
 from .. import hooks, image_check
 from . import apply_progress, import_record
 from .declaration import declared, is_valid_password
+from .deleted_claims import DeletedClaims
 from .order import DELETES, decide, explain_failure
 from .pods import Pods
 from .removed_claims import RemovedClaims
@@ -67,6 +68,7 @@ class Controller:
         self.steps = {**STEPS, **engine.STEPS}
         self.pods, self.volumes = Pods(namespace), Volumes(namespace)
         self.removed_claims = RemovedClaims(self.pods)
+        self.deleted_claims = DeletedClaims(namespace)
         self.secrets = SecretStore(namespace, is_valid_password)
         self.uris, self.system_secret = SecretUris(self.secrets), SystemSecret(engine.MAX_PASSWORD_BYTES)
         self.applied = ApplyStatus(namespace, kube_api.call)
@@ -119,10 +121,10 @@ class Controller:
         problems = self.reconcile_secrets(want)
         seen = self.observe(want)
         self.recall_members(want, seen)
-        problems = self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
+        problems = self.deleted_claims.problems() + self.image_problems(want, seen) + self.system_secret.remember(problems, self.pods)
         problems += self.engine.problems(want, seen) + self.postponed_changes(want, seen) + self.check_backups(want, seen)
         problems += of_volumes + self.volumes.problems(want, self.pods.statefulset, seen['pods'])
-        problems += [*self.volumes.rejections.values(), *self.removed_claims.problems]
+        problems += [*self.volumes.rejections.values(), *self.removed_claims.problems, *self.deleted_claims.errors]
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return
@@ -225,6 +227,7 @@ class Controller:
         claims = self.removed_claims.observe(want)
         members = self.engine.observe(want, pods['pods'])
         return cast(Seen, {**pods, **members, 'gone': self.secrets.missing(want['secrets']), 'provisioned': self.engine.provisioned,
+                           'deleted_claims': self.deleted_claims.observe(pods['pods']),
                            'deletable_claims': claims, 'recalled': [], 'recall': None, 'is_recall_due': False, 'added': []})
 
     def provision_error(self, want: Want) -> Optional[str]:
@@ -252,6 +255,8 @@ class Controller:
         return step, argument
 
     def act(self, want: Want, step: str, argument: Any) -> None:
+        if step in ('evict', 'delete_claim'):
+            self.deleted_claims.confirm()
         if step in DELETES or step in self.engine.DELETES:
             self.pods.withdraw_approval()
         if step == 'evict':

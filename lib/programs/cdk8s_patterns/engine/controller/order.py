@@ -132,7 +132,7 @@ def delete_claim(engine: Engine, want: Want, seen: Seen) -> Optional[Step]:
     if not claims:
         return None
     name = max(claims, key=ordinal)
-    reason = engine.needs_claim(name, want, seen)
+    reason = 'a remaining claim is Terminating' if seen.get('deleted_claims') else engine.needs_claim(name, want, seen)
     if reason:
         return 'wait', 'the claim of the removed member %s is kept: %s' % (name, reason)
     return 'delete_claim', {'member': name, 'uid': claims[name]}
@@ -175,8 +175,8 @@ def outdated_pods(seen: Seen) -> List[str]:
 
 def broken_pods(engine: Engine, seen: Seen) -> List[str]:
     """Returns the outdated pods that are neither ready nor healthy. A replica that only lags is healthy, and can catch up first."""
-    return [name for name in outdated_pods(seen)
-            if not seen['pods'][name]['ready'] and name != seen['leader'] and not engine.healthy(seen['members'].get(name))]
+    return [name for name in outdated_pods(seen) if name not in seen.get('deleted_claims', [])
+            and not seen['pods'][name]['ready'] and name != seen['leader'] and not engine.healthy(seen['members'].get(name))]
 
 
 def update_order(seen: Seen) -> List[str]:

@@ -15,6 +15,8 @@ from .state import Claim, Seen, Want
 
 # What a member reports on its pod while it waits, without data, before its server starts.
 WAITS_EMPTY = ('BootstrapMarkerMissing', 'NodeNeeded')
+SHARE_NODE = ('%s runs on the node that has the volume of %s, and both may have data: to start both, apply '
+              'scheduling.hostSpread PREFERRED, and delete their pods')
 
 
 def free_node(want: Want, seen: Seen) -> Optional[Step]:
@@ -64,11 +66,11 @@ def advice(want: Want, seen: Seen, healthy: Callable[[Any], bool]) -> Optional[s
         empty = [other for other in others if replaceable(other, claim, seen)]
         occupant = next((other for other in others if occupies(other, name, claim, seen) and other not in empty), None)
         if occupant:
-            return ('%s runs on the node that has the volume of %s, and both may have data: to start both, apply '
-                    'scheduling.hostSpread PREFERRED, and delete their pods' % (occupant, name))
+            return SHARE_NODE % (occupant, name)
         if empty:
             return '%s has no data, and may occupy the node that %s needs: if so, move it: %s' % (empty[-1], name, delete_command(empty[-1], seen))
-    return None
+    return next((SHARE_NODE % (other, name) for name, claim in pending(seen.get('recalled', []), seen).items()
+                 for other, pod in sorted(seen['pods'].items()) if occupies(other, name, claim, seen) and not pod['leaving']), None)
 
 
 def pending(names: List[str], seen: Seen) -> Dict[str, Claim]:

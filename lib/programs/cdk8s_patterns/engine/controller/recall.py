@@ -14,14 +14,12 @@ from ...daemon.apply_status import DECLARED
 from ...daemon.status_report import StatusReport
 from ..hooks import Engine
 from ..objects import find
-from ..recall_record import RECALLED, recalled, record
+from ..recall_record import COUNTED, RECALLED, counts, recalled, record
 from ..scale_down import ordinal
 from .placement import occupies, pending
 from .pods import Pods
 from .state import Seen, Want
 
-# The number of members when all were last healthy, and the highest number since. Claims beyond that have outdated data, which only a user may start.
-COUNTED = 'cdk8s-patterns/counted-members'
 # `deploy` and `diff` know it.
 FIELD_MANAGER = 'cdk8s-patterns-recall'
 # Longer than a failover. It also limits how often the controller contends with a tool that reverts the number.
@@ -97,9 +95,7 @@ class Recall:
             ordinals.stop, ordinals.start, reason or 'the removed members have started')
 
     def counts(self) -> Tuple[int, int]:
-        """Until all members have been healthy once, they are the first number that a controller has seen, and 0."""
-        finished, _, most = (self.pods.annotation(COUNTED) or '').partition('/')
-        return (int(finished), int(most)) if finished.isdecimal() and most.isdecimal() else (0, 0)
+        return counts(self.pods.statefulset['metadata'])
 
     def removed(self, want: Want) -> List[str]:
         _, most = self.counts()

@@ -120,6 +120,8 @@ class Observed(Workload):
     provisioned: Optional[str]
     # with `whenScaled: DELETE`, the UID of the claim of each removed member
     deletable_claims: Dict[str, str]
+    # the members whose claims are Terminating
+    deleted_claims: List[str]
     # the removed members that the controller has started again, and its message about that
     recalled: List[str]
     recall: Optional[str]

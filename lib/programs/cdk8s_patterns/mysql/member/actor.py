@@ -223,7 +223,7 @@ class Actor:
             online = healing.online_members(statuses)
             group.join(online[step.why]['name'], [hosts[name] for name in online])
         elif step.what == 'bootstrap':
-            restores = self.gate.restores()
+            restores = None if self.gate.awaits_snapshots(self.me) else self.gate.restores()
             marker = None if restores is None else self.marker.create(mine['uuid'], self.me)
             if not marker or marker.get('founder') != mine['uuid']:
                 return

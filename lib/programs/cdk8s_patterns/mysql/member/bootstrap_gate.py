@@ -1,10 +1,11 @@
-"""The sidecar's checks of the backup path before it starts the group (own_path.py). Without backups, there are none."""
+"""The sidecar's checks before it starts the group: of the backup path (own_path.py), and of a restore from snapshots."""
 import contextlib
 import os
 import time
 from pathlib import Path
 from typing import Optional
 
+from ...engine.member import snapshot_restore
 from ..bootstrap_marker import UNPROVISIONED, Marker
 from . import restore_request
 
@@ -25,6 +26,12 @@ class BootstrapGate:
         """Returns why this member doesn't start the group."""
         why, since = self.waiting
         return why if why and time.monotonic() - since < VALID_SECONDS else None
+
+    def awaits_snapshots(self, me: str) -> bool:
+        why = snapshot_restore.reason_to_wait(me)
+        if why:
+            self.waiting = why, time.monotonic()
+        return bool(why)
 
     def restores(self) -> Optional[bool]:
         """Returns whether the first member restores a backup in place of an empty bootstrap, or None while it waits."""

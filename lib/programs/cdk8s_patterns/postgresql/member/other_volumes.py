@@ -8,7 +8,7 @@ import calendar
 import time
 from typing import Optional
 
-from ...engine.member import displacement, peers
+from ...engine.member import displacement, peers, snapshot_restore
 from ...engine.objects import find
 from ..patroni_state import Store
 from . import member_report
@@ -43,7 +43,7 @@ def reason_to_wait(namespace: str, me: str) -> Optional[str]:
     pods = peers.pods(me)
     unknown = [name for name, claim in claims.items() if claim and may_have_data(claim, pods.get(name))]
     if not unknown:
-        return None
+        return snapshot_restore.reason_to_wait(me)
     return ('no database is bootstrapped until %s has started, whose claim may have data: if it was removed, scale up '
             'again, or delete the claim data-%s' % (unknown[0], unknown[0]))
 

@@ -82,6 +82,12 @@ class Removal(TypedDict):
     held: Optional[str]
 
 
+class OtherClaim(TypedDict):
+    uid: str
+    # than the claim of the first member
+    is_older: bool
+
+
 class Links(TypedDict):
     # the component, the virtual host and the name of each link to update
     wrong: List[List[str]]
@@ -125,6 +131,8 @@ class Seen(state.Observed, Cluster, Settings):
     outsiders: List[str]
     # the UID of the claim of each of these, and of each node without a pod
     claim_uids: Dict[str, str]
+    # of members that aren't in the cluster (earlier_claims.py)
+    other_claims: Dict[str, OtherClaim]
     # the members whose replicas the controller has just tried to delete
     shrunk: List[str]
     # the UIDs of the pods that weren't terminating in the previous loop
@@ -135,5 +143,7 @@ class Seen(state.Observed, Cluster, Settings):
     replicated_elsewhere: List[str]
     # the members with a replica that hasn't caught up, each with one such queue
     lagging: Dict[str, str]
+    # whether a replica may be behind, which the next check decides
+    may_lag: bool
     # the error of a check that blocks no step
     failed_check: Optional[str]

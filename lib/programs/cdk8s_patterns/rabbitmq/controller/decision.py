@@ -14,7 +14,7 @@ from ...engine.controller.diagnosis import unreachable
 from ...engine.controller.order import wait
 from ...engine.hooks import Problem, Step
 from ...engine.scale_down import ordinal
-from . import forgotten, hibernation, membership, settings
+from . import earlier_claims, forgotten, hibernation, membership, settings
 from .broker_state import Cluster, Feature, Member, Queue, Seen, Want
 from .leaders import leader_problems
 from .membership import running
@@ -43,6 +43,7 @@ class Decisions(hooks.Engine[Want, Seen]):
         if lost:
             return 'wait', lost
         commands.update(forgotten.records(commands, seen))
+        commands.update(earlier_claims.records(seen))
         return ('order', commands) if commands != seen['orders'] else None
 
     def problems(self, want: Want, seen: Seen) -> List[Problem]:
@@ -64,6 +65,8 @@ class Decisions(hooks.Engine[Want, Seen]):
         without = lacking_queue_replica(seen)
         if without:
             return grow(without[0], seen)
+        if is_copying(seen):
+            return lagging(seen) or wait(seen['failed_check'])
         why = unconfirmed(name, seen)
         if why:
             return 'wait', why
@@ -85,9 +88,11 @@ class Decisions(hooks.Engine[Want, Seen]):
     def finish(self, want: Want, seen: Seen) -> Optional[Step]:
         """Returns the next step once all pods are up to date and healthy."""
         return (enable(seen) or set_links(seen) or remove(seen) or waiting(seen) or replicate(seen) or disconnected(seen) or lagging(seen)
-                or wait(seen['failed_check']) or wait(in_use(seen)))
+                or wait(seen['failed_check']) or wait(earlier_claims.reason_to_wait(seen)) or wait(in_use(seen)))
 
     def needs_claim(self, name: str, want: Want, seen: Seen) -> Optional[str]:
+        if earlier_claims.is_unrecorded(name, seen):
+            return 'it may be of an earlier cluster'
         return 'it hasn\'t left the cluster' if name in seen['nodes'] else None
 
     def needs_removed_members(self, want: Want, seen: Seen) -> Optional[str]:
@@ -227,9 +232,13 @@ def needed_until(name: str, seen: Seen) -> Optional[str]:
 
 
 def is_safe(seen: Seen) -> bool:
-    """Whether all declared members are running, and have a replica of each quorum queue and stream."""
+    """Whether all declared members are running, and have a replica of each stream, and a current one of each quorum queue."""
     return (seen['queues'] is not None and all(running(name, seen) for name in declared(seen))
-            and not lacking_queue_replica(seen) and not lacking_stream_replica(seen))
+            and not lacking_queue_replica(seen) and not lacking_stream_replica(seen) and not is_copying(seen))
+
+
+def is_copying(seen: Seen) -> bool:
+    return bool(seen['lagging']) or seen['may_lag']
 
 
 def declared(seen: Seen) -> List[str]:

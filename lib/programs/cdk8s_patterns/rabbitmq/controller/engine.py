@@ -10,7 +10,7 @@ from ...engine.controller.declaration import hosts, lacks_password, provisionabl
 from ...engine.controller.pods import claimed
 from ...engine.controller.state import Pod
 from ...engine.observation import poll
-from . import decision, empty_port, forgotten, link, membership, provisioning, settings
+from . import decision, earlier_claims, empty_port, forgotten, link, membership, provisioning, settings
 from .broker_state import Cluster, Member, Node, Queue, Settings, Want
 from .leaders import Leaders
 from .management import LONG_SECONDS, Management
@@ -55,6 +55,8 @@ class Engine(decision.Decisions):
         self.removals = Removals()
         self.leaders, self.lag = Leaders(), ReplicaLag()
         self.plugins_enabled = False
+        # whether the cluster has no account yet
+        self.is_new = False
         self.blocker: Optional[str] = None
         self.member_error: Optional[str] = None
         self.ready_since: Dict[str, float] = {}
@@ -80,7 +82,8 @@ class Engine(decision.Decisions):
         empty = {name: Member(empty=True, serves=False) for name in empty_port.empty_members(pods, self.hosts) if name not in responding}
         outsiders = self.outsiders(pods, responding, cluster)
         return {'members': {**members, **empty}, 'leader': None, 'rejected': self.rejected_settings(pods, members), **cluster, **found,
-                'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster), 'lagging': self.lagging(cluster),
+                'replicated_elsewhere': membership.replicated_elsewhere(pods, cluster), 'lagging': self.lagging(cluster, pods),
+                'may_lag': self.lag.is_undecided, 'other_claims': earlier_claims.observe(self.namespace, want, cluster, self.is_new),
                 'shrunk': [name for name, at in self.shrunk_at.items() if time.monotonic() - at < SHRINK_SECONDS],
                 'just_deleted': self.just_deleted(pods), 'failed_check': self.member_error or self.lag.error or self.leaders.error,
                 'claim_uids': forgotten.claim_uids(self.namespace, [*outsiders, *(name for name in cluster['nodes'] if name not in pods)]),
@@ -108,11 +111,12 @@ class Engine(decision.Decisions):
         before, self.terminating = self.terminating, [pod['uid'] for pod in pods.values() if pod['leaving']]
         return [uid for uid in self.terminating if uid not in before]
 
-    def lagging(self, cluster: Cluster) -> Dict[str, str]:
+    def lagging(self, cluster: Cluster, pods: Dict[str, Pod]) -> Dict[str, str]:
         if cluster['queues'] is None:
             self.lag = ReplicaLag()
             return {}
-        return {member(node): queue for node, queue in self.lag.check(self.management, cluster).items()}
+        leaving = [name for name, pod in pods.items() if pod['leaving']]
+        return {member(node): queue for node, queue in self.lag.check(self.management, cluster, leaving).items()}
 
     def outsiders(self, pods: Dict[str, Pod], responding: List[str], cluster: Cluster) -> List[str]:
         names = [name for name, pod in pods.items() if membership.has_majority(cluster['nodes'], cluster)
@@ -211,6 +215,7 @@ class Engine(decision.Decisions):
         users = {user['name']: user.get('password_hash') for user in self.management.get('users')}
         virtual_hosts = {virtual_host['name'] for virtual_host in self.management.get('vhosts', {'columns': 'name', 'disable_stats': 'true'})}
         accounts = {account['owner'] for account in provisionable(want)}
+        self.is_new = bool(want['databases']) and set(users) <= {'administrator'}
         if not (accounts <= set(users) and {one['name'] for one in want['virtualHosts']} <= virtual_hosts):
             self.provisioned = None
         if self.provisioned == want['digest'] and lacks_password(want, users, matches):

@@ -77,6 +77,8 @@ test.concurrent.each([[[]], [['--server-side']]])('a plain apply with %j works b
 
     await project.synth(version('4')).succeeds(...flags);
     await project.kubectl('rollout', 'restart', 'deployment/worker');
+    // a rollback returns only to a version that was healthy
+    await project.kubectl('rollout', 'status', 'deployment/worker', '--timeout=100s');
     await project.synth(version('5', NO_PROGRAM)).fails('Failed, and rolled back.', ...flags);
   }));
 

@@ -54,7 +54,8 @@ export function chartsOf(source: Source, records: ChartRecord[]): Division {
     const outside = filesOutside(source, record);
     const workloads = [...[...source.files.keys()].filter(isWorkload).map(idOf), ...record?.workloads?.filter((id) => outside.has(id)) ?? []];
     outside.forEach((files, id) => elsewhere.set(id, files));
-    return chartWith(chart, ofChart.flatMap(([, definitions]) => definitions), outside, workloads);
+    const definitions = ofChart.flatMap(([, some]) => some);
+    return { ...chartWith(chart, definitions, outside, workloads), account: source.account };
   });
   return { charts, elsewhere };
 }

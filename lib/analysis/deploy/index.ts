@@ -1,5 +1,6 @@
 export * from './baseline';
 export * from './charts';
+export * from './expired-jobs';
 export * from './inventory';
 export * from './leftovers';
 export * from './marks';

@@ -1,4 +1,4 @@
-import { KubeObject, displayName, podTemplateOf } from '../objects';
+import { KubeObject, displayName, podTemplateOf, selects } from '../objects';
 import { hasEnded, isRunningJob } from '../status';
 import { ObjectSet, componentOf, idOf, isKept, isVersioned, namespaceOf, targetsOfPod } from '../updates';
 import { isDisposable } from './disposable';
@@ -36,8 +36,11 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
   const busy = users.filter(({ kind, metadata }) => kind === 'Job' && metadata.uid).map(partOf);
   // a name with a digest is unique, so a search finds every kind of reference
   const specs = JSON.stringify(users.map(({ spec, data }) => spec ?? data));
+  // no label shows which objects belong to these
+  const plain = new ObjectSet([...keep.keys()]).workloads.filter((object) => !componentOf(object));
   for (const object of removed.filter((one) => !keep.has(one))) {
-    const user = isVersioned(object) ? undefined : current.find((one) => refersTo(one, object));
+    const user = isVersioned(object) ? undefined
+      : current.find((one) => refersTo(one, object)) ?? plain.find((one) => selectsPodsOf(object, one));
     const isNeeded = isVersioned(object)
       ? specs.includes(object.metadata.name) || OPTIONAL_USERS.some((type) => unread.includes(type))
       : componentOf(object) && !object.kind.endsWith('Job') && busy.includes(partOf(object));
@@ -104,6 +107,14 @@ function usersBeside(pruned: KubeObject[], { manifests, live }: Inventory): Kube
     .filter((object) => !declared.get(idOf(object)) && !isPruned(object) && !object.metadata.deletionTimestamp)
     .filter((object) => object.kind === 'Job' ? isRunningJob(object) : !hasEnded(object));
   return [...manifests.filter(({ spec }) => spec), ...running];
+}
+
+/** Whether an object, such as a Service, a policy or a budget, is for the pods of a workload, and not for all pods. */
+function selectsPodsOf(object: KubeObject, workload: KubeObject): boolean {
+  const { kind, spec } = object;
+  const selector = kind === 'Service' ? { matchLabels: spec?.selector } : spec?.podSelector ?? spec?.selector;
+  return namespaceOf(object) === namespaceOf(workload) && !podTemplateOf(object)
+    && !selects(selector, {}) && selects(selector, podTemplateOf(workload)?.metadata?.labels);
 }
 
 /** Whether the pods of a workload need an object. */

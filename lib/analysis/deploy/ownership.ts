@@ -1,3 +1,4 @@
+import { posix } from 'path';
 import { KubeObject, displayName } from '../objects';
 import { grouped } from '../status';
 import { ObjectSet, idOf, listed } from '../updates';
@@ -65,19 +66,33 @@ export function collisionOf(charts: SourceChart[], { manifests, own, elsewhere, 
       const found = live.get(idOf(entry.object));
       return found && holds(one, entry, found);
     }));
-    const { objects, files } = charts.find((chart) => isSameChart(chart, record))!;
+    const { objects, files, account } = charts.find((chart) => isSameChart(chart, record))!;
     const workloads = entries.map(({ object }) => object).filter(isWorkload);
     const isAtRisk = workloads.some((object) => !elsewhere.has(idOf(object)) || (!isPlain(record) && objects.some(isWorkload)));
     if (isAtRisk && !workloads.some((object) => declared.get(idOf(object)))) {
       return `the chart ${record.name} was deployed with ${listed(workloads.map(displayName))}, and now has none of its workloads: ${solution}`;
     }
-    const [before, now] = [entries.flatMap((entry) => entry.files ?? []), objects.flatMap((object) => files?.get(idOf(object)) ?? [])]
-      .map((locations) => locations.flatMap((file) => repositoryOf(file) ?? []));
-    if (before.length > 0 && now.length > 0 && !now.some((repository) => before.includes(repository))) {
+    const inGit = [entries.map((entry) => entry.files), objects.map((object) => files?.get(idOf(object)))]
+      .map((locations) => locations.flatMap((some) => some ?? []).filter(repositoryOf));
+    const [before, now] = inGit.map((locations) => locations.map(repositoryOf));
+    if (areDisjoint(before, now)) {
       return `the objects of the chart ${record.name} were deployed from the repository ${before[0]}, and this is ${now[0]}: ${solution}`;
+    }
+    const [from, to] = [record.account, account]
+      .map((name, i) => inGit[i].map((file) => `${posix.dirname(file)} of ${name ?? 'no account'}`));
+    const dropped = workloads.filter((object) => !declared.get(idOf(object)) && !elsewhere.has(idOf(object)));
+    const addsWorkload = objects.some((object) => isWorkload(object) && !workloads.map(idOf).includes(idOf(object)));
+    if (areDisjoint(from, to) && dropped.length > 0 && addsWorkload) {
+      return `the chart ${record.name} was deployed from ${from[0]} with ${listed(dropped.map(displayName))}, `
+        + `and ${to[0]} has other workloads: ${solution}`;
     }
   }
   return undefined;
+}
+
+/** An empty list is unknown, and proves no difference. */
+function areDisjoint<T>(some: T[], others: T[]): boolean {
+  return some.length > 0 && others.length > 0 && !some.some((one) => others.includes(one));
 }
 
 /** Returns the record of a chart outside of the source, without the objects that the source takes. */

@@ -26,12 +26,23 @@ export function continues(source: Source, record: ChartRecord): boolean {
   const entries = currentEntries(record);
   const covered = entries.filter(({ files }) => files?.some((file) => covers(source, file)));
   const read = new Set([...declared.values()].flat());
+  if (read.size === 1 && isUnrelated(covered.map(({ object }) => object), [...source.files.keys()])) {
+    return false;
+  }
   if (overlaps(covered) || covered.some(({ files }) => files!.some((file) => read.has(file)))) {
     return true;
   }
   const hasSameFile = entries.some(({ object, files = [record.name] }) =>
     declared.get(idOf(object))?.some((file) => files.some((other) => mayBeSameFile(file, other))));
-  return hasSameFile && (record.workloads ? isSameApp(source, record.workloads) : overlaps(entries));
+  const withoutLocation = entries.filter(({ files }) => files === undefined);
+  return hasSameFile && (overlaps(withoutLocation) || isSameApp(source, record.workloads ?? []));
+}
+
+/** One pipe or scratch file can carry anything in turn. If both contents have workloads, `collisionOf` decides. */
+function isUnrelated(before: KubeObject[], now: KubeObject[]): boolean {
+  const ids = before.filter(({ kind }) => kind !== 'Namespace').map(idOf);
+  return ids.length > 0 && !now.some((object) => ids.includes(idOf(object)))
+    && !(before.some(isWorkload) && now.some(isWorkload));
 }
 
 /** Whether the same files now have a workload of a record in another namespace. */

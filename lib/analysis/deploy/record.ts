@@ -27,6 +27,8 @@ interface ChartOrigin extends ChartName {
   readonly isWhole?: boolean;
   /** For plain files, the workloads by which a copy in another folder is recognised. */
   readonly workloads?: string[];
+  /** That of the source. */
+  readonly account?: string;
 }
 
 /** What the cluster remembers of a chart. */
@@ -70,14 +72,14 @@ export function isRecorded({ uid, application, fingerprints }: Entry, live: Kube
 
 /** Returns the record to write before an apply, which no later run can roll back to. `predicted`: the result of its dry run. */
 export function recordBefore(chart: SourceChart, record: ChartRecord | undefined, live: ObjectSet, predicted: ObjectSet): ChartRecord {
-  const { name, namespace, isWhole, workloads } = chart;
+  const { name, namespace, isWhole, workloads, account } = chart;
   const entries = new Map(record?.entries.map((entry) => [idOf(entry.object), entry]));
   for (const object of chart.objects) {
     const fingerprints = [live, predicted].flatMap((objects) => objects.get(idOf(object)) ?? []).map(fingerprintOf);
     entries.set(idOf(object), { ...entryOf(chart, object, live), fingerprints: [...new Set(fingerprints)] });
   }
   const previous = `the last deploy of the chart ${name} hasn't succeeded, and its version may have run`;
-  return { name, namespace, isWhole, workloads, entries: [...entries.values()], previous };
+  return { name, namespace, isWhole, workloads, account, entries: [...entries.values()], previous };
 }
 
 /** Adds the UIDs of the objects that an apply has returned. */
@@ -91,7 +93,7 @@ export function recordApplied(record: ChartRecord, applied: ObjectSet): ChartRec
 
 /** Returns the record of a chart that is running. `left`: the objects outside of it that a later run may prune. */
 export function recordAfter(chart: SourceChart, record: ChartRecord, live: ObjectSet, left: ObjectSet): ChartRecord {
-  const { name, namespace, isWhole, workloads, objects } = chart;
+  const { name, namespace, isWhole, workloads, account, objects } = chart;
   const declared = new ObjectSet(objects);
   const isOutside = (object: KubeObject): boolean => !declared.get(idOf(object)) && Boolean(chart.files?.has(idOf(object)) && live.get(idOf(object)));
   const entries: Entry[] = objects.map((object) =>
@@ -107,7 +109,7 @@ export function recordAfter(chart: SourceChart, record: ChartRecord, live: Objec
     ...objects.map((object) => isInCluster(object) ? { ...object, data: undefined, binaryData: undefined } : object),
     ...typeof record.previous === 'string' ? [] : record.previous.filter(isOutside),
   ];
-  return { name, namespace, isWhole, workloads, entries, previous };
+  return { name, namespace, isWhole, workloads, account, entries, previous };
 }
 
 /** Notes objects that a plan has reported. Without a UID and a fingerprint, they are never pruned. */

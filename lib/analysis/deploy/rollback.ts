@@ -42,9 +42,11 @@ export function rollbackOf(now: Aftermath): Rollback {
   const update = updateOf(previous.all, manifests);
   const changed = [...update.added, ...update.removed, ...update.changes.filter(({ fields }) => fields.length > 0).map(({ after }) => after)];
   const existed = (object: KubeObject): boolean => before.live.get(idOf(object)) !== undefined;
-  const jobs = update.added.filter(({ kind }) => kind === 'Job').flatMap((job) => live.get(idOf(job)) ?? []);
+  // the apply also runs a Job of the previous version again if it was gone
+  const created = manifests.filter((job) => job.kind === 'Job' && !(previous.get(idOf(job)) && existed(job)));
+  const jobs = created.flatMap((job) => live.get(idOf(job)) ?? []);
   const started = jobs.filter((job) => hasStarted(job, live));
-  const expired = update.added.filter((job) => job.spec.ttlSecondsAfterFinished !== undefined && !live.get(idOf(job)));
+  const expired = created.filter((job) => job.spec.ttlSecondsAfterFinished !== undefined && !live.get(idOf(job)));
   const rolledBack = [...previous.all, ...manifests.filter((object) => !previous.get(idOf(object)))];
   const obstacles = [
     ...changed.length === 0 ? ['the manifests are those of the last successful deploy'] : [],

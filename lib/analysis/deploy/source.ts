@@ -9,6 +9,8 @@ export interface Source {
   readonly files: Map<KubeObject, string[]>;
   /** The locations of the files and folders that were read. */
   readonly roots: string[];
+  /** The user or organisation that has the git repository. */
+  readonly account?: string;
   /** The namespace of a record whose objects have none. */
   readonly namespace: string;
 }

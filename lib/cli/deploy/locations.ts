@@ -3,14 +3,15 @@ import { basename, dirname, join, relative, resolve, sep } from 'path';
 import { outputOf } from '../program';
 
 /** Returns where a path is, in the form of `Source`. The path needn't exist: it may be one of a git revision. */
-export function locationOf(path: string): string {
+export function locationOf(path: string): { location: string; account?: string } {
   const absolute = withoutLinks(resolve(path));
   let folder = absolute;
   while (!existsSync(join(folder, '.git')) && dirname(folder) !== folder) {
     folder = dirname(folder);
   }
-  const repository = existsSync(join(folder, '.git')) ? repositoryAt(folder) : undefined;
-  return repository ? within(`git:${repository}`, folder, absolute) : absolute.split(sep).join('/');
+  const [repository, account] = existsSync(join(folder, '.git')) ? originAt(folder) : [];
+  const location = repository ? within(`git:${repository}`, folder, absolute) : absolute.split(sep).join('/');
+  return { location, account };
 }
 
 /** Returns the location of a file, given that of a folder around it. */
@@ -23,12 +24,14 @@ function withoutLinks(path: string): string {
     ? realpathSync(path) : join(withoutLinks(dirname(path)), basename(path));
 }
 
-/** Returns the last part of the origin's URL, which has no credentials, and is the same for mirrors and forks. */
-function repositoryAt(folder: string): string | undefined {
+/** Returns the last two parts of the origin's URL, without credentials. Mirrors and forks differ in the account. */
+function originAt(folder: string): [repository?: string, account?: string] {
   try {
     const url = outputOf('git', ['-C', folder, 'config', 'remote.origin.url']).toString().trim();
-    return /([\w.-]+?)(\/?\.git)?\/?$/.exec(url)?.[1];
+    const path = url.toLowerCase().replace(/(\/?\.git)?\/?$/, '');
+    const [, account, repository] = /(?:([\w.-]+)[/:])?([\w.-]+)$/.exec(path) ?? [];
+    return [repository, account];
   } catch {
-    return undefined;
+    return [];
   }
 }

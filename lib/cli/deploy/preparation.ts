@@ -71,7 +71,8 @@ export class Preparation {
     const isRecorded = (): boolean => this.site.charts.every((chart, i) =>
       chart.objects.flatMap((object) => live.get(idOf(object)) ?? []).every((object) => hasMark(object, chart))
       && differences(essenceOf(own[i]), essenceOf(recordAfter(chart, own[i], live, left))).length === 0);
-    if (plan.objects.length + plan.prune.length + plan.strays.unreported.length > 0 || status.state !== 'done' || takesOver || !isRecorded()) {
+    const isRunning = status.state === 'done' && !manifests.some((object) => live.get(idOf(object))?.metadata.deletionTimestamp);
+    if (plan.objects.length + plan.prune.length + plan.strays.unreported.length > 0 || !isRunning || takesOver || !isRecorded()) {
       return undefined;
     }
     this.invocation.print([...reportOf(status, snapshot.now), 'Up to date.'].join('\n'));

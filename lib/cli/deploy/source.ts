@@ -19,6 +19,7 @@ export interface Definition {
   /** The locations of its file, and of the argument that named it. */
   readonly file: string;
   readonly root: string;
+  readonly account?: string;
 }
 
 /** A source with the last definition of each object, and the errors for those that differ from it. */
@@ -49,9 +50,11 @@ function definitionsIn(source: string, warn: Invocation['warn']): Definition[] {
   const { origins } = readManifests(source, warn);
   const isPipe = PIPE.test(source);
   const path = existsSync(source) ? source : /:(.*)/s.exec(source)?.[1] ?? 'dist';
+  const { location, account } = locationOf(isPipe ? '.' : path);
   // no folder includes a pipe
-  const root = isPipe ? `pipe:${locationOf('.')}/standard input` : locationOf(path);
-  return [...origins].map(([object, { file, line }]) => ({ object, place: `${file}:${line}`, root, file: isPipe ? root : within(root, path, file) }));
+  const root = isPipe ? `pipe:${location}/standard input` : location;
+  return [...origins].map(([object, { file, line }]) =>
+    ({ object, place: `${file}:${line}`, root, account, file: isPipe ? root : within(root, path, file) }));
 }
 
 /** Gives each object its namespace, and rejects kinds that the cluster won't have. */
@@ -70,6 +73,7 @@ export function placedIn(cluster: ClusterReader, definitions: Definition[], name
   const byObject = [...grouped(placed, ({ object }) => idOf(object)).values()];
   return {
     namespace,
+    account: definitions[0].account,
     roots: [...new Set(definitions.map(({ root }) => root))],
     files: new Map(byObject.map((all) => [all[all.length - 1].object, [...new Set(all.map(({ file }) => file))]])),
     duplicates: byObject.filter((all) => all.some(({ object }) => differences(object, all[0].object).length > 0)).map(duplicate),

@@ -75,7 +75,89 @@ describe('plain files', () => {
 
     await deploy(folderWith({ 'deployment.yaml': app('api', { version: 2 }) }));
     expect(await running()).toBe('api,web');
+    await deploy(folderWith({ 'deployment.yaml': app('web', { version: 2 }) }));
+    expect(await running()).toBe('api,web');
   });
+
+  test('that pass through one scratch file in turn don\'t prune each other', async () => {
+    const file = join(folderWith({}), 'rendered.yaml');
+    for (const version of [1, 2]) {
+      for (const [name, type] of [['a', 'ConfigMap'], ['b', 'app'], ['c', 'ConfigMap']] as const) {
+        writeFileSync(file, JSON.stringify(app(name, { type, version })));
+        await deploy(file, 0, '0 to delete');
+      }
+    }
+    expect(await running()).toBe('a,b,c');
+  });
+});
+
+describe('an app with the same chart and a common workload', () => {
+  const withCache = (name: string) => [...app(name), ...app('cache')];
+
+  test.each([
+    ['another account', 'all.yaml', 'b/infra', 'all.yaml'],
+    ['another account', 'main.k8s.yaml', 'b/infra', 'main.k8s.yaml'],
+    ['another folder', 'shop/main.k8s.yaml', 'a/infra', 'blog/main.k8s.yaml'],
+  ])('is refused from %s than %s, unlike a copy', async (_, first, repository, second) => {
+    await deploy(checkout('a/infra', { [first]: withCache('shop') }));
+
+    await deploy(checkout(repository, { [second]: withCache('blog') }), 2, 'has other workloads');
+    await deploy(checkout(repository, { [second]: [...withCache('shop'), ...app('more')] }));
+  });
+
+  test('is the next version if only the spelling of its repository differs', async () => {
+    await deploy(checkout('Acme/Infra', { 'main.k8s.yaml': withCache('shop') }));
+    await deploy(checkout('acme/infra/', { 'main.k8s.yaml': withCache('blog') }), 0, 'deleted Deployment one/shop');
+  });
+});
+
+describe('a Job', () => {
+  function job(item: Partial<Item> = {}, ttlSecondsAfterFinished?: number) {
+    const [{ metadata, spec }] = app('migrate', item);
+    const template = { spec: { ...spec.template.spec, restartPolicy: 'Never' } };
+    return [{ apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template, ttlSecondsAfterFinished } }];
+  }
+
+  test('that is deleted as soon as it ends is judged by its event', async () => {
+    await deploy(shop(app('api'), job({}, 0)));
+    await deploy(shop(app('api'), job({ fault: 'crash' }, 0)), 1, /the Job migrate has failed.*not rolled back/s);
+  });
+
+  test('of the previous version prevents a rollback only if this apply has run it again', async () => {
+    await deploy(shop(app('api'), job()));
+    await deploy(shop(app('api', { fault: 'crash' }), job()), 1, 'Failed, and rolled back');
+    await mockWorld.kubectl('delete', job());
+
+    await deploy(shop(app('api', { fault: 'crash' }), job()), 1, 'Job one/migrate has started');
+  });
+});
+
+test.each(['Secret/one/keys', 'Deployment/one/api'])('%s isn\'t deployed while it is being deleted', async (id) => {
+  await deploy(shop(app('api'), keys(1)));
+  mockWorld.cluster.objects.get(id)!.metadata.deletionTimestamp = '2001-01-01T00:00:00Z';
+
+  await deploy(shop(app('api'), keys(1)), 2, 'is being deleted');
+  mockWorld.cluster.objects.delete(id);
+  await deploy(shop(app('api'), keys(1)));
+});
+
+test('a removed StatefulSet keeps the objects that select its pods, until it is deleted', async () => {
+  const object = (apiVersion: string, kind: string, name: string, spec: object) =>
+    ({ apiVersion, kind, metadata: { name, namespace: 'one' }, spec });
+  const [[{ spec }], [claim]] = [app('db'), app('data', { type: 'volume' })];
+  const set = object('apps/v1', 'StatefulSet', 'db', { ...spec, replicas: 0, volumeClaimTemplates: [claim] });
+  await deploy(shop(app('api'), [
+    set,
+    object('v1', 'Service', 'peers', { selector: spec.selector.matchLabels, ports: [{ port: 1 }] }),
+    object('networking.k8s.io/v1', 'NetworkPolicy', 'guard', { podSelector: spec.selector }),
+    object('networking.k8s.io/v1', 'NetworkPolicy', 'all', { podSelector: {} }),
+  ]));
+
+  await deploy(shop(app('api')), 0, 'StatefulSet one/db uses it', '--allow=data-removed');
+  expect(await running()).toBe('api,db,guard,peers');
+  await mockWorld.kubectl('delete', [set]);
+  await deploy(shop(app('api')));
+  expect(await running()).toBe('api');
 });
 
 test.each(['all.yaml', 'shop.k8s.yaml'])('%s of a stage prunes nothing of one that it reaches into', async (file) => {

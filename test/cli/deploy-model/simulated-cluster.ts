@@ -6,7 +6,9 @@ import { IMAGES, containerOf, contentOf, isBroken } from './items';
 const RESOURCES = [
   'namespaces v1 false Namespace', 'pods v1 true Pod', 'events v1 true Event', 'secrets v1 true Secret',
   'configmaps v1 true ConfigMap', 'persistentvolumeclaims v1 true PersistentVolumeClaim',
-  'deployments apps/v1 true Deployment', 'replicasets apps/v1 true ReplicaSet',
+  'deployments apps/v1 true Deployment', 'replicasets apps/v1 true ReplicaSet', 'jobs batch/v1 true Job',
+  'statefulsets apps/v1 true StatefulSet', 'services v1 true Service',
+  'networkpolicies networking.k8s.io/v1 true NetworkPolicy',
 ].join('\n');
 const CONFIG = { contexts: [{ name: 'simulated', context: {} }], clusters: [{ cluster: { server: 'none' } }] };
 const REVISION = { 'deployment.kubernetes.io/revision': '1' };
@@ -66,8 +68,9 @@ export class SimulatedCluster {
 
   private write(object: KubeObject, isDry: boolean): KubeObject {
     const resourceVersion = `${this.writes += 1}`;
-    const uid = this.objects.get(idOf(object))?.metadata.uid ?? resourceVersion;
-    const written = { ...object, metadata: { ...object.metadata, uid, resourceVersion, generation: 1 } };
+    const { uid = resourceVersion, deletionTimestamp } = this.objects.get(idOf(object))?.metadata ?? {};
+    const metadata = { ...object.metadata, uid, deletionTimestamp, resourceVersion, generation: 1 };
+    const written = { ...object, metadata };
     if (!isDry) this.objects.set(idOf(object), written);
     return written;
   }
@@ -75,8 +78,19 @@ export class SimulatedCluster {
   private list(namespace: string): KubeObject[] {
     return [...this.objects.values()]
       .filter(({ kind, metadata }) => kind !== 'Secret' && metadata.namespace === namespace)
-      .flatMap((object) => [object, ...containerOf(object) ? childrenOf(object) : []]);
+      .flatMap((object) => object.kind === 'Job' ? ended(object)
+        : [object, ...object.kind === 'Deployment' ? childrenOf(object) : []]);
   }
+}
+
+/** Returns a Job with its result, or only its last event if it has no time to live. */
+function ended(job: KubeObject): KubeObject {
+  const { name, namespace, uid } = job.metadata;
+  const [count, type, reason] = isBroken(job)
+    ? ['failed', 'Failed', 'BackoffLimitExceeded'] : ['succeeded', 'Complete', 'Completed'];
+  const event = { metadata: { name, namespace, uid: `of ${uid}` }, involvedObject: { uid }, reason, message: reason };
+  return job.spec.ttlSecondsAfterFinished === 0 ? { apiVersion: 'v1', kind: 'Event', ...event }
+    : { ...job, status: { [count]: 1, conditions: [{ type, status: 'True' }] } };
 }
 
 function childrenOf(deployment: KubeObject): KubeObject[] {

@@ -12,8 +12,8 @@ public class Client {
     String url = System.getenv("JDBC");
     if (System.getenv("TUNED") != null) {
       url += url.contains("?") ? "&" : "?";
-      url += isMysql ? "connectTimeout=2000&socketTimeout=15000" : "connectTimeout=2&socketTimeout=15";
-      pool.setValidationTimeout(1000);
+      url += isMysql ? "connectTimeout=2000&socketTimeout=10000" : "connectTimeout=2&socketTimeout=10";
+      pool.setValidationTimeout(250);
     }
     pool.setJdbcUrl(url);
     pool.setUsername(System.getenv("USERNAME"));

@@ -39,7 +39,7 @@ function restricted(pod: any, containers: any[]): string[] {
 /** Whether a container is exempt from the restricted standard, and within the baseline. */
 function isAsBuilt({ securityContext = {} }: any, isExempt: (check: string) => boolean): boolean {
   const { runAsNonRoot, privileged, capabilities } = securityContext;
-  return runAsNonRoot === false && privileged === false && capabilities === undefined && ['CKV_K8S_20', 'CKV_K8S_23', 'CKV_K8S_37'].every(isExempt);
+  return runAsNonRoot === false && privileged === false && !capabilities?.add && ['CKV_K8S_20', 'CKV_K8S_23', 'CKV_K8S_37'].every(isExempt);
 }
 
 function ofContainer({ securityContext = {}, resources = {}, image, imagePullPolicy }: any, isExempt: (check: string) => boolean): string[] {

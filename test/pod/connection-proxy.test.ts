@@ -32,7 +32,8 @@ describe('the proxy of a connection', () => {
     const orders = aDatabase(chart, { databases: [{ name: 'a' }, { name: 'b' }] });
     const api = aWebApp(chart, { sidecars: [{ name: 'agent', image: 'ghcr.io/acme/agent:1.0.0' }] });
 
-    [orders.database('a'), orders.database('b'), aDatabase(chart, {}, 'stock')].forEach((to) => api.connectTo(to, PROXY));
+    [orders.database('a'), orders.database('b'), aDatabase(chart, {}, 'stock')]
+      .forEach((to) => api.connectTo(to, PROXY));
 
     const { initContainers, hostAliases } = podOf(chart);
     expect(namesOf(initContainers)).toEqual(['proxy-orders-primary', 'proxy-stock-primary', 'agent']);
@@ -69,10 +70,12 @@ describe('the proxy of a connection', () => {
   test('is added to a workload of another chart, from the mirror and with a numeric user', () => {
     const chart = aChart();
     const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls: ServerTls.certManager('ca') });
-    PatternDefaults.of(chart).set({ registryMirrors: { 'docker.io': 'mirror.test' }, imagePull: { secrets: ['pull'] } });
+    PatternDefaults.of(chart)
+      .set({ registryMirrors: { 'docker.io': 'mirror.test' }, imagePull: { secrets: ['pull'] } });
     const [labels, containers] = [{ app: 'reports' }, [{ name: 'reports', image: 'ghcr.io/acme/reports:2.0.0' }]];
     const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
-    const reports = new ApiObject(chart, 'r', { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'r' }, spec });
+    const reports = new ApiObject(chart, 'r',
+      { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'r' }, spec });
 
     ForeignWorkload.of(reports).connectTo(aDatabase(chart, { engine }), PROXY);
 

@@ -16,6 +16,8 @@ const DRIVERS = {
 }[engine.clients.driver as string]!;
 const STATES = ['idle', 'sending', 'waiting'];
 const SERVING_SECONDS = IS_POSTGRESQL ? 40 : 30;
+/** Twice its socket timeout, and two seconds for each other connection of the pool: it validates in whole seconds. */
+const CONNECTOR_J_SECONDS = 42;
 const UNLOCKED_SECONDS = 60;
 /** How long the node stays away. */
 const AWAY_SECONDS = 70;
@@ -48,8 +50,10 @@ async function expectRecovery(service: string, lost: KubeObject, variants: Omit<
       for (const driver of DRIVERS) {
         const seconds = STATES.map((state) =>
           LATE_SECONDS + secondsToSuccess(lines, `${driver} ${state}`, since + LATE_SECONDS * 1000));
-        print(93, `${service}, ${driver}, ${name}: ${STATES.map((one, i) => `${one} ${shown(seconds[i])}`).join(', ')}`);
-        if (name !== 'defaults' && Math.max(...seconds) > SERVING_SECONDS) slow.push(`${driver}, ${name}`);
+        const times = STATES.map((state, i) => `${state} ${shown(seconds[i])}`);
+        print(93, `${service}, ${driver}, ${name}: ${times.join(', ')}`);
+        const limit = driver === 'connector-j' && name === 'settings' ? CONNECTOR_J_SECONDS : SERVING_SECONDS;
+        if (name !== 'defaults' && Math.max(...seconds) > limit) slow.push(`${driver}, ${name}`);
       }
     }
   });
@@ -92,7 +96,8 @@ describe('open connections', () => {
     const [lostNode, node] = [await nodeBeside(...servers), primary.spec.nodeName];
     const play = (role: string, ...names: string[]) => ['python3', '/clients/locks.py', role, ...names];
     const routes = IS_POSTGRESQL ? ['direct', 'pooled'] : ['direct'];
-    const locksOf = (route: string) => (IS_SQL ? ['idle', 'replying', 'running'] : ['idle']).map((is) => `${route}-${is}`);
+    const states = IS_SQL ? ['idle', 'replying', 'running'] : ['idle'];
+    const locksOf = (route: string) => states.map((state) => `${route}-${state}`);
     const locks = routes.flatMap(locksOf);
     const holders = routes.map((name) =>
       ({ name, node: lostNode, pooled: name === 'pooled', command: play('hold', ...locksOf(name)) }));

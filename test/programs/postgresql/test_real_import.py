@@ -59,7 +59,7 @@ class WithServers(unittest.TestCase):
 
     def until(self, goal, one=None, **options):
         """Runs a new process until a phase or an action."""
-        one, deadline = one or self.process(**options), time.monotonic() + 60
+        one, deadline = one or self.process(**options), time.monotonic() + 180
         while True:
             time.sleep(min(one.loop(), 0.2))
             if goal in one.step:

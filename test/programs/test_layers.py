@@ -63,8 +63,10 @@ class Layers(unittest.TestCase):
         self.assertCountEqual(TREES, graphlib.TopologicalSorter(IMPORTS).static_order())
 
     def test_only_optional_features_are_imported_in_functions(self):
+        # the entry points of the preStop hook, which each member has, and whose change must restart none
+        hook = {'postgresql.member.force_deletion': {'postgresql.member.member', 'engine.member.switchover'}}
         for module, tree in TREES.items():
-            for target in set(imported(module, ast.walk(tree))) - IMPORTS[module]:
+            for target in set(imported(module, ast.walk(tree))) - IMPORTS[module] - hook.get(module, set()):
                 self.assertIn(target, TREES)
                 self.assertRegex(target, r'^(expansion|backup|%s\.(backup|upgrade))\.|^engine\.controller\.recall$' % module.split('.')[0], module)
 

@@ -1,9 +1,9 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { containersOf } from '../analysis/objects';
-import { Defaults, mirrored, warnNow } from '../core';
+import { Defaults, addExemptions, mirrored, tidy, warnNow } from '../core';
 import { changeLate } from '../core/manifest';
-import { RuntimeOptions, addRuntimeDefaults, prepareNewClaims, rejectedScratchOf, unmetNeedOf } from '../pod';
+import { RuntimeOptions, addRuntimeDefaults, digestExemptions, prepareNewClaims, rejectedScratchOf, unmetNeedOf } from '../pod';
 import { AppObjects, addInputsDigest, pythonOf, templateOf } from '../workload';
 
 /** What is added to the patched pods of an app. */
@@ -34,8 +34,9 @@ export function completePods(scope: Construct, workload: ApiObject, changes: Pod
     containers.flatMap((container) => rejectedScratchOf(template.spec, container) ?? [])
       .forEach((problem) => warnNow(scope, 'scratch-without-sticky-bit', problem));
     // a Job would run again
-    if (manifest.kind !== 'Job' && changes.fsGroup === undefined) {
-      prepareNewClaims(template.spec, python);
+    if (manifest.kind !== 'Job' && changes.fsGroup === undefined && prepareNewClaims(template.spec, python)) {
+      const annotations = addExemptions(manifest.metadata.annotations, digestExemptions(python()));
+      manifest.metadata = tidy({ ...manifest.metadata, annotations }, true);
     }
     if (!changes.keepsTemplate) {
       addInputsDigest(objects, manifest, template);

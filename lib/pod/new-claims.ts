@@ -35,9 +35,9 @@ const AS_OWNER: k8s.SecurityContext = {
  *
  * Docker gives a new volume the owner of the image's folder. A new disk belongs to root and to `fsGroup`, which a
  * process leaves when it changes from root to another user. That user is unknown here, and the app's image may have no
- * `chmod`, so `pythonImage` returns the image to use.
+ * `chmod`, so `pythonImage` returns the image to use. Returns whether the pod needs the container.
  */
-export function prepareNewClaims(pod: any, pythonImage: () => string): void {
+export function prepareNewClaims(pod: any, pythonImage: () => string): boolean {
   const containers: k8s.Container[] = containersOf(pod);
   const { fsGroup, runAsUser } = pod.securityContext ?? {};
   const mounts = containers
@@ -45,7 +45,7 @@ export function prepareNewClaims(pod: any, pythonImage: () => string): void {
     .flatMap(({ volumeMounts = [] }) => volumeMounts.filter((mount) => isWritableClaim(pod, mount)));
   // without fsGroup, the modes are left to the image or to the platform
   if (mounts.length === 0 || fsGroup === undefined || containers.some(({ name }) => name === NAME)) {
-    return;
+    return false;
   }
   const volumeMounts = [...new Map(mounts.map((mount) => [`${mount.name}/${mount.subPath}`, mount])).values()]
     .map(({ name, subPath }, index) => ({ name, subPath, mountPath: `/claims/${index}` }));
@@ -61,6 +61,7 @@ export function prepareNewClaims(pod: any, pythonImage: () => string): void {
     volumeMounts,
   };
   pod.initContainers = [tidy(container), ...pod.initContainers ?? []];
+  return true;
 }
 
 /** A mount without a volume in the pod is of a claim template. */

@@ -25,7 +25,7 @@ export interface Application extends Deployed {
   /** Stores a text, and returns the paths whose responses must contain it. */
   store(browser: Browser, text: string): Promise<string[]>;
   /** For the scenario of lost nodes: a request that needs the database, and the seconds after which it must succeed again. */
-  readonly load?: { readonly method: string; readonly path: string; readonly body?: string; readonly seconds: number };
+  readonly load?: { readonly method: string; readonly path: string; readonly seconds: number };
   /** Whether a volume ties it to its node. */
   readonly hasVolume?: boolean;
 }
@@ -104,7 +104,7 @@ export function keepsItsData(application: Application): void {
       await kubectl(['delete', 'pods', '-l', DATABASE_PRIMARY], { seconds: RECOVERY_SECONDS });
       await serving();
     }
-    const [before, lost, request] = [await store(), await primary(), browser.request(load.method, load.path, load.body)];
+    const [before, lost, request] = [await store(), await primary(), browser.request(load.method, load.path)];
 
     const { seconds, summary } = await outageWithout(lost.spec.nodeName, [lost], request);
     print(0, `${name}, without the primary's node: ${summary}`);

@@ -3,7 +3,7 @@ import { keepsItsData } from './keeps-its-data';
 
 describe('the starter of Spring Boot, with a note', () => keepsItsData({
   recipe: springBoot, name: 'spring-boot', port: 8080, host: 'app.example.com', page: '/notes',
-  load: { method: 'POST', path: '/notes', body: 'note', seconds: 40 },
+  load: { method: 'GET', path: '/notes', seconds: 40 },
 
   async store(browser, text) {
     await browser.send('POST', '/notes', text);

@@ -17,7 +17,7 @@ def steps(event='DELETED', uid='own', role='primary', replicas=3, step=SWITCHOVE
     statefulset = None if replicas is None else {'metadata': {}, 'spec': {'replicas': replicas}}
     with mock.patch.dict(os.environ, POD_UID='own'), mock.patch.object(kube_api, 'read', return_value='token'), \
             mock.patch.object(kube_api, 'connect') as connect, mock.patch.object(member, 'Member') as hook, \
-            mock.patch.object(peers, 'find_statefulset', return_value=statefulset), \
+            mock.patch.object(peers, 'find_statefulset', return_value=statefulset), mock.patch('time.sleep', done.append), \
             mock.patch.object(force_deletion, 'signal_patroni', done.append), mock.patch.object(logger, 'warning'):
         connect().getresponse.return_value = [json.dumps({'type': event, 'object': pod})]
         hook().observe().step = step
@@ -30,7 +30,7 @@ def steps(event='DELETED', uid='own', role='primary', replicas=3, step=SWITCHOVE
 
 class ForceDeletion(unittest.TestCase):
     def test_a_primary_releases_the_lock_while_patroni_can_write_nothing(self):
-        self.assertEqual(steps(), [SIGSTOP, SWITCHOVER, SIGKILL, SIGCONT])
+        self.assertEqual(steps(), [SIGSTOP, SWITCHOVER, 1.5, SIGKILL, SIGCONT])
 
     def test_patroni_continues_if_that_fails(self):
         self.assertEqual(steps(error=OSError('Unauthorized')), [SIGSTOP, SIGCONT])

@@ -6,6 +6,7 @@ the pod after two. The kubelet's call needs up to a second to start Python, so i
 import contextlib
 import os
 import signal
+import time
 from pathlib import Path
 
 from ...common import logger
@@ -13,6 +14,9 @@ from ...engine.member import peers
 from ...engine.scale_down import SWITCHOVER, is_scaled_down
 from . import runtime_config
 from .system_passwords import SOCKET
+
+# Until kube-proxy's next update. A stopped server refuses connections, but those to a removed pod hang.
+REFUSING_SECONDS = 1.5
 
 
 def step_down(me: str, programs: str, data: str) -> None:
@@ -31,6 +35,7 @@ def step_down(me: str, programs: str, data: str) -> None:
             # Patroni would write its address to the replacement pod, and the election would wait two seconds for it
             signal_patroni(signal.SIGSTOP)
             member.switchover(seen, away=False)
+            time.sleep(REFUSING_SECONDS)
             signal_patroni(signal.SIGKILL)
     except ERRORS as error:
         logger.warning('the force-deleted primary has failed to release the leader lock: %s' % error)

@@ -12,5 +12,6 @@ export { isPlain, isWorkload } from './recognition';
 export * from './record';
 export * from './rollback';
 export * from './source';
+export * from './superseded';
 export { isDisposable } from './disposable';
 export { hasStarted } from './started';

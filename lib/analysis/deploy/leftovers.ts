@@ -1,15 +1,17 @@
 import { KubeObject, displayName, podTemplateOf, selects } from '../objects';
-import { hasEnded, isRunningJob } from '../status';
-import { ObjectSet, componentOf, idOf, isKept, isVersioned, namespaceOf, targetsOfPod } from '../updates';
+import { OPERATOR_CLUSTER, hasEnded, isRunningJob } from '../status';
+import { ObjectSet, componentOf, idFor, idOf, isKept, isVersioned, namespaceOf, targetsOfPod } from '../updates';
 import { isDisposable } from './disposable';
 import type { Inventory } from './inventory';
 import { constructOf } from './order';
-import { Owners, holds, managerOf } from './ownership';
+import { Owners, adopterOf, holds, managerOf } from './ownership';
 import { applicationOf, isRecorded } from './record';
 import { hasStarted } from './started';
 
 /** The types that may name a ConfigMap, and that a user may be unable to list. */
 const OPTIONAL_USERS = ['ControllerRevision', 'CronJob', 'DaemonSet'];
+/** Kubernetes would delete these with their owner. */
+const WITH_DATA = ['PersistentVolumeClaim', 'Secret', 'StatefulSet', OPERATOR_CLUSTER];
 
 /** The objects that have left the manifests. */
 export interface Leftovers {
@@ -22,10 +24,10 @@ export interface Leftovers {
 export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftovers {
   const { live, unread } = inventory;
   const removed = removedObjects(inventory);
-  const withData = removed.filter((object) => ['Cluster', 'StatefulSet'].includes(object.kind) && reasonToKeep(object)).map(constructOf);
+  const withData = removed.filter((object) => ['Cluster', 'StatefulSet'].includes(object.kind) && reasonToKeep(object, live)).map(constructOf);
   const keep = new Map<KubeObject, string | undefined>();
   for (const object of removed.filter((one) => !isVersioned(one))) {
-    const reason = reasonToKeep(object);
+    const reason = reasonToKeep(object, live);
     const isBusy = object.kind === 'Job' && isRunningJob(object) && hasStarted(object, live);
     if (reason || isBusy || withData.includes(constructOf(object))) {
       keep.set(object, reason);
@@ -48,7 +50,29 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
       keep.set(object, user && `${displayName(user)} uses it`);
     }
   }
+  keepRights(removed, keep, inventory);
   return { prune: removed.filter((object) => !keep.has(object)), keep };
+}
+
+/** Whether Kubernetes deletes an object with another. */
+export function isOwnedBy({ metadata }: KubeObject, owner: KubeObject): boolean {
+  return metadata.ownerReferences?.some(({ uid }: any) => uid === owner.metadata.uid) ?? false;
+}
+
+/** A removed ServiceAccount that remains keeps its bindings, and a binding outside of the manifests keeps its Role. */
+function keepRights(removed: KubeObject[], keep: Leftovers['keep'], { manifests, live }: Inventory): void {
+  const names = (binding: KubeObject, object: KubeObject): boolean => [binding.roleRef ?? [], binding.subjects ?? []].flat()
+    .some(({ kind, name, namespace }) => idFor(kind, namespace || namespaceOf(binding), name) === idOf(object));
+  const isPruned = (object: KubeObject): boolean => removed.includes(object) && !keep.has(object);
+  const keepFor = (object: KubeObject, user?: KubeObject) => user && keep.set(object, `${displayName(user)} uses it`);
+  const declared = new ObjectSet(manifests);
+  const bindings = live.ofType('RoleBinding').filter((binding) => !declared.get(idOf(binding)));
+  for (const binding of bindings.filter(isPruned)) {
+    keepFor(binding, live.ofType('ServiceAccount').find((account) => keep.has(account) && names(binding, account)));
+  }
+  for (const role of live.ofType('Role').filter(isPruned)) {
+    keepFor(role, bindings.find((binding) => !isPruned(binding) && names(binding, role)));
+  }
 }
 
 /** Returns the objects that an earlier plan has reported as removed, and that can't be pruned for lack of proof. */
@@ -85,12 +109,19 @@ export function hasRunningJob({ kind, metadata: { uid } }: KubeObject, live: Obj
 
 const runsOnce = (object: KubeObject): boolean => object.kind === 'Job' && componentOf(object) === 'job';
 
-function reasonToKeep(object: KubeObject): string | undefined {
+function reasonToKeep(object: KubeObject, live: ObjectSet): string | undefined {
   if (object.metadata.namespace === undefined) {
     return 'it is cluster-wide';
   }
   if (!isDisposable(object)) {
     return 'it may hold data';
+  }
+  if (adopterOf(object)) {
+    return `${adopterOf(object)} has it too`;
+  }
+  const dependent = live.ofType(...WITH_DATA).find((one) => isOwnedBy(one, object));
+  if (dependent) {
+    return `${displayName(dependent)} would be deleted with it`;
   }
   return isKept(object) && !runsOnce(object) ? 'an annotation excludes it from pruning' : undefined;
 }

@@ -27,6 +27,12 @@ export function managerOf({ metadata: { annotations, labels, managedFields = [] 
   return mark && `${MARKS[mark]} (${mark})`;
 }
 
+/** Returns the owner or the tool that has an object too. Nothing shows whether it came before or after `deploy`. */
+export function adopterOf({ metadata: { labels, ownerReferences } }: KubeObject): string | undefined {
+  const [owner] = ownerReferences ?? [];
+  return owner ? `the ${owner.kind} ${owner.name}` : Object.entries(SETS).find(([label]) => labels?.[label])?.[1];
+}
+
 /** Whether an entry still counts. It doesn't if only other charts mark the object since they took it over or recreated it. */
 export function holds(record: ChartRecord, { isMarked, uid }: Entry, live?: KubeObject): boolean {
   return live === undefined || marksOn(live).length === 0 || hasMark(live, record) || (!isMarked && (uid ?? live.metadata.uid) === live.metadata.uid);
@@ -72,23 +78,26 @@ export function collisionOf(charts: SourceChart[], { manifests, own, elsewhere, 
     if (isAtRisk && !workloads.some((object) => declared.get(idOf(object)))) {
       return `the chart ${record.name} was deployed with ${listed(workloads.map(displayName))}, and now has none of its workloads: ${solution}`;
     }
-    const inGit = [entries.map((entry) => entry.files), objects.map((object) => files?.get(idOf(object)))]
-      .map((locations) => locations.flatMap((some) => some ?? []).filter(repositoryOf));
-    const [before, now] = inGit.map((locations) => locations.map(repositoryOf));
+    const read = objects.flatMap((object) => files?.get(idOf(object)) ?? []);
+    const [before, now] = [entries.flatMap((entry) => entry.files ?? []), read]
+      .map((locations) => locations.flatMap((file) => repositoryOf(file) ?? []));
     if (areDisjoint(before, now)) {
       return `the objects of the chart ${record.name} were deployed from the repository ${before[0]}, and this is ${now[0]}: ${solution}`;
     }
-    const [from, to] = [record.account, account]
-      .map((name, i) => inGit[i].map((file) => `${posix.dirname(file)} of ${name ?? 'no account'}`));
-    const dropped = workloads.filter((object) => !declared.get(idOf(object)) && !elsewhere.has(idOf(object)));
-    const addsWorkload = objects.some((object) => isWorkload(object) && !workloads.map(idOf).includes(idOf(object)));
-    if (areDisjoint(from, to) && dropped.length > 0 && addsWorkload) {
-      return `the chart ${record.name} was deployed from ${from[0]} with ${listed(dropped.map(displayName))}, `
-        + `and ${to[0]} has other workloads: ${solution}`;
+    const isOtherAccount = Boolean(record.account && account && record.account !== account);
+    const dropped = entries
+      .filter(({ object }) => isWorkload(object) && !declared.get(idOf(object)) && !elsewhere.has(idOf(object)))
+      .filter((entry) => isOtherAccount || (record.isWhole && areDisjoint(foldersOf(entry.files), foldersOf(read))));
+    if (dropped.length > 0) {
+      const origin = isOtherAccount ? `the account ${record.account}` : foldersOf(dropped[0].files)[0];
+      return `the chart ${record.name} was deployed from ${origin} `
+        + `with ${listed(dropped.map(({ object }) => displayName(object)))}, and this source has other workloads: ${solution}`;
     }
   }
   return undefined;
 }
+
+const foldersOf = (files: string[] = []): string[] => files.map((file) => posix.dirname(file));
 
 /** An empty list is unknown, and proves no difference. */
 function areDisjoint<T>(some: T[], others: T[]): boolean {

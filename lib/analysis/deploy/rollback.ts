@@ -6,6 +6,7 @@ import type { Inventory } from './inventory';
 import { isAutoscaler } from './order';
 import { isWorkload } from './recognition';
 import { SourceChart, driftedFields, fingerprintOf, isNamedByContent } from './record';
+import { unrestored } from './round-trip';
 import { unsafeChanges } from './safe-changes';
 import { hasStarted } from './started';
 
@@ -56,6 +57,7 @@ export function rollbackOf(now: Aftermath): Rollback {
     ...changedByOthers(previous, now).map((object) => `${displayName(object)} was changed or deleted during this deploy`),
     ...[...started, ...expired].flatMap((job) => obstacleOf(job, manifests) ?? []),
     ...unsafeChanges(update, live),
+    ...unrestored(update, before.live),
     ...analyzeUpdate(manifests, rolledBack).findings.filter(({ effect }) => HARMFUL.includes(effect))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),
   ];

@@ -67,14 +67,22 @@ function filesOf(workload: KubeObject, objects: ObjectSet): object {
   return files;
 }
 
-/** In a rolling update of a Deployment, both versions use a volume at once. Otherwise the new version may convert it. */
+/** Whether a pod of the previous version runs until one of the new version is ready. */
+function overlaps({ kind, spec: { replicas, strategy } }: KubeObject): boolean {
+  const { maxSurge, maxUnavailable } = strategy?.rollingUpdate ?? {};
+  const stopsAll = parseInt(maxUnavailable) >= (String(maxUnavailable).endsWith('%') ? 100 : replicas);
+  return kind === 'Deployment' && strategy.type !== 'Recreate' && parseInt(maxSurge) !== 0 && !stopsAll;
+}
+
+/** A version that has a volume for itself may convert it. */
 function convertingImages({ type, before, after }: Change, live: ObjectSet): string[] {
-  const { type: strategy, rollingUpdate } = after.spec.strategy ?? {};
-  const stopsFirst = type === 'StatefulSet' || strategy === 'Recreate' || parseInt(rollingUpdate?.maxSurge) === 0;
-  if (!stopsFirst || dataMounts(after).length === 0) {
+  const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
+  const [old, next] = [before, after].map(imagesOf);
+  const isIdle = type === 'CronJob' && !live.ofType('Job').some((job) =>
+    job.metadata.ownerReferences?.[0]?.name === after.metadata.name && imagesOf(job).join() === next.join());
+  if (dataMounts(after).length === 0 || isIdle || overlaps(after)) {
     return [];
   }
-  const [old, next] = [before, after].map((object) => containersOf(podTemplateOf(object).spec).map(({ image }): string => image));
   return [...new Set(next)].filter((image) => !old.includes(image) && !isNeverPulled(image, after, live));
 }
 

@@ -1,5 +1,6 @@
 import type { KubeObject } from '../objects';
 import { ROUTES } from '../updates';
+import { diagnoseBarePod } from './bare-pods';
 import { ClusterView, conditionOf } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnoseCronJob, diagnoseJob } from './jobs';
@@ -23,6 +24,7 @@ export const RULES = new Map<string, Rule>([
   ['Deployment', diagnoseWorkload],
   ['StatefulSet', diagnoseWorkload],
   ['Job', diagnoseJob],
+  ['Pod', diagnoseBarePod],
   ['CronJob', diagnoseCronJob],
   ['Service', loadBalancer],
   ['Gateway', hasCondition('Programmed')],

@@ -21,6 +21,9 @@ export interface Approved {
 
 /** The steps before the apply: the plan, the checks, the confirmation and the lock. */
 export class Preparation {
+  /** The text of the last plan, and whether the user has confirmed it. */
+  private shown = { text: '', isConfirmed: false };
+
   constructor(private readonly site: Site, private readonly invocation: Invocation, private readonly signal: AbortSignal) {}
 
   /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
@@ -29,8 +32,7 @@ export class Preparation {
     const before = await this.site.survey();
     const plan = planOf(before, this.invocation.options, this.site.source.duplicates);
     checkOwners(this.site, before, plan, this.invocation.options['take-over']);
-    warningsOf(this.site, before, plan, this.invocation.options).forEach((line) => this.invocation.warn(line));
-    this.invocation.print(planText(plan, before.manifests, this.site.kubectl.flags, this.invocation.options['dry-run']));
+    this.show({ plan, before });
     try {
       return this.earlyResult({ plan, before }) ?? await this.checkAndLock({ plan, before });
     } catch (error) {
@@ -39,6 +41,16 @@ export class Preparation {
       }
       await this.site.store.release();
       return this.run();
+    }
+  }
+
+  private show({ plan, before }: Approved): void {
+    const { options, print, warn } = this.invocation;
+    const text = planText(plan, before.manifests, this.site.kubectl.flags, options['dry-run']);
+    if (text !== this.shown.text) {
+      this.shown = { text, isConfirmed: false };
+      warningsOf(this.site, before, plan, options).forEach((line) => warn(line));
+      print(text);
     }
   }
 
@@ -85,9 +97,12 @@ export class Preparation {
     const namespaces = await this.missingNamespaces(before);
     namespaces.forEach(({ metadata }) => print(`The namespace ${metadata.name} will be created.`));
     let predicted = await this.dryRun({ plan, before }, namespaces, 'nothing was changed');
-    if (options['dry-run'] || !await this.isConfirmed(plan)) {
-      print(options['dry-run'] ? 'The dry run has passed. Nothing was changed.' : 'Nothing was changed.');
-      return options['dry-run'] ? ExitCode.OK : ExitCode.FAILED;
+    if (options['dry-run']) {
+      print('The dry run has passed. Nothing was changed.');
+      return ExitCode.OK;
+    }
+    if (this.needsConfirmation(plan)) {
+      return this.ask(plan);
     }
     this.signal.throwIfAborted();
     if (namespaces.length > 0) {
@@ -114,6 +129,7 @@ export class Preparation {
   private dryRun({ plan, before: { manifests, live } }: Approved, namespaces: KubeObject[], outcome: string): Promise<ObjectSet> {
     const served = [...new Set([...namespaces, ...manifests])].filter((object) => this.site.cluster.serves(resourceOf(object)));
     const dependent = served.filter((object) => namespaces.some(({ metadata }) => metadata.name === object.metadata.namespace)
+      || (object.kind === 'Pod' && !live.get(idOf(object)))
       || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));
     const changed = manifests.filter((manifest) => plan.objects.some(({ action, object }) => action === 'changed' && idOf(object) === idOf(manifest)));
     const adviceFor = ({ message }: Error): string => /Apply failed with \d+ conflict/.test(message) ? ': take these fields with --force-conflicts' : '';
@@ -121,14 +137,22 @@ export class Preparation {
       .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}${adviceFor(error)}`)));
   }
 
-  private async isConfirmed({ prune, findings }: Plan): Promise<boolean> {
+  private needsConfirmation({ prune, findings }: Plan): boolean {
     const { options, confirm } = this.invocation;
     const isFinal = findings.some(({ effect, allowed }) => ['data-loss', 'irreversible'].includes(effect) && !allowed);
     const isAstray = foreignNamespaces(this.site.manifests, options).length > 0;
-    if (confirm === undefined || options.yes || (prune.length === 0 && !isFinal && !isAstray)) {
-      return true;
+    return confirm !== undefined && !options.yes && !this.shown.isConfirmed && (prune.length > 0 || isFinal || isAstray);
+  }
+
+  /** The cluster can change while the prompt is open, so a yes leads to a new plan. */
+  private async ask({ prune }: Plan): Promise<Approved | ExitCode> {
+    const question = prune.length > 0 ? 'Deploy, and delete the objects that are marked with -?' : 'Deploy despite these warnings?';
+    this.shown.isConfirmed = await this.invocation.confirm!(question, this.signal);
+    if (this.shown.isConfirmed) {
+      return this.run();
     }
-    return confirm(prune.length > 0 ? 'Deploy, and delete the objects that are marked with -?' : 'Deploy despite these warnings?', this.signal);
+    this.invocation.print('Nothing was changed.');
+    return ExitCode.FAILED;
   }
 }
 

@@ -1,6 +1,6 @@
 import {
   OldFailures, ProbeWatch, Rollback, SourceChart, isAutoscaler, isSameChart, leftoversOf, recordAfter, recordApplied, recordReported, reportedIn,
-  rollbackOf, startOrder, unwellIn, withExpiredJobs,
+  rollbackOf, startOrder, superseded, unwellIn, withExpiredJobs,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { State, constructName, isRunningJob, unappliedField } from '../../analysis/status';
@@ -22,8 +22,8 @@ export class Rollout {
   /** The end of the wait for the rollout, and later of that for the rollback. */
   private deadline = 0;
   private readonly rewritten: string[] = [];
-  /** The objects as the applies of this run have returned them. */
-  private readonly applied: KubeObject[] = [];
+  /** The objects as their last apply in this run has returned them, by their identity. */
+  private readonly applied = new Map<string, KubeObject>();
 
   constructor(
     private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation, private readonly signal: AbortSignal,
@@ -152,7 +152,7 @@ export class Rollout {
     }
     store.records = store.records.map((record) => charts.some((chart) => isSameChart(chart, record)) ? recordApplied(record, applied) : record);
     this.rewritten.push(...objects.filter((object) => unappliedField(object, applied.get(idOf(object)) ?? object)).map(idOf));
-    this.applied.push(...applied.all);
+    applied.all.forEach((object) => this.applied.set(idOf(object), object));
     await this.mark(charts, applied);
     const terminating = listed(applied.all.filter(({ metadata }) => metadata.deletionTimestamp).map(displayName));
     if (terminating !== '') {
@@ -180,14 +180,18 @@ export class Rollout {
   private async wait(objects: KubeObject[], before: Survey, probes?: ProbeWatch): Promise<Reading> {
     const reader = await this.patiently(() => this.site.readerOf(objects, this.rewritten));
     const oldFailures = new OldFailures(before);
-    const awaited = new ObjectSet(objects);
-    const applied = this.applied.filter((object) => awaited.get(idOf(object)));
+    const applied = objects.flatMap((object) => this.applied.get(idOf(object)) ?? []);
     const read = async (since?: number): Promise<Reading> => {
       const { snapshot, status } = await this.patiently(() => reader.read(since));
       const judged = oldFailures.judge(probes?.judge(status, snapshot.now) ?? status, snapshot);
       return { snapshot, status: withExpiredJobs(judged, snapshot, applied) };
     };
-    return waitForResult({ read }, (this.deadline - Date.now()) / 1000, this.invocation, POLL_MS, this.signal);
+    const reading = await waitForResult({ read }, (this.deadline - Date.now()) / 1000, this.invocation, POLL_MS, this.signal);
+    const changed = listed(superseded(applied, before.live, new ObjectSet(reading.snapshot.live)).map(displayName));
+    if (reading.status.state === 'done' && changed !== '') {
+      throw new InputError(`${changed} has got another version since the apply: check who has changed it`);
+    }
+    return reading;
   }
 
   private patiently<T>(call: () => Promise<T>): Promise<T> {

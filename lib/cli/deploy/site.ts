@@ -1,6 +1,6 @@
-import { Division, Inventory, SourceChart, chartsOf, isSameChart, marksOn } from '../../analysis/deploy';
+import { Division, Inventory, SourceChart, chartsOf, isDisposable, isOwnedBy, isSameChart, marksOn } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
-import { ObjectSet, idOf } from '../../analysis/updates';
+import { ObjectSet, idOf, isVersioned } from '../../analysis/updates';
 import type { Invocation } from '../command';
 import { RELATED } from '../diff/live-objects';
 import { ClusterReader, resourceOf } from '../input/cluster';
@@ -9,6 +9,9 @@ import { Reading, StatusReader } from '../status/reader';
 import { RecordStore } from './record-store';
 import { PlacedSource, placedIn, readSource } from './source';
 import { ClusterWriter } from './writer';
+
+/** The API server's own limit for a request. */
+const LIST_SECONDS = 60;
 
 /** The cluster at one moment. */
 export interface Survey extends Inventory, Reading {}
@@ -76,17 +79,32 @@ export class Site {
     const own = this.charts.map(({ name, namespace }) => this.store.records.find((record) => isSameChart({ name, namespace }, record))
       ?? { name, namespace, entries: [], previous: `no deploy of the chart ${name} has succeeded yet` });
     const named = [...manifests, ...own.flatMap(({ entries }) => entries.map(({ object }) => object))];
-    const resources = ['ControllerRevision.apps', ...RELATED, ...named.map(resourceOf)];
+    const bindings = named.some(({ kind }) => kind === 'Role') ? ['RoleBinding.rbac.authorization.k8s.io'] : [];
+    const resources = ['ControllerRevision.apps', ...RELATED, ...bindings, ...named.map(resourceOf)];
     const scope = { declared: manifests, namespaces: this.namespacesOf(named), resources, withLogs: false };
     const reading = await new StatusReader(this.kubectl, scope, await this.clusterWith(manifests)).read();
     const { unread } = reading.snapshot;
     const unlisted = named.filter((object) => unread.some((type) => idOf(object).startsWith(`${type}/`)));
     const objects = [...reading.snapshot.live, ...await this.writer.send(['get', '--ignore-not-found'], unlisted)];
+    const [recorded, declared] = [new ObjectSet(named), new ObjectSet(manifests)];
+    const removed = objects.filter((object) => recorded.get(idOf(object)) && !declared.get(idOf(object)));
+    objects.push(...await this.secretsOf(removed.filter((object) => isDisposable(object) && !isVersioned(object))));
     const live = new ObjectSet([...new Map(objects.map((object) => [idOf(object), object])).values()]);
     const marked = named.flatMap((object) => live.get(idOf(object)) ?? []).flatMap(marksOn).map(([, namespace]) => namespace);
     const beside = await this.store.readBeside([...scope.namespaces, ...marked]);
     const others = [...this.store.records.filter((record) => !own.includes(record)), ...beside];
     return { ...reading, manifests, own, others, unread, live, elsewhere: this.division.elsewhere };
+  }
+
+  /** Returns the Secrets that objects own, if the user may list them. Tokens and certificates can be issued again. */
+  private async secretsOf(owners: KubeObject[]): Promise<KubeObject[]> {
+    const secrets: KubeObject[] = [];
+    for (const namespace of new Set(owners.flatMap(({ metadata }) => metadata.namespace ?? []))) {
+      const args = ['get', 'Secret', `--namespace=${namespace}`, '--field-selector=type=Opaque', '--output=jsonpath={.items}'];
+      const output = await this.kubectl.run(args, { harmless: /\(Forbidden\)/, seconds: LIST_SECONDS });
+      secrets.push(...JSON.parse(output.trim() || '[]'));
+    }
+    return secrets.filter((secret) => owners.some((owner) => isOwnedBy(secret, owner)));
   }
 
   private async clusterWith(objects: KubeObject[]): Promise<ClusterReader> {

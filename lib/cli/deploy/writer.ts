@@ -8,8 +8,8 @@ import { Waiting } from '../waiting';
 
 /** The time limit of a call. Admission webhooks may delay each object. */
 const SECONDS = { call: 90, object: 5, deletion: 600 };
-/** A dry run creates nothing, so it misses the namespace or the Role that the same apply creates. */
-const NOT_YET = /(namespaces|(cluster)?role(binding)?s\.rbac\S+) "[^"]+" not found$/;
+/** A dry run creates nothing, so it misses the namespace, the Role or the needs of a Pod that the same apply creates. */
+const NOT_YET = /(namespaces|serviceaccount|RuntimeClass|(cluster)?role(binding)?s\.rbac\S+) "[^"]+" not found$|no PriorityClass with name/;
 /** The rejections that the change of another object in the same apply may end, by its kind. */
 const LIFTED_BY = { LimitRange: /usage per \w+ is/, ResourceQuota: /exceeded quota/, StorageClass: /must support resize/ };
 /** The API server uses a changed definition a moment after it has stored it. */

@@ -62,6 +62,17 @@ test.each([[true, 'rollout'], [false, 'not-applied']])('other replicas, autoscal
   expect(constructs[0].diagnoses).toMatchObject([{ cause }]);
 });
 
+test.each([
+  ['Pending', 'False', 'waiting'], ['Running', 'True', 'done'],
+  ['Succeeded', 'False', 'done'], ['Failed', 'False', 'failed'],
+])('a Pod of the manifests in the phase %s, with Ready=%s, is %s', (phase, status, state) => {
+  const metadata = { name: 'a', namespace: 'shop' };
+  const declared = [{ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'a', image: 'a:1' }] } }];
+  const live = [{ ...clusterAfter(declared).all[0], status: { phase, conditions: [{ type: 'Ready', status }] } }];
+
+  expect(statusOf({ now: 0, namespaces: ['shop'], declared, live, unread: [], logs: {} }).state).toBe(state);
+});
+
 test('diff warns of a removed HelmRelease, and takes no namespace for default', () => {
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'a' } };
 

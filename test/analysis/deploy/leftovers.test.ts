@@ -66,6 +66,8 @@ describe('pruning keeps', () => {
   test.each<[string, object]>([
     ['was recreated', { uid: 'other' }],
     ['Helm has adopted', { annotations: { 'meta.helm.sh/release-name': 'a' } }],
+    ['an operator has adopted', { ownerReferences: [{ kind: 'Thing', name: 'a', uid: 'a' }] }],
+    ['kapp has adopted', { labels: { ...manifestsOf(scaled)[0].metadata.labels, 'kapp.k14s.io/app': '1' } }],
     ['another application has taken', { labels: {} }],
   ])('an object that %s', (_, metadata) => {
     const inventory = deployed(scaled, web());

@@ -128,6 +128,48 @@ describe('a failed deploy is not rolled back', () => {
   });
 });
 
+describe('with plain objects', () => {
+  const templateOf = (image: string, pod = {}) => ({
+    spec: {
+      containers: [{ name: 'a', image, volumeMounts: [{ name: 'a', mountPath: '/a' }] }],
+      volumes: [{ name: 'a', persistentVolumeClaim: { claimName: 'a' } }],
+      ...pod,
+    },
+  });
+  const deployment = (spec = {}, pod = {}) => raw('apps/v1', 'Deployment', { spec: { template: templateOf('a:1', pod), ...spec } });
+  const settings = (data: object) => raw('v1', 'ConfigMap', { data });
+  const nodeSelector = { disk: 'ssd' };
+
+  test.each([
+    ['DaemonSet', undefined, true], ['Deployment', 2, true], ['Deployment', '100%', true], ['Deployment', 1, false], ['Deployment', '25%', false],
+  ])('a %s with two pods and maxUnavailable %s may have converted its claim: %s', (kind, maxUnavailable, expected) => {
+    const spec = maxUnavailable ? { replicas: 2, strategy: { rollingUpdate: { maxUnavailable } } } : {};
+    const versions = ['a:1', 'a:2'].map((image) => raw('apps/v1', kind, { spec: { ...spec, template: templateOf(image) } }));
+
+    expect(obstaclesOf(deployed(...versions)).includes('may have converted')).toBe(expected);
+  });
+
+  test.each([['a:1', false], ['a:2', true]])('a CronJob with a run of %s may have converted its claim: %s', (ran, expected) => {
+    const versions = ['a:1', 'a:2'].map((image) => raw('batch/v1', 'CronJob', { spec: { jobTemplate: { spec: { template: templateOf(image) } } } }));
+    const metadata = { name: 'run', namespace: 'shop', ownerReferences: [{ name: 'raw' }] };
+    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template: templateOf(ran) } };
+
+    expect(obstaclesOf(beside(deployed(...versions), job)).includes('may have converted')).toBe(expected);
+  });
+
+  test.each<[string, Build, Build, (live: any) => unknown]>([
+    ['data.b', settings({ a: '1' }), settings({ a: '1', b: '2' }), ({ data }) => data.b = '2'],
+    ['spec.replicas', deployment({ replicas: 1 }), deployment({ replicas: 5 }), ({ spec }) => spec.replicas = 5],
+    ['nodeSelector', deployment(), deployment({}, { nodeSelector }), ({ spec }) => spec.template.spec.nodeSelector = nodeSelector],
+    ['serviceAccountName', deployment(), deployment({}, { serviceAccountName: 'a' }), () => {}],
+  ])('there is no rollback that wouldn\'t restore %s', (field, before, after, change) => {
+    const inventory = deployed(before, after);
+    change(inventory.before.live.all[0]);
+
+    expect(obstaclesOf(inventory)).toMatch(new RegExp(`wouldn't be as before in .*${field}`));
+  });
+});
+
 test.each([[NOT_PULLED, 0], [{ running: {} }, 1], [{ terminated: {} }, 1], [{ waiting: { reason: 'ContainerCreating' } }, 1]])(
   'a new image on a volume, in the state %j, makes %i obstacles', (state, count) => {
     const inventory = deployed(stateful(), stateful({ image: 'ghcr.io/acme/queue:2.4.0' }));

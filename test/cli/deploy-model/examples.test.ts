@@ -16,9 +16,14 @@ beforeEach(() => mockWorld = new SimulatedWorld());
 const app = (name: string, item: Partial<Item> = {}) =>
   objectsOf({ type: 'app', namespace: 'one', name, version: 1, ...item });
 const keys = (version: number) => app('keys', { type: 'Secret', version });
-const shop = (...objects: object[][]) => folderWith({ 'shop.k8s.yaml': objects.flat() });
+const dist = folderWith({});
 const running = async () =>
   (await mockWorld.objects()).map(({ metadata }) => metadata.name).filter((name) => name !== RECORD).sort().join();
+
+function shop(...objects: object[][]) {
+  writeFileSync(join(dist, 'shop.k8s.yaml'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects.flat() }));
+  return dist;
+}
 
 async function deploy(source: string, code = 0, message: string | RegExp = '', ...flags: string[]) {
   expect(await mockWorld.deploy([source, ...flags])).toEqual({ code, output: expect.stringMatching(message) });
@@ -102,7 +107,15 @@ describe('an app with the same chart and a common workload', () => {
     await deploy(checkout('a/infra', { [first]: withCache('shop') }));
 
     await deploy(checkout(repository, { [second]: withCache('blog') }), 2, 'has other workloads');
+    await deploy(checkout(repository, { [second]: app('cache') }), 2, 'has other workloads');
     await deploy(checkout(repository, { [second]: [...withCache('shop'), ...app('more')] }));
+  });
+
+  test('is refused outside of a repository, until it takes the chart over', async () => {
+    await deploy(folderWith({ 'shop.k8s.yaml': withCache('shop') }));
+
+    await deploy(shop(withCache('blog')), 2, 'has other workloads');
+    await deploy(shop(withCache('blog')), 0, 'deleted Deployment one/shop', '--take-over');
   });
 
   test('is the next version if only the spelling of its repository differs', async () => {
@@ -206,7 +219,7 @@ describe('a chart', () => {
   });
 
   test('is only read if it is unchanged, from whatever folder', async () => {
-    await deploy(shop(app('api')));
+    await deploy(folderWith({ 'shop.k8s.yaml': app('api') }));
     await deploy(shop(app('api')), 0, /--namespace is two, but objects name one.*Up to date/s, '--namespace=two');
 
     expect(mockWorld.calls).toEqual(['config', 'api-resources', 'get', 'get']);
@@ -231,6 +244,55 @@ test.each(['kapp.k14s.io/app', 'applyset.kubernetes.io/part-of'])('an object wit
   await deploy(shop(keys(2)), 2, 'with --take-over');
   await deploy(shop(keys(2)), 0, '', '--take-over');
   await deploy(shop(keys(3)));
+});
+
+test.each([['Secret', keys(1)[0]], ['claim', app('data', { type: 'volume' })[0]]])(
+  'the owner of a %s remains for as long as it owns it', async (_, data) => {
+    await deploy(shop(app('api'), app('old')));
+    const ownerReferences = [{ uid: mockWorld.cluster.objects.get('Deployment/one/old')!.metadata.uid }];
+    await mockWorld.kubectl('create', [{ ...data, metadata: { ...data.metadata, ownerReferences } }]);
+
+    await deploy(shop(app('api')), 0, /0 to delete.*would be deleted with it/s);
+    await mockWorld.kubectl('delete', [data]);
+    await deploy(shop(app('api')), 0, 'deleted Deployment one/old');
+  });
+
+test('a ServiceAccount keeps its rights for as long as a workload uses it', async () => {
+  const [metadata, apiVersion] = [{ name: 'a', namespace: 'one' }, 'rbac.authorization.k8s.io/v1'];
+  const [roleRef, ...subjects] = ['Role', 'ServiceAccount'].map((kind) => ({ kind, name: 'a' }));
+  const user = app('user');
+  user[0].spec.template.spec.serviceAccountName = 'a';
+  await mockWorld.kubectl('apply', user);
+  await deploy(shop(app('api'), [
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
+    { apiVersion, kind: 'Role', metadata },
+    { apiVersion, kind: 'RoleBinding', metadata, roleRef, subjects },
+  ]));
+
+  await deploy(shop(app('api')), 0, '0 to delete', '--allow=reference-broken');
+  await mockWorld.kubectl('delete', user);
+  await deploy(shop(app('api')), 0, '3 to delete');
+});
+
+describe('a change by another client', () => {
+  test.each([['api', 1], ['old', 1], ['new', 2]])('of %s during the prompt prevents a rollback', async (name, prompts) => {
+    await deploy(shop(app('api'), app('old')));
+    mockWorld.confirm = jest.fn(() => mockWorld.kubectl('apply', app(name, { version: 2 })).then(() => true));
+
+    await deploy(shop(app('api', { version: 3, fault: 'crash' }), app('new')), 1, 'not rolled back');
+    expect(mockWorld.confirm).toHaveBeenCalledTimes(prompts);
+  });
+
+  test('that undoes the rollout is no success, and nothing is pruned', async () => {
+    const [first] = app('api');
+    first.spec.template.spec.containers[0].args = ['--old'];
+    await deploy(shop([first], app('old')));
+    mockWorld.meanwhile = (call) =>
+      call === 'apply 1' && Object.assign(mockWorld.cluster.objects.get('Deployment/one/api')!, { spec: first.spec });
+
+    await deploy(shop(app('api')), 2, 'one/api has got another version');
+    expect(await running()).toBe('api,old');
+  });
 });
 
 test('two forms of an object are an error that can be accepted', async () => {

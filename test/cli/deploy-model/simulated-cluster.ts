@@ -8,7 +8,8 @@ const RESOURCES = [
   'configmaps v1 true ConfigMap', 'persistentvolumeclaims v1 true PersistentVolumeClaim',
   'deployments apps/v1 true Deployment', 'replicasets apps/v1 true ReplicaSet', 'jobs batch/v1 true Job',
   'statefulsets apps/v1 true StatefulSet', 'services v1 true Service',
-  'networkpolicies networking.k8s.io/v1 true NetworkPolicy',
+  'networkpolicies networking.k8s.io/v1 true NetworkPolicy', 'serviceaccounts v1 true ServiceAccount',
+  'roles rbac.authorization.k8s.io/v1 true Role', 'rolebindings rbac.authorization.k8s.io/v1 true RoleBinding',
 ].join('\n');
 const CONFIG = { contexts: [{ name: 'simulated', context: {} }], clusters: [{ cluster: { server: 'none' } }] };
 const REVISION = { 'deployment.kubernetes.io/revision': '1' };
@@ -33,7 +34,7 @@ export class SimulatedCluster {
       case 'logs':
         return result('');
       case 'get':
-        return result(words.length > 0 ? this.list(args.find((word) => word.startsWith('--namespace='))!.split('=')[1])
+        return result(words.length > 0 ? this.list(words[0], args.find((word) => word.startsWith('--namespace='))!)
           : { items: given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []) });
       case 'apply':
         return result({ items: given.map((one) => this.apply(one, isDry)) });
@@ -75,9 +76,10 @@ export class SimulatedCluster {
     return written;
   }
 
-  private list(namespace: string): KubeObject[] {
+  private list(kinds: string, flag: string): KubeObject[] {
+    const [, namespace] = flag.split('=');
     return [...this.objects.values()]
-      .filter(({ kind, metadata }) => kind !== 'Secret' && metadata.namespace === namespace)
+      .filter(({ kind, metadata }) => (kind === 'Secret') === (kinds === 'Secret') && metadata.namespace === namespace)
       .flatMap((object) => object.kind === 'Job' ? ended(object)
         : [object, ...object.kind === 'Deployment' ? childrenOf(object) : []]);
   }

@@ -16,6 +16,10 @@ export class SimulatedWorld implements World {
   public readonly cluster = new SimulatedCluster();
   /** The verbs of the last deploy, without its dry runs. */
   public calls: string[] = [];
+  /** The user at a terminal. */
+  public confirm?: () => Promise<boolean>;
+  /** What another client does after each call. */
+  public meanwhile?: (call: string) => unknown;
   private faults: Pick<Step, 'kill' | 'losesRead'> = {};
   private isKilled = false;
   private now = 1e12;
@@ -28,7 +32,7 @@ export class SimulatedWorld implements World {
     Date.now = () => this.now;
     timers.setTimeout = async (ms = 0): Promise<any> => this.now += ms;
     Waiting.prototype.sleep = (seconds) => timers.setTimeout(seconds * 1000);
-    const code = await run(['deploy', ...args], { print, warn: print });
+    const code = await run(['deploy', ...args], { print, warn: print, confirm: this.confirm });
     [Date.now, timers.setTimeout, Waiting.prototype.sleep] = real;
     return { code: this.isKilled ? null : code, output: lines.join('\n') };
   }
@@ -44,6 +48,7 @@ export class SimulatedWorld implements World {
     }
     const result = this.isKilled ? DEAD : this.cluster.kubectl(args, input);
     this.isKilled ||= this.faults.kill === `after ${call}`;
+    this.meanwhile?.(call);
     return result;
   }
 

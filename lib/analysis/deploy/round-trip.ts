@@ -1,0 +1,31 @@
+import { KubeObject, displayName } from '../objects';
+import { LAST_APPLIED, ObjectSet, Update, differences, idOf, listed, updateOf } from '../updates';
+
+/** The fields whose defaults are known, so that a simulated apply predicts them. */
+const PREDICTABLE = /^(data|binaryData|metadata|spec\.template|spec\.jobTemplate)\b/;
+
+/**
+ * Returns what an apply of the previous manifests wouldn't restore. It removes a manual setting that the new manifest
+ * has adopted, and it keeps some fields that only the new manifest has, such as `serviceAccountName`.
+ */
+export function unrestored({ changes }: Update, before: ObjectSet): string[] {
+  return changes.flatMap(({ applied: previous, manifest, fields }) => {
+    const live = before.get(idOf(manifest));
+    if (live === undefined || fields.length === 0) {
+      return [];
+    }
+    const [unchanged, returned] = [live, afterApply(live, manifest)].map((object) => afterApply(object, previous));
+    const wasScaledUp = fields.includes('spec.replicas') && live.spec?.replicas > previous.spec?.replicas;
+    const lost = [
+      ...differences(unchanged, returned).filter((field) => PREDICTABLE.test(field)),
+      ...wasScaledUp ? ['spec.replicas'] : [],
+    ];
+    return lost.length > 0 ? `${displayName(manifest)} wouldn't be as before in ${listed(lost)}` : [];
+  });
+}
+
+function afterApply(live: KubeObject, manifest: KubeObject): KubeObject {
+  const after = updateOf([live], [manifest]).changes[0]?.after ?? live;
+  const annotations = { ...after.metadata.annotations, [LAST_APPLIED]: JSON.stringify(manifest) };
+  return { ...after, metadata: { ...after.metadata, uid: live.metadata.uid, annotations } };
+}

@@ -1,5 +1,6 @@
 // What a user should know of a workload, although it changes no state.
 import { KubeObject, podTemplateOf, selects } from '../objects';
+import { listenerIn } from './checks/listeners';
 import type { ClusterView } from './cluster-view';
 import type { Diagnosis } from './diagnosis';
 import { isBug, isError } from './logs/log-lines';
@@ -9,6 +10,8 @@ import { isApp, isMain } from './solutions';
 
 /** The errors of an older container have little to do with its apply. */
 const NEW_SECONDS = 600;
+/** An error is often followed by a line or two on the next attempt. */
+const LAST_LINES = 3;
 const RETAIN = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
 
 /** Names the deleted claims that a workload's pods still hold. As a failure, a rollback would end these pods. */
@@ -49,6 +52,7 @@ export function weakCheck(view: ClusterView, workload: KubeObject, pods: KubeObj
   }
   const { evidence, solutions } = readingOf(main, view.logOf(main.pod, main.container.name, false, true), false);
   const details = { message: `${remark.message}. Its log has errors`, object: `Pod ${main.pod.metadata.name}` };
-  const hasErrors = solutions.length > 0 || evidence.some(isBug) || evidence.slice(-1).some(isError);
+  const outcome = evidence.slice(-LAST_LINES).filter((line) => isError(line) || listenerIn(line)).slice(-1);
+  const hasErrors = solutions.length > 0 || evidence.some(isBug) || outcome.some(isError);
   return [hasErrors ? { ...remark, ...details, evidence, solutions } : remark];
 }

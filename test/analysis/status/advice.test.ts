@@ -77,6 +77,14 @@ describe('a crash', () => {
     ['valkey', 'WRONGPASS invalid username-password pair', /^connectTo: the account is a/],
     ['valkey', 'NOPERM No permissions to access a key', /^accounts.keyPrefixes/],
     ['rabbitmq', 'NOT_ALLOWED - vhost shop not found', /no virtual host shop/],
+    ['claim', 'EACCES: permission denied, copyfile \'/app/a.js\' -> \'/var/www/html/a.js\'', /^security.fsGroup/],
+    ['file', 'EROFS: read-only file system, copyfile \'/etc/app.yml\' -> \'/config/a.yml\'', /^volumes.*'\/config'/],
+    ['plain', 'open /app/.output/server/a.js: read-only file system', /^security.asBuilt/],
+    ['plain', 'open /opt/datatool/bin/env.sh: read-only file system', /^security.asBuilt/],
+    ['plain', 'sed: can\'t create temp file \'/app/data/a.ini1\': Read-only file system', /^security.asBuilt/],
+    ['plain', '/opt/a/run/start.sh: line 3: /opt/a/run/env: Read-only file system', /^security.asBuilt/],
+    ['plain', 'sh: 1: /app/start.sh: Permission denied', /^image.*execute/],
+    ['postgres', 'orders-primary.shop.svc:5432: FATAL: database "crm" does not exist', /^connectTo: orders declares/],
     ['unconnected', 'TimeoutError: timed out', /app.connectTo\(search\)/],
   ])('of the app %s with the log %j has a solution, and shows the line', (app, log, solution) => {
     const diagnosis = crashed(APPS[app], log);
@@ -105,6 +113,8 @@ describe('a crash', () => {
     ['claim', 'The site was not found in /var/www/html - copying it\nError: no licence'],
     ['claim', '/var/www/html/a does not exist\nError: getaddrinfo failed'],
     ['shared', 'error: /data/index is locked'],
+    ['plain', 'Error: https://api.example.com/keys returned 504 Gateway Timeout'],
+    ['postgres', 'legacy.example.com:5432: FATAL: database "crm" does not exist'],
     ['file', 'error: LOG_LEVEL is required'],
     ['sidecar', 'connect ECONNREFUSED 127.0.0.1:5432'],
     ['postgres', 'ERROR: permission denied for table a'],
@@ -160,6 +170,32 @@ test.each<[App, string, string, RegExp]>([
   expect(JSON.stringify(diagnosis)).not.toMatch(/tcp\(/);
 });
 
+test.each<[App, string, string, RegExp]>([
+  ['plain', 'connection refused', 'admin listening on :9000\nERROR dial tcp 192.168.0.1:25: i/o timeout', /^network/],
+  ['plain', 'connection refused', 'ERROR dial tcp 192.168.0.1:25: i/o timeout\nlistening on :9000', /^port/],
+  ['postgres', 'connection refused', 'Waiting for the database to listen on port 5432', /^$/],
+  ['plain', 'statuscode: 403', 'ALLOWED_HOSTS = *', /<path>/],
+  ['plain', 'statuscode: 503', 'ERROR upstream: plain HTTP request was sent to HTTPS port', /^$/],
+])('the log of the app %s explains the result %s only if %j is about the probe', (app, result, log, solution) => {
+  expect(firstOf(probed(APPS[app], result, log))).toMatch(solution);
+});
+
+test.each(['Blocked hosts: 10.0.0.1', 'plain HTTP request to HTTPS port'])('the early line %j is shown', (line) => {
+  expect(probed(APPS.plain, 'statuscode: 400', `${line}\na\nb\nc\nd\ne`).evidence).toContain(line);
+});
+
+test.each([
+  [2, 130, 'Error', 'waiting'], [2, 130, 'OOMKilled', 'waiting'],
+  [1, 130, 'Error', 'done'], [2, 70, 'Error', 'done'], [2, 700, 'Error', 'done'],
+])('an app that is up for 100 s after restart %d, and last ran %d s until %s, is %s', (count, ran, reason, state) => {
+  const live = JSON.parse(JSON.stringify(APPS.plain));
+  const [status] = live.find(({ kind }: any) => kind === 'Pod').status.containerStatuses;
+  const terminated = { exitCode: 1, reason, startedAt: ago(110 + ran), finishedAt: ago(110) };
+  Object.assign(status, { restartCount: count, lastState: { terminated } });
+
+  expect(diagnosisOf(live)?.state ?? 'done').toBe(state);
+});
+
 test.each([[100, 'waiting'], [700, 'failed']])('an init container that has looped for %d s is %s', (seconds, state) => {
   const live = running({ init: [{ name: 'wait', command: ['sh', '-c', 'until nslookup db; do sleep 1; done'] }] });
   const status = { name: 'wait', state: { running: { startedAt: ago(seconds) } } };
@@ -199,6 +235,8 @@ test('an app that is done by its port alone says so, and shows an error of its c
   expect(diagnosisOf(live, { 'app/current': 'Parse error' }))
     .toMatchObject({ state: 'done', evidence: ['Parse error'] });
   expect(diagnosisOf(live, { 'app/current': 'FATAL: no licence' }).evidence).toEqual(['FATAL: no licence']);
+  expect(diagnosisOf(live, { 'app/current': 'FATAL: no licence\nretrying' }).evidence).toHaveLength(2);
+  expect(diagnosisOf(live, { 'app/current': 'ERROR: no licence\nlistening on :8080' }).evidence).toBeUndefined();
 });
 
 test('a claim that is Terminating is named by the workload that holds it', () => {

@@ -24,6 +24,8 @@ export const UNREACHED = anyOf(
   /(not|n't|unable to|fail\w* to|error) (connect|reach)|connect\w* (\w+ )?(fail|error)|link failure|no response/,
   /waiting (\w+ ){0,2}(for|on)|is unavailable|not (yet )?(ready|reachable)/, UNRESOLVED,
 );
+/** These errors need an open connection. So no policy has blocked it, as on a cluster that doesn't enforce them. */
+const CONNECTED = /gateway time-?out|read timed out|x509:|certificate verify/i;
 const LOOPBACK = /^(localhost$|127\.|0\.0\.0\.0$|::1?$)/;
 /** The sockets that clients use without a host, with the ports of their servers. */
 const SOCKETS: [socket: RegExp, port: number][] = [[/\.s\.PGSQL\./, 5432], [/mysqld?\.sock|\[2002\] No such/, 3306]];
@@ -40,7 +42,7 @@ export function checkAddress(context: ContainerContext, { line, nearby }: Clue):
   if (socket) {
     return toLocalhost(context, { host: 'localhost', port: socket[1] });
   }
-  if (!UNREACHED.test(line) || context.view.snapshot.unread.includes('Service')) {
+  if (!UNREACHED.test(line) || CONNECTED.test(line) || context.view.snapshot.unread.includes('Service')) {
     return [];
   }
   const configured = configuredAddresses(context);
@@ -93,8 +95,11 @@ export function deadAddress(context: ContainerContext): Solution[] {
 
 /** A logger with a line number looks like a host with a port, and a server also logs the address of its client. */
 function loggedAddresses(context: ContainerContext, line: string): Address[] {
+  // in `waiting for it to start on port 5432`, only the manifests can tell a host from a word
+  const isWord = (host: string): boolean => /^[a-z]+$/i.test(host) && new RegExp(`${host},? (on )?port `).test(line)
+    && !LOOPBACK.test(host) && !serviceAt(context, host) && !settingWith(context, { host });
   return addressesIn(line.replace(/\b(client|from|remote_addr)\W+[\d.:]+/g, '')).filter(({ host, port }) =>
-    port !== DNS_PORT && (isIP(host) || LOOPBACK.test(host) || isServerPort(port) || port === 443
+    port !== DNS_PORT && !isWord(host) && (isIP(host) || LOOPBACK.test(host) || isServerPort(port) || port === 443
       || line.split(host).slice(0, -1).some((before) => BEFORE_HOST.test(before)) || serviceAt(context, host)));
 }
 

@@ -3,6 +3,7 @@ import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';
 import type { ContainerContext } from '../pods/pod-state';
 import { adviseProp, literal, setPort, setProp } from '../solutions';
+import { serverMeant } from './servers';
 import { settingsIn } from './settings';
 
 const ANNOUNCEMENT = anyOf(
@@ -40,7 +41,8 @@ export function checkListeners(
     return isLocal ? { line: same[0].line, solution: allAddresses(context) } : undefined;
   }
   const [main, ...further] = (context.container.ports ?? []).map(({ containerPort }: any) => containerPort);
-  const others = listeners.filter((listener) => !further.includes(listener.port));
+  // a client also logs where its server listens
+  const others = listeners.filter((one) => !further.includes(one.port) && !serverMeant(context, '', one.port));
   // a port on the loopback address is for the app itself, but many servers print `localhost` for all addresses
   const other = others.find(({ host }) => !LOOPBACK.test(host)) ?? others.find(({ host }) => host === 'localhost')
     ?? others.find(({ line }) => line.includes('http://'));

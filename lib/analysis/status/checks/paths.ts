@@ -31,6 +31,8 @@ const UNWRITABLE = anyOf(
 const OF_NODE = /^\/(proc|sys|dev(?!\/shm))(\/|$)|docker\.sock$/;
 const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
 const CONFIGURATION = /\.(conf|cfg|cnf|ini|ya?ml|toml|properties|pem|crt|key)$|config\.json$|\/run\/secrets\//;
+/** The first path of a copy or a move, as in `'/a' -> '/b'`. */
+const SOURCE = /'[^']*' (->|to) (?=')/;
 
 interface Access {
   readonly line: string;
@@ -49,7 +51,8 @@ export function checkPath(context: ContainerContext, { line, nearby }: Clue): So
   if (error === undefined) {
     return [];
   }
-  const path = (explain === rejectedFile ? mountedFileIn(context, line) : pathIn(line, error))
+  const operands = [READ_ONLY, FULL, DENIED].includes(error) ? line.replace(SOURCE, '') : line;
+  const path = (explain === rejectedFile ? mountedFileIn(context, line) : pathIn(operands, error))
     ?? impliedPath(context, line) ?? (error === READ_ONLY || error === DENIED ? pathNearby(nearby) : undefined);
   const mount = mountsIn(context).find((one) => path !== undefined && isWithin(path, one.path));
   return OF_NODE.test(path ?? '') ? [] : explain!(context, { line, path, mount });
@@ -186,7 +189,8 @@ function denied(context: ContainerContext, access: Access): Solution[] {
   const advice = `the user ${user} has no access to ${path ?? 'this file'} of the image: `
     + 'run as the image\'s user, which "cdk8s-patterns from-image" prints';
   const wholeImage = isRestricted(context) ? [asBuilt(context, 'its files belong to its own user')] : [];
-  return [setProp(context, 'security.user', '<uid>', advice), ...wholeImage];
+  const ofMode = isExecuted ? [adviseProp(context, 'image', 'check that every user may execute this file')] : [];
+  return [...ofMode, setProp(context, 'security.user', '<uid>', advice), ...wholeImage];
 }
 
 function claimOfOthers(context: ContainerContext, { path }: Mount): Solution[] {

@@ -49,9 +49,10 @@ function heap(context: ContainerContext): Solution[] {
 
 function format(context: ContainerContext, line: string): Solution[] {
   const path = pathIn(line, /exec format/i) ?? '';
+  const advice = 'use an image for the architecture of the nodes, whose scripts begin with a line such as #!/bin/sh';
   return [mountsIn(context).some((mount) => isWithin(path, mount.path))
     ? adviseProp(context, 'files', `${path} is mounted: begin it with a line such as #!/bin/sh`)
-    : setProp(context, 'image', '\'<registry>/<name>:<tag>\'', 'use an image for the architecture of the nodes')];
+    : setProp(context, 'image', '\'<registry>/<name>:<tag>\'', advice)];
 }
 
 function root(context: ContainerContext, line: string): Solution[] {

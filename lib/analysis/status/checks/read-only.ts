@@ -15,7 +15,11 @@ const OF_IMAGE = anyOf(
 /** A program that writes to one entry of such a folder usually writes to others. */
 const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/.]+(?=\/|$)|^\/(data|config)(?=\/)/;
 const TEMPORARY = /cache|(\b|_)te?mp\b|\b(logs?|run|pids?|lock|npm)\b|^\/var\/lib\/nginx/i;
-const DATA = /data|upload|storage|media|files|attachments|\bdb\b|sqlite|^\/var\/lib\/|\/\.\w|^\/config\b/i;
+/** A hidden folder has data in a home. Elsewhere it is often the output of a build. */
+const DATA = anyOf(
+  /(data(base|dir)?|upload|storage|media|files|attachments|\bdb|sqlite)s?(?![a-z])/,
+  /^\/var\/lib\/|^(\/root|\/home\/[^/]+)?\/\.\w|^\/config\b/,
+);
 const CREATES_FOLDER = /mkdir|creat\w+ (\w+ ){0,2}(dir|folder)|makedirs/i;
 /** An entry point that does this sets the whole image up, so one volume would only lead to the next error. */
 const INSTALLS = /ch(own|mod|grp)|changing (owner|perm)|\b(cp|tar|rsync|sed|ln|mv|rm):/;
@@ -24,7 +28,8 @@ const INSTALLS = /ch(own|mod|grp)|changing (owner|perm)|\b(cp|tar|rsync|sed|ln|m
 export function writableFolder(context: ContainerContext, line: string, path: string | undefined): Solution[] {
   const wholeImage = asBuilt(context, `it writes to ${path ?? 'its own files'}`);
   const folder = path && folderOf(path, line);
-  if (!folder || OF_IMAGE.test(folder) || (INSTALLS.test(line) && (/own|chgrp/.test(line) || !DATA.test(folder)))) {
+  if (!folder || hasFilesOfImage(folder, line)
+    || (INSTALLS.test(line) && (/own|chgrp/.test(line) || !DATA.test(folder)))) {
     return [wholeImage];
   }
   const volume = (code: string, advice: string): Solution =>
@@ -44,6 +49,12 @@ export function writableFolder(context: ContainerContext, line: string, path: st
         context.workload.kind === 'Job' ? keep : `${keep}, with replicas: 1 and rollout: Rollout.recreate()`);
   // any other folder may have files of the image
   return DATA.test(folder) || CREATES_FOLDER.test(line) ? [claim, scratch] : [wholeImage];
+}
+
+/** The line itself may show that: `sed` edits a file that exists, and a shell names its script. */
+function hasFilesOfImage(folder: string, line: string): boolean {
+  const script = /^(\/\S+): (?:line )?\d+:/.exec(line)?.[1];
+  return OF_IMAGE.test(folder) || /\bsed:/.test(line) || (script !== undefined && isWithin(script, folder));
 }
 
 function folderOf(path: string, line: string): string {

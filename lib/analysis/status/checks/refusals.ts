@@ -2,12 +2,13 @@
 import { componentOf } from '../../updates';
 import { parsed } from '../cluster-view';
 import type { Solution } from '../diagnosis';
-import { nameAfter } from '../logs/names';
+import { addressesIn, nameAfter } from '../logs/names';
 import type { ContainerContext } from '../pods/pod-state';
 import { literal, propSolution } from '../solutions';
 import type { Clue } from './clue';
 import { Refusal, lacksTls, needsTls, rejectedLogin, unverified } from './logins';
-import { Server, passEntries, serversAround, variablesFor } from './servers';
+import { serviceAt } from './policies';
+import { Server, isServerPort, passEntries, serversAround, variablesFor } from './servers';
 import { mentions } from './settings';
 
 /** Objects that apps use without creating their extension, which has the same name unless it is given. */
@@ -81,7 +82,7 @@ export function checkRefusal(context: ContainerContext, { line, nearby }: Clue):
       [entries.host, logins.find(({ secretName }) => secretName === secret)?.name]
         .some((name) => name !== undefined && mentions(line, name));
     const meant = servers.some(isNamed) ? servers.filter(isNamed) : servers;
-    if (new Set(meant.map(({ name }) => name)).size !== 1) {
+    if (new Set(meant.map(({ name }) => name)).size !== 1 || namesOtherHost(context, line, meant)) {
       return [];
     }
     const [server] = meant;
@@ -90,6 +91,12 @@ export function checkRefusal(context: ContainerContext, { line, nearby }: Clue):
     const applies = server.declared !== undefined || explain === rejectedLogin;
     return applies ? explain!({ context, line, nearby, server, login }) : [];
   });
+}
+
+/** Whether a line has the domain name of a server that is neither one of these nor a Service. */
+function namesOtherHost(context: ContainerContext, line: string, servers: Server[]): boolean {
+  return addressesIn(line).some(({ host, port }) => isServerPort(port) && /\.[a-z]/i.test(host)
+    && !serviceAt(context, host) && !servers.some(({ entries }) => entries.host === host));
 }
 
 function needsJdbc({ context, server }: Refusal): Solution[] {

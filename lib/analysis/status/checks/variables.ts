@@ -69,7 +69,10 @@ function statementOf({ line, nearby }: Clue): string {
 }
 
 function setVariable(context: ContainerContext, name: string): Solution {
-  const problem = `the container has no variable ${name}`;
+  // the keys of a Secret aren't read
+  const secrets: string[] = (context.container.envFrom ?? []).flatMap(({ secretRef }: any) => secretRef?.name ?? []);
+  const unless = secrets.length > 0 ? `, unless it is in the Secret ${secrets.join(' or ')}` : '';
+  const problem = `the container has no variable ${name}${unless}`;
   const [server, entry] = [serverMeant(context, name), entryFor(name)];
   if (server && entry && !/ROOT|ADMIN/.test(name)) {
     return passEntries(context, server, { [name]: entry }, `${problem}: take it from ${server.name}`);

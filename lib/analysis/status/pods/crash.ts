@@ -28,6 +28,9 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     return undefined;
   }
   const hasRecovered = status.state.running && status.ready && !isOnProbation(view, status);
+  if (hasRecovered && mayCrashAgain(context, run)) {
+    return slowLoop(context, run);
+  }
   const wasLong = secondsOfRun(run) >= BACK_OFF.reset;
   if (run.reason === 'OOMKilled') {
     return outOfMemory(context, hasRecovered, wasLong);
@@ -62,6 +65,24 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     evidence: [...new Set([...linesOf(hook?.message ?? run.message ?? ''), ...log.evidence])],
     solutions: ofHook ?? (log.solutions.length > 0 ? log.solutions : byExitCode(context, run.exitCode, log)),
   };
+}
+
+/** Whether an app has crashed repeatedly, last with its servers ready, and hasn't yet outlasted that run. */
+function mayCrashAgain({ view, workload, status }: ContainerContext, run: any): boolean {
+  return isApp(workload) && status.restartCount > 1 && run.exitCode !== 0 && isOnProbation(view, status, BACK_OFF.reset)
+    && timeOf(run.startedAt) > prerequisitesOf(view, workload).doneAt;
+}
+
+/** An app that takes minutes to crash, as after a connection's timeout, is ready most of the time. */
+function slowLoop(context: ContainerContext, run: any): Diagnosis {
+  if (run.reason === 'OOMKilled') {
+    return { ...outOfMemory(context, false, false), state: 'waiting' };
+  }
+  const { container: { name }, status: { restartCount } } = context;
+  const { evidence, solutions } = readLastRun(context);
+  const message = `the container ${name} has restarted ${restartCount} times, `
+    + `and has yet to outlast its last run of ${secondsOfRun(run)} s`;
+  return { state: 'waiting', cause: 'crash', message, evidence, solutions };
 }
 
 /** Whether a container has ended as it should. */

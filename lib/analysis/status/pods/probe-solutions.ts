@@ -55,6 +55,24 @@ export function probeSolutions(context: ContainerContext, result: ProbeResult): 
   return guesses(REFUSED.test(reported) ? closedPort(context, result) : slowResponse(context, result));
 }
 
+/** Returns the line in which an app says why it has rejected a probe, if that reason fits the probe's result. */
+export function rejectionIn(lines: string[], reported: string): string | undefined {
+  return tlsRejectionIn(lines, reported) ?? hostRejectionIn(lines, reported);
+}
+
+/** A port that expects TLS responds to plain HTTP with 400, or with no status. */
+function tlsRejectionIn(lines: string[], reported: string): string | undefined {
+  const fits = !REFUSED.test(reported) && !/statuscode: (?!400)/.test(reported);
+  return lines.filter((line) => fits && ABOUT_TLS.test(line)).pop();
+}
+
+/** An app that only prints its allowed hosts rejects nothing. */
+function hostRejectionIn(lines: string[], reported: string): string | undefined {
+  const fits = /statuscode: (400|403|421)/.test(reported);
+  const rejects = /block|invalid|disallow|untrusted|reject|denied|fail|error|\bnot\b/i;
+  return lines.filter((line) => fits && ABOUT_HOST.test(line) && rejects.test(line)).pop();
+}
+
 function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution[] {
   const { kind, probe: { httpGet, exec }, port, reported, log } = result;
   const isPlain = httpGet !== undefined && httpGet.scheme !== 'HTTPS';
@@ -63,7 +81,7 @@ function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution
   if (isPlain && /Get "https:/.test(reported)) {
     return [withHeader(context, result, 'X-Forwarded-Proto', 'https', 'avoid the redirect to HTTPS')];
   }
-  if (isPlain && ([reported, ...log.lines].some((line) => ABOUT_TLS.test(line) && !REFUSED.test(reported))
+  if (isPlain && (tlsRejectionIn([reported, ...log.lines], reported) !== undefined
     || (/443$/.test(String(port)) && /statuscode: 400|EOF|reset by peer/.test(reported)))) {
     return [{ prop: ofPort, advice: `the port ${port} expects TLS: declare it as HTTPS in ${ofPort}` }];
   }
@@ -87,7 +105,7 @@ function rejectedRequest(context: ContainerContext, result: ProbeResult, status:
   const hasHeader = httpHeaders.some(({ name }: any) => name.toLowerCase() === 'host');
   const host = withHeader(context, result, 'Host', '<host>',
     `send a host name that the app accepts${hasHeader ? '' : ', instead of the pod\'s address'}`);
-  if ([400, 403, 421].includes(status) && log.lines.some((line) => ABOUT_HOST.test(line))) {
+  if (hostRejectionIn(log.lines, result.reported) !== undefined) {
     return [host];
   }
   if (status === 400 || status === 421) {

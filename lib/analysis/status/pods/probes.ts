@@ -6,10 +6,10 @@ import { timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { excerptOf, isError, redacted } from '../logs/log-lines';
-import { LogReading, readLog } from '../logs/read-log';
+import { LogReading, readLog, readingOf } from '../logs/read-log';
 import { guesses, isApp, isOfUser } from '../solutions';
 import { ContainerContext, containerEvents } from './pod-state';
-import { DEFAULT_PATHS, REFUSED, probeSolutions } from './probe-solutions';
+import { DEFAULT_PATHS, REFUSED, probeSolutions, rejectionIn } from './probe-solutions';
 
 /** How long a probe is rejected before that is a failure. Some servers respond with 404 on their real path until the app is loaded. */
 const REJECTED_SECONDS = { usually: 20, whileLoading: 90 };
@@ -57,11 +57,15 @@ export function failedProbe(context: ContainerContext, log: LogReading, kind: st
   const target = probe.httpGet ? ` (GET ${probe.httpGet.path} on port ${port})` : port ? ` (port ${port})` : '';
   const message = `the container ${container.name} hasn't passed its ${kind} probe${target}`;
   const evidence = reported ? [redacted(reported.trim())] : [];
-  const listener = REFUSED.test(reported) ? checkListeners(context, log.lines, port) : undefined;
+  const announced = REFUSED.test(reported) ? checkListeners(context, log.lines, port) : undefined;
+  // an app may open a side port, and then fail before it opens its main one
+  const listener = announced && hasFaultAfter(context, log, announced.line) ? undefined : announced;
+  const rejection = rejectionIn(log.lines, reported);
+  const shown = rejection && !log.evidence.includes(rejection) ? [rejection, ...log.evidence] : log.evidence;
   return {
     cause: REJECTED.test(reported) ? 'probe-rejected' : REFUSED.test(reported) ? 'port-closed' : 'probe-failing',
     message,
-    evidence: [...evidence, ...listener ? excerptOf(log.lines, listener.line) : log.evidence],
+    evidence: [...evidence, ...listener ? excerptOf(log.lines, listener.line) : shown],
     solutions: listener ? guesses([listener.solution]) : probeSolutions(context, { kind, probe, port, reported, log }),
   };
 }
@@ -83,6 +87,11 @@ export function stillRunning(context: ContainerContext, log: LogReading, since: 
 }
 
 const isStuck = (line: string): boolean => isError(line) || UNREACHED.test(line);
+
+function hasFaultAfter(context: ContainerContext, { lines, solutions }: LogReading, line: string): boolean {
+  const rest = lines.slice(lines.lastIndexOf(line) + 1).join('\n');
+  return solutions.length > 0 && readingOf(context, rest, false).solutions.length > 0;
+}
 
 function unreadySince({ pod }: ContainerContext): number {
   return timeOf(pod.status.conditions?.find(({ type }: any) => type === 'Ready')?.lastTransitionTime);

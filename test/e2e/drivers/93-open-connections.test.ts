@@ -83,10 +83,12 @@ describe('open connections', () => {
       print(93, `${script}: the proxy has ${ratios.sort().map((one) => one.toFixed(2)).join(' ')} of the direct rate`);
     }
     await transactionsPerSecond('proxy', '--select-only --client=200 --time=4');
-    const peak = 'cd /sys/fs/cgroup && cat memory.peak || cat memory/memory.max_usage_in_bytes';
-    const bytes = await exec('deployment/proxy', ['sh', '-c', peak], { container: `proxy-${engine.clients.service}` });
-    print(93, `the proxy has used ${(Number(bytes) / 2 ** 20).toFixed(0)} MiB, with up to 200 connections`);
-    expect(Number(bytes)).toBeLessThanOrEqual(32 * 2 ** 20);
+    const read = 'cd /sys/fs/cgroup; cat memory.peak memory.stat memory/memory.max_usage_in_bytes memory/memory.stat; :';
+    const usage = await exec('deployment/proxy', ['sh', '-c', read], { container: `proxy-${engine.clients.service}` });
+    // the first container that reads the image's files on a node is charged for their cache, which can be reclaimed
+    const [peak, cache] = [/^(\d+)$/m, /^(?:file|cache) (\d+)$/m].map((line) => Number(line.exec(usage)![1]) / 2 ** 20);
+    print(93, `with 200 connections, the proxy has used ${peak.toFixed(0)} MiB, of which ${cache.toFixed(0)} are cache`);
+    expect(peak - cache).toBeLessThanOrEqual(32);
   });
 
   scenarioIf(...CAN_LOSE_NODE, 'of a lost client free their locks, and those of a slow one remain', async () => {

@@ -1,3 +1,4 @@
+import { basename } from 'path';
 import { findingLines, parseManifests, readManifests } from '..';
 import type { KubeObject } from '../../analysis/objects';
 import { SEVERITIES, acknowledge, allowanceProblem, analyzeUpdate, failures } from '../../analysis/updates';
@@ -33,7 +34,7 @@ declare global {
 export const matchers = {
   toBeSafeUpdateOf(received: ManifestSource, previous: ManifestSource, options: SafeUpdateOptions = {}): { pass: boolean; message: () => string } {
     const { allow = [], failOn = 'error', ...apply } = checked(options);
-    const { findings } = analyzeUpdate(objectsOf(previous, 'the previous value'), objectsOf(received, 'the received value'), apply);
+    const { findings } = analyzeUpdate(previousObjects(previous, received), objectsOf(received, 'the received value'), apply);
     const failed = failures(acknowledge(findings, allow), failOn);
     return {
       pass: failed.length === 0,
@@ -59,6 +60,16 @@ function checked(options: SafeUpdateOptions): SafeUpdateOptions {
     throw new Error(`allow ${problem}`);
   }
   return options;
+}
+
+/** A single chart is compared with its own file, if a folder has that among others. */
+function previousObjects(previous: ManifestSource, received: any): KubeObject[] {
+  if (typeof previous !== 'string' || previous.includes('\n') || !Array.isArray(received?.apiObjects)) {
+    return objectsOf(previous, 'the previous value');
+  }
+  const { objects, origins } = readManifests(previous, console.warn);
+  const own = objects.filter((object) => basename(origins.get(object)!.file).replace(/^\d{4}-/, '') === `${received.node.id}.k8s.yaml`);
+  return own.length > 0 ? own : objects;
 }
 
 /** Returns the objects of a source. `name`: what it is called in error messages. */

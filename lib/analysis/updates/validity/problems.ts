@@ -80,6 +80,10 @@ export function problemsOf(manifest: KubeObject, result: KubeObject): Problem[] 
   if (REMOVED.test(`${apiVersion} ${kind}`)) {
     return [{ field: 'apiVersion', rule: `must be a version that Kubernetes still serves, got ${apiVersion}` }];
   }
+  // SOPS has encrypted it, and the deployment tool applies the decrypted form
+  if (isMap(manifest.sops)) {
+    return [];
+  }
   const isKnown = VERSIONS.get(kind) === apiVersion;
   const misspelt = identityProblem(manifest);
   if (misspelt) {

@@ -1,9 +1,9 @@
-import type { Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Slot, atSynthesis, quote, warnNow } from '../core';
 import type { ContainerOptions } from '../pod';
 
-/** The smallest memory limit that was chosen for each image of an app. */
+/** The smallest memory limit that was chosen for each image of a chart. */
 const CHOSEN = new Slot<Map<string, Size>>('chosen-memory');
 const JVM_VARIABLE = /^(JAVA_(TOOL_)?OPT|JDK_JAVA_OPTIONS|CATALINA_OPTS|SPRING_)/;
 /** The JVM takes a quarter of the limit for its heap, and needs about 150 MiB beside it. */
@@ -11,7 +11,7 @@ const JVM_KIBIBYTES = 512 * 1024;
 
 /** At synthesis, warns of containers that have the library's memory limit, although the props show that they need more. */
 export function checkDefaultMemory(scope: Construct, containers: ContainerOptions[]): void {
-  const chosen = CHOSEN.ensure(scope.node.root, () => new Map());
+  const chosen = CHOSEN.ensure(Chart.of(scope), () => new Map());
   for (const container of containers) {
     const { name, image, resources: { memory, isMemoryChosen } } = container;
     if (isMemoryChosen) {

@@ -13,13 +13,13 @@ export interface NamedAddress {
 
 /** The name of a Service, with or without its namespace and the domain of the cluster. */
 const HOST = /(?<name>[a-z][a-z0-9-]*)(?:\.(?<namespace>[a-z0-9-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?/.source;
-const END = /(?=$|[\s/?#,;'")\]])/.source;
+export const END = /(?=$|[\s/?#,;'")\]])/.source;
 /** Others, such as `s3` and `file`, aren't followed by a host. */
-const SCHEME = /\b(?<scheme>https?|wss?|grpcs?|tcp|postgres(?:ql)?|mysql2?|mariadb|rediss?|valkey|amqps?|mongodb|nats|smtps?)(?:\+\w+)?/.source;
+export const SCHEME = /\b(?<scheme>https?|wss?|grpcs?|tcp|postgres(?:ql)?|mysql2?|mariadb|rediss?|valkey|amqps?|mongodb|nats|smtps?)(?:\+\w+)?/.source;
 const IN_URL = new RegExp(`${SCHEME}://(?:[^/@\\s]*@)?${HOST}(?::(?<port>\\d+))?${END}`, 'g');
 const WITH_PORT = new RegExp(`(?<=^|[\\s=,'"(\\[])${HOST}:(?<port>\\d{2,5})${END}`, 'g');
 const ALONE = new RegExp(`^${HOST}(?::(?<port>\\d+))?$`);
-const HOST_VARIABLE = /(?<=[_.]|^PG|DB)(HOST|HOSTNAME|ADDR|ADDRESS|ENDPOINT)$/i;
+export const HOST_VARIABLE = /(?<=[_.]|^PG|DB)(HOST|HOSTNAME|ADDR|ADDRESS|ENDPOINT)$/i;
 const DEFAULT_PORTS: { [scheme: string]: number } = { http: 80, ws: 80, https: 443, wss: 443 };
 
 /** Returns the hosts of the URLs in a text. */

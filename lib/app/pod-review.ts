@@ -5,6 +5,7 @@ import type { PodTemplate, VolumeSource } from '../pod';
 import type { Configuration } from '../pod/config';
 import type { NetworkPolicy } from '../pod/network';
 import { ProgramPodProps, TMP_SIZE } from '../workload';
+import { checkBlockedAddresses } from './blocked-addresses';
 import { checkAddresses } from './dead-addresses';
 import { checkDefaultMemory } from './default-memory';
 import { recordUploadRoom } from './exposure';
@@ -36,6 +37,7 @@ export function reviewPod(scope: Construct, { pods, pod, policy, configurations,
   checkNamedServices(scope, env, labels, policy);
   checkCertificateFiles(scope, isJob ? [] : configurations.flatMap(({ files }) => files));
   checkAddresses(scope, { pods, env, texts, policy });
+  checkBlockedAddresses(scope, env, [container, ...helpers], policy);
   warnOfLineEndings(check, pod, texts, env);
   checkDefaultMemory(scope, isKnown ? helpers : [container, ...helpers]);
   if (isKnown || isJob) {

@@ -10,7 +10,7 @@ import {
   mountConfigurations, renderContainerSecurity, resolveDns, resolveHelpers, resolveLifecycle, resolveResources, resolveSecurity,
   withMemoryOf, zonesOf,
 } from '../pod';
-import type { NetworkPolicy } from '../pod/network';
+import { NetworkPolicy, WORKLOAD_NAME } from '../pod/network';
 import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, checkAdoptedPods } from '../workload';
 import { completePods } from './complete-pods';
 import { reviewPod } from './pod-review';
@@ -82,6 +82,7 @@ export class Program {
   public constructor(private readonly scope: Construct, id: string, private readonly props: ProgramProps, private readonly role: ProgramRole) {
     const check = this.check = new Check(scope);
     const name = this.name = props.name ?? id;
+    WORKLOAD_NAME.set(scope, name);
     const labels = this.labels = this.attempt(() => this.resolveLabels()).ifValid ?? new Labels(scope, PLACEHOLDER.labels);
     const plain = this.plain = this.attempt(() => new PlainText(check, props.noSecrets ?? {})).ifValid
       ?? PlainText.withoutReasons(check, props.noSecrets);

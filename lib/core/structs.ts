@@ -338,7 +338,7 @@ export const STRUCTS = {
     props: ['timeout', 'redirectFrom', 'stripPrefix', 'backendTls', 'additionalPaths'],
   },
   ImagePull: {
-    props: ['policy', 'secrets'],
+    props: ['policy', 'secrets', 'appSecrets'],
   },
   IngressControllerOptions: {
     props: ['ingressClass'],

@@ -12,9 +12,9 @@ export const STRICT = 'strict';
 
 const WARNINGS = new Slot<Warnings>('warnings');
 
-/** Reports a warning at synthesis, once for each construct, and stores it in the construct's metadata. */
-export function warn(scope: IConstruct, id: WarningId, message: string): void {
-  Warnings.of(scope).add(id, message);
+/** Reports a warning at synthesis, once for each construct, and stores it in the construct's metadata. `isAdvisory` defaults to that of the id. */
+export function warn(scope: IConstruct, id: WarningId, message: string, isAdvisory?: boolean): void {
+  Warnings.of(scope).add(id, message, isAdvisory);
 }
 
 /**
@@ -67,10 +67,10 @@ export class Warnings {
   }
 
   /** Adds a warning that a validation reports, unless the construct already has it. */
-  public add(id: WarningId, message: string): void {
+  public add(id: WarningId, message: string, isAdvisory?: boolean): void {
     if (!this.raised.has(message)) {
       this.construct.node.addMetadata(WARNING, message);
-      this.construct.node.addValidation({ validate: this.raise(id, message) });
+      this.construct.node.addValidation({ validate: this.raise(id, message, isAdvisory) });
     }
   }
 
@@ -111,12 +111,12 @@ export class Warnings {
     };
   }
 
-  private raise(id: WarningId, message: string): () => string[] {
+  private raise(id: WarningId, message: string, isAdvisory = ADVISORY_IDS.includes(id)): () => string[] {
     this.raised.set(message, id);
     const accept = `(to accept it: PatternDefaults.of(scope).acknowledge('${id}', reason))`;
     const report = SHARED_CAUSE_IDS.includes(id)
       ? () => this.reportForChart(id, message, accept)
-      : this.reporter(`${message} ${accept}`, ADVISORY_IDS.includes(id));
+      : this.reporter(`${message} ${accept}`, isAdvisory);
     return () => this.isAcknowledged(id) ? [] : report();
   }
 

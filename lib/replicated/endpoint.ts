@@ -19,6 +19,8 @@ export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clien
   readonly networkPolicy: NetworkPolicy;
   readonly service: string;
   readonly ports: number[];
+  /** The container port behind the first of `ports`, if the Service is in the manifests. */
+  readonly servedPort?: MemberPort;
   /** Whether the `uri` in the Secrets has the host of another Service. */
   readonly withoutUri?: boolean;
   readonly isPooler?: boolean;
@@ -96,6 +98,7 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
   const sslmode = engine instanceof BuiltInEngine && product === 'postgresql' ? /sslmode=(\w+)/.exec(clientUri!)?.[1] ?? 'disable' : undefined;
   return {
     name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode,
+    servedPort: ports[0],
   };
 }
 
@@ -109,8 +112,11 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined, isPooler: server.isPooler });
   const isImplied = sslmode !== undefined && clientEntries?.sslmode === undefined;
   const proxied = { host, service, ports, namespace: Chart.of(scope).namespace, withoutAffinity: server.withoutAffinity };
+  const uri = login && !withoutUri ? server.verifyingClientUri ?? server.clientUri : undefined;
+  const served = server.refersToMembers ? undefined : server.servedPort;
   return Connection._toPods({
     scope,
+    served: served && { scope, labels, service, networkPolicy, servicePort: port, port: { name: served.name, port } },
     name: server.suffix === undefined ? binding : `${binding}-${server.suffix}`,
     selector: labels.selector,
     ports: ports.map((one) => ({ port: one })),
@@ -119,6 +125,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
       legacyFolder,
       server: scope,
       proxied: server.refersToMembers ? undefined : proxied,
+      uriTemplate: uri && fillPlaceholders(uri, { host, port: String(port), ...databaseOf(login!, uri) }),
       isPooled: server.isPooler,
       keyPrefixes: login?.keyPrefixes,
       requiredUsername: product === 'redis' && login?.username !== 'default' ? login?.username : undefined,

@@ -30,6 +30,7 @@ export function checkCredentials(scope: Construct, prop: string, credentials: Cr
 /** Checks the credentials, and returns their Secret. `generatedName`: its name if it is generated. */
 export function secretOf(scope: Construct, prop: string, credentials: Credentials, generatedName: string): Pick<Login, 'secretName' | 'generated'> {
   checkCredentials(scope, prop, credentials);
+  credentials._checkKeys(scope, prop, ['username', 'password']);
   return { secretName: credentials.secretName ?? generatedName, generated: credentials.secretName === undefined };
 }
 

@@ -59,6 +59,7 @@ export function resolveCluster(
     tools,
     ...bound,
   };
+  systemCredentials?._checkKeys(scope, 'systemCredentials', cluster.systemPasswords);
   const zones = zonesOf(scope, scheduling.zones);
   const [pooler, complete] = check.all(
     () => props.pooler === undefined ? undefined : resolvePooler(scope, props.pooler, cluster),

@@ -2,8 +2,11 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check, Defaults, mirrored, tidy } from '../core';
 import {
-  ConnectionProxy, DEFAULT_USER, ImagePull, Mount, PULL, USER_IDS, UserIds, checkContainer, escapeVariable, renderContainer,
+  ConnectionProxy, DEFAULT_USER, HelperOptions, ImagePull, Mount, PULL, USER_IDS, UserIds, checkContainer, escapeVariable, renderContainer,
+  usePullSecrets,
 } from '../pod';
+import { INSTANCE_LABEL } from '../pod/network';
+import type { PodIdentity } from './binding-completion';
 import type { BoundPod } from './connector';
 import type { GatedPod } from './workload';
 
@@ -23,10 +26,12 @@ export function templateOf({ kind, metadata, spec }: any): Template | undefined 
 export class ForeignPod implements BoundPod, GatedPod {
   private readonly check: Check;
   private readonly proxies: ConnectionProxy[] = [];
+  private readonly helpers: HelperOptions[] = [];
   private readonly env: k8s.EnvVar[] = [];
   private readonly volumes: k8s.Volume[] = [];
   private readonly mounts: Mount[] = [];
   private readonly gates: (() => k8s.EnvVar)[] = [];
+  private pullSecrets: string[] = [];
 
   /** `read` renders the original manifest. `containers` names the containers that get the bindings, by default all. */
   public constructor(private readonly scope: Construct, private readonly read: () => any, private readonly containers?: string[]) {
@@ -38,6 +43,11 @@ export class ForeignPod implements BoundPod, GatedPod {
     return this.volumes.map(({ name }) => name);
   }
 
+  public get identity(): PodIdentity {
+    const { metadata, spec } = templateOf(this.read())!;
+    return { serviceAccount: spec.serviceAccountName || 'default', instance: metadata?.labels?.[INSTANCE_LABEL] };
+  }
+
   public checkEnv(variables: k8s.EnvVar[]): void {
     this.selectedContainers(this.read()).forEach(({ env = [] }) => this.checkAgainst(env, variables));
     this.checkAgainst(this.env, variables);
@@ -47,13 +57,19 @@ export class ForeignPod implements BoundPod, GatedPod {
     this.env.push(...variables.filter(({ name }) => !this.env.some((other) => other.name === name)));
   }
 
-  public addVolume(volume: k8s.Volume, mount: Mount): void {
+  public addVolume(volume: k8s.Volume, mount?: Mount): void {
     this.volumes.push(volume);
-    this.mounts.push(mount);
+    this.mounts.push(...mount ? [mount] : []);
+  }
+
+  public addHelper(helper: HelperOptions): void {
+    this.helpers.push(helper);
+    this.pullSecrets = usePullSecrets(this.scope, Defaults.of(this.scope).each<ImagePull>('imagePull'));
   }
 
   public addProxy(proxy: ConnectionProxy): void {
     this.proxies.push(proxy);
+    this.addHelper(proxy.container);
   }
 
   public addGate(name: string, produce: () => k8s.EnvVar): void {
@@ -82,22 +98,23 @@ export class ForeignPod implements BoundPod, GatedPod {
       container.env = [...env, ...own];
       container.volumeMounts = [...container.volumeMounts ?? [], ...this.mounts.map((mount) => this.mountIn(container, mount))];
     }
-    this.proxies.forEach((proxy) => this.addProxyTo(spec, proxy));
+    this.proxies.forEach((proxy) => spec.hostAliases = proxy.redirect(this.check, spec).hostAliases);
+    this.helpers.forEach((helper) => this.prepend(spec, helper));
     return copy;
   }
 
-  private addProxyTo(spec: any, proxy: ConnectionProxy): void {
+  private prepend(spec: any, helper: HelperOptions): void {
     const defaults = Defaults.of(this.scope);
-    const { image } = mirrored(proxy.container.image, defaults.each('registryMirrors'));
-    const { policy = PULL.policy, secrets = [] } = defaults.each<ImagePull>('imagePull');
-    for (const name of secrets.filter((secret) => !spec.imagePullSecrets?.some((own: any) => own.name === secret))) {
+    const { image } = mirrored(helper.image, defaults.each('registryMirrors'));
+    const { policy = PULL.policy } = defaults.each<ImagePull>('imagePull');
+    for (const name of this.pullSecrets.filter((secret) => !spec.imagePullSecrets?.some((own: any) => own.name === secret))) {
       spec.imagePullSecrets = [...spec.imagePullSecrets ?? [], { name }];
     }
     // the image names its user without a number, and the pod may have no user, or root
     const securityContext = USER_IDS.of(this.scope) === UserIds.ASSIGNED ? {} : { runAsUser: DEFAULT_USER };
-    const checked = checkContainer(this.check, { ...proxy.container, image, securityContext }, policy);
-    spec.hostAliases = proxy.redirect(this.check, spec).hostAliases;
-    spec.initContainers = [tidy({ ...renderContainer(checked, [], []), restartPolicy: 'Always' }, true), ...spec.initContainers ?? []];
+    const checked = checkContainer(this.check, { ...helper, image, securityContext }, policy);
+    const restartPolicy = helper.role === 'sidecar' ? 'Always' : undefined;
+    spec.initContainers = [tidy({ ...renderContainer(checked, [], []), restartPolicy }, true), ...spec.initContainers ?? []];
   }
 
   private mountIn({ name, volumeMounts = [] }: any, { volume, path, readOnly }: Mount): object {

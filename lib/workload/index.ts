@@ -1,6 +1,7 @@
 export * from './account';
 export * from './adoption';
 export * from './alert';
+export * from './api-token';
 export * from './app-objects';
 export * from './apply-status';
 export * from './scaling/autoscaling';
@@ -29,6 +30,7 @@ export * from './program-pod';
 export * from './scaling/queue-scaling';
 export * from './quorum';
 export * from './random-secret';
+export * from './reloadable';
 export * from './right';
 export * from './rollout';
 export * from './scaling/redis-list';

@@ -1,22 +1,16 @@
 import { ApiObject } from 'cdk8s';
-import { Slot, digest, pickBy } from '../core';
+import { digest, pickBy } from '../core';
 import { fieldsOf, isUnmodified } from '../core/manifest';
 import { annotatePod } from '../pod';
 import { Binding } from '../pod/network';
 import { targetsOfPod } from '../analysis/updates';
 import { AppObjects, Source } from './app-objects';
+import { RELOADABLE } from './reloadable';
 
 /** The pod annotation with the digest of the other objects that the pod reads: a change of one causes a rollout. */
 const INPUTS = 'cdk8s-patterns/inputs';
 /** Annotations of a ServiceAccount that no webhook copies to pods. */
 const OF_TOOLS = /(argoproj\.io|helm\.sh|fluxcd\.io|checkov\.io|kube-score|cdk8s-patterns)\//;
-
-const RELOADABLE = new Slot<true>('reloadable');
-
-/** Declares that pods which mount a ConfigMap as a directory reload it, so that a change doesn't restart them. */
-export function markReloadable(configMap: ApiObject): void {
-  RELOADABLE.set(configMap, true);
-}
 
 /**
  * Annotates the template of a rendered workload with a digest of the values that its pods read from other objects of

@@ -34,7 +34,7 @@ describe('an address in the settings of an app', () => {
     [{ env: { SELF_URL: 'http://api:8080' } }, [SUSPICIOUS]],
     [{ env: { REDIS_URL: 'redis://redis:6379' } }, [SUSPICIOUS]],
     [{ files: { '/etc/a.conf': FileSource.text('# http://tika:9998\nproxy_pass http://upstream;') } }, []],
-    [{ env: { A: 'http://tika', B: 'tika:80', C: 'https://tika.example.com:9998', D: 's3://tika', E: 'http://localhost:1', MQ_VHOST: 'a' } }, []],
+    [{ env: { A: 'http://tika', B: 'tika:80', C: 'https://tika.example.com:9998', D: 's3://tika', E: 'http://localhost:1', MQ_VHOST: 'a' } }, ['blocked-address']],
   ])('has the warnings of its kind: %j', (props, ids) => {
     expect(idsOf((chart) => aWebApp(chart, props).connectTo(tika(chart)))).toEqual(ids);
   });

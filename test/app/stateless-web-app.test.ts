@@ -105,9 +105,9 @@ describe('StatelessWebApp container options', () => {
   });
 
   test.each([
-    ['PASSWORD_FILE', '/bindings/orders/password'], ['GOOGLE_APPLICATION_CREDENTIALS', '/secrets/google/key.json'], ['TOKEN_URL', 'https://id.example.com/token'],
+    ['PASSWORD_FILE', '/bindings/orders/password'], ['GOOGLE_APPLICATION_CREDENTIALS', '/secrets/google/key.json'], ['TOKEN_URL', 'https://id.localhost/token'],
     ['MAX_TOKENS', '4096'], ['REQUIRE_PASSWORD', 'true'], ['API_TOKEN', ''], ['AWS_ACCESS_KEY_ID', 'AKIA'], ['PUBLIC_KEY', 'abc'], ['SORT_KEY', 'name'],
-    ['COMPASS', 'north'], ['TOKENIZER', 'bpe'], ['PROXY', 'http://proxy.example.com:3128/@home'],
+    ['COMPASS', 'north'], ['TOKENIZER', 'bpe'], ['PROXY', 'http://proxy.localhost:3128/@home'],
   ])('accept %s=%s, which is no secret', (name, value) => {
     expect(containerOf({ env: { [name]: value } }).env).toEqual([{ name, value }, HOME]);
   });

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import {
-  BackupStore, BootstrapJob, DatabaseEngine, FolderBackup, MessageBroker, Metrics, PatternDefaults, PersistentFolder, PodManagementPolicy,
+  BackupStore, BootstrapJob, Connection, DatabaseEngine, FolderBackup, MessageBroker, Metrics, PatternDefaults, PersistentFolder, PodManagementPolicy,
   PostgresVersion, UpdateStrategy, Volume, VolumeAttributesClass,
 } from '../../lib';
 import { podTemplateOf } from '../../lib/analysis/objects';
@@ -50,6 +50,10 @@ export function render(chart = aChart()): any[] {
   const folder = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
   new FolderBackup(chart, 'uploads-backup', { folder, backup: snapshots });
   aMigration(chart, { before: [aWebApp(chart, {}, 'new')], after: [aWebApp(chart, {}, 'old')] }).connectTo(database);
+  const client = aWebApp(chart, {}, 'client');
+  PatternDefaults.of(client).acknowledge('api-server-unknown', 'the page describes the default');
+  database.endpoint.allowClient('client', 'shop');
+  client.connectTo(Connection.shared('postgresql', 'shop'), { env: { DATABASE_URL: 'uri' } });
   new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/api:1.4.2' });
   return objectsOf(chart);
 }

@@ -23,6 +23,7 @@ const ROWS: { [title: string]: string[] } = {
   'snapshot metrics': ['queue-backup-metrics'],
   '`BootstrapJob` launchers': ['seed-launch'],
   '`dataImport`': ['postgresql-import'],
+  '[init containers of bindings](../how-to/connections.md#the-init-container-of-a-binding)': ['client'],
   'migrations': ['migrate'],
   '`replaceStuckPods`': ['queue-rollback'],
   '`expansion` without a controller': ['queue-expansion'],

@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { ConnectOptions, Connection, Credentials, ExternalConnectionProps, IConnectable, Peer } from '../../lib';
+import { ConnectOptions, Connection, ExternalConnectionProps, IConnectable, Peer } from '../../lib';
 import { aDatabase, aWebApp } from '../given';
 import { Row, testRejected, untyped } from './table';
 
@@ -22,12 +22,10 @@ testRejected('invalid connections', [
     '[shop/api] connectTo: name must be a DNS label (lower-case letters, digits and \'-\', starting with a letter), got \'my db\': use a name such as \'my-app\''],
   ['an unknown binding entry', connect((scope) => aDatabase(scope), { env: { PGHOST: 'hostname' } }),
     '[shop/api] PGHOST refers to \'hostname\' of \'orders\', which has type, provider, host, port, database, jdbc, sslmode, username, password, uri: use one of these'],
-  ['the uri of an existing Secret, which may not have one', connect((scope) => aDatabase(scope, { databases: [{ name: 'orders', credentials: Credentials.fromSecret('mine') }] }), { env: { DATABASE_URL: 'uri' } }),
-    '[shop/api] DATABASE_URL refers to \'uri\' of \'orders\', which has type, provider, host, port, database, jdbc, sslmode, username, password: use one of these'],
   ['an existing variable', (chart) => aWebApp(chart, { env: { PGHOST: 'elsewhere' } }).connectTo(aDatabase(chart), { env: { PGHOST: 'host' } }),
     '[shop/api] the variable PGHOST is set already, to something else: use another name'],
   ['a database in another namespace', connect((scope) => aDatabase(new Chart(scope.node.root, 'stock', { namespace: 'stock' }))),
-    '[shop/api] connectTo(\'orders\') needs a Secret of the namespace \'stock\', which pods in \'shop\' can\'t mount: put both in one namespace'],
+    '[shop/api] connectTo(\'orders\') needs a Secret of the namespace \'stock\', which pods in \'shop\' can\'t mount: call allowClient(name, \'shop\') of this connection, and connect to Connection.shared(\'orders\', \'stock\')'],
   ['an app in a chart without a namespace', connect((scope) => aWebApp(new Chart(scope.node.root, 'site'), {}, 'web')),
     '[shop/api] connectTo(\'web\') connects two charts, but only one has a namespace: set a namespace for both'],
   ['an empty external host', external({ host: ' ' }),

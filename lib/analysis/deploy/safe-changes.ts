@@ -89,7 +89,7 @@ function convertingImages({ type, before, after }: Change, live: ObjectSet): str
 /** Whether a binding names another host or database, or replaces another binding. */
 function changesServer({ type, before, after, fields }: Change): boolean {
   if (type === 'ConfigMap') {
-    return after.metadata.name.includes('-binding-') && fields.some((field) => /^data\.(host|database|bucket)$/.test(field));
+    return after.metadata.name.includes('-binding-') && fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));
   }
   const [old, next] = [before, after].map((object): string[] =>
     (podTemplateOf(object)?.spec.volumes ?? []).map(({ name }: any) => name).filter((name: string) => name.startsWith('binding-')));

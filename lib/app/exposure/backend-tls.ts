@@ -1,4 +1,6 @@
+import type { Construct } from 'constructs';
 import type { Check } from '../../core';
+import { AppSecret, useSecret } from '../../pod/config';
 
 /** The CA that signed the certificate of the pods. */
 interface CaReference {
@@ -11,6 +13,8 @@ export interface Verification {
   readonly isVerified: boolean;
   readonly serverName?: string;
   readonly ca?: CaReference;
+  /** Creates the ExternalSecret or SealedSecret of the CA. */
+  readonly emit?: (scope: Construct) => void;
 }
 
 /** How an ingress controller or a gateway verifies the certificate of pods whose port has TLS (`BackendTLSPolicy`, re-encryption). */
@@ -22,6 +26,12 @@ export class BackendTls {
    */
   public static fromSecret(secretName: string, serverName: string): BackendTls {
     return new BackendTls({ isVerified: true, serverName, ca: { kind: 'Secret', name: secretName } });
+  }
+
+  /** Like `fromSecret`. For `AppSecret.external()` or `sealedValues()`, it also creates the ExternalSecret or SealedSecret. */
+  public static fromAppSecret(secret: AppSecret, serverName: string): BackendTls {
+    const emit = (scope: Construct): void => useSecret(scope, 'expose: backendTls', secret);
+    return new BackendTls({ isVerified: true, serverName, ca: { kind: 'Secret', name: secret?.name }, emit });
   }
 
   /** With the CA in the key `ca.crt` of a ConfigMap, which all gateways with `BackendTLSPolicy` support. */

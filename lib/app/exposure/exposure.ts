@@ -10,7 +10,7 @@ import { PORT_NAME, ResolvedService } from './service';
 /** Props of an `Exposure`. */
 export interface ExposureProps {
   /**
-   * The backend: a port of a Service in the same namespace. For example a `StatefulApp`, an additional port of a web app
+   * The backend: a port of a Service in the same namespace. For example a `StatefulApp`, a database, an additional port of a web app
    * (`shop.port('admin')`), or the management UI of a broker (`events.additionalEndpoint('management')`).
    */
   readonly target: IConnectable;
@@ -52,7 +52,8 @@ export class Exposure extends Construct {
     const needsHttp = expose._httpExposures().length > 0;
     const appProtocol = (served?.appProtocol ?? AppProtocol.TCP) as AppProtocol;
     check.that(served !== undefined && (!needsHttp || isHttp(appProtocol)),
-      () => `target ${quote(name)} isn't ${needsHttp ? 'an HTTP' : 'a'} port of a Service that this library creates: use another one of its ports`);
+      () => `target ${quote(name)} isn't ${needsHttp ? 'an HTTP' : 'a'} port of a Service that this library creates: use another one of its ports`
+      + (needsHttp || served ? '' : ', or with CloudNativePG, patch spec.managed.services of its Cluster'));
     const { scope: owner, labels, service, servicePort, networkPolicy, port } = served!;
     check.that(Chart.of(owner).namespace === Chart.of(this).namespace,
       `target '${name}' is in the namespace ${quote(Chart.of(owner).namespace)}, and the Exposure in ${quote(Chart.of(this).namespace)}: put both in the same namespace`);

@@ -87,7 +87,9 @@ export function resolveBackendTls(check: Check, backendTls: BackendTls | undefin
   return backendTls?._resolve(check);
 }
 
-export function checkBackendHasTls({ check, hasTls, appProtocol }: Backend, verification: Verification | undefined): void {
+/** Checks that the port has TLS, and creates the source of the CA's Secret. */
+export function checkBackendHasTls({ scope, check, hasTls, appProtocol }: Backend, verification: Verification | undefined): void {
+  verification?.emit?.(scope);
   check.that(hasTls || verification === undefined,
     `expose: backendTls needs a port with TLS, got the appProtocol ${quote(appProtocol)}: use AppProtocol.HTTPS, or leave backendTls out`);
 }

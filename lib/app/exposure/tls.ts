@@ -2,7 +2,7 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { ISSUERS, Names, emitShared } from '../../core/manifest';
-import { CERT_MANAGER } from '../../pod/config';
+import { AppSecret, CERT_MANAGER, useTypedSecret } from '../../pod/config';
 
 const CLUSTER_ISSUER = 'cert-manager.io/cluster-issuer';
 /** Makes cert-manager answer an ACME challenge through the Ingress itself. */
@@ -22,6 +22,11 @@ export class Tls {
   /** A Secret of type `kubernetes.io/tls` in the same namespace. */
   public static fromSecret(secretName: string): Tls {
     return new Tls('secret', secretName);
+  }
+
+  /** Like `fromSecret`. For `AppSecret.external()` or `sealedValues()`, it also creates the ExternalSecret or SealedSecret, with that type. */
+  public static fromAppSecret(secret: AppSecret): Tls {
+    return new Tls('secret', undefined, undefined, { secret });
   }
 
   /** cert-manager requests the certificate from this ClusterIssuer, and renews it. Several apps of one host share a `TlsCertificate`. */
@@ -48,7 +53,10 @@ export class Tls {
     return new Tls('secret', secretName, checkHosts);
   }
 
-  private constructor(private readonly kind: TlsSource, private readonly name?: string, private readonly checkHosts?: HostCheck) {}
+  private constructor(
+    private readonly kind: TlsSource, private readonly name?: string, private readonly checkHosts?: HostCheck,
+    private readonly declared?: { readonly secret: AppSecret },
+  ) {}
 
   /**
    * @internal
@@ -72,6 +80,10 @@ export class Tls {
         return { tls: [{ hosts }], annotations: {} };
       case 'secret': {
         const prop = 'expose: the TLS Secret';
+        if (this.declared !== undefined) {
+          useTypedSecret(scope, 'expose: tls', this.declared.secret, 'kubernetes.io/tls');
+          return { tls: [{ hosts, secretName: this.declared.secret.name }], annotations: {} };
+        }
         check.objectName(prop, this.name!);
         // apps with the same host may share a Secret that cert-manager creates for one of them
         Names.of(scope).refer(scope, { kind: 'core/Secret', name: this.name!, prop, except: CERT_MANAGER });

@@ -4,13 +4,10 @@ import { emitFiles, entryPoints, withImports } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { Names } from '../../core/manifest';
 import { ContainerKind, ContainerOptions, HelperOptions, resolveResources } from '../../pod';
-import { JobWorkload, NO_PRUNING, Permission, ProgramPodProps } from '../../workload';
+import { JobWorkload, NO_PRUNING, Permission, ProgramPodProps, TOKEN_PATH, tokenSources } from '../../workload';
 import type { OrderedMigration, OrderingStrategy } from './ordering-strategy';
 
 const TOOLS_PATH = '/etc/migration';
-/** The standard path of the ServiceAccount token. The gate mounts it only in its own containers. */
-const TOKEN_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
-const TOKEN_SECONDS = 3607;
 const TOOL: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', memory: Size.mebibytes(64) };
 /** The label that the Job controller sets on its pods. */
 const JOB_LABEL = 'batch.kubernetes.io/job-name';
@@ -105,16 +102,6 @@ export class Gate implements OrderingStrategy {
 function checkNoHooks(check: Check, { preStop, postStart }: ContainerOptions, isAwaited: boolean): void {
   const hasHooks = postStart !== undefined || preStop?.command !== undefined || (preStop?.sleepSeconds ?? 0) > 0;
   check.that(!isAwaited || !hasHooks, 'lifecycle has hooks, but a migration with before runs as an init container, which cannot have them: leave out postStart, preStopCommand and preStopSleep');
-}
-
-/** The sources of a ServiceAccount token volume. The generated types spell `downwardAPI` differently. */
-function tokenSources(): k8s.VolumeProjection[] {
-  const namespace: object = { downwardAPI: { items: [{ path: 'namespace', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } }] } };
-  return [
-    { serviceAccountToken: { path: 'token', expirationSeconds: TOKEN_SECONDS } },
-    { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
-    namespace,
-  ];
 }
 
 /** The name of the ConfigMap that records completed migrations. */

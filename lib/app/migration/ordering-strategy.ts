@@ -35,7 +35,7 @@ export interface OrderingStrategy {
 /** Returns the NetworkPolicy and the ports of a target, if the app manages its pods. */
 export function podsOf({ check, construct }: OrderedMigration, target: IConnectable) {
   const connection = Connection._of(check, 'connectTo', target);
-  const { targetSide, ports } = connection._resolve(check, construct);
+  const { targetSide, ports } = connection._resolve(check, construct, true);
   return targetSide?.networkPolicy instanceof NetworkPolicy ? { name: connection.name, policy: targetSide.networkPolicy, ports } : undefined;
 }
 

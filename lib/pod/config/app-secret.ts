@@ -4,6 +4,7 @@ import { Check, copyOf, isPlain, closest, quote } from '../../core';
 import { Names } from '../../core/manifest';
 import { ExternalSecretProps, emitExternalSecret } from './external-secret';
 import { SealedSecretProps, emitSealedSecret } from './sealed-secret';
+import { KEYS_OF_TYPE, SecretType, requireType } from './secret-type';
 
 /** With more keys, an error names only the one that the user may have meant. */
 const MAX_LISTED_KEYS = 8;
@@ -100,10 +101,18 @@ export class AppSecret {
   }
 }
 
-/** Checks a Secret that the pods of a construct use, and creates its ExternalSecret or SealedSecret. */
-export function useSecret(scope: Construct, prop: string, secret: AppSecret): void {
+/** Checks a Secret that the pods of a construct use, and creates its ExternalSecret or SealedSecret. `keys`: those that it must have. */
+export function useSecret(scope: Construct, prop: string, secret: AppSecret, keys: string[] = []): void {
   new Check(scope).instance(`${prop}: the Secret`, secret, AppSecret, 'AppSecret.existing(\'api\', [\'api-key\'])');
   secret._emit(scope, prop);
+  const missing = keys.filter((key) => !secret.keys.includes(key));
+  new Check(scope).that(missing.length === 0, `${prop}: the Secret '${secret.name}' lacks ${missing.join(' and ')}: add to its keys what is missing`);
+}
+
+/** Like `useSecret`, for a use that requires a type. The ExternalSecret or SealedSecret then creates a Secret of that type. */
+export function useTypedSecret(scope: Construct, prop: string, secret: AppSecret, type: SecretType): void {
+  useSecret(scope, prop, secret, KEYS_OF_TYPE[type]);
+  requireType(scope, secret.name, type);
 }
 
 /** An invalid map has no keys here, and is rejected when the Secret is used. */

@@ -1,6 +1,7 @@
 import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { Names } from '../../core/manifest';
+import { AppSecret, useSecret } from './app-secret';
 
 /** The source of a user name and a password. They are never part of the YAML. */
 export class Credentials {
@@ -17,10 +18,16 @@ export class Credentials {
     return new Credentials(false, name);
   }
 
+  /** Like `fromSecret`. For `AppSecret.external()` or `sealedValues()`, it also creates the ExternalSecret or SealedSecret. */
+  public static fromAppSecret(secret: AppSecret): Credentials {
+    return new Credentials(false, secret?.name, { secret });
+  }
+
   private constructor(
     private readonly isGenerated: boolean,
     /** The name of the Secret, unless it is generated. */
     public readonly secretName?: string,
+    private readonly declared?: { readonly secret: AppSecret },
   ) {}
 
   /**
@@ -29,10 +36,23 @@ export class Credentials {
    * @internal
    */
   public _check(scope: Construct, prop: string): void {
-    if (!this.isGenerated) {
+    if (this.declared !== undefined) {
+      useSecret(scope, prop, this.declared.secret);
+    } else if (!this.isGenerated) {
       const what = `${prop}: the Secret's name`;
       new Check(scope).objectName(what, this.secretName!);
       Names.of(scope).refer(scope, { kind: 'core/Secret', name: this.secretName!, prop: what });
+    }
+  }
+
+  /**
+   * Checks that an `AppSecret` has these keys.
+   *
+   * @internal
+   */
+  public _checkKeys(scope: Construct, prop: string, keys: string[]): void {
+    if (this.declared !== undefined) {
+      useSecret(scope, prop, this.declared.secret, keys);
     }
   }
 }

@@ -2,6 +2,7 @@ import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { EmittedKind, Names, emitShared } from '../../core/manifest';
+import { applyRequiredType } from './secret-type';
 
 /** A value in a secret store (`remoteRef`). */
 export interface RemoteKey {
@@ -83,7 +84,10 @@ export function emitExternalSecret(scope: Construct, prop: string, name: string,
         data,
       },
     },
-    onCreated: (object) => Names.of(object).claim(object, { kind: 'core/Secret', name, creator: 'External Secrets creates' }),
+    onCreated: (object) => {
+      Names.of(object).claim(object, { kind: 'core/Secret', name, creator: 'External Secrets creates' });
+      applyRequiredType(object);
+    },
   });
 }
 

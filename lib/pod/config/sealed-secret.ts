@@ -2,6 +2,7 @@ import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, quote } from '../../core';
 import { EmittedKind, Names, emitShared } from '../../core/manifest';
+import { applyRequiredType } from './secret-type';
 
 /** The scope of a SealedSecret. @see https://github.com/bitnami-labs/sealed-secrets#scopes */
 export enum SealedFor {
@@ -55,7 +56,10 @@ export function emitSealedSecret(scope: Construct, prop: string, name: string, g
   emitShared(scope, {
     id: `SealedSecret-${name}`, what: 'the sealed Secret', kind: KIND, name, annotations, fields: ['spec'],
     props: { spec: { encryptedData, template: { type: 'Opaque', metadata: { name, namespace, annotations } } } },
-    onCreated: (object) => Names.of(object).claim(object, { kind: 'core/Secret', name, creator: 'Sealed Secrets creates' }),
+    onCreated: (object) => {
+      Names.of(object).claim(object, { kind: 'core/Secret', name, creator: 'Sealed Secrets creates' });
+      applyRequiredType(object);
+    },
   });
 }
 

@@ -1,8 +1,8 @@
 import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { Construct } from 'constructs';
-import { emitFiles, escapeReferences } from '../config';
-import { Check, Labels, quote } from '../../core';
+import { emitFiles } from '../config';
+import type { Labels } from '../../core';
 
 /** The parent directory of all bindings. @see https://servicebinding.io/spec/core/1.1.0/#workload-projection */
 export const SERVICE_BINDING_ROOT = '/bindings';
@@ -33,6 +33,10 @@ export interface BindingContent {
   readonly mountedCa?: string;
   /** The Service, if all connections of a client go through it. Not an entry. */
   readonly proxied?: ProxiedService;
+  /** The engine's URI with `{username}` and `{password}`, for a Secret that lacks it. */
+  readonly uriTemplate?: string;
+  /** The construct in another namespace, from which the pods fetch the other entries when they start. */
+  readonly sharedBy?: { readonly name: string; readonly namespace: string };
 }
 
 /** A Service that clients can reach through a proxy in their pod. */
@@ -59,7 +63,7 @@ export interface SecretEntries {
   readonly name: string;
   /** The key in the Secret, by entry. */
   readonly keys: { [entry: string]: string };
-  /** Entries that may be missing in the Secret. They can't be used as variables. */
+  /** Entries that may be missing in the Secret. Variables don't use them. */
   readonly optional?: { [entry: string]: string };
 }
 
@@ -111,18 +115,9 @@ export class Binding extends Construct {
   }
 }
 
-/** A variable with the value of one entry of the binding in a folder. */
-export function bindingVariable(check: Check, folder: string, facts: BindingContent, name: string, entry: string): k8s.EnvVar {
-  const { entries, secrets, mountedCa } = facts;
-  const known = [entries, ...secrets.map(({ keys }) => keys)].flatMap((some) => Object.keys(some));
-  check.variableName('connectTo', name);
-  check.that(known.includes(entry), `${name} refers to ${quote(entry)} of '${folder}', which has ${known.join(', ')}: use one of these`);
-  const secret = secrets.find(({ keys }) => Object.keys(keys).includes(entry));
-  // an entry names a file relative to the binding, but a variable needs its whole path
-  const value = mountedCa !== undefined && entries[entry] === CA_CERTIFICATE ? mountedCaFile(mountedCa) : entries[entry];
-  return secret === undefined
-    ? { name, value: escapeReferences(value) }
-    : { name, valueFrom: { secretKeyRef: { name: secret.name, key: secret.keys[entry] } } };
+/** Returns the entries that are certain to be files of a binding. */
+export function entryNames({ entries, secrets }: BindingContent): string[] {
+  return [entries, ...secrets.map(({ keys }) => keys)].flatMap((some) => Object.keys(some));
 }
 
 function items(keys: { [entry: string]: string }): k8s.KeyToPath[] {

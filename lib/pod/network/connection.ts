@@ -1,7 +1,8 @@
 import type { Construct } from 'constructs';
-import { AppSecret, Variable } from '../config';
+import { AppSecret, FileSource, Variable } from '../config';
 import { Check, Slot, copyOf, pickBy, quote } from '../../core';
-import { bindingVariable } from './binding';
+import { entryNames } from './binding';
+import { WORKLOAD_NAME, bindingVariable } from './binding-variable';
 import { externalBinding } from './external/binding-options';
 import { ExternalConnectionProps, toExternal } from './external/external-connection';
 import { HTTP, HttpConnectionProps } from './external/http-connection';
@@ -14,6 +15,8 @@ import { toService } from './external/service-connection';
 import { SMTP, SmtpConnectionProps } from './external/smtp-connection';
 import { checkLoginVariable } from './login-variables';
 import { PodTarget, toPods } from './pod-target';
+import { requestEntry } from './requested-entries';
+import { allowClient, toShared } from './sharing';
 import type { ResolvedTarget, Backend, Target } from './target';
 
 /** A target of `connectTo`. */
@@ -42,21 +45,22 @@ export class Connection implements IConnectable {
   }
 
   /**
-   * PostgreSQL. Binding entries: `host`, `port`, `database`, `sslmode`, `ca.crt`, and the keys of the Secret, such as `username`, `password`, `uri`.
+   * PostgreSQL. Binding entries: `host`, `port`, `database`, `sslmode`, `ca.crt`, and the keys of the Secret, such as `username` and `password`.
+   * Variables can also have `uri`, `jdbc` and `ca-file`.
    */
   public static postgresql(props: PostgresqlConnectionProps): Connection {
     return new Connection(toService(POSTGRESQL, props));
   }
 
   /**
-   * MySQL or MariaDB. Binding entries: `host`, `port`, `database`, `ssl-mode`, `ca.crt`, and the keys of the Secret, such as `username`, `password`,
-   * `uri`.
+   * MySQL or MariaDB. Binding entries: `host`, `port`, `database`, `ssl-mode`, `ca.crt`, and the keys of the Secret, such as `username` and
+   * `password`. Variables can also have `uri`, `jdbc` and `ca-file`.
    */
   public static mysql(props: MysqlConnectionProps): Connection {
     return new Connection(toService(MYSQL, props));
   }
 
-  /** Redis or Valkey. Binding entries: `host`, `port`, `database`, `tls`, `ca.crt`, and the keys of the Secret, or `uri` without a Secret. */
+  /** Redis or Valkey. Binding entries: `host`, `port`, `database`, `tls`, `ca.crt`, and the keys of the Secret. Variables can also have `uri`. */
   public static redis(props: RedisConnectionProps): Connection {
     return new Connection(toService(REDIS, props));
   }
@@ -77,6 +81,16 @@ export class Connection implements IConnectable {
   /** An HTTP API. Binding entries: `host`, `port`, `uri`, and the keys of the Secret. */
   public static http(props: HttpConnectionProps): Connection {
     return new Connection(toService(HTTP, props));
+  }
+
+  /**
+   * A database, store, broker or app of this library in another namespace or repository, whose owner has called `allowClient()`. The pods fetch
+   * its binding from the API server when they start.
+   *
+   * `name`: that of the owner's construct. `ca`: the CA certificate, if clients verify the server.
+   */
+  public static shared(name: string, namespace: string, ca?: FileSource): Connection {
+    return new Connection(toShared(name, namespace, ca));
   }
 
   /**
@@ -123,8 +137,22 @@ export class Connection implements IConnectable {
       check.that(facts !== undefined, () => `${prop}: the connection '${this.name}' has no kind, and therefore no binding: set one, such as { kind: 'kafka' }`);
       checkConnected(client, this.name, prop);
       checkLoginVariable(client, facts!, name, entry);
-      return [bindingVariable(check, this.name, facts!, name, entry)];
+      const variable = bindingVariable(check, { workload: WORKLOAD_NAME.get(client) ?? '', folder: this.name, facts: facts! }, name, entry);
+      if (facts!.sharedBy !== undefined || !entryNames(facts!).includes(entry)) {
+        requestEntry(client, prop, { folder: this.name, entry, isBound: false });
+      }
+      return [variable];
     });
+  }
+
+  /**
+   * Lets a workload in another namespace use this connection by `Connection.shared()`: `orders.user('reports').allowClient('reports', 'sales')`.
+   * Its pods may connect to these ports, and its ServiceAccount may read the credentials of this user.
+   *
+   * `serviceAccount`: only for a client whose ServiceAccount has another name than the workload.
+   */
+  public allowClient(name: string, namespace: string, serviceAccount?: string): void {
+    allowClient(this.target, { name, namespace, serviceAccount });
   }
 
   /**
@@ -136,8 +164,8 @@ export class Connection implements IConnectable {
     const [what, given] = ['withSecret()', copyOf(keys)];
     return new Connection({
       ...this.target,
-      reach: (check, client) => {
-        const { facts, ...reached } = this._resolve(check, client);
+      reach: (check, client, networkOnly) => {
+        const { facts, ...reached } = this._resolve(check, client, networkOnly);
         check.that(facts?.secrets.length === 0,
           `${what}: the connection '${this.name}' has ${facts ? 'a Secret already: leave it out' : 'no binding: set a kind'}`);
         check.given(`${what}: secret`, secret, 'pass one such as AppSecret.existing(\'cache\', [\'password\'])');
@@ -162,8 +190,8 @@ export class Connection implements IConnectable {
    *
    * @internal
    */
-  public _resolve(check: Check, client: Construct): ResolvedTarget {
-    return this.target.reach(check, client);
+  public _resolve(check: Check, client: Construct, networkOnly = false): ResolvedTarget {
+    return this.target.reach(check, client, networkOnly);
   }
 }
 

@@ -40,14 +40,21 @@ export class ExposedHosts {
 
   private readonly exposed: Exposed[] = [];
   private readonly clients: Client[] = [];
+  private readonly names: Omit<Exposed, 'controller'>[] = [];
 
   /** `isInternal`: whether the CIDR blocks of a load balancer are those that clients connect to. */
   public addExposure(scope: Construct, host: string, controller: Peer, isInternal = false): void {
+    this.names.push({ scope, host });
     if (!controller._selectsPods && controller._entity === undefined && !isInternal) {
       return;
     }
     this.exposed.push({ scope, host, controller });
     this.clients.forEach((client) => connect(client, { scope, host, controller }));
+  }
+
+  /** Whether the chart of a construct exposes a host. */
+  public isOfChart(construct: Construct, name: string): boolean {
+    return this.names.some(({ scope, host }) => Chart.of(scope) === Chart.of(construct) && covers(host, name));
   }
 
   public addClient(client: Client): void {

@@ -13,7 +13,7 @@ import { NETWORK_PLUGIN, pluginOf } from './network-plugin';
 import { Peer } from './peer';
 import type { OpenPort } from './port-aliases';
 import { EmitPluginPolicy, EntityRule, NameRule, NodeEntity, PluginRules } from './plugin-policy';
-import { PolicyRule, meshRules, portsOf, renderRule, uniquePorts } from './policy-rule';
+import { ALL_PORTS, PolicyRule, meshRules, portsOf, renderRule, uniquePorts } from './policy-rule';
 import { PortAliases } from './port-aliases';
 
 /** Props of a `NetworkPolicy`. */
@@ -194,6 +194,24 @@ export class NetworkPolicy extends Construct {
     return this.egress.size + this.anyApiServer.size + this.names.size;
   }
 
+  /**
+   * The labels of the workload.
+   *
+   * @internal
+   */
+  public get _workloadLabels(): Labels {
+    return this.props.labels;
+  }
+
+  /**
+   * The host names that a policy of the network plugin allows.
+   *
+   * @internal
+   */
+  public get _names(): NameRule[] {
+    return [...this.names.values()];
+  }
+
   private allowNode(entity: NodeEntity, peer: Peer, numbers: number[], rules = this.egress): void {
     const ports = numbers.map((port) => ({ port }));
     this.add(rules, { peer, ports });
@@ -251,7 +269,7 @@ export class NetworkPolicy extends Construct {
     const ports = uniquePorts(open);
     const key = JSON.stringify([peer._entity ?? peer._render(), ports.map(({ port, endPort, protocol }) =>
       endPort ? `${port}-${endPort}/${protocol}` : protocol === 'TCP' ? port : `${port}/${protocol}`)]);
-    rules.set(key, { peer, ports, aliases: aliases ?? rules.get(key)?.aliases });
+    rules.set(key, { peer, ports: open[0] === ALL_PORTS ? open : ports, aliases: aliases ?? rules.get(key)?.aliases });
   }
 }
 

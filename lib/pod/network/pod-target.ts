@@ -1,10 +1,10 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import type { Check } from '../../core';
 import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
 import type { NetworkPolicy } from './network-policy';
 import { Peer } from './peer';
 import type { OpenPort } from './port-aliases';
+import { INSTANCE_LABEL } from './sharing';
 import type { Backend, Target } from './target';
 
 /** The pods of a construct, as the target of a connection. */
@@ -41,9 +41,15 @@ export function toPods({ scope, name, selector, ports, networkPolicy, facts, ser
   return {
     name,
     served,
-    reach: (check, client) => {
+    owner: { scope, networkPolicy },
+    reach: (check, client, networkOnly = false) => {
       const from = Chart.of(client).namespace;
-      checkNamespaces(check, name, facts, namespace, from);
+      check.that(namespace === from || (namespace !== undefined && from !== undefined),
+        `connectTo('${name}') connects two charts, but only one has a namespace: set a namespace for both`);
+      check.that((facts.secret ?? facts.mountedCa) === undefined || namespace === from || networkOnly,
+        () => `connectTo('${name}') needs a Secret of the namespace '${namespace}', which pods in '${from}' can't mount: `
+        + `call allowClient(name, '${from}') of this connection, and connect to `
+        + `Connection.shared('${networkPolicy._workloadLabels.pod[INSTANCE_LABEL]}', '${namespace}')`);
       return {
         ports,
         destination: Peer.pods(selector, namespace === from ? undefined : namespace),
@@ -52,14 +58,6 @@ export function toPods({ scope, name, selector, ports, networkPolicy, facts, ser
       };
     },
   };
-}
-
-/** A rule across namespaces needs both names, and a pod can mount only Secrets of its own namespace. */
-function checkNamespaces(check: Check, name: string, facts: PodBinding, namespace?: string, from?: string): void {
-  check.that(namespace === from || (namespace !== undefined && from !== undefined),
-    `connectTo('${name}') connects two charts, but only one has a namespace: set a namespace for both`);
-  check.that((facts.secret ?? facts.mountedCa) === undefined || namespace === from,
-    `connectTo('${name}') needs a Secret of the namespace '${namespace}', which pods in '${from}' can't mount: put both in one namespace`);
 }
 
 function withCa(facts: BindingContent): BindingContent {

@@ -17,7 +17,8 @@ export interface PolicyRule {
   readonly aliases?: PortAliases;
 }
 
-const ALL_PORTS: OpenPort = { port: 1, endPort: 65535 };
+/** All TCP ports. */
+export const ALL_PORTS: OpenPort = { port: 1, endPort: 65535 };
 
 /** Renders a rule for the cluster of a construct. */
 export function renderRule(scope: Construct, direction: Direction, rule: PolicyRule): k8s.NetworkPolicyIngressRule & k8s.NetworkPolicyEgressRule {

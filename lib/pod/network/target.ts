@@ -13,8 +13,11 @@ export interface Target {
   /** The backend for an `Exposure`, if the target is a port of a Service. */
   readonly served?: Backend;
 
+  /** The construct of this app that it leads to. */
+  readonly owner?: { readonly scope: Construct; readonly networkPolicy: NetworkPolicy };
+
   /** Checks the target for a client, and returns its peer, ports and binding. */
-  reach(check: Check, client: Construct): ResolvedTarget;
+  reach(check: Check, client: Construct, networkOnly?: boolean): ResolvedTarget;
 }
 
 /** A port of a Service that a construct has created. */

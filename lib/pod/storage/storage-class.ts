@@ -1,9 +1,10 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct, IConstruct } from 'constructs';
-import { Check, Defaults, copyOf } from '../../core';
-import { Fields, Kube, emitShared } from '../../core/manifest';
+import { Check, Defaults, checkScope, copyOf } from '../../core';
+import { Fields, Kube, NOT_DELETED, emitShared } from '../../core/manifest';
 import { AwsEbsOptions, awsEbs } from './aws-ebs';
 import { AzureDiskOptions, azureDisk } from './azure-disk';
+import { placeClass, recordUseOfClass } from './class-holder';
 import { CLUSTER_STORAGE, ClaimNeeds, checkDefaultClass, installedDriver } from './cluster-storage';
 import { GcePdOptions, gcePd } from './gce-pd';
 import { Preset, ResolvedClass, sortParameters, resolvePreset } from './preset';
@@ -15,7 +16,9 @@ import { Preset, ResolvedClass, sortParameters, resolvePreset } from './preset';
  * @see https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
  * @see https://github.com/fluxcd/kustomize-controller/pull/787
  */
-const RECREATE = { 'argocd.argoproj.io/sync-options': 'Force=true,Replace=true', 'kustomize.toolkit.fluxcd.io/force': 'enabled' };
+const RECREATE = {
+  'argocd.argoproj.io/sync-options': 'Force=true,Replace=true,Prune=false,Delete=false', 'kustomize.toolkit.fluxcd.io/force': 'enabled',
+};
 /** The label that restricts `kubectl apply --force` to the classes. */
 const REPLACEABLE = 'cdk8s-patterns/replaceable';
 
@@ -77,6 +80,17 @@ export class StorageClass {
   }
 
   /**
+   * Creates the StorageClass of a preset in this chart, instead of in the first chart that uses it. Call it before any construct uses the class.
+   * Stages and previews can then come and go without it.
+   */
+  public createIn(chart: Construct): void {
+    const check = new Check(checkScope(chart, 'StorageClass'));
+    check.that(this.preset !== undefined, 'createIn: the storage class exists already: call it for a preset such as StorageClass.awsEbs()');
+    placeClass(chart, resolvePreset(check, this.preset!).name);
+    this._emit(chart);
+  }
+
+  /**
    * The value in an `Explanation`.
    *
    * @internal
@@ -109,6 +123,7 @@ export class StorageClass {
     const name = resolved === undefined ? this.existingName : resolved.name;
     check.objectName('storage class: name', name!);
     if (resolved !== undefined) {
+      recordUseOfClass(scope, resolved.name);
       emitShared(scope, {
         // a StatefulApp can have volumes of several classes
         id: scope.node.tryFindChild('StorageClass') === undefined ? 'StorageClass' : `StorageClass-${name}`,
@@ -117,7 +132,7 @@ export class StorageClass {
         name: resolved.name,
         props: render({ ...resolved, driver: this._driverIn(scope)! }),
         fields: ['provisioner', 'parameters', 'reclaimPolicy', 'allowVolumeExpansion', 'volumeBindingMode', 'allowedTopologies'],
-        annotations: RECREATE,
+        annotations: { ...NOT_DELETED, ...RECREATE },
         onCreated: (object) => object.metadata.addLabel(REPLACEABLE, 'true'),
       });
     }

@@ -44,7 +44,10 @@ export class OperatorPods extends Construct {
   }
 }
 
-const NO_BINDINGS = { checkEnv: () => undefined, addEnv: () => undefined, addVolume: () => undefined, addProxy: () => undefined };
+const NO_BINDINGS = {
+  identity: { serviceAccount: '' },
+  checkEnv: () => undefined, addEnv: () => undefined, addVolume: () => undefined, addHelper: () => undefined, addProxy: () => undefined,
+};
 
 function exemptFromSelecting({ metadata }: ApiObject): void {
   const annotations = exemptionAnnotations([{ kubeScore: 'networkpolicy-targets-pod', reason: 'the operator creates the pods' }]);

@@ -31,11 +31,11 @@ describe('variables that aren\'t plain text', () => {
   });
 
   test('are composed of other variables, which come first', () => {
-    const dsn = Variable.compose('smtp://{user}:{password}@mail.example.com?x=$(y)', { user: Variable.secret(mail, 'username'), password: Variable.secret(mail, 'password') });
+    const dsn = Variable.compose('smtp://{user}:{password}@localhost?x=$(y)', { user: Variable.secret(mail, 'username'), password: Variable.secret(mail, 'password') });
     expect(envOf({ DSN: dsn })).toEqual([
       { name: 'DSN_USER', valueFrom: { secretKeyRef: { name: 'mail', key: 'username' } } },
       { name: 'DSN_PASSWORD', valueFrom: { secretKeyRef: { name: 'mail', key: 'password' } } },
-      { name: 'DSN', value: 'smtp://$(DSN_USER):$(DSN_PASSWORD)@mail.example.com?x=$$(y)' },
+      { name: 'DSN', value: 'smtp://$(DSN_USER):$(DSN_PASSWORD)@localhost?x=$$(y)' },
       HOME,
     ]);
   });

@@ -1,5 +1,5 @@
 import { Chart, Size } from 'cdk8s';
-import { AzureDiskSku, EbsVolumeType, GcePdType, StorageClass, Volume, VolumeAttributesClass } from '../../../lib';
+import { AzureDiskSku, EbsVolumeType, GcePdType, PatternDefaults, StorageClass, Volume, VolumeAttributesClass } from '../../../lib';
 import { aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../../given';
 import { rejected } from '../../identities';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
@@ -89,6 +89,7 @@ describe('StorageClass presets', () => {
 
   test('are created once for several databases', () => {
     const shop = aChart();
+    PatternDefaults.of(shop).acknowledge('storage-class-shared', 'both charts are applied together');
     aDatabase(shop, on(StorageClass.awsEbs()));
     aDatabase(new Chart(shop.node.root, 'stock', { namespace: 'stock' }), on(StorageClass.awsEbs()), 'stock');
     expect(objectsOf(shop).filter(({ kind }) => kind === 'StorageClass')).toHaveLength(1);
@@ -111,7 +112,7 @@ describe('changed parameters of a StorageClass preset', () => {
   });
 
   test.each<[string, (metadata: any) => boolean]>([
-    ['Argo CD', ({ annotations }) => annotations?.['argocd.argoproj.io/sync-options'] === 'Force=true,Replace=true'],
+    ['Argo CD', ({ annotations }) => annotations?.['argocd.argoproj.io/sync-options']?.startsWith('Force=true,Replace=true')],
     ['Flux', ({ annotations }) => annotations?.['kustomize.toolkit.fluxcd.io/force'] === 'enabled'],
     ['kubectl', ({ labels }) => labels['cdk8s-patterns/replaceable'] === 'true'],
   ])('%s may recreate the class, and no other object', (_, mayRecreate) => {

@@ -111,10 +111,11 @@ describe('pruning', () => {
 
   test.each([
     ['its own', StorageClass.awsEbs({ name: 'fast' }), 'Prune=false,Delete=false,Force=true,Replace=true'],
-    ['no other', StorageClass.awsEbs({ name: 'slow' }), 'Force=true,Replace=true'],
+    ['any other', StorageClass.awsEbs({ name: 'slow' }), 'Force=true,Replace=true,Prune=false,Delete=false'],
   ])('leaves %s StorageClass, also in the chart of another namespace', (_, storageClass, options) => {
     const [chart, size] = [aChart(), Size.gibibytes(1)];
     const other = new Chart(chart.node.root, 'other', { namespace: 'other' });
+    StorageClass.awsEbs({ name: 'fast' }).createIn(other);
     anOperatorDatabase(other, { storage: { size, storageClass: StorageClass.awsEbs({ name: 'fast' }), whenDeleted: ClaimRetention.DELETE } });
     anOperatorDatabase(chart, { storage: { size, storageClass } });
 

@@ -1,3 +1,4 @@
+import { INSTANCE_LABEL } from '../sharing';
 import { HTTPS_PORT, HTTP_PORT, ServiceConnectionProps, ServiceKind, httpUrl } from './service-connection';
 
 /** An HTTP API. */
@@ -16,9 +17,13 @@ export const HTTP: ServiceKind<HttpConnectionProps> = {
   what: WHAT,
   type: 'http',
   struct: 'HttpConnectionProps',
-  describe: (check, { tls, pods }) => {
+  describe: (check, { tls, pods, port, podPort }) => {
     const secure = tls ?? pods === undefined;
     check.boolean(`${WHAT}: tls`, secure);
+    const instance = pods?._render()?.[0].podSelector?.matchLabels?.[INSTANCE_LABEL];
+    check.should(instance === undefined || (port ?? podPort) !== undefined, 'pod-port-unknown',
+      `${WHAT} opens port ${secure ? HTTPS_PORT : HTTP_PORT} of the pods of '${instance}', but a NetworkPolicy needs the container's port, such as `
+      + '8080: set podPort, or for an app of this library use Connection.shared()');
     return { port: secure ? HTTPS_PORT : HTTP_PORT, entries: ({ host, port }) => ({ uri: httpUrl(secure, host, port) }) };
   },
 };

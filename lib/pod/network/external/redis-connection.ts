@@ -28,7 +28,7 @@ export interface RedisConnectionProps extends ServiceConnectionProps {
 const WHAT = 'Connection.redis()';
 const PORT = 6379;
 
-/** `uri` is derived only without a Secret: a URI with a password must be a key of the Secret. */
+/** With a Secret, `uri` is one of its keys, or one of the `derivedEntries`. */
 export const REDIS: ServiceKind<RedisConnectionProps> = {
   what: WHAT,
   type: 'redis',

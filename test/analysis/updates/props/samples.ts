@@ -25,6 +25,7 @@ const TLS = ServerTls.fromSecret(AppSecret.existing('certificate', ['tls.crt', '
 
 /** Props for which the generated values or usages aren't valid, or miss an effect. `*` stands for any struct or prop. */
 export const SAMPLES: { [path: string]: Sample | undefined } = {
+  '*.appSecrets': { values: [[AppSecret.existing('other-registry', ['.dockerconfigjson'])]] },
   '*.caConfigMap': { values: ['bundle'] },
   '*.hostAliases': { values: [{ 'one.example.com': '192.0.2.1' }, { '192.0.2.1': ['one.example.com'] }] },
   '*.noSecrets': { isOnlyChecked: true },

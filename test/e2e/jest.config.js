@@ -23,7 +23,7 @@ module.exports = {
   testEnvironment: 'node',
   testMatch: FILE ? [`<rootDir>/${FILE}`] : FOLDERS.flatMap((folder) => FILES.map((name) => `<rootDir>/${folder === '.' ? '' : `${folder}/`}${name}.test.ts`)),
   transform: { '^.+\\.ts$': '<rootDir>/../jest/transform.js' },
-  globalSetup: ['updates', 'status', 'deploy', 'readme', 'recipes'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/helpers/set-up.ts',
+  globalSetup: ['updates', 'status', 'deploy', 'readme', 'recipes', 'teams'].includes(APART) ? `<rootDir>/${APART}/set-up.ts` : OWN_APPS.includes(APART) ? '<rootDir>/real/set-up.ts' : '<rootDir>/helpers/set-up.ts',
   globalTeardown: '<rootDir>/helpers/tear-down.ts',
   // the files share one app
   setupFilesAfterEnv: OWN_APPS.includes(APART) ? [] : ['<rootDir>/helpers/before-each-file.ts'],

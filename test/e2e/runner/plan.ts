@@ -49,6 +49,7 @@ const NEEDS: [RegExp, string[]][] = [
   [/\/(77|78)-/, ['cert-manager']],
   [/\/(78|79)-|valkey\/55-|postgresql\/60-/, ['prometheus']],
   [/ (operators|comparison)\//, ['cloudnative-pg']],
+  [/ teams\//, ['external-secrets']],
   [/ traefik\//, ['traefik']],
   [/ 18-|patroni-settings/, ['api-server']],
   [/-lost-node| (drivers|recipes)\//, ['kubelet']],

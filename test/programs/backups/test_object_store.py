@@ -66,6 +66,11 @@ class ObjectStore(unittest.TestCase):
         self.assertEqual('GET continuation-token=t&list-type=2&prefix=orders%2F', self.requests()[1])
         self.assertRaises(OSError, self.store(ok('<html>a proxy</html>')).list)
 
+    def test_only_the_first_page_of_a_list_names_its_start(self):
+        page = '<R><IsTruncated>%s</IsTruncated><NextContinuationToken>t</NextContinuationToken></R>'
+        self.store(ok(page % 'true'), ok(page % 'false')).list(after='a')
+        self.assertEqual([True, False], ['start-after' in request for request in self.requests()])
+
     def test_only_a_missing_key_counts_as_absent(self):
         self.assertIsNone(self.store(MISSING).get_json('a'))
         for response in (error(404, 'NoSuchBucket'), error(403, 'AccessDenied'), ok('{')):

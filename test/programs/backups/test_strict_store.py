@@ -1,4 +1,5 @@
 import contextlib
+import http.client
 import io
 import itertools
 import os
@@ -32,6 +33,20 @@ class StoreTest(unittest.TestCase):
     def small_parts(self, **constants):
         self.enter(mock.patch.multiple(object_store, PART_BYTES=64, MEMORY_PART_BYTES=128, **constants))
         return StrictStore(self, smallest_part=64)
+
+
+class SlowLink(StoreTest):
+    def test_carries_a_part_that_takes_longer_than_the_timeout(self):
+        store, content, send = self.store(StrictStore(self)), os.urandom(MIB + 1), http.client.HTTPConnection.send
+
+        def at_100_kilobits(connection, data):
+            if len(data) * 8 / 100_000 > store.client.timeout:
+                raise TimeoutError('timed out')
+            send(connection, data)
+
+        with mock.patch.object(http.client.HTTPConnection, 'send', at_100_kilobits):
+            store.upload('a', [content])
+        self.assertTrue(content == b''.join(store.download('a')))
 
 
 class ObjectLock(StoreTest):

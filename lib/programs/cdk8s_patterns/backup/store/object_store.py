@@ -77,6 +77,8 @@ class Store:
                     found[key[len(self.prefix):]] = int(entry.findtext(namespace + 'Size', '0'))
             if page.findtext('{*}IsTruncated') == 'false':
                 return found
+            # some stores reject it beside a token
+            query.pop('start-after', None)
             query['continuation-token'] = page.findtext('{*}NextContinuationToken')
             if not query['continuation-token']:
                 raise OSError('the store returned an incomplete list of %s' % query['prefix'])

@@ -19,6 +19,8 @@ RETRY_SECONDS = 2
 # The pauses after failures, in RETRY_SECONDS: six minutes. A store that has never responded gets only the first ones.
 BACK_OFF = (1, 1, 1, 2, 5, 5, *[15] * 11)
 FIRST_ATTEMPTS = 4
+# With a timeout of 30 s, an upload needs 70 kbit/s.
+WRITE_BYTES = 256 << 10
 # Error codes that are temporary, although their status is 4xx.
 TEMPORARY_CODES = ('RequestTimeout', 'ConditionalRequestConflict')
 KEYS_ADVICE = 'correct the keys in the Secret of the store\'s credentials'
@@ -99,7 +101,7 @@ class S3Client:
 
     def exchange(self, connection: http.client.HTTPConnection, method: str, target: str, body: Body, headers: Dict[str, str]) -> Response:
         try:
-            connection.request(method, target, pieces(body) if body else None, headers)
+            connection.request(method, target, writes(body) if body else None, headers)
             response = connection.getresponse()
             content = response.read()
         except (OSError, http.client.HTTPException) as error:
@@ -137,6 +139,12 @@ def pieces(body: Body) -> Iterator[bytes]:
     else:
         body.seek(0)
         yield from chunks(body)
+
+
+def writes(body: Body) -> Iterator[bytes]:
+    """A socket's timeout covers a whole write, so a large one would fail on a slow link while data flows."""
+    for piece in pieces(body):
+        yield from (piece[start:start + WRITE_BYTES] for start in range(0, len(piece), WRITE_BYTES))
 
 
 def content_headers(method: str, body: Body) -> Dict[str, str]:

@@ -24,8 +24,8 @@ export interface ClusterBackup extends BackupSchedule {
 
   /**
    * Automatic disaster recovery: a cluster without data restores the latest state in `path`, instead of `restoreFrom`,
-   * and continues to back up there. Set it only if no other cluster with this `path` can be running. With CloudNativePG,
-   * set it after the first backup: a new cluster doesn't start without one.
+   * and continues to back up there. It first observes the path for two minutes, and waits if another cluster uses it.
+   * CloudNativePG doesn't check that. With it, set this after the first backup: a new cluster doesn't start without one.
    *
    * @default false
    */

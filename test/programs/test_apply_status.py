@@ -131,6 +131,7 @@ class Progress(unittest.TestCase):
             'a problem that holds rollouts': ({'problems': [hooks.Problem('Custom', 'bad', True)]}, waiting),
             'a rejected setting': ({'problems': [hooks.Problem('SettingRejected', 'bad')]}, (False, ['SettingRejected'])),
             'failed provisioning': ({'provisioned': None, 'error': 'no'}, (False, ['ProvisioningFailed'])),
+            'a recovery that observes its path': ({'provisioned': None, 'error': hooks.ENDS_BY_ITSELF}, waiting),
             'failed provisioning in an outage': ({'provisioned': None, 'error': 'no', 'pod': {'ready': False}}, waiting),
         }.items():
             with self.subTest(title):

@@ -84,7 +84,7 @@ export function withBackups({ name, backup, restoreFrom }: ClusterFacts, options
 function memberPrograms(): { [file: string]: string } {
   return {
     ...entryPoints('postgresql/backup', 'archive_get'),
-    ...entryPoints('postgresql/backup/member', 'pgbackrest_push', 'restore'),
+    ...entryPoints('postgresql/backup/member', 'keep_lease', 'pgbackrest_push', 'restore'),
     ...optionalModules('postgresql/backup/member', 'backup_agent', 'old_volume'),
   };
 }

@@ -43,7 +43,7 @@ const TARGETS_OF: [RegExp, string[]][] = [
 
 /** What the runs with a matching name need beside their target's images. `$1` is the pattern's first group. */
 const NEEDS: [RegExp, string[]][] = [
-  [/\/(6\d|81|86|89|97)-|deploy\/|valkey\/53-|in-place/, ['s3']],
+  [/\/(6\d|81|82|86|89|97)-|deploy\/|valkey\/53-|in-place/, ['s3']],
   [/ 21-|mutation\/(fsync|flush|sync)/, ['power']],
   [/ snapshots\/|\/(44|73|78)-/, ['snapshots']],
   [/\/(77|78)-/, ['cert-manager']],

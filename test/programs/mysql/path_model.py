@@ -8,6 +8,7 @@ import uuid
 from pathlib import Path
 from unittest import mock
 
+from backups.sites import CONFIG, Sites
 from cdk8s_patterns.mysql import bootstrap_marker, gtids
 from cdk8s_patterns.mysql.backup import archiver, backup_restore, data_directory, own_path, recovery, repository
 from cdk8s_patterns.mysql.member import bootstrap_gate
@@ -16,8 +17,7 @@ from mysql.stored_history import OPTIONS, FakeServer
 from mysql.test_healing import GROUP
 
 FORK = 'a second restored snapshot has other transactions under the same GTIDs'
-CONFIG = {'name': 'shop', 'backup': {'location': {}, 'autoRecover': True}}
-STEPS = 30
+STEPS, REHEARSAL_STEPS = 30, 11
 
 
 class Store(MemoryStore):
@@ -41,6 +41,7 @@ class Store(MemoryStore):
     def claim(self, identity, _samples):
         if self.identity not in (None, identity):
             raise OSError('the path is in use')
+        self.check_lease()
         self.identity = identity
 
     def key_problem(self, _samples):
@@ -57,11 +58,15 @@ class History:
         self.stored = {}
         self.data, self.restored = {}, {}
         self.create_marker(GROUP)
+        self.sites = Sites(repository.Repository(self.store).lease_file())
+        self.sites.add()
 
     def create_marker(self, name, annotations=None):
         self.marker = {'metadata': {'uid': str(self.clock), 'resourceVersion': '1', 'annotations': dict(annotations or {})}, 'data': {'name': name}}
 
-    def api_server(self, method, _path, body=None, *_):
+    def api_server(self, method, path, body=None, *_, **__):
+        if not path.endswith('-founded'):
+            return self.sites.call(method, path, body)
         if method == 'PATCH':
             self.marker['metadata']['annotations'].update(body.get('metadata', {}).get('annotations', {}))
         return self.marker
@@ -78,11 +83,14 @@ class History:
                 self.clock += 1
                 if step() is False:
                     break
+                if self.clock % REHEARSAL_STEPS == 0 and self.store.identity == self.marker['data']['name']:
+                    self.rehearse()
         return self.counts
 
     def patches(self):
         def store(*_, **__):
             return self.store
+        yield self.sites.patched()
         yield mock.patch.multiple(bootstrap_marker.kube_api, call=self.api_server, read=str)
         yield mock.patch.multiple(own_path, read_config=lambda: CONFIG, store_of=store)
         yield mock.patch.multiple(bootstrap_gate, CONFIG=self.folder, RETRY_SECONDS=0)
@@ -135,8 +143,22 @@ class History:
                 self.store.delete(key)
                 self.store.objects.pop(key.replace('.gz', '.json'), None)
 
+    def rehearse(self):
+        """A second cluster starts while the first one runs: from copies of its volume and objects, then without."""
+        original, state = self.sites.current, copy.deepcopy((self.data, self.restored, self.marker))
+        before = self.store.list('b'), self.store.identity
+        self.sites.add(copy_of=original)
+        self.sites.elapse(360, 180)
+        self.write()
+        self.archive()
+        self.recover()
+        assert (self.store.list('b'), self.store.identity) == before, 'a copy has changed the path'
+        self.counts['a copy is refused'] += 1
+        self.sites.current, (self.data, self.restored, self.marker) = original, state
+
     def disaster(self):
         """The namespace is lost. The user may try a snapshot, and then starts without volumes. Returns whether the member serves."""
+        self.sites.replace_all()
         self.store.is_down = self.random.random() < 0.3
         serves = (self.snapshots and self.random.random() < 0.7 and self.start_snapshot()) or (self.store.is_down and self.recover())
         self.store.is_down = False

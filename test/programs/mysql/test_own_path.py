@@ -3,6 +3,7 @@ import time
 from pathlib import Path
 from unittest import mock
 
+from backups.sites import only_cluster
 from backups.strict_store import Refused
 from cdk8s_patterns.backup.store import object_store
 from cdk8s_patterns.mysql.backup import backup_restore, own_path
@@ -21,6 +22,7 @@ class OwnPathTest(HistoryTest):
         self.marker = mock.Mock(data={'name': OTHER}, is_copy=False)
         self.enter(mock.patch.object(own_path, 'read_config', lambda: self.config))
         self.enter(mock.patch.multiple(bootstrap_gate, CONFIG=Path(self.folder), RETRY_SECONDS=0))
+        self.enter(only_cluster())
         self.gate = bootstrap_gate.BootstrapGate(self.marker)
 
     def unavailable(self):

@@ -3,6 +3,8 @@ import collections
 import unittest
 from unittest import mock
 
+from cdk8s_patterns.backup.lease_keeper import LeaseKeeper
+from cdk8s_patterns.backup.path_lease import Lease
 from cdk8s_patterns.mysql import bootstrap_marker
 from cdk8s_patterns.mysql.backup import own_path, repository
 from mysql.path_model import FORK, History
@@ -18,6 +20,8 @@ def with_contents(**changes):
 
 
 MUTATIONS = {
+    'each lease is free': ('a copy has changed', mock.patch.object(Lease, 'check_free', lambda *_, **__: None)),
+    'a lease is not renewed': ('a copy has changed', mock.patch.object(LeaseKeeper, 'renew', lambda *_: None)),
     'an unreadable path counts as empty': (OLDER, with_contents(error=None)),
     'an archive without a backup counts as empty': (OLDER, with_contents(logs=False)),
     'a restored marker counts as the original': (OLDER, mock.patch.object(bootstrap_marker.Marker, 'seal', str)),
@@ -35,7 +39,7 @@ class Disasters(unittest.TestCase):
                 counts += History(seed).run()
         print('forgiven in %d of %d histories: %s' % (counts[FORK], len(SEEDS), FORK))
         self.assertLessEqual(counts[FORK], len(SEEDS) // 100)
-        self.assertEqual(5, sum(count > 100 for count in counts.values()), counts)
+        self.assertEqual(6, sum(count > 100 for count in counts.values()), counts)
 
     def test_a_history_fails_without_each_guard(self):
         for name, (violation, patch) in MUTATIONS.items():

@@ -6,13 +6,13 @@ import collections
 import contextlib
 import copy
 import dataclasses
-import io
 import itertools
 import random
 from unittest import mock
 
-from cdk8s_patterns.postgresql.backup import repository, wal_archive
-from cdk8s_patterns.postgresql.backup.member import old_volume, restore
+from backups.sites import CONFIG, MemoryLease, Sites
+from cdk8s_patterns.postgresql.backup import repository, repository_lease, wal_archive
+from cdk8s_patterns.postgresql.backup.member import archive_permit, old_volume, restore
 from postgresql.archives import DATABASES, SIZE, backup_at, lsn, segment
 
 routes = restore.routes
@@ -52,6 +52,9 @@ class Path:
             raise OSError('the store is down')
         return [self.owner] if self.owner else []
 
+    def check_owner(self):
+        pass
+
     def discover(self, stanzas):
         return self.open('backup', stanzas[0])
 
@@ -72,16 +75,27 @@ class History:
     def __init__(self, seed):
         self.random, self.ids, self.counts = random.Random(seed), itertools.count(), collections.Counter()
         self.path, self.serving, self.restored, self.snapshots, self.has_lost_file = Path(), None, None, [], False
+        self.sites = Sites(MemoryLease())
+        self.sites.add()
 
     def run(self):
         steps = {self.write: 8, self.archive: 5, self.back_up: 3, self.fail_over: 2, self.snapshot: 2, self.expire: 1,
                  self.damage_backup: 1, self.lose_file: 0.5, self.lose_namespace: 3}
-        with self.programs(), contextlib.redirect_stdout(io.StringIO()):
-            for step in self.random.choices(list(steps), list(steps.values()), k=60):
+        with self.programs(), self.lease():
+            for number, step in enumerate(self.random.choices(list(steps), list(steps.values()), k=60)):
                 (step if self.serving else self.start)()
                 if self.counts[FORK]:
                     break
+                if number % 20 == 19 and self.serving and self.path.backups:
+                    self.rehearse()
         return self.counts
+
+    @contextlib.contextmanager
+    def lease(self):
+        file = {'RepositoryLease': lambda: self.sites.file}
+        with self.sites.patched(), mock.patch.multiple(restore, **file), mock.patch.multiple(repository_lease, **file), \
+                mock.patch.object(archive_permit, 'config', lambda: CONFIG):
+            yield
 
     @contextlib.contextmanager
     def programs(self):
@@ -97,6 +111,7 @@ class History:
 
     def archive(self):
         """pgBackRest overwrites no file."""
+        archive_permit.require(self.path)
         volume = self.serving
         for number in range(volume.archived, len(volume.wal)):
             timeline, write = volume.wal[number]
@@ -136,6 +151,24 @@ class History:
 
     def lose_namespace(self):
         self.serving = None
+        self.sites.replace_all()
+
+    def rehearse(self):
+        """A second cluster starts while the first one runs: from copies of its volume and objects, then without."""
+        archive_permit.require(self.path)
+        original, volume, before = self.sites.current, self.serving, dict(self.path.segments)
+        self.sites.add(copy_of=original)
+        self.sites.elapse(360, 180)
+        self.serving = dataclasses.replace(volume, wal=list(volume.wal))
+        with contextlib.suppress(OSError):
+            self.back_up()
+        with contextlib.suppress(OSError):
+            restore.create('', CONFIG)
+            self.serving = self.restored
+            self.back_up()
+        assert self.path.segments == before, 'a copy has changed the path'
+        self.counts['a copy is refused'] += 1
+        self.sites.current, self.serving = original, volume
 
     def start(self):
         self.path.is_down = self.random.random() < 0.2
@@ -157,7 +190,7 @@ class History:
     def bootstrap(self, recovers):
         source = {'restoreFrom': {'location': {'path': 'source'}}} if self.random.random() < 0.5 else {}
         try:
-            restore.create('', {'backup': {'autoRecover': recovers}, **source})
+            restore.create('', {**CONFIG, 'backup': {**CONFIG['backup'], 'autoRecover': recovers}, **source})
         except OSError as error:
             is_sound = not self.has_lost_file and any(backup['files'] for backup in self.path.backups)
             assert self.path.is_down or not (recovers and is_sound), 'a sound backup is not restored: %s' % error

@@ -19,7 +19,7 @@ PROGRAMS = os.environ.get('POSTGRES_PROGRAMS', '')
 
 def uploads_for(path):
     """Returns the files that `archive_command` uploads for one, in their order."""
-    names = ('upload', 'upload_history', 'Repository', 'stanza_of', 'system_identifier')
+    names = ('upload', 'upload_history', 'Repository', 'stanza_of', 'system_identifier', 'archive_permit')
     with mock.patch.multiple(pgbackrest_push, **dict.fromkeys(names, mock.DEFAULT)) as mocks:
         pgbackrest_push.push(str(path))
     return [Path(call.args[1]) for call in mocks['upload'].call_args_list]

@@ -127,6 +127,7 @@ class Restore(WithRepository):
 class Backlog(WithRepository):
     def test_is_uploaded_in_parallel_and_one_by_one_after_an_error(self):
         self.enter(mock.patch.multiple(pgbackrest_push, stanza_of=lambda *_: 'pg', system_identifier=mock.DEFAULT))
+        self.enter(mock.patch.object(pgbackrest_push, 'archive_permit'))
         Path(self.folder, 'archive_status').mkdir()
         for waiting, codes, expected in ((15, [0], [False]), (16, [0], [True]), (16, [101, 0], [True, False])):
             for number in range(waiting):

@@ -6,6 +6,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+from backups.sites import only_cluster
 from cdk8s_patterns.postgresql.backup import repository
 from cdk8s_patterns.postgresql.backup.member import marker, old_volume, restore, restore_watch
 from cdk8s_patterns.postgresql.controller import settings
@@ -40,6 +41,7 @@ class Bootstrap(unittest.TestCase):
         self.enter(mock.patch.multiple(restore, SCRATCH=self.volume + '/scratch', DATA=self.volume + '/data',
                                        backup_status=mock.Mock(), withdraw=mock.Mock()))
 
+    @only_cluster()
     def run_with(self, facts, paths, markers=None):
         """Returns the reports, and what has created the data directory."""
         def creator(name):

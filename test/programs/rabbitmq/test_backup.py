@@ -4,6 +4,7 @@ import json
 import unittest
 from unittest import mock
 
+from backups.sites import LOCATION
 from cdk8s_patterns.rabbitmq.backup import definitions, jobs
 from cdk8s_patterns.rabbitmq.controller import ownership
 
@@ -48,7 +49,7 @@ class BackupJob(unittest.TestCase):
     def test_deletes_expired_backups_only_if_the_new_one_is_readable(self):
         for store, deleted in ((a_store(), [mock.call(KEYS[0])]), (a_store(b'x'), [])):
             with mock.patch.multiple(jobs, Store=mock.Mock(return_value=store), export=lambda _: ('id', EMPTY)), contextlib.suppress(OSError):
-                jobs.back_up({'hosts': [], 'backup': {'location': {}, 'retentionCount': 2}})
+                jobs.back_up({'hosts': [], 'backup': {'location': LOCATION, 'retentionCount': 2}})
             self.assertEqual(deleted, store.delete.call_args_list)
 
     def test_skips_a_member_without_a_majority(self):
@@ -64,7 +65,7 @@ class Drill(unittest.TestCase):
         scratch = mock.Mock(export=lambda: {**EMPTY, 'queues': [QUEUE]})
         with mock.patch.multiple(jobs, Store=lambda _: store, export=lambda _: ('id', EMPTY), Management=lambda _: scratch), \
                 mock.patch('time.time', return_value=definitions.dumps_in(store).times()[KEYS[-1]] + age):
-            return jobs.drill({'hosts': [], 'backup': {'location': {}}, 'maximumAgeSeconds': 7200})
+            return jobs.drill({'hosts': [], 'backup': {'location': LOCATION}, 'maximumAgeSeconds': 7200})
 
     def test_fails_if_the_newest_backup_is_overdue(self):
         self.assertIn('restored 1 definitions', self.drill(a_store(), 7200))

@@ -2,6 +2,7 @@ import gzip
 import json
 from unittest import mock
 
+from backups.sites import Sites
 from backups.strict_store import Refused
 from backups.test_path_history import PathTest
 from cdk8s_patterns.backup.store import object_store
@@ -33,15 +34,18 @@ class BrokerTest(PathTest):
     def setUp(self):
         super().setUp()
         self.own, self.broker, self.status = self.using('secret'), Broker(), mock.Mock()
-        self.config = {'name': 'events', 'backup': {'location': self.own.config}}
+        self.config = {'name': 'events', 'hosts': ['a'], 'backup': {'location': self.own.config}}
         self.enter(mock.patch.object(definitions, 'read_config', lambda: self.config))
         self.enter(mock.patch.object(restore, 'backup_status', self.status))
+        self.sites = self.enter(Sites(definitions.dumps_in(self.own).lease_file(), self.config).patched())
+        self.sites.add()
 
     def write_history(self, store):
         store.claim('earlier')
         for day, key in enumerate(KEYS, 1):
             exported = {**EMPTY, 'vhosts': [{'name': '%sday-%d' % (store.prefix, day)}]}
             store.upload(key, [gzip.compress(json.dumps(exported).encode())])
+        self.sites.replace_all()
 
     def source(self, **more):
         store = self.using('secret', path='source')
@@ -53,6 +57,19 @@ class BrokerTest(PathTest):
         with restore.around_provisioning(self.broker, 1):
             self.assertIsNone(self.broker.get(*definitions.BROKER_ID))
             return [one['name'] for one in self.broker.definitions['vhosts']]
+
+
+class CopiedBroker(BrokerTest):
+    def test_neither_writes_nor_expires_nor_recovers(self):
+        self.write_history(self.own)
+        self.sites.current.lease().require()
+        self.sites.add(copy_of=self.sites.current)
+        self.sites.elapse(60)
+        self.config['backup'].update(autoRecover=True, retentionCount=1)
+        with mock.patch.object(jobs, 'export', lambda _: ('earlier', EMPTY)):
+            self.assertRaisesRegex(OSError, 'is in use by', jobs.back_up, self.config)
+        self.assertRaisesRegex(OSError, 'is in use by', self.provision)
+        self.assertEqual((KEYS, 'earlier'), (self.own.list('definitions/'), self.own.owner()))
 
 
 class NewBroker(BrokerTest):

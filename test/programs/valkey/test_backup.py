@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+from backups.sites import Sites
 from backups.strict_store import Refused
 from backups.test_path_history import PathTest
 from cdk8s_patterns.backup.store import gzip_stream, object_store
@@ -79,11 +80,14 @@ class HistoryTest(PathTest):
         self.own, self.status = self.using('secret'), mock.Mock(read=lambda _: {})
         self.config = {'name': 'jobs', 'hosts': ['a'], 'backup': {'location': self.own.config, 'retentionCount': 2}}
         self.enter(mock.patch.multiple(restore, read_config=lambda: self.config, backup_status=self.status))
+        self.sites = self.enter(Sites(rdb_backups.dumps_in(self.own).lease_file(), self.config).patched())
+        self.sites.add()
 
     def write_history(self, store, owner='earlier'):
         store.claim(owner)
         for day, key in enumerate(KEYS, 1):
             store.upload(key, gzip_stream.compress([b'VALKEY %sday-%d' % (store.prefix.encode(), day)]))
+        self.sites.replace_all()
 
     def store_is_down(self):
         return mock.patch.object(self.server, 'respond', side_effect=Refused(503, 'SlowDown'))
@@ -116,6 +120,23 @@ class BackupJob(HistoryTest):
         self.write_history(self.own)
         self.assertRaises(object_store.PathInUse, self.back_up, b'$6\r\nVALKEY')
         self.assertEqual(KEYS, self.own.list('rdb/'))
+
+    def test_of_a_copy_neither_writes_nor_expires_nor_recovers(self):
+        self.write_history(self.own, 'id')
+        self.sites.current.lease().require()
+        self.sites.add(copy_of=self.sites.current)
+        self.sites.elapse(60)
+        self.config['backup']['autoRecover'] = True
+        self.assertRaisesRegex(OSError, 'is in use by', self.back_up, b'$6\r\nVALKEY')
+        self.assertRaisesRegex(OSError, 'is in use by', restore.before_bootstrap, self.folder, 'new')
+        self.assertEqual((KEYS, 'id'), (self.own.list('rdb/'), self.own.owner()))
+
+    def test_expires_nothing_if_the_path_was_taken_after_its_upload(self):
+        self.write_history(self.own, 'id')
+        lease = {'holder': 'other', 'beat': 'b'}
+        with mock.patch.object(rdb_backups, 'download', lambda *_: [self.sites.file.write(lease)]):
+            self.assertRaisesRegex(OSError, 'was taken over', self.back_up, b'$6\r\nVALKEY')
+        self.assertEqual(KEYS, self.own.list('rdb/')[:3])
 
     def test_the_drill_fails_with_the_reason_of_a_server_that_has_ended(self):
         self.write_history(self.own, 'id')

@@ -13,6 +13,8 @@ Step = Tuple[str, Any]
 # An engine's extensions of the types in state.py.
 Want = TypeVar('Want')
 Seen = TypeVar('Seen')
+# The end of a message that is no failure, however long it lasts.
+ENDS_BY_ITSELF = 'this wait ends by itself'
 
 
 class Problem(NamedTuple):

@@ -5,9 +5,11 @@ import time
 from typing import Callable, Dict, List, Optional
 
 from .. import path_history
+from ..path_lease import Lease
 from . import backup_listing
 from .encryption import Unreadable
 from .object_store import Store
+from .stored_lease import StoredLease
 
 NAME_FORMAT, NAME_PATTERN = '%Y%m%dT%H%M%SZ', r'\d{8}T\d{6}Z'
 
@@ -34,8 +36,17 @@ class Dumps:
         """The newest first."""
         return sorted(self.times(), reverse=True)
 
-    def claim(self, identity: str) -> None:
+    def lease_file(self) -> StoredLease:
+        return StoredLease(self.store, self.prefix)
+
+    def claim(self, identity: str, config: dict) -> None:
+        """For a Job. Each backup is complete in itself, so a user may give the path to a copy."""
+        lease = Lease(config, self.lease_file())
+        self.store.check_lease = lambda: lease.wait(may_force=True)
         self.store.claim(identity, self.keys)
+
+    def before_bootstrap(self, config: dict) -> path_history.Start:
+        return Lease(config, self.lease_file()).before_bootstrap(path_history.decide(config, self.contents()))
 
     def contents(self) -> path_history.Contents:
         try:

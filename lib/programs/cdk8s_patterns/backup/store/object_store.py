@@ -52,6 +52,8 @@ class Store:
         self.identity: Optional[str] = None
         self.recorded: Optional[List[bytes]] = None
         self.samples: Samples = tuple
+        # raises unless this cluster holds the path's lease (path_lease.py)
+        self.check_lease: Callable[[], None] = lambda: None
         # of the latest download: the bytes that have arrived, and the size of the object
         self.downloaded = (0, 0)
 
@@ -117,6 +119,7 @@ class Store:
         Raises PathInUse if it has another owner, or WrongKey. `samples` is that of `key_problem`.
         """
         if self.get_json(OWNER) is None:
+            self.check_lease()
             owner = {'identity': identity}
             try:
                 self.client.request('PUT', self.prefix + OWNER, body=json.dumps(owner).encode(), headers={'if-none-match': '*'})
@@ -141,6 +144,7 @@ class Store:
         if self.identity is not None and self.owner() != self.identity:
             raise PathInUse('the path %s/ is in use by another cluster, or by an earlier bootstrap of this one: '
                             'back up to another path' % self.name)
+        self.check_lease()
 
     def key_problem(self, samples: Samples = tuple) -> Optional[str]:
         """Returns why the passphrases don't fit this path, or None.

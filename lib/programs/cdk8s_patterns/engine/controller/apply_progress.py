@@ -5,7 +5,7 @@ Only problems of the declaration count. An overdue backup or a table without a k
 from typing import List, Optional, Sequence, Tuple
 
 from ...daemon.apply_status import FAILURE_SECONDS, Failure
-from ..hooks import Engine, Problem
+from ..hooks import ENDS_BY_ITSELF, Engine, Problem
 from . import import_record
 from .order import decide
 from .state import Seen, Want
@@ -34,7 +34,7 @@ def of_members(engine: Engine, want: Want, seen: Seen, problems: Sequence[Proble
     # no client needs the deletion of a claim, which may wait for a confirmation
     step, reason = decide(engine, want, {**seen, 'deletable_claims': {}}, holding, provision_error)
     # with another reason to wait, that may be the cause
-    if provision_error and reason == provision_error:
+    if provision_error and reason == provision_error and not provision_error.endswith(ENDS_BY_ITSELF):
         failures.append(Failure('ProvisioningFailed', provision_error, RETRIED_SECONDS))
     if failures or want['unfit'] or step not in ('wait', 'done'):
         return False, failures

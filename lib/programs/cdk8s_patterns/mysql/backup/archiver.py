@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import BinaryIO, Iterator, Optional
 
 from ...backup import backup_status
+from ...backup.lease_keeper import LeaseKeeper
 from ...backup.store.byte_streams import MEBIBYTE
 from ...backup.store.object_store import configured
 from ...common import kube_api
@@ -148,7 +149,7 @@ class Archiver:
                 self.as_primary = None
                 Marker(kube_api.read('namespace'), config['name']).seal()
                 repository = Repository(configured('backup', attempts=2))
-                repository.claim(config['name'])
+                repository.claim(config, waits=False)
                 self.archive, self.valid_for = Archive(repository), (location, status['view'])
             self.as_primary = status
             self.archive.append(log_files(), status['purged'])
@@ -170,9 +171,14 @@ def write_heartbeat() -> None:
             return
 
 
+def lease_keeper() -> LeaseKeeper:
+    return LeaseKeeper(read_config, lambda _: Repository(configured('backup', attempts=1, timeout=10)).lease_file())
+
+
 def main() -> None:
     stopping = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+    keeper = lease_keeper().start()
     # a sidecar that crashes would make the pod unready, so a failed thread is replaced
     while True:
         thread = threading.Thread(target=Archiver(stopping).run, daemon=True)
@@ -183,6 +189,7 @@ def main() -> None:
             time.sleep(1)
             if stopping.is_set():
                 thread.join(LAST_UPLOAD_SECONDS)
+                keeper.stop()
                 os._exit(0)
 
 

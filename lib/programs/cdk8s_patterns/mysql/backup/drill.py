@@ -21,7 +21,7 @@ TABLES = "select json_arrayagg(json_array(table_schema, table_name)) from inform
 def drill() -> str:
     began, target = time.time(), Target()
     repository = Repository(configured('backup', workers=container_limits.workers()))
-    repository.claim(read_config()['name'])
+    repository.claim(read_config())
     with recovery.recovered(repository, recovery.candidates(repository, target, None, {}), target, DATA) as result:
         summary = 'restored %s and the archive: %s' % (result.backup, verify(result.server, began))
     if result.skipped:

@@ -35,7 +35,7 @@ ATTEMPTS, PAUSE_SECONDS = 4, 15
 def back_up() -> str:
     config = read_config()
     repository = Repository(configured('backup', workers=container_limits.workers()))
-    repository.claim(config['name'])
+    repository.claim(config)
     for folder in (BACKUPS, SEGMENTS):
         repository.store.abort_abandoned(folder)
     donor, options = retry(lambda: clone(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
@@ -52,6 +52,7 @@ def back_up() -> str:
     backups = repository.backups()
     expired = retention.expired({backup['name']: backup['finished'] for backup in backups},
                                 config['backup'].get('retentionDays'), config['backup']['retentionCount'])
+    repository.store.check_owner()
     repository.expire([backup for backup in backups if backup['name'] not in expired])
     return 'full backup of %s, %.1f MiB stored, %d expired' % (donor.partition('.')[0], size / 2**20, len(expired))
 

@@ -3,6 +3,7 @@ from typing import Optional
 
 from ...backup import path_history
 from ...backup.path_history import Contents, Start
+from ...backup.path_lease import Lease
 from ...backup.store.object_store import Store
 from .. import gtids
 from ..bootstrap_marker import SOURCE, Marker, MarkerData
@@ -18,7 +19,10 @@ def store_of(config: dict) -> Store:
 
 def before_bootstrap(config: Optional[dict] = None) -> Start:
     config = config or read_config()
-    return path_history.decide(config, contents(Repository(store_of(config))) if config.get('backup') else None)
+    if not config.get('backup'):
+        return path_history.decide(config, None)
+    repository = Repository(store_of(config))
+    return Lease(config, repository.lease_file()).before_bootstrap(path_history.decide(config, contents(repository)))
 
 
 def contents(repository: Repository) -> Contents:

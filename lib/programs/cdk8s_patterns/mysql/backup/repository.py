@@ -23,10 +23,12 @@ import time
 import zlib
 from typing import BinaryIO, Iterable, Iterator, Optional
 
+from ...backup.path_lease import Lease
 from ...backup.store.byte_streams import read_ahead, reader
 from ...backup.store.encryption import Unreadable
 from ...backup.store.gzip_stream import compress, decompress
 from ...backup.store.object_store import CONFIG, Store
+from ...backup.store.stored_lease import StoredLease
 from ...common import kube_api
 from .. import gtids
 from ..bootstrap_marker import Marker
@@ -80,10 +82,16 @@ class Repository:
     def __init__(self, store: Store) -> None:
         self.store = store
 
-    def claim(self, cluster: str) -> None:
-        marker = Marker(kube_api.read('namespace'), cluster).read()
+    def lease_file(self) -> StoredLease:
+        return StoredLease(self.store, SEGMENTS)
+
+    def claim(self, config: dict, waits: bool = True) -> None:
+        """`waits`: until it is known whether the previous holder of the path's lease still runs."""
+        marker = Marker(kube_api.read('namespace'), config['name']).read()
         if not marker:
             raise OSError('the group isn\'t bootstrapped yet')
+        lease = Lease(config, self.lease_file())
+        self.store.check_lease = lease.wait if waits else lease.require
         self.store.claim(identity(marker), self.samples)
 
     def samples(self) -> Iterator[str]:

@@ -8,7 +8,7 @@ INTERVAL_SECONDS = 15
 # pgbackrest_push.py and backup_agent.py write the files.
 BACKLOG = """
     select json_build_object('bytes', count(*) * pg_size_bytes(current_setting('wal_segment_size')),
-        'seconds', coalesce(extract(epoch from now() - min(modification)), 0), 'error', pg_read_file('/tmp/archive-error', 0, 400, true),
+        'seconds', coalesce(extract(epoch from now() - min(modification)), 0), 'error', pg_read_file('/tmp/archive-error', 0, 600, true),
         'available', nullif(pg_read_file('/tmp/available-bytes', 0, 20, true), '')::bigint)
       from pg_ls_archive_statusdir() where name ~ 'ready$' and current_setting('archive_mode') <> 'off'"""
 

@@ -13,7 +13,7 @@ PRIMARY_STATE = """
       'verifiers', (select json_object_agg(rolname, rolpassword) from pg_authid where rolpassword is not null),
       'replay_age', extract(epoch from now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())),
       'archive', (select json_build_object('at', extract(epoch from coalesce(min(modification), now())),
-          'error', case when count(*) > 0 then nullif(pg_read_file('/tmp/archive-error', 0, 400, true), '') end)
+          'error', case when count(*) > 0 then nullif(pg_read_file('/tmp/archive-error', 0, 600, true), '') end)
         from pg_ls_archive_statusdir() where name ~ 'ready$' having current_setting('archive_mode') <> 'off'),
       'wal_level', current_setting('wal_level'), 'initdb', (%s), 'overridden', %s,
       'major', current_setting('server_version_num')::int / 10000, 'retained', (%s))""" % (settings.INITDB, settings.OVERRIDDEN, RETAINED)

@@ -155,7 +155,15 @@ def major_upgrade(programs: str, folder: str) -> Any:
     return Agent(programs, folder)
 
 
-def run_patroni(programs: str, folder: str, upgrade: Any = None) -> int:
+def lease_keeper() -> Any:
+    """Starts and returns the process that keeps the lease of the backup path. Returns None without `backup`."""
+    if not os.environ.get('BACKUP_AGENT'):
+        return None
+    from ..backup.member.keep_lease import KeeperProcess
+    return KeeperProcess()
+
+
+def run_patroni(programs: str, folder: str, upgrade: Any = None, keeper: Any = None) -> int:
     sql = system_passwords.local_sql(programs + '/psql')
     rotation = password_rotation.Rotation(
         os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, lambda _, new: system_passwords.rotate(sql, new),
@@ -173,6 +181,8 @@ def run_patroni(programs: str, folder: str, upgrade: Any = None) -> int:
     if os.environ.get('BACKUP_AGENT'):
         from ..backup.member.backup_agent import BackupAgent  # only shipped with `backup`
         tasks.append(BackupAgent(sql).poll)
+    if keeper:
+        tasks.append(keeper.poll)
     if uses_store():
         from ..backup.member.restore_watch import RestoreWatch
         tasks.append(RestoreWatch(sql).poll)
@@ -203,6 +213,7 @@ def main():
     password_rotation.await_secret(os.environ['SYSTEM_CREDENTIALS_NAME'], system_passwords.VARIABLES, signals.pause)
     volume_lock.hold(folder + LOCK)
     unlabel()
+    keeper = lease_keeper()
     upgrade = major_upgrade(programs, folder)
     # the programs for this data
     server = upgrade.hold() if upgrade else programs
@@ -215,7 +226,11 @@ def main():
     with open(STARTED, 'w'):
         pass
     configure(server, folder, config)
-    sys.exit(run_patroni(programs, folder, upgrade))
+    code = run_patroni(programs, folder, upgrade, keeper)
+    # after a failure, the end of the container fences the server, and must not wait
+    if keeper and code == 0 and not Path(folder, 'postmaster.pid').exists():
+        keeper.stop()
+    sys.exit(code)
 
 
 if __name__ == '__main__':

@@ -22,10 +22,11 @@ def back_up(config: dict) -> str:
     store = Store(settings['location'])
     dumps = definitions.dumps_in(store)
     key = dumps.key_at(time.time())
-    dumps.claim(broker_id)
+    dumps.claim(broker_id, config)
     size = store.upload(key, [gzip.compress(json.dumps(exported).encode())])
     # older backups are deleted only if this one can be read
     definitions.load(store, key)
+    store.check_owner()
     for expired in retention.expired(dumps.times(), settings.get('retentionDays'), settings['retentionCount']):
         store.delete(expired)
     return '%d definitions in %s (%d bytes)' % (len(definitions.names(exported)), key, size)
@@ -52,7 +53,7 @@ def drill(config: dict) -> str:
     dumps = definitions.dumps_in(store)
     key = dumps.recent(config['maximumAgeSeconds'])
     broker_id, _ = retry(lambda: export(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
-    dumps.claim(broker_id)
+    dumps.claim(broker_id, config)
     retry(lambda: scratch.get('health', 'checks', 'is-in-service'), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
     return definitions.import_backup(scratch, store, key)
 

@@ -1,9 +1,12 @@
 """The controller's part of backups: restores a new broker before any account exists, and then releases it for backups."""
 import contextlib
+import os
+import signal
 import uuid
 from typing import Iterator, Optional
 
 from ...backup import backup_status, path_history
+from ...backup.lease_keeper import LeaseKeeper
 from ...backup.store.object_store import Store
 from ...common import logger
 from ..controller.management import Management
@@ -54,10 +57,24 @@ def store_of(facts: dict) -> Store:
     return Store(facts['location'], attempts=1, timeout=STORE_TIMEOUT_SECONDS)
 
 
+def keep_lease() -> None:
+    """The controller keeps the lease of the backup path, because the members don't reach the store."""
+    def stop(*_: object) -> None:
+        try:
+            keeper.stop()
+        finally:
+            os._exit(0)
+
+    keeper = LeaseKeeper(definitions.read_config,
+                         lambda config: definitions.dumps_in(store_of(config['backup'])).lease_file()).start()
+    signal.signal(signal.SIGTERM, stop)
+
+
 def bootstrap(management: Management, config: dict, members: int) -> None:
     """Raises the reason to wait. The ID is stored first, so that an interrupted recovery still owns the path."""
     backup, source = config.get('backup'), config.get('restoreFrom')
-    how, why = path_history.decide(config, definitions.dumps_in(store_of(backup)).contents() if backup else None)
+    how, why = (definitions.dumps_in(store_of(backup)).before_bootstrap(config) if backup
+                else path_history.decide(config, None))
     if how == path_history.WAIT:
         raise OSError(why)
     running = sum(node['running'] for node in management.get('nodes', {'columns': 'running'}))

@@ -54,7 +54,7 @@ class Engine(decision.Decisions):
         self.hosts: Dict[str, str] = {}
         self.removals = Removals()
         self.leaders, self.lag = Leaders(), ReplicaLag()
-        self.plugins_enabled = False
+        self.plugins_enabled = self.keeps_lease = False
         # whether the cluster has no account yet
         self.is_new = False
         self.blocker: Optional[str] = None
@@ -69,6 +69,7 @@ class Engine(decision.Decisions):
 
     def observe(self, want: Want, pods: Dict[str, Pod]) -> dict:
         self.want, self.hosts = want, hosts(want, pods)
+        self.keep_lease()
         members = poll(lambda _, host: member_state(host), self.hosts)
         responding = sorted(name for name, found in members.items() if found)
         cluster, found = UNKNOWN
@@ -162,6 +163,12 @@ class Engine(decision.Decisions):
         return {'denied_in_use': settings.denied_features_in_use(self.management, denied) if denied else [],
                 'missing_plugins': {member(node): plugins for node, plugins in missing.items() if member(node) in started},
                 'changed_source': self.changed_source()}
+
+    def keep_lease(self) -> None:
+        if self.want.get('usesBackups') and not self.keeps_lease:
+            from ..backup import restore  # shipped only with `backup` or `restoreFrom`
+            restore.keep_lease()
+            self.keeps_lease = True
 
     def changed_source(self) -> Optional[str]:
         if not self.want.get('usesBackups'):

@@ -33,20 +33,21 @@ def back_up(config: dict) -> str:
     settings = config['backup']
     store = Store(settings['location'], workers=container_limits.workers())
     dumps = rdb_backups.dumps_in(store)
-    key, summary = retry(lambda: upload(store, config['hosts']), attempts=TRANSFERS, seconds=0, errors=(ConnectionError, ssl.SSLEOFError))
+    key, summary = retry(lambda: upload(store, config), attempts=TRANSFERS, seconds=0, errors=(ConnectionError, ssl.SSLEOFError))
     # older backups are deleted only if this one can be read
     for _ in rdb_backups.download(store, key):
         pass
+    store.check_owner()
     for expired in retention.expired(dumps.times(), settings.get('retentionDays'), settings['retentionCount']):
         store.delete(expired)
     return summary
 
 
-def upload(store: Store, hosts: list[str]) -> tuple[str, str]:
+def upload(store: Store, config: dict) -> tuple[str, str]:
     """Streams a new RDB file into the store. Returns its key, and a summary."""
     dumps = rdb_backups.dumps_in(store)
-    host, origin = retry(lambda: source(hosts), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
-    dumps.claim(origin)
+    host, origin = retry(lambda: source(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)
+    dumps.claim(origin, config)
     store.abort_abandoned(dumps.prefix)
     client = resp.Client((host, PORT), 'backup', os.environ['BACKUP_PASSWORD'], TIMEOUT_SECONDS, tls_context())
     with contextlib.closing(client):
@@ -118,7 +119,7 @@ def drill(config: dict) -> str:
     store = Store(config['backup']['location'])
     dumps = rdb_backups.dumps_in(store)
     key = dumps.recent(config['maximumAgeSeconds'])
-    dumps.claim(retry(lambda: source(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)[1])
+    dumps.claim(retry(lambda: source(config['hosts']), attempts=ATTEMPTS, seconds=PAUSE_SECONDS)[1], config)
     summary = rdb_backups.install(store, key, SCRATCH)
     with contextlib.closing(resp.Client(SCRATCH + 'server.sock', 'default', 'any')) as client:
         while not os.path.exists(SCRATCH + 'exited'):

@@ -5,6 +5,7 @@ import os
 import time
 
 from ...backup import backup_status, path_history, progress_report
+from ...backup.lease_keeper import LeaseKeeper
 from ...backup.store.object_store import Store
 from ...common import kube_api, logger
 from . import rdb_backups
@@ -24,11 +25,16 @@ def quick_store(facts: dict) -> Store:
     return Store(facts['location'], attempts=1, timeout=STORE_TIMEOUT_SECONDS)
 
 
+def lease_keeper() -> LeaseKeeper:
+    return LeaseKeeper(read_config, lambda config: rdb_backups.dumps_in(quick_store(config['backup'])).lease_file())
+
+
 def before_bootstrap(folder: str, origin: str) -> None:
     """For the first primary, if no member has data. `origin` is the ID with which its backups claim their path."""
     config = read_config()
     backup = config.get('backup')
-    how, why = path_history.decide(config, rdb_backups.dumps_in(quick_store(backup)).contents() if backup else None)
+    how, why = (rdb_backups.dumps_in(quick_store(backup)).before_bootstrap(config) if backup
+                else path_history.decide(config, None))
     if how == path_history.WAIT:
         raise OSError(why)
     if backup and backup.get('autoRecover'):

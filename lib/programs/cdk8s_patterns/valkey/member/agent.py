@@ -89,8 +89,14 @@ def main() -> None:
     http_server.Server(PORT, agent.respond).start(STALL_SECONDS)
     for loop in agent.loops():
         threading.Thread(target=repeat, args=(loop,), daemon=True).start()
+    keeper = None
+    if files.exists(files.BACKUP_CONFIG):
+        from ..backup import restore  # shipped only with `backup` or `restoreFrom`
+        keeper = restore.lease_keeper().start()
     while signals.wait() not in signals.STOP:
         pass
+    if keeper:
+        keeper.stop()
 
 
 if __name__ == '__main__':

@@ -8,13 +8,15 @@ import os
 import subprocess
 import sys
 import time
-from typing import Iterator
+from typing import Callable, Iterator
 
 from ....backup import container_limits
 from ....backup.job import backup_job, retention
+from ....backup.path_lease import Lease
 from ... import psql
 from .. import backup_certificate, outage
 from ..repository import CONFIG, DATA, LINEAGE, RESTORE_ID, Repository, accepting, config, is_flagged, stanza_name
+from ..repository_lease import RepositoryLease
 from . import listing
 
 TYPES = {'full': 'full', 'differential': 'diff', 'incremental': 'incr'}
@@ -104,6 +106,12 @@ def back_up(programs: str) -> str:
     repository = Repository('backup', stanza_name(cluster['system'], cluster['restore'], cluster['lineage']))
     repository.check_owner()
     await_location(programs + '/psql', primary, repository.location)
+    lease = Lease(config(), RepositoryLease())
+
+    def with_lease(write: Callable[[], object]) -> None:
+        lease.wait()
+        write()
+
     backup_certificate.write(os.environ['PATRONI_SUPERUSER_PASSWORD'], primary)
     with exclusive(programs + '/psql', primary):
         if not repository.stanzas():
@@ -111,12 +119,12 @@ def back_up(programs: str) -> str:
         options = ['--type=' + TYPES[os.environ['BACKUP_TYPE']], '--process-max=%d' % container_limits.workers(), *OPTIONS,
                    *(['--backup-standby=y'] if replicas else []), *host_options(sources)]
         # pgBackRest resumes a full backup
-        outage.outlast(repository, lambda: repository.run('backup', *options))
+        outage.outlast(repository, lambda: with_lease(lambda: repository.run('backup', *options)))
         backups = outage.outlast(repository, repository.info)['backup']
         last = backups[-1]
         if is_flagged(last):
             raise OSError('the backup %s has pages with invalid checksums: no older backup was deleted' % last['label'])
-        outage.outlast(repository, lambda: expire(repository, backups, config()['backup']))
+        outage.outlast(repository, lambda: with_lease(lambda: expire(repository, backups, config()['backup'])))
     return '%s from %s: %.0f MiB of data, %.1f MiB stored, %d s' % (
         last['label'], sources[-1].partition('.')[0], last['info']['size'] / 2**20, last['info']['repository']['delta'] / 2**20,
         last['timestamp']['stop'] - last['timestamp']['start'])

@@ -4,9 +4,11 @@ import sys
 import time
 
 from ....backup.job import backup_job
+from ....backup.path_lease import Lease
 from .. import outage, recovery
 from ..majors import majors_in, restorable
 from ..repository import Repository, config, is_flagged, stanza_name
+from ..repository_lease import RepositoryLease
 from . import amcheck
 from .backup import find_primary
 
@@ -35,6 +37,7 @@ def drill(programs: str) -> str:
     _, cluster = find_primary(programs + '/psql', config()['hosts'])
     repository = Repository('backup', stanza_name(cluster['system'], cluster['restore'], cluster['lineage']))
     repository.check_owner()
+    Lease(config(), RepositoryLease()).wait()
     began = time.time()
     major = restorable(majors_in(repository.info()), recovery.version_of(programs), only_newest=True)
     backup, note = choose_backup(major.backups)

@@ -18,6 +18,7 @@ from ..majors import majors_in
 from ..recovery import server_status
 from ..repository import DATA, LINEAGE, Repository, config, earlier_systems, stanza_of, text_of
 from ..wal_archive import name_of, number_of, parse_history
+from . import archive_permit
 
 # The controller reads the last error from this file.
 ERROR = Path('/tmp/archive-error')
@@ -47,6 +48,7 @@ def push(path: str) -> None:
             return  # the WAL belongs to the source
         time.sleep(max(0, REPLICA_DELAY_SECONDS - abs(time.time() - os.path.getmtime(path))))
     repository = Repository('backup', stanza_of(DATA, system_identifier(DATA)))
+    archive_permit.require(repository)
     if not is_replica:
         upgrade_stanza(repository)
         upload_history(repository, path)

@@ -18,11 +18,13 @@ from pathlib import Path
 from typing import Optional
 
 from ....backup import backup_status, path_history, progress_report
+from ....backup.path_lease import Lease
 from ....common import logger
 from ....common.retries import retry
 from ...member.control_file import system_identifier
 from ...member.member_report import RETRY_SECONDS, report, withdraw
 from ..repository import CONFIG, DATA, RESTORE_ID, Repository, config, stanza_of
+from ..repository_lease import RepositoryLease
 from . import routes
 from .marker import is_bootstrapped
 from .restore_watch import AWAIT_PROVISIONING, SOURCE, STANDBY
@@ -83,6 +85,8 @@ def create(programs: str, facts: dict) -> Optional[str]:
     """Creates the data directory under its temporary name. Returns the summary of a restore."""
     repository, contents = own_path() if 'backup' in facts else (None, None)
     start, source = path_history.decide(facts, contents), facts.get('restoreFrom')
+    if start.how == path_history.RECOVER:
+        start = Lease(facts, RepositoryLease()).before_bootstrap(start)
     if start.how == path_history.WAIT:
         raise Waiting(start.why)
     if start.how == path_history.EMPTY:

@@ -1,0 +1,89 @@
+import { NAMESPACE, OUTSIDE, apply, exec, get, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
+import { synthCluster } from '../helpers/cluster-under-test';
+import { engine, memberName } from '../helpers/engine';
+import {
+  HAS_STORE, backupStore, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, runBackupJob,
+  scenarioWithStore,
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { ROLLED_SECONDS } from '../helpers/time-budgets';
+
+const PREFIX = newPrefix();
+const MEMBER = memberName(0);
+const PRODUCT = engine.clients.driver;
+const IN_COPY = ['-n', OUTSIDE];
+
+const inMember = (command: string): Promise<string> => exec(MEMBER, command.split(' '), { container: PRODUCT });
+const sql = (statement: string): Promise<unknown> => engine.lifecycle!.asSuperuser(MEMBER, statement);
+/** Creates something with the name `precious`, and lists such names. */
+const [write, read] = {
+  rabbitmq: ['add_vhost precious', 'list_vhosts'].map((words) => () => inMember(`rabbitmqctl ${words}`)),
+  valkey: ['SET precious 1', 'KEYS *'].map((words) => () => inMember(`sh /etc/valkey/cli.sh ${words}`)),
+}[PRODUCT] ?? ['create schema precious', 'select schema_name from information_schema.schemata']
+  .map((statement) => () => sql(statement));
+
+const manifests = (hibernate = false): string => synthCluster({
+  members: 1,
+  hibernate,
+  backup: { store: backupStore(PREFIX), path: 'own', autoRecover: true, retention: { count: 1 } },
+});
+const status = () => get(`configmap/${engine.cluster}-backup-status`);
+const firstBackup = () => waitFor('a backup', ROLLED_SECONDS, async () => (await status()).data?.['backup.success']);
+const keys = async (): Promise<string[]> => (await listObjects(PREFIX)).map(({ key }) => key);
+/** Without the log that the original goes on archiving. */
+const backups = async () => (await keys()).filter((key) => !/\/binlogs\/|\/00000001\w{8}\//.test(key));
+const lease = async () =>
+  JSON.parse(String(await getObject((await keys()).find((key) => key.endsWith('lease.json'))!)));
+
+/** Another namespace stands for another Kubernetes cluster: the host names differ, and the path doesn't. */
+async function startCopy(): Promise<void> {
+  const { data } = await get('secret/object-store');
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'object-store' }, data };
+  await apply(JSON.stringify(secret), ...IN_COPY);
+  const namespace = new RegExp(`(?<=namespace"?: "?|\\.)${NAMESPACE}\\b`, 'g');
+  await apply(manifests().replace(namespace, OUTSIDE), ...IN_COPY);
+}
+
+describe('a backup path', () => {
+  beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
+  afterAll(async () => {
+    await resetNamespaces();
+    if (HAS_STORE) await deleteObjects(PREFIX);
+  });
+
+  scenarioWithStore('isn\'t changed by a copy of its running cluster', async () => {
+    await installStoreSecret();
+    await apply(manifests());
+    await firstBackup();
+    await startCopy();
+    await write();
+    expect(await runBackupJob(82, 'backup')).toContain('backup succeeded');
+    const before = await backups();
+    print(82, await waitFor('the refusal of the copy', ROLLED_SECONDS, async () => {
+      const why = (await get(`statefulset/${engine.cluster}`, ...IN_COPY)).metadata.annotations?.['cdk8s-patterns/why'];
+      if (!why?.includes('is in use by another cluster')) throw new Error(`the annotation is: ${why}`);
+      return why;
+    }));
+    expect([await backups(), (await lease()).holder]).toEqual([before, (await status()).metadata.uid]);
+  });
+
+  scenarioWithStore('is recovered by a plain apply after a disaster, and not by the waiting copy', async () => {
+    await kubectl(['delete', 'cronjobs,jobs,statefulsets,deployments,replicasets', '--all', '--cascade=orphan']);
+    await kubectl(['delete', 'pods', '--all', '--grace-period=1']);
+    await kubectl(['delete', 'persistentvolumeclaims,configmaps,secrets', '--all']);
+    await installStoreSecret();
+    const began = Date.now();
+    await apply(manifests());
+    await firstBackup();
+    print(82, `recovered and backed up ${((Date.now() - began) / 1000).toFixed(0)} s after the apply`);
+    expect(String(await read())).toContain('precious');
+    expect((await lease()).holder).toBe((await status()).metadata.uid);
+    expect(await list('events', '', '--field-selector=reason=ProvisioningFailed')).toEqual([]);
+  });
+
+  scenarioWithStore('stays reserved while its cluster hibernates', async () => {
+    await kubectl(['delete', 'statefulsets,deployments', '--all', ...IN_COPY]);
+    await apply(manifests(true));
+    await waitFor('the last renewal', 120, async () => (await lease()).hibernates);
+  });
+});

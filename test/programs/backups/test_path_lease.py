@@ -1,0 +1,200 @@
+import collections
+import contextlib
+import json
+import random
+import unittest
+from unittest import mock
+
+from backups.sites import MemoryLease, Sites
+from cdk8s_patterns.backup import path_history, path_lease
+from cdk8s_patterns.engine import hooks
+
+LONG = 600
+
+
+def refusal(site, **options):
+    """Returns why a cluster with data doesn't write."""
+    try:
+        site.lease().require(**options)
+    except OSError as error:
+        return str(error)
+    return ''
+
+
+def wait_of(site):
+    """Returns why a cluster without data doesn't recover."""
+    return site.lease().before_bootstrap(path_history.Start(path_history.RECOVER)).why
+
+
+def run_command(site, message):
+    site.status['metadata']['annotations'].update([message.split()[-1].split('=')])
+
+
+class LeaseTest(unittest.TestCase):
+    def setUp(self):
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        self.file = MemoryLease()
+        self.sites = stack.enter_context(Sites(self.file).patched())
+        self.owner = self.sites.add()
+
+    def observing(self, seconds=LONG, **options):
+        site = self.sites.add(**options)
+        self.sites.elapse(seconds)
+        return site
+
+
+class PathWithLease(LeaseTest):
+    def setUp(self):
+        super().setUp()
+        self.owner.lease().require()
+        self.sites.elapse(30)
+
+    def test_refuses_each_kind_of_copy_also_after_the_owner_has_ended(self):
+        copies = [self.observing(**kind) for kind in ({}, {'copy_of': self.owner}, {'namespace': 'staging'})]
+        for _ in range(2):
+            for site in copies:
+                self.assertRegex(refusal(site), 'in use by another cluster in the namespace shop.*backup.path$')
+                self.assertIn('kubectl --namespace %s annotate' % site.namespace, wait_of(site))
+                site.restart()
+            self.sites.running = copies
+            self.sites.elapse(LONG)
+        self.assertEqual('', refusal(self.owner))
+
+    def test_is_taken_after_two_silent_minutes_with_or_without_volumes(self):
+        for attempt in (wait_of, refusal):
+            self.sites.running.clear()
+            site = self.observing(120, copy_of=self.owner)
+            self.assertTrue(attempt(site).endswith(hooks.ENDS_BY_ITSELF))
+            self.sites.elapse(30)
+            self.assertEqual('', attempt(site))
+
+    def test_needs_the_command_in_another_namespace_only_with_the_same_manifests(self):
+        self.sites.running.clear()
+        site = self.observing(namespace='staging')
+        self.assertIn('with the same manifests', wait_of(site))
+        self.sites.config = {**self.sites.config, 'hosts': ['shop-0.staging.svc']}
+        self.assertEqual('', wait_of(site))
+
+    def test_stays_with_a_hibernating_owner_until_the_command(self):
+        keeper = self.owner.keepers[0].start()
+        self.owner.replicas = 0
+        keeper.stop()
+        site = self.sites.replace_all()
+        self.assertIn('hibernating', wait_of(site))
+        run_command(site, refusal(site))
+        self.assertEqual('', refusal(site))
+
+    def test_is_free_after_the_loss_of_an_owner_that_has_woken(self):
+        for self.owner.replicas in (0, 1):
+            self.sites.elapse(30)
+        self.assertEqual('', wait_of(self.sites.replace_all()))
+
+    def test_takes_an_outage_of_the_store_for_no_silence(self):
+        site = self.observing(30)
+        self.owner.is_cut_off = site.is_cut_off = True
+        self.sites.elapse(LONG)
+        site.is_cut_off = False
+        self.sites.elapse(60)
+        self.assertIn('is observed', wait_of(site))
+
+    def test_stops_an_owner_that_returns_after_a_recovery_for_good(self):
+        known = self.owner.lease()
+        known.require()
+        self.assertEqual('', wait_of(self.sites.replace_all()))
+        self.sites.running = [self.owner]
+        self.sites.elapse(LONG)
+        self.assertIn('was taken over', refusal(self.owner))
+        self.assertRaises(path_lease.NotHeld, known.require)
+
+    def test_accepts_a_command_once_and_never_for_a_log_that_has_forked(self):
+        site = self.observing()
+        run_command(site, wait_of(site))
+        self.assertNotEqual('', refusal(site))
+        self.assertNotEqual('', wait_of(self.observing(copy_of=site)))
+        self.assertEqual('', wait_of(site))
+        run_command(self.owner, refusal(self.owner, may_force=True))
+        self.assertEqual('', refusal(self.owner, may_force=True))
+        self.assertNotEqual('', wait_of(site))
+
+    def test_is_renewed_without_the_api_server_but_not_after_an_uninstall(self):
+        self.owner.api_error = 503
+        self.assertIn('is in use', wait_of(self.observing()))
+        self.owner.api_error = 401
+        self.assertEqual('', wait_of(self.observing()))
+
+    def test_follows_a_replaced_config_map_and_replaces_a_damaged_lease(self):
+        self.owner.status['metadata'].update(uid='new', annotations={})
+        for content in (self.file.content, None, [], {'holder': 1}):
+            self.file.content = content
+            self.sites.elapse(30)
+            self.assertEqual('new', self.file.content['holder'])
+
+    def test_gets_one_write_in_an_interval_from_three_members(self):
+        self.owner.restart(members=3)
+        self.sites.elapse(30)
+        self.file.writes = 0
+        self.sites.elapse(300)
+        self.assertEqual(10, self.file.writes)
+
+    def test_goes_to_the_later_of_two_writers_and_to_no_reader(self):
+        site = self.sites.replace_all()
+        with mock.patch.object(self.file, 'write', side_effect=OSError('AccessDenied')):
+            self.assertIn('AccessDenied', wait_of(site))
+        path_lease.time.sleep = lambda _: self.file.write({'holder': 'other', 'beat': 'b'})
+        self.assertIn('at the same time', wait_of(site))
+
+
+class PathOfReleaseWithoutLeases(LeaseTest):
+    def test_is_kept_through_the_update_without_a_wait(self):
+        self.assertEqual('', refusal(self.owner))
+
+    def test_is_not_taken_by_a_cluster_with_other_data(self):
+        self.assertEqual('other data', refusal(self.owner, check_history=mock.Mock(side_effect=OSError('other data'))))
+        self.assertIsNone(self.file.content)
+
+    def test_gets_a_lease_before_the_next_backup_but_not_for_a_copied_result(self):
+        own = self.owner.lease().location
+        for at, location, is_taken in ((3599, own, False), (3601, 'other', False), (3601, own, True)):
+            self.owner.status['data']['backup.success'] = json.dumps({'at': at, 'location': location})
+            self.sites.elapse(30)
+            self.assertEqual(is_taken, self.file.content is not None)
+
+    def test_is_recovered_only_if_nothing_is_uploaded(self):
+        site = self.observing(150)
+        self.assertIn('is observed', wait_of(site))
+        self.file.uploads += 1
+        self.assertIn('is in use', wait_of(site))
+        self.assertEqual('', wait_of(self.observing()))
+
+
+class SeededHistories(unittest.TestCase):
+    def test_only_the_owner_writes_and_each_disaster_is_recovered(self):
+        counts = collections.Counter()
+        for seed in range(100):
+            with self.subTest(seed=seed), Sites(MemoryLease()).patched() as sites:
+                self.history(random.Random(seed), sites, counts)
+        self.assertGreater(min(counts.values()), 100)
+
+    def history(self, rng, sites, counts):
+        owner = sites.add()
+        owner.lease().require()
+        for step in rng.choices(['copy', 'restart', 'short outage', 'long outage', 'disaster', 'time'], k=15):
+            counts[step] += 1
+            if step == 'copy':
+                sites.add(rng.choice(['shop', 'staging']), rng.choice([None, *sites.running]))
+            elif step == 'restart':
+                rng.choice(sites.running).restart(rng.randint(1, 3))
+            elif step in ('long outage', 'disaster'):
+                sites.elapse(90)  # each copy has seen a renewal
+            if step == 'disaster':
+                sites.running.remove(owner)
+                owner = sites.add(copy_of=rng.choice([None, owner]))
+            owner.is_cut_off = 'outage' in step
+            sites.elapse({'short outage': 60, 'long outage': 300, 'disaster': 150}.get(step, 30))
+            for site in sites.running:
+                self.assertTrue(site is owner or rng.choice([refusal, wait_of])(site), 'a copy writes')
+            owner.is_cut_off = False
+            self.assertEqual('', rng.choice([refusal, wait_of])(owner))
+            sites.elapse(30)
+            rng.shuffle(sites.running)

@@ -85,5 +85,6 @@ describe('a backup path', () => {
     await kubectl(['delete', 'statefulsets,deployments', '--all', ...IN_COPY]);
     await apply(manifests(true));
     await waitFor('the last renewal', 120, async () => (await lease()).hibernates);
+    print(82, JSON.stringify(await lease()));
   });
 });

@@ -18,7 +18,8 @@ export interface RabbitmqImageOptions {
 const USER = 999;
 
 /**
- * An image with RabbitMQ's server, its command line tools and its plugins, and with `bash`, `epmd`, `sync` and `timeout`. Its entry point isn't used.
+ * An image with RabbitMQ's server, its command line tools and its plugins, and with `bash`, `epmd`, `erl`, `sync` and `timeout`.
+ * Its entry point isn't used.
  */
 export class RabbitmqImage {
   /**

@@ -22,7 +22,7 @@ class StartProgram(unittest.TestCase):
         self.member, self.data = (os.path.join(folder.name, name) for name in ('member', 'data'))
         os.mkdir(self.member)
         os.mkdir(self.data)
-        for name in ('start.sh', 'broker.sh', 'settings.sh', 'rejoin.sh'):
+        for name in ('start.sh', 'broker.sh', 'settings.sh', 'rejoin.sh', 'permit.sh'):
             with open(os.path.join(FOLDER, name)) as program:
                 text = program.read().replace('/etc/member-system', self.member)
                 text = text.replace('/etc/member', self.member).replace('=/data', '=' + self.data)
@@ -32,7 +32,7 @@ class StartProgram(unittest.TestCase):
         self.write('administrator', '')
         self.write('cookie', '')
         self.write('members', '0')
-        for name in ('epmd', 'rabbitmq-server', 'rabbitmqctl', 'rabbitmq-upgrade'):
+        for name in ('epmd', 'erl', 'rabbitmq-server', 'rabbitmqctl', 'rabbitmq-upgrade'):
             self.write(name, '#!/bin/sh\n')
             os.chmod(os.path.join(self.member, name), 0o755)
 
@@ -96,7 +96,14 @@ class StartProgram(unittest.TestCase):
         empty = ('1:4370', '2:4370')
         self.assertEqual('shop-4', self.seed('shop-0', *empty, '3:25672', '4:25672', '4:15672'))
         self.assertEqual('', self.seed('shop-0', *empty, '3:25672'))
-        self.assertEqual('', self.seed('shop-0', *empty, '3:4370'))
+
+    def test_bootstraps_beside_such_a_member_that_is_empty(self):
+        self.assertEqual('shop-0', self.seed('shop-0', '1:4370', '2:4370', '3:4370', '3:dns'))
+
+    def test_bootstraps_only_with_the_permission_of_the_controller(self):
+        command = 'HOME=%s; . ~/permit.sh; %%s; if accepts_seed shop-0; then echo starts; fi' % self.member
+        self.assertRegex(self.seed('shop-0', command=command % ':'), r'^waiting for the controller.*/may-bootstrap$')
+        self.assertEqual('starts', self.seed('shop-0', command=command % 'touch ~/may-bootstrap'))
 
     def test_does_not_bootstrap_while_such_a_member_has_an_address_unless_any_name_has_one(self):
         empty = ('1:4370', '2:4370')

@@ -12,7 +12,7 @@ from typing import Any, Callable, Iterator, cast
 
 from cdk8s_patterns.common import http_client
 from cdk8s_patterns.engine.controller import declaration
-from cdk8s_patterns.rabbitmq.controller import empty_port, hibernation, management
+from cdk8s_patterns.rabbitmq.controller import bootstrap_permit, empty_port, hibernation, management
 from cdk8s_patterns.rabbitmq.controller.engine import Engine
 from simulation import model, seams
 from simulation.api_server import NAMESPACE
@@ -20,7 +20,7 @@ from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, Broker
 from simulation.models.rabbitmq.clients import Clients
 from simulation.models.rabbitmq.management_api import ManagementApi, parse
-from simulation.models.rabbitmq.scripts import Scripts
+from simulation.models.rabbitmq.scripts import Scripts, member
 from simulation.models.rabbitmq.servers import JOINING, SEEKING, Data, Server
 from simulation.statefulset import Pod, Volume
 from simulation.world import Restart, World, current
@@ -39,12 +39,22 @@ def request(method: str, url: str, body: Any = None, *, timeout: float = 5, **_:
     return world.call(name, what, lambda: api.request(name, method, path, body, timeout), timeout)
 
 
-def has_spare_epmd(host: str) -> bool:
+def exchange(host: str, sent: bytes = empty_port.NAMES_REQUEST) -> bytes:
+    """The spare epmd of an empty member, or the first member's receiver."""
     world, name = current(), host.partition('.')[0]
+
+    def respond() -> bytes:
+        server = world.cluster.running[name].server
+        if server.phase != SEEKING or server.is_permitted:
+            return b''
+        if name != member(0):
+            return empty_port.PORT.to_bytes(4, 'big')
+        server.is_permitted = sent == bootstrap_permit.YES
+        return bootstrap_permit.ASKS
     try:
-        return world.call(name, 'epmd', lambda: world.cluster.running[name].server.phase == SEEKING, empty_port.TIMEOUT_SECONDS)
+        return world.call(name, 'epmd', respond, empty_port.TIMEOUT_SECONDS)
     except OSError:
-        return False
+        return b''
 
 
 def cached(encode: Callable[[tuple], str]) -> Callable[[tuple], str]:
@@ -70,11 +80,13 @@ class Model(model.Model):
         self.has_classic_queue = world.chance(0.25) and not world.script
         self.controller_hook: Iterator[float] | None = None
         self.must_keep_majority = False
+        # the volumes beside which a script has forced a bootstrap
+        self.given_up: list[Volume] = []
 
     @classmethod
     def install(cls) -> None:
         seams.replace(http_client, request=request)
-        seams.replace(empty_port, responds=has_spare_epmd)
+        seams.replace(empty_port, exchange=exchange)
         seams.replace(management, encode_path=cached(management.encode_path))
         seams.replace(declaration, violation=functools.lru_cache(declaration.violation))
 
@@ -129,7 +141,7 @@ class Model(model.Model):
 
     def has_data(self, volume: Volume) -> bool:
         """The volume of a removed member that has stopped can keep a cluster that all declared members have lost."""
-        return volume.data.khepri is not None and volume not in self.scripts.overlooked
+        return volume.data.khepri is not None and volume not in self.given_up
 
     def trouble(self) -> str | None:
         declared, servers = self.world.want['members'], self.broker.running.servers

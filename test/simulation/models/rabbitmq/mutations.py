@@ -5,6 +5,14 @@ from simulation.loader import Mutation
 SHELL = 'simulation/models/rabbitmq/scripts.py'
 
 MUTATIONS = [
+    Mutation('one of two voters joins without the other', SHELL, 'size <= 1', 'size <= 2',
+             script='both_voters_lose_their_volumes', invariant='promotion'),
+    Mutation('a scale-down hides a queue without a leader', 'leaders.py', 'name in removed or ', '',
+             script='queue_loses_its_leader_in_a_scale_down', invariant='expectation'),
+    Mutation('a bootstrap is permitted beside other claims', 'bootstrap_permit.py', 'if names == []', 'if names is not None',
+             script='empty_member_beside_the_last_copies', invariant='bootstrap'),
+    Mutation('a bootstrap needs no permission', SHELL, 'and not server.is_permitted', 'and False',
+             script='last_copies_are_recalled_for_an_empty_member', invariant='bootstrap'),
     Mutation('a queue that keeps a stopped member names no way out', 'decision.py', ': if that lasts, scale up again', '',
              script='quick_changes_of_members', invariant='expectation'),
     Mutation('a recalled member without a node gets no advice', 'placement.py', "pending(seen.get('recalled', []), seen)", '{}',
@@ -47,7 +55,7 @@ MUTATIONS = [
     Mutation('an empty member joins at once', SHELL, 'if server.is_forced or', 'if True or',
              script='empty_member_beside_an_outdated_one', invariant='promotion'),
     Mutation('an empty member ignores removed members', SHELL, 'return self.seed_beyond(server) if', 'return server.name if',
-             script='empty_member_beside_removed_ones', invariant='bootstrap'),
+             script='empty_member_beside_removed_ones'),
     Mutation('a hibernation ends a scale-down', 'hibernation.py', 'if not removed or', 'if True or',
              script='hibernation_during_a_scale_down', invariant='manual step'),
     Mutation('a hibernation stops the controller at once', 'hibernation.py', 'if not is_needed', 'if True',

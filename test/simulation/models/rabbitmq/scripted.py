@@ -204,18 +204,7 @@ def forgotten_member_returns_with_another_claim(stage: Stage) -> Waits:
     stage.expect(not volume.deleted, 'an unknown volume was deleted')
 
 
-def removed_members_return_beside_a_new_cluster(stage: Stage) -> Waits:
-    stage.apply(members=1)
-    stage.stop(1, 0)
-    stage.stop(2, 0)
-    yield 6
-    stage.fault('lost_claim', on=0)
-    stage.cluster.shares_nodes = True
-    yield stage.is_healthy
-    stage.apply(members=3)
-
-
-def new_cluster_beside_the_last_copies(stage: Stage, loss: str = 'lost_claim') -> Waits:
+def empty_member_beside_the_last_copies(stage: Stage, loss: str = 'lost_claim') -> Waits:
     yield 15
     stage.apply(members=1)
     stage.stop(1, 0)
@@ -223,7 +212,29 @@ def new_cluster_beside_the_last_copies(stage: Stage, loss: str = 'lost_claim') -
     yield 6
     stage.fault(loss, on=0)
     stage.cluster.shares_nodes = True
+    yield 150
+
+
+def last_copies_are_recalled_for_an_empty_member(stage: Stage) -> Waits:
+    yield from empty_member_beside_the_last_copies(stage, 'emptied_volume')
+
+
+def force_bootstrap(stage: Stage, loss: str) -> Waits:
+    """The user runs the command in the member's log."""
+    yield from empty_member_beside_the_last_copies(stage, loss)
+    stage.model.given_up = [stage.cluster.volumes[stage.member(ordinal)] for ordinal in (1, 2)]
+    stage.world.ledger.forgive(stage.world.ledger.stored(), *ACCEPTED)
+    stage.pod(0).server.is_permitted = True
     yield stage.is_healthy
+
+
+def removed_members_return_beside_a_new_cluster(stage: Stage) -> Waits:
+    yield from force_bootstrap(stage, 'lost_claim')
+    stage.apply(members=3)
+
+
+def new_cluster_beside_the_last_copies(stage: Stage, loss: str = 'lost_claim') -> Waits:
+    yield from force_bootstrap(stage, loss)
     stage.faults.replace_controller_at = stage.world.now
     yield 90
     stage.expect(len(stage.cluster.volumes) == 3, 'the last copies were deleted')
@@ -257,6 +268,30 @@ def quick_changes_of_members(stage: Stage) -> Waits:
     stage.expect('has stopped' not in stage.why() or 'scale up again' in stage.why(), stage.why())
 
 
+def both_voters_lose_their_volumes(stage: Stage) -> Waits:
+    """As after quick changes of `members`. The only other replica has the messages, but isn't promoted yet."""
+    yield 60
+    group, names = queue(stage, 'work').group, [stage.member(ordinal) for ordinal in range(5)]
+    for name in names[3:]:
+        stage.model.broker.delete_replicas(stage.pod(0).server, name, 'quorum')
+    group.commit(names[0], lambda last: last._replace(voters=frozenset(names[:2])))
+    for ordinal in (0, 1):
+        stage.fault('emptied_volume', on=ordinal)
+    yield 60
+
+
+def queue_loses_its_leader_in_a_scale_down(stage: Stage) -> Waits:
+    group = queue(stage, 'work').group
+    group.copy_seconds = (1000,)
+    stage.apply(members=3)
+    yield lambda: len(group.current().members) == 3
+    stage.apply(members=1)
+    yield lambda: stage.model.broker.is_drained(stage.pod(0).server, stage.member(2))
+    stage.fault('emptied_volume', on=0)
+    yield 150
+    stage.expect('rabbitmqctl delete_queue' in stage.why(), stage.why())
+
+
 def recalled_members_find_no_node(stage: Stage) -> Waits:
     yield 15
     stage.apply(members=1)
@@ -265,10 +300,16 @@ def recalled_members_find_no_node(stage: Stage) -> Waits:
         stage.pod(ordinal).volume.node = stage.pod(0).node
 
 
-OVERLOOKED = ('a bootstrap overlooks a volume', 'the user accepts a loss')
+ACCEPTED = ('the user accepts a loss',)
 SCALE_UP = ('scale up',)
 SCRIPTS = [
-    *(Script(play, {'whenScaled': 'Delete'}, manual=(*SCALE_UP, 'replacement of a claim'), allowances=OVERLOOKED, seeds=1)
+    Script(both_voters_lose_their_volumes, {'members': 5, 'old': 'removed'}, manual=('force-join',),
+           allowances=ACCEPTED, seeds=2),
+    Script(queue_loses_its_leader_in_a_scale_down, {'members': 1}, manual=('delete_queue',),
+           allowances=(LAST_COPY.name, *ACCEPTED), seeds=2),
+    Script(empty_member_beside_the_last_copies, {'whenScaled': 'Delete'}, manual=SCALE_UP, seeds=2),
+    Script(last_copies_are_recalled_for_an_empty_member, {'whenScaled': 'Delete'}, seeds=2, recalls=True),
+    *(Script(play, {'whenScaled': 'Delete'}, manual=(*SCALE_UP, 'replacement of a claim'), allowances=ACCEPTED, seeds=1)
       for play in (new_cluster_beside_the_last_copies, new_cluster_on_an_emptied_volume)),
     Script(scale_down_while_a_member_copies, {'members': 5}, seeds=2),
     Script(recalled_members_find_no_node, manual=('sharing of a node',), seeds=1, recalls=True),
@@ -291,7 +332,7 @@ SCRIPTS = [
     Script(volume_is_lost_in_an_interrupted_scale_down, {'members': 5}, manual=SCALE_UP),
     Script(restart_after_an_interrupted_scale_down, manual=SCALE_UP),
     Script(classic_queue_on_a_stopped_member, {'members': 5}, seeds=2, recalls=True),
-    Script(removed_members_return_beside_a_new_cluster, manual=('replacement of a claim',), seeds=2, allowances=OVERLOOKED),
+    Script(removed_members_return_beside_a_new_cluster, manual=('replacement of a claim',), seeds=2, allowances=ACCEPTED),
     Script(forgotten_member_is_added_again, {'members': 5}, seeds=2),
     Script(forgotten_member_returns_with_another_claim, {'members': 5}, manual=('replacement of a claim',), seeds=1),
 ]

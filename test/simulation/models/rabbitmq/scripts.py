@@ -1,14 +1,12 @@
-"""The members' shell scripts, modelled from their text: start.sh, rejoin.sh, maintenance.sh and stop.sh. The scripts
-themselves don't run.
+"""The members' shell scripts, modelled from their text: start.sh, permit.sh, rejoin.sh, maintenance.sh and stop.sh.
+The scripts themselves don't run.
 """
 from __future__ import annotations
 
 from typing import Generator, Iterator
 
-from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, STREAM, Broker, Record
 from simulation.models.rabbitmq.servers import BOOTING, JOINING, RUNNING, SEEKING, STOPPED, Server
-from simulation.statefulset import Volume
 
 MOST_MEMBERS = 7
 MAINTENANCE_SECONDS = 5
@@ -25,8 +23,6 @@ def member(ordinal: int) -> str:
 class Scripts:
     def __init__(self, broker: Broker) -> None:
         self.broker, self.world = broker, broker.world
-        # when the first member last decided to bootstrap
-        self.overlooked: list[Volume] = []
 
     def others(self, server: Server, ordinals: range | None = None) -> list[Server]:
         """The members that it reaches, by default the declared ones."""
@@ -44,12 +40,12 @@ class Scripts:
     def step(self, server: Server) -> None:
         if server.phase == SEEKING:
             seed = self.seed(server)
+            if seed == server.name and not server.is_permitted:
+                return
             if seed and self.broker.servers[seed].listens and not self.is_placed(server):
                 return
             server.is_held = seed is not None and not self.may_join(server, self.broker.servers[seed])
             server.data.seed = None if server.is_held else seed
-            if server.data.seed == server.name:
-                self.overlooked = self.out_of_sight(server)
             if server.data.seed:
                 self.broker.enter(server, JOINING)
         elif server.phase == JOINING:
@@ -71,7 +67,9 @@ class Scripts:
 
     def seed_beyond(self, server: Server) -> str | None:
         running = self.others(server, range(server.members, MOST_MEMBERS))
-        if not running and not any(map(self.has_address, map(member, range(server.members, MOST_MEMBERS)))):
+        addressed = filter(self.has_address, map(member, range(server.members, MOST_MEMBERS)))
+        empty = {other.name for other in running if other.phase == SEEKING}
+        if len(empty) == len(running) and empty.issuperset(addressed):
             return server.name
         return next((other.name for other in running if other.listens), None)
 
@@ -90,17 +88,11 @@ class Scripts:
         replicas = {name: replica for name, replica in logs.items() if replica}
         numbers = [replica.entry.number for name, replica in replicas.items() if replica.is_voter(name)]
         size = len(record.nodes) - (len(replicas) - len(numbers))
-        return size <= 2 or 2 * numbers.count(max(numbers, default=0)) >= size
+        return size <= 1 or 2 * numbers.count(max(numbers, default=0)) >= size
 
     def has_address(self, name: str) -> bool:
         pod = self.world.cluster.pods.get(name)
         return pod is not None and pod.node is not None
-
-    def out_of_sight(self, server: Server) -> list[Volume]:
-        """docs/how-to/troubleshooting.md: the volumes of uncounted members that have no pod on a node."""
-        counted = [member(ordinal) for ordinal in range(server.members)]
-        return [volume for name, volume in self.world.cluster.volumes.items()
-                if name not in counted and not self.has_address(name)]
 
     def discover(self, server: Server) -> None:
         """The server's peer discovery: the seed bootstraps, and the others retry until it has booted."""
@@ -108,10 +100,6 @@ class Scripts:
         seed = self.broker.servers.get(name)
         if name == server.name:
             self.broker.bootstrap(server)
-            for volume in self.overlooked:
-                if volume.data and volume.data.khepri:
-                    self.world.count('model volume that a bootstrap overlooks')
-                    self.world.ledger.forgive(self.world.model.writes_on(volume), allowances.OVERLOOKED.name)
         elif seed and seed.phase == RUNNING and self.world.connected(server.name, name):
             self.broker.join(server, seed)
 

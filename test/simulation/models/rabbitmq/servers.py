@@ -36,6 +36,8 @@ class Server:
         self.hook: Any = None
         # by rejoin.sh, and its file `force-join`
         self.is_held = self.is_forced = False
+        # the file `may-bootstrap` of permit.sh
+        self.is_permitted = False
 
     @property
     def metadata(self) -> Any:

@@ -7,7 +7,8 @@
 FORCE_JOIN=$HOME/force-join
 REJOIN_PAUSE_SECONDS=2
 
-# Returns safe, or the first queue whose other voters haven't applied the longest log of two seconds ago. Of two voters, each has all messages.
+# Returns safe, or the first queue whose other voters haven't applied the longest log of two seconds ago. Of two voters, each has all messages,
+# but the other one has to run: if it is empty too, both would elect each other.
 UNSAFE_QUEUE='
 true = rabbit:is_running(),
 Running = rabbit_nodes:list_running() -- [Empty],
@@ -21,7 +22,8 @@ Sample = fun(Q) ->
 end,
 Samples = [Sample(Q) || Q <- rabbit_amqqueue:list_by_type(quorum), lists:member(Empty, Nodes(Q))],
 Samples =:= [] orelse timer:sleep(2000),
-case [Q || {Q, Size, Voters, Last} <- Samples, Size > 2, 2 * length([Id || Id <- Voters, Metric(last_applied, Id) >= Last]) < Size] of
+case [Q || {Q, Size, Voters, Last} <- Samples, Size > 1,
+           2 * length([Id || Id <- Voters, Size =:= 2 orelse Metric(last_applied, Id) >= Last]) < Size] of
   [] -> safe;
   [First | _] -> unicode:characters_to_list(rabbit_misc:rs(amqqueue:get_name(First)))
 end.'

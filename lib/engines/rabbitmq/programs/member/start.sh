@@ -3,7 +3,7 @@
 #
 # Only member 0 bootstraps a cluster, and only if all other members are empty too. So if it loses its volume, it joins the others. An empty member
 # listens on port 4370 (a spare epmd), a member with data on port 25672. The seed is stored on the volume: a member that was killed while joining runs
-# peer discovery again, which would bootstrap a new cluster without a seed.
+# peer discovery again, which would bootstrap a new cluster without a seed. A bootstrap also needs the permission of the controller (permit.sh).
 set -eu
 # shellcheck source=lib/engines/rabbitmq/programs/member/broker.sh
 . /etc/member/broker.sh
@@ -11,6 +11,8 @@ set -eu
 . /etc/member/settings.sh
 # shellcheck source=lib/engines/rabbitmq/programs/member/rejoin.sh
 . /etc/member/rejoin.sh
+# shellcheck source=lib/engines/rabbitmq/programs/member/permit.sh
+. /etc/member/permit.sh
 
 BOOTED=15672
 MOST_MEMBERS=7
@@ -20,7 +22,7 @@ PLACEMENT_SECONDS=60
 REASON_LINES=3
 # The Erlang VM allocates memory for the whole open files limit, which is very high on some nodes.
 MAX_OPEN_FILES=65536
-PROGRAMS='rabbitmq-server rabbitmqctl rabbitmq-upgrade epmd base64 cmp find flock grep sha256sum sync timeout'
+PROGRAMS='rabbitmq-server rabbitmqctl rabbitmq-upgrade epmd erl base64 cmp find flock grep sha256sum sync timeout'
 name=$HOSTNAME
 cluster=${name%-*}
 
@@ -54,11 +56,9 @@ seed_beyond() {
   local running other
   running=$(
     for ((i = $1; i < MOST_MEMBERS; i++)); do
-      for port in $SERVER $EMPTY; do
-        if is_listening "$cluster-$i" "$port"; then echo "$cluster-$i"; fi &
-      done
+      if is_listening "$cluster-$i" $SERVER; then echo "$cluster-$i"; fi &
       # a wildcard in a search domain resolves any name
-      if has_address "$cluster-$i" && ! has_address "$cluster-$MOST_MEMBERS"; then echo "$cluster-$i"; fi &
+      if has_address "$cluster-$i" && ! has_address "$cluster-$MOST_MEMBERS" && ! is_listening "$cluster-$i" $EMPTY; then echo "$cluster-$i"; fi &
     done
     wait
   )
@@ -80,18 +80,26 @@ is_placed() {
 }
 
 # A new cluster has no messages to wait for.
-accepts_seed() { [ "$1" = "$name" ] || is_bootstrapping "$1" || { is_placed && may_join "$1"; }; }
+accepts_seed() {
+  if [ "$1" = "$name" ]; then may_bootstrap; else is_bootstrapping "$1" || { is_placed && may_join "$1"; }; fi
+}
 
 find_seed() {
   local found
-  epmd -port $EMPTY -daemon
+  rm -f "$PERMITTED"
+  [ "$name" = "$cluster-0" ] || epmd -port $EMPTY -daemon
   echo 'the volume is empty: looking for a member to join'
-  until found=$(seed) && [ -n "$found" ] && accepts_seed "$found"; do sleep $POLL_SECONDS; done
+  while :; do
+    [ "$name" != "$cluster-0" ] || ask_for_permit
+    if found=$(seed) && [ -n "$found" ] && accepts_seed "$found"; then break; fi
+    sleep $POLL_SECONDS
+  done
+  stop_asking
   echo "$found" > $DATA/seed.new
   flush $DATA/seed.new
   mv $DATA/seed.new $DATA/seed
   flush $DATA/seed
-  [ "$found" = "$name" ] || close_empty_port
+  if [ "$found" = "$name" ]; then epmd -port $EMPTY -daemon; else close_empty_port; fi
 }
 
 # Passes the server's stderr on, and copies the reason of a failed boot to the container's termination message, which the controller reports.
@@ -157,6 +165,9 @@ if [ -e $DATA/left ]; then
   rm $DATA/left
 fi
 
+limit=$(ulimit -Hn)
+if [ "$limit" = unlimited ] || [ "$limit" -gt $MAX_OPEN_FILES ]; then ulimit -n $MAX_OPEN_FILES; fi
+
 # a power failure can leave an empty file
 [ -s $DATA/seed ] || find_seed
 echo "cluster_formation.k8s.seed_node = rabbit@$(host "$(<$DATA/seed)")" > $HOME/conf.d/seed.conf
@@ -167,9 +178,6 @@ if [ -e "$flags" ] && [ ! -s "$flags" ] && [ -s $DATA/feature-flags ]; then
   cp $DATA/feature-flags "$flags"
   flush "$flags"
 fi
-
-limit=$(ulimit -Hn)
-if [ "$limit" = unlimited ] || [ "$limit" -gt $MAX_OPEN_FILES ]; then ulimit -n $MAX_OPEN_FILES; fi
 
 choose_settings
 bash /etc/member/passwords.sh &

@@ -14,7 +14,7 @@ from ...engine.controller.diagnosis import unreachable
 from ...engine.controller.order import wait
 from ...engine.hooks import Problem, Step
 from ...engine.scale_down import ordinal
-from . import earlier_claims, forgotten, hibernation, membership, settings
+from . import bootstrap_permit, earlier_claims, forgotten, hibernation, membership, settings
 from .broker_state import Cluster, Feature, Member, Queue, Seen, Want
 from .leaders import leader_problems
 from .membership import running
@@ -31,7 +31,7 @@ class Decisions(hooks.Engine[Want, Seen]):
     def heal(self, want: Want, seen: Seen) -> Step:
         silent = [name for name in want['members'] if seen['members'].get(name) is None]
         reason = ': ' + unreachable(silent, seen) + membership.boot_advice(seen) if silent else ''
-        return 'wait', 'the management API is unavailable' + reason
+        return bootstrap_permit.next_step(want, seen) or ('wait', 'the management API is unavailable' + reason)
 
     def healthy(self, member: Optional[Member]) -> bool:
         return member is not None and member['serves']
@@ -73,7 +73,8 @@ class Decisions(hooks.Engine[Want, Seen]):
         if not seen['nodes'][name]['drained']:
             return None
         if has_replicas(name, seen):
-            return 'shrink', name
+            # only its leader deletes a replica of a queue
+            return None if seen['lacks_leader'] else ('shrink', name)
         alone = unreplicated_queues(name, seen)
         if not alone:
             return None

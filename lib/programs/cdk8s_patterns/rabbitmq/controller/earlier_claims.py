@@ -1,6 +1,6 @@
 """Keeps and reports the claims of removed members that were there before this cluster began.
 
-Members can't see claims, so empty ones start a new cluster beside them, which lacks their messages. Before the
+A user can force a bootstrap beside them, and members of earlier releases need no permission for it. Before the
 controller provisions a new cluster, it stores the UIDs of such claims in it.
 """
 from typing import Dict, Optional

@@ -12,13 +12,18 @@ TIMEOUT_SECONDS = 2
 NAMES_REQUEST = b'\x00\x01n'
 
 
-def responds(host: str) -> bool:
+def exchange(host: str, request: bytes = NAMES_REQUEST) -> bytes:
+    """Returns the start of the response, or nothing."""
     try:
         with socket.create_connection((host, PORT), TIMEOUT_SECONDS) as connection:
-            connection.sendall(NAMES_REQUEST)
-            return connection.recv(4) == PORT.to_bytes(4, 'big')
+            connection.sendall(request)
+            return connection.recv(4)
     except OSError:
-        return False
+        return b''
+
+
+def responds(host: str) -> bool:
+    return exchange(host) == PORT.to_bytes(4, 'big')
 
 
 def empty_members(pods: Dict[str, Pod], hosts: Dict[str, str]) -> List[str]:

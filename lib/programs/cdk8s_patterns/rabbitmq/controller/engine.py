@@ -10,7 +10,7 @@ from ...engine.controller.declaration import hosts, lacks_password, provisionabl
 from ...engine.controller.pods import claimed
 from ...engine.controller.state import Pod
 from ...engine.observation import poll
-from . import decision, earlier_claims, empty_port, forgotten, link, membership, provisioning, settings
+from . import bootstrap_permit, decision, earlier_claims, empty_port, forgotten, link, membership, provisioning, settings
 from .broker_state import Cluster, Member, Node, Queue, Settings, Want
 from .leaders import Leaders
 from .management import LONG_SECONDS, Management
@@ -42,6 +42,7 @@ class Engine(decision.Decisions):
         'enable': 'can\'t enable feature flags', 'remove': 'can\'t delete removed definitions',
         'link': 'can\'t configure upstreams and shovels', 'replace_volume': 'can\'t replace the outdated volume of %s',
         'grow': 'can\'t add queue replicas to %s', 'shrink': 'can\'t delete the queue replicas of the removed member %s',
+        'permit_bootstrap': 'can\'t permit %s to start a new cluster',
     }
     # the data deletion of a removed member is confirmed before it is drained (decision.py)
     DELETES = {'remove': '%s', 'replace_volume': 'the outdated volume of %s, which the cluster has forgotten,'}
@@ -88,6 +89,7 @@ class Engine(decision.Decisions):
                 'shrunk': [name for name, at in self.shrunk_at.items() if time.monotonic() - at < SHRINK_SECONDS],
                 'just_deleted': self.just_deleted(pods), 'failed_check': self.member_error or self.lag.error or self.leaders.error,
                 'claim_uids': forgotten.claim_uids(self.namespace, [*outsiders, *(name for name in cluster['nodes'] if name not in pods)]),
+                'bootstrap_obstacles': None if responding else bootstrap_permit.obstacles(self.namespace, want, pods, self.hosts),
                 'outsiders': outsiders, 'kept_claims': [] if responding else self.kept_claims()}
 
     def observe_majority(self, responding: List[str], pods: Dict[str, Pod]) -> Cluster:
@@ -199,7 +201,7 @@ class Engine(decision.Decisions):
 
     def check_leaders(self, nodes: Dict[str, Node]) -> None:
         were_missing = self.leaders.are_missing
-        self.leaders.check(self.queues or [], nodes, self.hosts)
+        self.leaders.check(self.queues or [], nodes, self.hosts, [name for name in nodes if name not in self.want['members']])
         if were_missing and not self.leaders.are_missing:
             self.provisioned = None  # a declared queue may have been deleted for it
 
@@ -242,6 +244,8 @@ class Engine(decision.Decisions):
     def act(self, step: str, argument: Any) -> None:
         if step == 'order':
             self.management.put(('global-parameters', ORDERS), {'name': ORDERS, 'value': argument})
+        elif step == 'permit_bootstrap':
+            bootstrap_permit.permit(self.hosts[argument])
         elif step == 'enable':
             for feature in argument:
                 self.management.put(('feature-flags', feature, 'enable'), {}, LONG_SECONDS)

@@ -3,7 +3,7 @@
 The list of queues shows them as running, with their last leader. Only a health check of the server detects them.
 """
 import time
-from typing import Dict, List, Optional
+from typing import Dict, List, Optional, Sequence
 
 from ...engine.hooks import Problem
 from .broker_state import Node, Queue, Seen
@@ -31,12 +31,17 @@ class Leaders:
     def needs_check(self) -> bool:
         return (self.missing_since is not None or self.error is not None) and self.has_paused()
 
-    def check(self, queues: List[Queue], nodes: Dict[str, Node], hosts: Dict[str, str]) -> None:
-        """Takes a list of queues that is new. A member knows only the leaders of queues of which it has a replica."""
+    def check(self, queues: List[Queue], nodes: Dict[str, Node], hosts: Dict[str, str],
+              removed: Sequence[str] = ()) -> None:
+        """Takes a list of queues that is new. A member knows only the leaders of queues of which it has a replica.
+
+        A `removed` member is only marked as drained, and still votes.
+        """
         replicas = [queue['members'] for queue in queues if queue['type'] == 'quorum']
         complete = [name for name in sorted(nodes) if name in hosts and all(name in one for one in replicas)]
         # a member that was forgotten can still be a voter of a queue, and votes when it has joined again
-        all_run = set(hosts) <= set(nodes) and all(node['running'] and not node['drained'] for node in nodes.values())
+        all_run = set(hosts) <= set(nodes) and all(
+            node['running'] and (name in removed or not node['drained']) for name, node in nodes.items())
         if not (replicas and complete and all_run):
             self.checked_at, self.missing_since, self.are_missing, self.error = None, None, False, None
         elif self.has_paused():

@@ -90,7 +90,7 @@ def join_problems(seen: Seen) -> List[Problem]:
 
 
 def split_problems(seen: Seen) -> List[Problem]:
-    """An empty first member starts a new cluster if the others are removed and down. When they are added again, they continue the old one."""
+    """After a forced bootstrap, removed members that are added again continue the old cluster."""
     if not has_majority(seen['nodes'], seen) or all(ordinal(name) for name in seen['nodes']):
         return []
     others = [name for name, pod in sorted(seen['pods'].items())

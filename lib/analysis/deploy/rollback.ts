@@ -49,6 +49,7 @@ export function rollbackOf(now: Aftermath): Rollback {
   const started = jobs.filter((job) => hasStarted(job, live));
   const expired = created.filter((job) => job.spec.ttlSecondsAfterFinished !== undefined && !live.get(idOf(job)));
   const rolledBack = [...previous.all, ...manifests.filter((object) => !previous.get(idOf(object)))];
+  const deletedClaims = live.ofType('PersistentVolumeClaim').filter(({ metadata }) => metadata.deletionTimestamp);
   const obstacles = [
     ...changed.length === 0 ? ['the manifests are those of the last successful deploy'] : [],
     ...manifests.filter((object) => !previous.get(idOf(object)) && existed(object))
@@ -58,7 +59,7 @@ export function rollbackOf(now: Aftermath): Rollback {
     ...[...started, ...expired].flatMap((job) => obstacleOf(job, manifests) ?? []),
     ...unsafeChanges(update, live),
     ...unrestored(update, before.live),
-    ...analyzeUpdate(manifests, rolledBack).findings.filter(({ effect }) => HARMFUL.includes(effect))
+    ...analyzeUpdate(manifests, rolledBack, { others: deletedClaims }).findings.filter(({ effect }) => HARMFUL.includes(effect))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),
   ];
   return { obstacles, charts, started, unstarted: jobs.filter((job) => isRunningJob(job) && !started.includes(job) && !existed(job)) };

@@ -22,6 +22,7 @@ import { routes } from './rules/routes';
 import { autoscalerLimits, disruptionBudgets, scaling } from './rules/scaling';
 import { unservedVersions } from './rules/served-versions';
 import { services } from './rules/services';
+import { terminatingClaims } from './rules/terminating-claims';
 import { invalidObjects } from './rules/validity';
 import { valkey } from './rules/valkey';
 import { majorVersions } from './rules/versions';
@@ -59,7 +60,7 @@ export function analyzeUpdate(previous: KubeObject[], manifests: KubeObject[], o
     ...update.changes.flatMap((change) => OBJECT_RULES.flatMap((rule) => [...rule(change, update)])),
     ...SET_RULES.flatMap((rule) => [...rule(update)]),
   ];
-  findings.push(...ephemeralData(findings, update));
+  findings.push(...ephemeralData(findings, update), ...terminatingClaims([...previous, ...options.others ?? []], findings, update));
   const unique = sortedBy([...new Map(findings.map((found) => [JSON.stringify(found), found])).values()], ({ object }) => idOf(object));
   const entry = (action: ObjectChange['action'], object: KubeObject, fields: string[] = []) => ({ action, object: withoutContent(object), fields });
   return {

@@ -27,6 +27,7 @@ export const RULES = {
   'volume-shrunk': rule('data-loss', 'error', 'A volume gets smaller, which requires a new volume'),
   'storage-class-changed': rule('data-loss', 'error', 'A volume gets another StorageClass, which requires a new volume'),
   'claims-deleted': rule('data-loss', 'error', 'A scale-down or a forced replacement deletes PersistentVolumeClaims'),
+  'claim-terminating': rule('data-loss', 'error', 'A pod stops whose claim is Terminating'),
   'retention-weakened': rule('data-loss', 'warning', 'A later deletion will delete data that is retained today'),
   'major-version': rule('data-loss', 'error', 'Another major version or another product gets the existing data'),
   'keys-lost': rule('data-loss', 'error', 'A key-value store no longer keeps or serves its keys'),

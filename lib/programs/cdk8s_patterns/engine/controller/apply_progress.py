@@ -21,7 +21,8 @@ FAILING = {
     'SettingRejected': FAILURE_SECONDS,
     'SlotFailed': RETRIED_SECONDS,
     'UpgradeFailed': FAILURE_SECONDS,
-    'UpgradeRefused': FAILURE_SECONDS,
+    # reports of outdated pods don't count for it (major_upgrade.py), so none has to be withdrawn
+    'UpgradeRefused': 0,
 }
 
 # Whether it is done, and why it won't be.

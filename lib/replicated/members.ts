@@ -117,6 +117,7 @@ export class Members {
       retention: deletesRemovedClaims(this.cluster) ? { whenDeleted: storage.retention.whenDeleted } : storage.retention,
       isHibernated: this.cluster.isHibernated,
       restoreFrom: this.cluster.snapshots.restoreFrom,
+      checksRestore: engine instanceof BuiltInEngine,
       hostSpread: HostSpread.REQUIRED,
       pod: {
         scheduling, pull: imagePull, userName: spec.userName, outsideMesh: spec.outsideMesh, supplementalGroups: this.supplementalGroups(),

@@ -15,6 +15,7 @@ import { patchedExemptions, workloadExemptions } from './exemptions';
 import { headlessName, memberHosts, memberNames } from './member-names';
 import { ClaimRetention, MemberClaim, Retention } from './member-storage';
 import { ProgramPodProps, emitAccount, createPodTemplate } from './program-pod';
+import { restoreCheck } from './restore-check';
 
 /** Whether the members of a StatefulSet are started and scaled down in parallel or in order. */
 export enum PodManagementPolicy {
@@ -49,6 +50,8 @@ export interface StatefulWorkloadProps extends ProgramPodProps {
   readonly adopted?: AdoptedStatefulSet;
   /** The name of the backup whose VolumeSnapshots the claims are created from. */
   readonly restoreFrom?: string;
+  /** Whether the members' own programs refuse to start empty during that restore. Otherwise an init container does. */
+  readonly checksRestore?: boolean;
   /** Whether all members are stopped. Their claims are kept. */
   readonly isHibernated?: boolean;
 }
@@ -98,6 +101,9 @@ export class StatefulWorkload extends Construct {
     // topology spread counts the pods of all revisions: an updated member stays with its volume
     this.pod = createPodTemplate(scope, props, false);
     claims.forEach(({ name: volume, path }) => this.pod.addClaim(volume, path));
+    if (props.restoreFrom !== undefined && !props.checksRestore) {
+      this.pod.addHelper(restoreCheck(scope, claims.map((claim) => claim.name), props.container));
+    }
     this.serviceAccount = emitAccount(this, props);
     this.headlessService = this.emitHeadlessService();
     this.statefulSet = emit(this, 'Resource', Kube.StatefulSet, {

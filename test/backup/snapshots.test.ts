@@ -1,7 +1,12 @@
+import { spawnSync } from 'child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'fs';
+import { tmpdir } from 'os';
 import { Chart, Size } from 'cdk8s';
+import { NatsEngine } from '../../apps/events/nats-engine';
 import { BackupStore, FolderBackup, Metrics, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
 import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
+import { testWithPython } from '../python';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { aStore } from './given';
 
@@ -100,6 +105,34 @@ describe('restore of a StatefulApp', () => {
       'data-copy-1': 'queue-20261124-020000-data-1', 'logs-copy-1': 'queue-20261124-020000-logs-1',
     });
     claims.forEach(({ metadata }) => expect(metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' }));
+  });
+});
+
+describe('the check of restored claims', () => {
+  const initOf = (chart: Chart) => objectsOf(chart).find(({ kind }) => kind === 'StatefulSet').spec.template.spec.initContainers;
+
+  test('precedes all containers that could write, and ends with the restore', () => {
+    const sidecars = [{ name: 'agent', image: 'ghcr.io/acme/agent:1.0.0' }];
+    expect(initOf(anApp({ restoreFrom, sidecars })).map(({ name }: any) => name)).toEqual(['check-restored-claims', 'agent']);
+    expect(initOf(anApp())).toBeUndefined();
+  });
+
+  test('guards a custom engine', () => {
+    const database = aDatabase(aChart(), { engine: new NatsEngine(), restoreFrom: { store, path: 'orders-20261124-020000' } });
+    expect(initOf(Chart.of(database))[0].command.at(-1)).toBe('/restored/data');
+  });
+
+  testWithPython('fails until each volume has a file', () => {
+    const folder = mkdtempSync(`${tmpdir()}/restored-`);
+    const [program, ...args] = initOf(anApp({ restoreFrom }))[0].command.map((word: string) => word.replace(/^\/restored/, folder));
+    ['data/lost+found', 'data/sub', 'logs'].forEach((path) => mkdirSync(`${folder}/${path}`, { recursive: true }));
+    const results = ['data/lost+found/a', 'data/sub/a', 'logs/a'].map((file) => {
+      writeFileSync(`${folder}/${file}`, '');
+      const { status, stderr } = spawnSync(program, args, { encoding: 'utf8' });
+      return [status, /the volume (\w+) has no files/.exec(stderr)?.[1]];
+    });
+    rmSync(folder, { recursive: true });
+    expect(results).toEqual([[1, 'data'], [1, 'logs'], [0, undefined]]);
   });
 });
 

@@ -12,7 +12,7 @@ export interface AddedContainer {
 /** By the name and the command. A user's container may have the same name. */
 const ADDED: [pattern: RegExp, added: AddedContainer][] = [
   [/^proxy-\S+ sh -c [^]*\nexec haproxy /, { imageProp: 'registryMirrors', kind: 'helpers' }],
-  [/^prepare-claims python3 /, { imageProp: 'toolsImage' }],
+  [/^(prepare|check-restored)-claims python3 /, { imageProp: 'toolsImage' }],
   [/^\S+ python3 \/etc\/(volume-usage|migration)\//, { imageProp: 'toolsImage', kind: 'tools' }],
 ];
 

@@ -28,6 +28,7 @@ const SCRAPE = 'import urllib.request; print(urllib.request.urlopen("http://loca
 
 const shell = async (pod: string, line: string): Promise<string> => (await exec(pod, ['sh', '-c', line])).trim();
 const inMembers = (line: string): Promise<string[]> => Promise.all(MEMBERS.map((pod) => shell(pod, line)));
+const rolledOut = (): Promise<string> => kubectl(['rollout', 'status', 'statefulset/queue', `--timeout=${ROLLOUT_SECONDS}s`]);
 const instance = (name: string): string => `app.kubernetes.io/instance=${name}`;
 
 /** Applies a chart, and returns the names of the pods of `name` when `count` are ready. */
@@ -101,6 +102,7 @@ describe('volume snapshots', () => {
   scenarioWithSnapshots('a restore into existing claims is rejected', async () => {
     await inMembers('echo later > /data/note');
     await expect(deployQueue(-1, backup)).rejects.toThrow(/\(Invalid\)[^]*PersistentVolumeClaim/);
+    await rolledOut();
     expect(await inMembers('cat /data/note')).toEqual(['later', 'later']);
   });
 
@@ -115,9 +117,10 @@ describe('volume snapshots', () => {
     expect(await inMembers('cat /data/note /data/state')).toEqual(MEMBERS.map((pod) => `${pod}\nfrozen & synced`));
     await deployQueue(-2, backup);
     await deployQueue(-2);
+    await rolledOut();
     const next = await backUp('queue');
     expect(await backupsOf('queue')).toEqual([backup, next]);
-    expect((await get('pod/queue-0')).metadata.uid).toBe(restored.metadata.uid);
+    expect(await inMembers('cat /data/note')).toEqual(MEMBERS);
   });
 
   scenarioWithSnapshots('a PersistentFolder is restored under another name, and its drill finds damaged data', async () => {

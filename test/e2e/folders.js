@@ -7,7 +7,7 @@ const SMOKE = ['01', '02', '04', '09', '10', '11'];
 
 /** The scenarios in these folders deploy their own apps. */
 const OWN_APPS = [
-  'status', 'walkthroughs', 'deploy', 'teams',
+  'status', 'walkthroughs', 'deploy', 'teams', 'deletions',
   'updates', 'real', 'profiles', 'snapshots', 'prove', 'operators', 'comparison', 'traefik', 'readme', 'expansion', 'hibernation',
   'pooler', 'import', 'cert-manager', 'monitoring', 'recipes', 'helm', 'pauses', 'pg-upgrade', 'drivers',
 ];

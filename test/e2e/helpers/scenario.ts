@@ -49,9 +49,9 @@ export function scenarioWhere(applies: boolean, reason: string, name: string, bo
   else test.skip(`${name} (not applicable: ${reason})`, body);
 }
 
-/** Scenarios that need an optional property of the engine. */
+/** Scenarios that need a fixture of the engine. Without it, their file counts as never run. */
 export const scenariosWith = (known: unknown, what: string) => (name: string, body: () => Promise<void>): void =>
-  scenarioWhere(known !== undefined, `the engine has no ${what}`, name, body);
+  scenarioIf(known !== undefined, `the tests of the engine lack the fixture ${what}`, name, body);
 
 /** The 95th percentile by nearest rank: of five values, the largest. */
 export function p95(values: number[]): number {

@@ -35,8 +35,9 @@ const TARGETS_OF: [RegExp, string[]][] = [
   [/^prove\/81-/, [POSTGRESQL, MYSQL, RABBITMQ]],
   [/^(\d|(operations|cert-manager|drivers|expansion|helm|hibernation|pauses|prove)\/)/, MAIN],
   [/^(mysql\/|updates\/mysql-)/, [MYSQL]],
-  [/^rabbitmq\//, [RABBITMQ]],
-  [/^valkey\//, [VALKEY]],
+  [/^deletions\/added-/, MAIN],
+  [/^(rabbitmq\/|deletions\/rabbitmq-)/, [RABBITMQ]],
+  [/^(valkey\/|deletions\/valkey-)/, [VALKEY]],
   [/^nats\//, [NATS]],
   [/./, [POSTGRESQL]],
 ];

@@ -2,9 +2,9 @@ import { spawnSync } from 'child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { Chart, Size } from 'cdk8s';
-import { NatsEngine } from '../../apps/events/nats-engine';
 import { BackupStore, FolderBackup, Metrics, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
+import { MEMO } from '../engines/memo';
 import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
 import { testWithPython } from '../python';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
@@ -54,8 +54,12 @@ describe('backup of a StatefulApp', () => {
     expect(execRules(anApp({ backup: { store, before: ['sync'] } }), 'queue-backup')).toMatchObject([{ resourceNames: ['queue-0', 'queue-1'] }]);
   });
 
-  test('changes no other object, and neither does a restore', () => {
-    expect(objectsOf(anApp({ backup: { store, before: ['sync'] }, restoreFrom }))).toEqual(expect.arrayContaining(objectsOf(anApp())));
+  test('changes no other object, and a restore adds only its check', () => {
+    const objects = objectsOf(anApp({ backup: { store, before: ['sync'] }, restoreFrom }));
+    const pod = objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec;
+    expect(pod.initContainers).toHaveLength(1);
+    delete pod.initContainers;
+    expect(objects).toEqual(expect.arrayContaining(objectsOf(anApp())));
   });
 
   test.each(KUBERNETES_MINORS)('is valid for Kubernetes %s', (minor) => {
@@ -118,7 +122,7 @@ describe('the check of restored claims', () => {
   });
 
   test('guards a custom engine', () => {
-    const database = aDatabase(aChart(), { engine: new NatsEngine(), restoreFrom: { store, path: 'orders-20261124-020000' } });
+    const database = aDatabase(aChart(), { engine: MEMO.engine(), restoreFrom: { store, path: 'orders-20261124-020000' } });
     expect(initOf(Chart.of(database))[0].command.at(-1)).toBe('/restored/data');
   });
 

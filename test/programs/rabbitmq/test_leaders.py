@@ -11,7 +11,7 @@ NO_LEADER = urllib.error.HTTPError('', 503, 'Detected quorum queues without an e
 class QueuesWithoutLeader(unittest.TestCase):
     def setUp(self):
         self.engine = engine.Engine('shop')
-        self.engine.want = {'virtualHosts': [], 'removed': [], 'plugins': []}
+        self.engine.want = {'members': list(HOSTS), 'virtualHosts': [], 'removed': [], 'plugins': []}
         self.engine.hosts, self.engine.management, self.engine.provisioned = HOSTS, mock.Mock(), 'digest'
         patch = mock.patch.object(leaders, 'Management')
         self.member = patch.start()

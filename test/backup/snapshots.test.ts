@@ -4,7 +4,7 @@ import { tmpdir } from 'os';
 import { Chart, Size } from 'cdk8s';
 import { BackupStore, FolderBackup, Metrics, PersistentFolder, SnapshotBackup, StatefulAppProps, Volume } from '../../lib';
 import { brokenReferences } from '../../lib/replicated/references';
-import { MEMO } from '../engines/memo';
+import { MemoEngine } from '../engines/memo';
 import { aBroker, aChart, aDatabase, aStatefulApp, objectOf, objectsOf } from '../given';
 import { testWithPython } from '../python';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
@@ -122,7 +122,8 @@ describe('the check of restored claims', () => {
   });
 
   test('guards a custom engine', () => {
-    const database = aDatabase(aChart(), { engine: MEMO.engine(), restoreFrom: { store, path: 'orders-20261124-020000' } });
+    const engine = new MemoEngine(() => ({ clientUri: 'memo://{username}:{password}@{host}:{port}/{database}' }));
+    const database = aDatabase(aChart(), { engine, restoreFrom: { store, path: 'orders-20261124-020000' } });
     expect(initOf(Chart.of(database))[0].command.at(-1)).toBe('/restored/data');
   });
 

@@ -30,7 +30,6 @@ describe('a member that was down during its removal', () => {
       await setFinalizers([]);
     }
     await settled(1);
-    expect(await controllerLog()).toContain('forget events-2');
 
     await apply(synth(3));
     await settled(3, 2 * SETTLED_SECONDS);

@@ -1,6 +1,9 @@
 import { KubeObject, displayName, podTemplateOf, selects } from '../objects';
 import { OPERATOR_CLUSTER, hasEnded, isRunningJob } from '../status';
-import { ObjectSet, componentOf, idFor, idOf, isKept, isVersioned, namespaceOf, targetsOfPod } from '../updates';
+import {
+  CALLED_BY_API_SERVER, ObjectSet, componentOf, dependenciesOf, idFor, idOf, isKept, isVersioned, lastApplied,
+  namespaceOf, targetsOfPod,
+} from '../updates';
 import { isDisposable } from './disposable';
 import type { Inventory } from './inventory';
 import { constructOf } from './order';
@@ -25,11 +28,13 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
   const { live, unread } = inventory;
   const removed = removedObjects(inventory);
   const withData = removed.filter((object) => ['Cluster', 'StatefulSet'].includes(object.kind) && reasonToKeep(object, live)).map(constructOf);
+  const called = calledByApiServer(removed, inventory);
+  const whole = [...withData, ...[...called.keys()].filter(podTemplateOf).map(constructOf)];
   const keep = new Map<KubeObject, string | undefined>();
   for (const object of removed.filter((one) => !isVersioned(one))) {
-    const reason = reasonToKeep(object, live);
+    const reason = reasonToKeep(object, live) ?? called.get(object);
     const isBusy = object.kind === 'Job' && isRunningJob(object) && hasStarted(object, live);
-    if (reason || isBusy || withData.includes(constructOf(object))) {
+    if (reason || isBusy || whole.includes(constructOf(object))) {
       keep.set(object, reason);
     }
   }
@@ -57,6 +62,37 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
 /** Whether Kubernetes deletes an object with another. */
 export function isOwnedBy({ metadata }: KubeObject, owner: KubeObject): boolean {
   return metadata.ownerReferences?.some(({ uid }: any) => uid === owner.metadata.uid) ?? false;
+}
+
+/** Returns the data that Kubernetes would delete with an object. The claims that a pod owns are scratch space. */
+function dataOwnedBy(owner: KubeObject, live: ObjectSet): KubeObject | undefined {
+  const family = new Set([owner]);
+  for (const member of family) {
+    live.all.filter((one) => one.kind !== 'Pod' && isOwnedBy(one, member)).forEach((one) => family.add(one));
+  }
+  return live.ofType(...WITH_DATA).find((one) => one !== owner && family.has(one));
+}
+
+/** Webhooks and APIs are never pruned, and fail requests without their servers. Returns these, each with the reason. */
+function calledByApiServer(removed: KubeObject[], { manifests, live }: Inventory): Map<KubeObject, string> {
+  const called = new Map<KubeObject, string>();
+  for (const caller of removed.filter(({ kind }) => CALLED_BY_API_SERVER.includes(kind))) {
+    const ids = dependenciesOf(caller).map(({ type, namespace = '', name }) => idFor(type, namespace, name));
+    for (const service of ids.flatMap((id) => live.get(id) ?? [])) {
+      const serves = (workload: KubeObject): boolean => selectsPodsOf(service, workload);
+      const servers = manifests.some(serves) ? [] : removed.filter(serves);
+      [service, ...servers].forEach((object) => called.set(object, `${displayName(caller)} uses it`));
+    }
+  }
+  return called;
+}
+
+/** Whether a plain ConfigMap has content that its manifest wouldn't restore. */
+function wasWrittenTo(object: KubeObject): boolean {
+  return object.kind === 'ConfigMap' && !componentOf(object) && ['data', 'binaryData'].some((field) => {
+    const declared = lastApplied(object)[field];
+    return Object.entries(object[field] ?? {}).some(([key, value]) => value !== (declared?.[key] ?? ''));
+  });
 }
 
 /** A removed ServiceAccount that remains keeps its bindings, and a binding outside of the manifests keeps its Role. */
@@ -113,13 +149,13 @@ function reasonToKeep(object: KubeObject, live: ObjectSet): string | undefined {
   if (object.metadata.namespace === undefined) {
     return 'it is cluster-wide';
   }
-  if (!isDisposable(object)) {
+  if (!isDisposable(object) || wasWrittenTo(object)) {
     return 'it may hold data';
   }
   if (adopterOf(object)) {
     return `${adopterOf(object)} has it too`;
   }
-  const dependent = live.ofType(...WITH_DATA).find((one) => isOwnedBy(one, object));
+  const dependent = dataOwnedBy(object, live);
   if (dependent) {
     return `${displayName(dependent)} would be deleted with it`;
   }

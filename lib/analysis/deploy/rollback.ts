@@ -47,7 +47,9 @@ export function rollbackOf(now: Aftermath): Rollback {
   const created = manifests.filter((job) => job.kind === 'Job' && !(previous.get(idOf(job)) && existed(job)));
   const jobs = created.flatMap((job) => live.get(idOf(job)) ?? []);
   const started = jobs.filter((job) => hasStarted(job, live));
-  const expired = created.filter((job) => job.spec.ttlSecondsAfterFinished !== undefined && !live.get(idOf(job)));
+  const applied = now.own.flatMap(({ entries }) => entries).filter(({ uid }) => uid).map(({ object }) => idOf(object));
+  const gone = created.filter((job) => !live.get(idOf(job)))
+    .filter((job) => job.spec.ttlSecondsAfterFinished !== undefined || applied.includes(idOf(job)));
   const rolledBack = [...previous.all, ...manifests.filter((object) => !previous.get(idOf(object)))];
   const deletedClaims = live.ofType('PersistentVolumeClaim').filter(({ metadata }) => metadata.deletionTimestamp);
   const obstacles = [
@@ -56,9 +58,9 @@ export function rollbackOf(now: Aftermath): Rollback {
       .filter((object) => isWorkload(object) || driftedFields(object, before.live.get(idOf(object))!).length > 0)
       .map((object) => `${displayName(object)} existed before it joined the source`),
     ...changedByOthers(previous, now).map((object) => `${displayName(object)} was changed or deleted during this deploy`),
-    ...[...started, ...expired].flatMap((job) => obstacleOf(job, manifests) ?? []),
+    ...[...started, ...gone].flatMap((job) => obstacleOf(job, manifests) ?? []),
     ...unsafeChanges(update, live),
-    ...unrestored(update, before.live),
+    ...unrestored(update, previous, before.live),
     ...analyzeUpdate(manifests, rolledBack, { others: deletedClaims }).findings.filter(({ effect }) => HARMFUL.includes(effect))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),
   ];
@@ -66,12 +68,18 @@ export function rollbackOf(now: Aftermath): Rollback {
 }
 
 /** Returns the objects that are neither as they were nor as this run has applied them. It may have deleted an autoscaler. */
-function changedByOthers(previous: ObjectSet, { own, live }: Inventory): KubeObject[] {
+function changedByOthers(previous: ObjectSet, { manifests, own, live, before }: Aftermath): KubeObject[] {
+  const declared = new ObjectSet(manifests);
+  // a field that differed before the apply is one that the cluster rewrites
+  const isEdited = (object: KubeObject, found: KubeObject): boolean => driftedFields(object, found).some((field) =>
+    driftedFields(declared.get(idOf(object)) ?? object, found).includes(field)
+    && !driftedFields(object, before.live.get(idOf(object)) ?? object).includes(field));
   const entries = own.flatMap((record) => record.entries);
   return previous.all.filter((object) => {
     const found = live.get(idOf(object));
     const known = entries.filter((entry) => idOf(entry.object) === idOf(object)).flatMap(({ fingerprints }) => fingerprints);
-    return !isNamedByContent(object) && (found ? !known.includes(fingerprintOf(found)) : !isAutoscaler(object));
+    return !isNamedByContent(object)
+      && (found ? !known.includes(fingerprintOf(found)) || isEdited(object, found) : !isAutoscaler(object));
   });
 }
 

@@ -8,8 +8,12 @@ const PREDICTABLE = /^(data|binaryData|metadata|spec\.template|spec\.jobTemplate
  * Returns what an apply of the previous manifests wouldn't restore. It removes a manual setting that the new manifest
  * has adopted, and it keeps some fields that only the new manifest has, such as `serviceAccountName`.
  */
-export function unrestored({ changes }: Update, before: ObjectSet): string[] {
-  return changes.flatMap(({ applied: previous, manifest, fields }) => {
+export function unrestored({ changes, removed }: Update, targets: ObjectSet, before: ObjectSet): string[] {
+  // only the manifest shows whether an autoscaler sets the replicas
+  const scaledUp = removed.flatMap((object) => targets.get(idOf(object)) ?? [])
+    .filter((object) => before.get(idOf(object))?.spec?.replicas > object.spec?.replicas)
+    .map((object) => `${displayName(object)} wouldn't be as before in spec.replicas`);
+  const changed = changes.flatMap(({ applied: previous, manifest, fields }) => {
     const live = before.get(idOf(manifest));
     if (live === undefined || fields.length === 0) {
       return [];
@@ -22,6 +26,7 @@ export function unrestored({ changes }: Update, before: ObjectSet): string[] {
     ];
     return lost.length > 0 ? `${displayName(manifest)} wouldn't be as before in ${listed(lost)}` : [];
   });
+  return [...scaledUp, ...changed];
 }
 
 function afterApply(live: KubeObject, manifest: KubeObject): KubeObject {

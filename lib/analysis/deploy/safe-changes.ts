@@ -1,7 +1,7 @@
 import { KubeObject, containersOf, displayName, podTemplateOf } from '../objects';
 import { OPERATOR_CLUSTER, parsed } from '../status';
 import {
-  Change, ObjectSet, Update, componentOf, dataMounts, differences, idFor, isOfMembers, listed, namespaceOf, targetsOfPod,
+  Change, ObjectSet, Update, componentOf, dataMounts, differences, idFor, idOf, isOfMembers, listed, namespaceOf, targetsOfPod,
 } from '../updates';
 import { isDisposable } from './disposable';
 import { isNeverPulled } from './started';
@@ -32,6 +32,7 @@ export function unsafeChanges(update: Update, live: ObjectSet): string[] {
       return [
         ...unknown.length > 0 ? [`changes in ${listed(unknown)}, which isn't known to be reversible`] : [],
         ...convertingImages(change, live).map((image) => `may have converted its data with ${image}`),
+        ...leavesVolume(change) ? ['was stopped, and another workload may have converted its data'] : [],
         ...changesServer(change) ? ['connects to another server, which may have new data'] : [],
       ].map((problem) => `${displayName(change.after)} ${problem}`);
     }),
@@ -74,13 +75,22 @@ function overlaps({ kind, spec: { replicas, strategy } }: KubeObject): boolean {
   return kind === 'Deployment' && strategy.type !== 'Recreate' && parseInt(maxSurge) !== 0 && !stopsAll;
 }
 
+/** Whether a Deployment has no pod of an earlier version left. */
+function isReplaced(deployment?: KubeObject): boolean {
+  return deployment?.status?.updatedReplicas >= deployment?.status?.replicas;
+}
+
+function leavesVolume({ type, before, after }: Change): boolean {
+  return type === 'Deployment' && after.spec.replicas === 0 && before.spec.replicas !== 0 && dataMounts(before).length > 0;
+}
+
 /** A version that has a volume for itself may convert it. */
 function convertingImages({ type, before, after }: Change, live: ObjectSet): string[] {
   const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
   const [old, next] = [before, after].map(imagesOf);
   const isIdle = type === 'CronJob' && !live.ofType('Job').some((job) =>
     job.metadata.ownerReferences?.[0]?.name === after.metadata.name && imagesOf(job).join() === next.join());
-  if (dataMounts(after).length === 0 || isIdle || overlaps(after)) {
+  if (dataMounts(after).length === 0 || isIdle || (overlaps(after) && !isReplaced(live.get(idOf(after))))) {
     return [];
   }
   return [...new Set(next)].filter((image) => !old.includes(image) && !isNeverPulled(image, after, live));

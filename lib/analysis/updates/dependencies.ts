@@ -42,7 +42,7 @@ const traefik = ({ spec }: KubeObject): Target[] => mapsIn(spec.routes).flatMap(
 
 const DEPENDENCIES = new Map(Object.entries<(object: KubeObject) => Target[]>({
   'APIService': ({ spec }) => called(spec.service, 'its API fails, and with it discovery and the deletion of namespaces'),
-  'CustomResourceDefinition': ({ spec }) => called(spec.conversion?.webhook?.clientConfig?.service, 'its objects can\'t be converted'),
+  'CustomResourceDefinition': ({ spec }) => called(spec?.conversion?.webhook?.clientConfig?.service, 'its objects can\'t be converted'),
   'Gateway': ({ spec }) => [
     { type: 'GatewayClass', name: spec.gatewayClassName },
     ...mapsIn(spec.listeners).flatMap(({ tls }) => mapsIn(tls?.certificateRefs)).map(({ kind = 'Secret', name, namespace }) => ({ type: kind, name, namespace })),

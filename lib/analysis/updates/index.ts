@@ -9,6 +9,7 @@ export * from './clients/calls';
 export * from './clients/entries';
 export * from './clients/services';
 export * from './clients/settings';
+export { CALLED_BY_API_SERVER, dependenciesOf } from './dependencies';
 export { differences, differs } from './differences';
 export * from './finding';
 export * from './immutable-fields';

@@ -117,6 +117,13 @@ describe('a failed deploy is not rolled back', () => {
     expect(obstaclesOf(inventory)).toContain('was changed since the last successful deploy');
   });
 
+  test.each([[{}, 1], [{ autoscaling: { maxReplicas: 9 } }, 0]])('if it would scale down a removed app with %j', (props, count) => {
+    const inventory = deployed(web(props), (chart) => aWorker(chart));
+    inventory.before.live.ofType('Deployment')[0].spec.replicas = 7;
+
+    expect(rollbackOf(inventory).obstacles).toHaveLength(count);
+  });
+
   test('after kubectl set image, while an autoscaler is no obstacle', () => {
     const inventory = deployed(web(), web(NEWER));
     const [{ spec }] = inventory.live.ofType('Deployment');

@@ -16,6 +16,8 @@ beforeEach(() => mockWorld = new SimulatedWorld());
 const app = (name: string, item: Partial<Item> = {}) =>
   objectsOf({ type: 'app', namespace: 'one', name, version: 1, ...item });
 const keys = (version: number) => app('keys', { type: 'Secret', version });
+const settings = (version: number) => app('settings', { type: 'ConfigMap', version });
+const live = (id: string) => mockWorld.cluster.objects.get(id)!;
 const dist = folderWith({});
 const running = async () =>
   (await mockWorld.objects()).map(({ metadata }) => metadata.name).filter((name) => name !== RECORD).sort().join();
@@ -134,6 +136,13 @@ describe('a Job', () => {
   test('that is deleted as soon as it ends is judged by its event', async () => {
     await deploy(shop(app('api'), job({}, 0)));
     await deploy(shop(app('api'), job({ fault: 'crash' }, 0)), 1, /the Job migrate has failed.*not rolled back/s);
+  });
+
+  test('that another client has deleted may have run', async () => {
+    await deploy(shop(app('api')));
+    mockWorld.meanwhile = (call) => call === 'label 1' && mockWorld.cluster.objects.delete('Job/one/migrate');
+
+    await deploy(shop(app('api', { fault: 'crash' }), job()), 1, 'Job one/migrate has started');
   });
 
   test('of the previous version prevents a rollback only if this apply has run it again', async () => {
@@ -257,6 +266,54 @@ test.each([['Secret', keys(1)[0]], ['claim', app('data', { type: 'volume' })[0]]
     await deploy(shop(app('api')), 0, 'deleted Deployment one/old');
   });
 
+test.each([['Job', '0 to delete'], ['Pod', '1 to delete']])('the owner of a %s with a claim: %s', async (kind, plan) => {
+  await deploy(shop(app('api'), settings(1)));
+  const [claim, { spec: { template } }] = app('data', { type: 'volume' });
+  const ownedBy = (id: string) => ({ ...claim.metadata, ownerReferences: [{ uid: live(id).metadata.uid }] });
+  const child = kind === 'Job' ? { apiVersion: 'batch/v1', spec: { template } } : { apiVersion: 'v1', spec: template.spec };
+  await mockWorld.kubectl('create', [{ ...child, kind, metadata: ownedBy('ConfigMap/one/settings') }]);
+  await mockWorld.kubectl('create', [{ ...claim, metadata: ownedBy(`${kind}/one/data`) }]);
+
+  await deploy(shop(app('api')), 0, plan);
+});
+
+test.each(['version', 'offset'])('a ConfigMap remains if an app has written its key %s', async (key) => {
+  await deploy(shop(app('api'), settings(1)));
+  live('ConfigMap/one/settings').data[key] = '7';
+
+  await deploy(shop(app('api')), 0, /0 to delete.*it may hold data/s);
+});
+
+describe('the server of a removed', () => {
+  const service = { name: 'hook', namespace: 'one' };
+  const spec = { selector: { name: 'hook' }, ports: [{ port: 443 }] };
+
+  test.each<[string, string, object]>([
+    ['APIService', 'apiregistration', { spec: { service } }],
+    ['ValidatingWebhookConfiguration', 'admissionregistration', { webhooks: [{ name: 'a', clientConfig: { service } }] }],
+  ])('%s remains until that is deleted', async (kind, group, fields) => {
+    const caller = { apiVersion: `${group}.k8s.io/v1`, kind, metadata: { name: 'caller' }, ...fields };
+    await deploy(shop(app('api'), app('hook'), [caller, { apiVersion: 'v1', kind: 'Service', metadata: service, spec }]));
+
+    await deploy(shop(app('api')), 0, /0 to delete.*caller uses it/s);
+    await deploy(shop(app('api')), 0, 'Up to date');
+    await mockWorld.kubectl('delete', [caller]);
+    await deploy(shop(app('api')));
+    expect(await running()).toBe('api');
+  });
+});
+
+test.each<[string, boolean, object]>([
+  ['has finished a rolling update', true, {}], ['was scaled to zero', false, { replicas: 0 }],
+])('the failure of another app starts no old pod on a claim whose app %s', async (_, converts, fields) => {
+  const [first, second] = [app('db', { type: 'volume' }), app('db', { type: 'volume', converts })];
+  [first, second].forEach(([, { spec }]) => delete spec.strategy);
+  Object.assign(second[1].spec, fields);
+  await deploy(shop(app('api'), first));
+
+  await deploy(shop(app('api', { fault: 'crash' }), second), 1, /not rolled back.*may have converted/s);
+});
+
 test('a ServiceAccount keeps its rights for as long as a workload uses it', async () => {
   const [metadata, apiVersion] = [{ name: 'a', namespace: 'one' }, 'rbac.authorization.k8s.io/v1'];
   const [roleRef, ...subjects] = ['Role', 'ServiceAccount'].map((kind) => ({ kind, name: 'a' }));
@@ -281,6 +338,34 @@ describe('a change by another client', () => {
 
     await deploy(shop(app('api', { version: 3, fault: 'crash' }), app('new')), 1, 'not rolled back');
     expect(mockWorld.confirm).toHaveBeenCalledTimes(prompts);
+  });
+
+  test.each<[string, (object: any) => unknown]>([
+    ['Secret/one/keys', ({ data }) => data.version = btoa('2')],
+    ['ConfigMap/one/settings', ({ data }) => data.version = '2'],
+    ['Deployment/one/api', ({ spec }) => spec.template.spec.terminationGracePeriodSeconds = 9],
+    ['Deployment/one/old', ({ spec }) => spec.replicas = 0],
+  ])('of %s during the rollout prevents a rollback', async (id, edit) => {
+    await deploy(shop(app('api'), app('old'), keys(1), settings(1)));
+    mockWorld.meanwhile = (call) => call === 'apply 1' && edit(live(id));
+
+    const next = shop(app('api', { version: 2 }), app('new', { fault: 'crash' }), keys(1), settings(1));
+    await deploy(next, 1, 'was changed or deleted during this deploy');
+  });
+
+  test('that has scaled up a removed workload prevents a rollback', async () => {
+    await deploy(shop(app('api'), app('old')));
+    live('Deployment/one/old').spec.replicas = 5;
+
+    await deploy(shop(app('api'), app('new', { fault: 'crash' })), 1, 'as before in spec.replicas');
+  });
+
+  test.each([[1, 2], [3, 0]])('that sets a ConfigMap to version %i gives the exit code %i', async (version, code) => {
+    await deploy(shop(app('api'), settings(1)));
+    const [{ data }] = settings(version);
+    mockWorld.meanwhile = (call) => call === 'apply 1' && Object.assign(live('ConfigMap/one/settings'), { data });
+
+    await deploy(shop(app('api'), settings(2)), code);
   });
 
   test('that undoes the rollout is no success, and nothing is pruned', async () => {

@@ -10,6 +10,8 @@ const RESOURCES = [
   'statefulsets apps/v1 true StatefulSet', 'services v1 true Service',
   'networkpolicies networking.k8s.io/v1 true NetworkPolicy', 'serviceaccounts v1 true ServiceAccount',
   'roles rbac.authorization.k8s.io/v1 true Role', 'rolebindings rbac.authorization.k8s.io/v1 true RoleBinding',
+  'apiservices apiregistration.k8s.io/v1 false APIService',
+  'validatingwebhookconfigurations admissionregistration.k8s.io/v1 false ValidatingWebhookConfiguration',
 ].join('\n');
 const CONFIG = { contexts: [{ name: 'simulated', context: {} }], clusters: [{ cluster: { server: 'none' } }] };
 const REVISION = { 'deployment.kubernetes.io/revision': '1' };
@@ -79,7 +81,8 @@ export class SimulatedCluster {
   private list(kinds: string, flag: string): KubeObject[] {
     const [, namespace] = flag.split('=');
     return [...this.objects.values()]
-      .filter(({ kind, metadata }) => (kind === 'Secret') === (kinds === 'Secret') && metadata.namespace === namespace)
+      .filter(({ kind }) => (kind === 'Secret') === (kinds === 'Secret'))
+      .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
       .flatMap((object) => object.kind === 'Job' ? ended(object)
         : [object, ...object.kind === 'Deployment' ? childrenOf(object) : []]);
   }

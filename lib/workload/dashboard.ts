@@ -78,7 +78,8 @@ function rendered({ title, lines, unit }: Panel, i: number): object {
     type: 'timeseries',
     title,
     gridPos: { x: (i % COLUMNS) * WIDTH, y: Math.floor(i / COLUMNS) * HEIGHT, w: WIDTH, h: HEIGHT },
-    datasource: { type: 'prometheus', uid: '${datasource}' },
+    // without braces, which Flux would take for a variable of its own
+    datasource: { type: 'prometheus', uid: '$datasource' },
     fieldConfig: { defaults: { min: 0, unit: unit ?? 'short' }, overrides: [] },
     targets: Object.entries(lines).map(([legendFormat, expr], line) => ({ refId: String.fromCharCode('A'.charCodeAt(0) + line), expr, legendFormat })),
   };

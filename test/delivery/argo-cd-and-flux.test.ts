@@ -2,7 +2,7 @@ import { readFileSync } from 'fs';
 import { join } from 'path';
 import { App, Chart, Duration, Size } from 'cdk8s';
 import {
-  AppConfig, AppSecret, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Ordering, PatternDefaults, PersistentFolder,
+  AppConfig, AppSecret, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Metrics, Ordering, PatternDefaults, PersistentFolder,
   ProgramProps, RandomSecret, Variable, Volume,
 } from '../../lib';
 import { analyzeUpdate } from '../../lib/analysis/updates';
@@ -215,4 +215,12 @@ test('the command of diff that protects a Namespace from pruning has a field man
   const [{ commands }] = analyzeUpdate([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }], []).findings;
 
   expect(commands).toEqual([expect.stringMatching(/^kubectl annotate .* --field-manager=flux-client-side-apply$/)]);
+});
+
+test('a dashboard has nothing that Flux would substitute', () => {
+  const dashboards = objectsOf(aDatabase(aChart(), { metrics: Metrics.prometheus({ dashboard: true }) }))
+    .filter(({ metadata }) => metadata.labels?.grafana_dashboard);
+
+  expect(dashboards).toHaveLength(1);
+  expect(JSON.stringify(dashboards)).not.toMatch(/\$[{$]/);
 });

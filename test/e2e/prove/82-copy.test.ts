@@ -55,6 +55,7 @@ describe('a backup path', () => {
     await installStoreSecret();
     await apply(manifests());
     await firstBackup();
+    expect(await kubectl(['logs', MEMBER, '--all-containers'])).not.toContain('Traceback');
     await startCopy();
     await write();
     expect(await runBackupJob(82, 'backup')).toContain('backup succeeded');

@@ -42,6 +42,15 @@ class Permit(InFolder):
                 pgbackrest_push.push(str(self.folder / 'segment'))
             self.assertEqual(uploads, upload.called)
 
+    def test_finds_the_api_server_although_patroni_removes_its_variables(self):
+        self.enter(mock.patch.object(archive_permit, 'PERMIT', self.folder / 'permit'))
+        self.enter(mock.patch.object(repository_lease.RepositoryLease, 'has_stanza', return_value=False))
+        self.enter(mock.patch.dict(os.environ, KUBERNETES_SERVICE_HOST='api.test', KUBERNETES_SERVICE_PORT='443'))
+        archive_permit.prepare()
+        removed = {name: os.environ.pop(name) for name in archive_permit.API_SERVER}
+        archive_permit.require(repository.Repository('backup'))
+        self.assertEqual(removed, {name: os.environ[name] for name in removed})
+
 
 @unittest.skipUnless(os.environ.get('REAL_PGBACKREST'), 'REAL_PGBACKREST names no folder with pgbackrest')
 class RealPrograms(InFolder):

@@ -1,5 +1,6 @@
 """Lets `archive_command` rely on the last renewal of the path's lease, so that a WAL file costs no further request."""
 import json
+import os
 import time
 from pathlib import Path
 from typing import Optional
@@ -9,6 +10,15 @@ from ..repository import Repository, config
 PERMIT = Path('/tmp/archive-permit')
 # Longer than the interval of renewals, and much shorter than the silence after which another cluster takes the path.
 VALID_SECONDS = 45
+# Patroni removes these variables from the server's environment, so process 1 repeats them with a prefix.
+API_SERVER, PREFIX = ('KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT'), 'LEASE_'
+
+
+def prepare() -> None:
+    """For process 1, before it starts Patroni."""
+    # a tool such as Velero also copies an emptyDir
+    PERMIT.unlink(missing_ok=True)
+    os.environ.update({PREFIX + name: os.environ[name] for name in API_SERVER if name in os.environ})
 
 
 def grant(uid: Optional[str], location: dict, checked_at: float) -> None:
@@ -25,6 +35,7 @@ def require(repository: Repository) -> None:
     # slow to load, and this program runs for each WAL file
     from ....backup.path_lease import Lease
     from ..repository_lease import RepositoryLease
+    os.environ.update({name: os.environ[PREFIX + name] for name in API_SERVER if PREFIX + name in os.environ})
     file = RepositoryLease()
     if file.has_stanza():
         Lease(config(), file, permit.get('uid')).require(repository.check_owner)

@@ -28,8 +28,7 @@ class KeeperProcess:
     """Runs this program for process 1."""
 
     def __init__(self) -> None:
-        # a tool such as Velero also copies an emptyDir
-        archive_permit.PERMIT.unlink(missing_ok=True)
+        archive_permit.prepare()
         self.process: Optional[subprocess.Popen] = None
         self.next_start = 0.0
         self.poll()

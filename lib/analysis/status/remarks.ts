@@ -12,6 +12,8 @@ import { isApp, isMain } from './solutions';
 const NEW_SECONDS = 600;
 /** An error is often followed by a line or two on the next attempt. */
 const LAST_LINES = 3;
+/** The further lines of a message, such as the fields of an error. */
+const CONTINUATION = /^[\s}\])]/;
 const RETAIN = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
 
 /** Names the deleted claims that a workload's pods still hold. As a failure, a rollback would end these pods. */
@@ -52,7 +54,9 @@ export function weakCheck(view: ClusterView, workload: KubeObject, pods: KubeObj
   }
   const { evidence, solutions } = readingOf(main, view.logOf(main.pod, main.container.name, false, true), false);
   const details = { message: `${remark.message}. Its log has errors`, object: `Pod ${main.pod.metadata.name}` };
-  const outcome = evidence.slice(-LAST_LINES).filter((line) => isError(line) || listenerIn(line)).slice(-1);
+  const isOutcome = (line: string): boolean => isError(line) || listenerIn(line) !== undefined;
+  const outcome = evidence.filter((line) => isOutcome(line) || !CONTINUATION.test(line))
+    .slice(-LAST_LINES).filter(isOutcome).slice(-1);
   const hasErrors = solutions.length > 0 || evidence.some(isBug) || outcome.some(isError);
   return [hasErrors ? { ...remark, ...details, evidence, solutions } : remark];
 }

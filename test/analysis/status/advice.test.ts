@@ -85,6 +85,18 @@ describe('a crash', () => {
     ['plain', '/opt/a/run/start.sh: line 3: /opt/a/run/env: Read-only file system', /^security.asBuilt/],
     ['plain', 'sh: 1: /app/start.sh: Permission denied', /^image.*execute/],
     ['postgres', 'orders-primary.shop.svc:5432: FATAL: database "crm" does not exist', /^connectTo: orders declares/],
+    ['file', 'sed: can\'t create temp file \'/etc/app.ymlXXXXXX\': Read-only file system', /^files/],
+    ['file', 'sed: couldn\'t open temporary file /etc/sedAb1: Read-only file system', /^files/],
+    ['file', 'open /etc/app.yml.tmp: read-only file system', /^files/],
+    ['plain', 'sed: couldn\'t open temporary file /etc/sedAb1: Read-only file system', /^security.asBuilt/],
+    ['plain', 'cp: cannot create directory \'/srv/data/themes/a\': Read-only file system', /'\/srv\/data\/themes':/],
+    ['plain', 'open /venv/site-packages/a/data/b.json: read-only file system', /^security.asBuilt/],
+    ['plain', 'mkdir /app/node_modules/.cache: read-only file system', /Volume.scratch/],
+    ['plain', 'cannot create directory /srv/uploads\nRead-only file system\na\nb\nc\nd\nError: x', /^volumes/],
+    ['plain', 'timed out, request: "GET /", upstream: "http://192.168.0.1:81/", host: "a.com:443"', /192.168.0.1:81/],
+    ['claim', '[ERROR] the data directory has files in it', /lost\+found/],
+    ['postgres', 'Error: MONGO_DB_URL is required', /^env/],
+    ['postgres', 'Error: REDIS_DB is required', /^env/],
     ['unconnected', 'TimeoutError: timed out', /app.connectTo\(search\)/],
   ])('of the app %s with the log %j has a solution, and shows the line', (app, log, solution) => {
     const diagnosis = crashed(APPS[app], log);
@@ -116,6 +128,13 @@ describe('a crash', () => {
     ['plain', 'Error: https://api.example.com/keys returned 504 Gateway Timeout'],
     ['postgres', 'legacy.example.com:5432: FATAL: database "crm" does not exist'],
     ['file', 'error: LOG_LEVEL is required'],
+    ['file', 'either LOG_LEVEL or LOG_CONFIG must be set'],
+    ['file', 'java.lang.OutOfMemoryError: Metaspace'],
+    ['claim', 'Error: the plugin directory is not empty'],
+    ['plain', 'su-exec: /app/server: No such file or directory'],
+    ['plain', 'Error: https://vault.example.com/v1/app: permission denied'],
+    ['plain', 'ERROR the script timed out, referer: https://shop.example.com/'],
+    ['proxy', 'MongoError: can\'t connect to the database on localhost'],
     ['sidecar', 'connect ECONNREFUSED 127.0.0.1:5432'],
     ['postgres', 'ERROR: permission denied for table a'],
     ['postgres', 'connection to server at "orders-primary.shop.svc" (10.96.9.9), port 5432 failed: Connection refused'],
@@ -174,6 +193,9 @@ test.each<[App, string, string, RegExp]>([
   ['plain', 'connection refused', 'admin listening on :9000\nERROR dial tcp 192.168.0.1:25: i/o timeout', /^network/],
   ['plain', 'connection refused', 'ERROR dial tcp 192.168.0.1:25: i/o timeout\nlistening on :9000', /^port/],
   ['postgres', 'connection refused', 'Waiting for the database to listen on port 5432', /^$/],
+  ['plain', 'connection refused', 'admin listening on :9000\nERROR no licence', /^$/],
+  ['plain', 'connection refused', 'listening on 127.0.0.1:8080\nERROR no licence', /^env/],
+  ['plain', 'statuscode: 400', '"GET / HTTP/1.1" 400', /unless the port 8080 expects TLS/],
   ['plain', 'statuscode: 403', 'ALLOWED_HOSTS = *', /<path>/],
   ['plain', 'statuscode: 503', 'ERROR upstream: plain HTTP request was sent to HTTPS port', /^$/],
 ])('the log of the app %s explains the result %s only if %j is about the probe', (app, result, log, solution) => {
@@ -194,6 +216,27 @@ test.each([
   Object.assign(status, { restartCount: count, lastState: { terminated } });
 
   expect(diagnosisOf(live)?.state ?? 'done').toBe(state);
+});
+
+test('an app that keeps exiting with 0 after minutes is done, unless a probe kills it', () => {
+  const live = running({ health: Health.http('/', '/live') });
+  const [status] = live.find(({ kind }: any) => kind === 'Pod').status.containerStatuses;
+  const terminated = { exitCode: 0, startedAt: ago(240), finishedAt: ago(110) };
+  Object.assign(status, { restartCount: 2, lastState: { terminated } });
+  const messages = { Killing: 'app failed liveness probe', Unhealthy: 'Liveness probe failed: statuscode: 404' };
+  const events = Object.entries(messages).map(([reason, message]) => ({
+    apiVersion: 'v1', kind: 'Event', metadata: { name: reason }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
+    reason, message, lastTimestamp: ago(115),
+  }));
+
+  expect(diagnosisOf(live)).toBeUndefined();
+  expect(diagnosisOf([...live, ...events])).toMatchObject({ state: 'waiting', solutions: [{ prop: 'health' }] });
+});
+
+test('an image whose entry point ends at once keeps it, and gets args', () => {
+  const lastState = { terminated: { ...CRASH.lastState.terminated, exitCode: 0 } };
+
+  expect(firstOf(diagnosisOf(unready(APPS.plain, { ...CRASH, lastState })))).toMatch(/^args/);
 });
 
 test.each([[100, 'waiting'], [700, 'failed']])('an init container that has looped for %d s is %s', (seconds, state) => {
@@ -236,6 +279,7 @@ test('an app that is done by its port alone says so, and shows an error of its c
     .toMatchObject({ state: 'done', evidence: ['Parse error'] });
   expect(diagnosisOf(live, { 'app/current': 'FATAL: no licence' }).evidence).toEqual(['FATAL: no licence']);
   expect(diagnosisOf(live, { 'app/current': 'FATAL: no licence\nretrying' }).evidence).toHaveLength(2);
+  expect(diagnosisOf(live, { 'app/current': 'Error: no licence {\n  a: 1,\n  b: 2\n}' }).evidence).toHaveLength(4);
   expect(diagnosisOf(live, { 'app/current': 'ERROR: no licence\nlistening on :8080' }).evidence).toBeUndefined();
 });
 

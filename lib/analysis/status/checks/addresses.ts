@@ -11,7 +11,7 @@ import { constructName } from '../progress';
 import { adviseProp } from '../solutions';
 import type { Clue } from './clue';
 import { serviceAt, serviceNameOf, toOutside, toService } from './policies';
-import { entryFor, isServerPort, passEntries, passedAddress, serverMeant } from './servers';
+import { OTHER_PRODUCT, entryFor, isServerPort, passEntries, passedAddress, serverMeant } from './servers';
 import { Setting, mentions, settingsIn } from './settings';
 
 const UNRESOLVED = anyOf(
@@ -30,6 +30,8 @@ const LOOPBACK = /^(localhost$|127\.|0\.0\.0\.0$|::1?$)/;
 /** The sockets that clients use without a host, with the ports of their servers. */
 const SOCKETS: [socket: RegExp, port: number][] = [[/\.s\.PGSQL\./, 5432], [/mysqld?\.sock|\[2002\] No such/, 3306]];
 const BEFORE_HOST = /(\/\/|@|\b(host|server|address|to|at|tcp|for|reach|E[A-Z]{7,})\W{1,3})$/;
+/** A web server adds these headers of the request to an error. They name the site itself. */
+const OF_REQUEST = /, (request: "|referr?er: ).*?(?=, upstream: |$)|(?<=, upstream: "[^"]*"), .*/g;
 const DNS_PORT = 53;
 
 interface Configured extends Address {
@@ -37,7 +39,8 @@ interface Configured extends Address {
 }
 
 /** Explains a failed connection. */
-export function checkAddress(context: ContainerContext, { line, nearby }: Clue): Solution[] {
+export function checkAddress(context: ContainerContext, clue: Clue): Solution[] {
+  const [line, ...nearby] = [clue.line, ...clue.nearby].map((one) => one.replace(OF_REQUEST, ''));
   const socket = SOCKETS.find(([one]) => one.test(line) && /connect|such file/i.test(line));
   if (socket) {
     return toLocalhost(context, { host: 'localhost', port: socket[1] });
@@ -76,7 +79,7 @@ export function checkAddress(context: ContainerContext, { line, nearby }: Clue):
 /** Explains an error that names only a kind of server, or localhost without a port. */
 function withoutAddress(context: ContainerContext, line: string): Solution[] {
   const [, kind] = /\b(redis|postgres|mysql|rabbit|amqp|database|db\b)/i.exec(line) ?? [];
-  const server = kind === undefined ? undefined : serverMeant(context, kind);
+  const server = kind === undefined || OTHER_PRODUCT.test(line) ? undefined : serverMeant(context, kind);
   const isLocal = /localhost|127\.0\.0\.1/.test(line) && neighboursOf(context.pod, context.container).length === 0;
   if (server === undefined || (server.isConnected && !isLocal) || !/connect|waiting/i.test(line)) {
     return [];

@@ -33,6 +33,7 @@ const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
 const CONFIGURATION = /\.(conf|cfg|cnf|ini|ya?ml|toml|properties|pem|crt|key)$|config\.json$|\/run\/secrets\//;
 /** The first path of a copy or a move, as in `'/a' -> '/b'`. */
 const SOURCE = /'[^']*' (->|to) (?=')/;
+const COPY = 'mount it elsewhere, and copy it to a volume in an init container';
 
 interface Access {
   readonly line: string;
@@ -89,15 +90,24 @@ function impliedPath(context: ContainerContext, line: string): string | undefine
 
 function readOnly(context: ContainerContext, { line, path, mount }: Access): Solution[] {
   if (mount === undefined || mount.path === '/etc/passwd') {
-    return context.container.securityContext?.readOnlyRootFilesystem ? writableFolder(context, line, path) : [];
+    return context.container.securityContext?.readOnlyRootFilesystem
+      ? [...replacedFile(context, line, path), ...writableFolder(context, line, path)] : [];
   }
   const problem = `${mount.path} is mounted read-only`;
   if (mount.kind === 'files') {
-    const copy = 'mount it elsewhere, and copy it to a volume in an init container';
-    return [adviseProp(context, 'files', `${problem}: ${copy}`)];
+    return [adviseProp(context, 'files', `${problem}: ${COPY}`)];
   }
   return mount.readOnly && mount.kind !== 'binding'
     ? [adviseProp(context, 'volumes', `${problem}: if the app is meant to write there, mount it writable`)] : [];
+}
+
+/** An edit writes a temporary file beside the original. No prop of `security` lets it replace a mounted one. */
+function replacedFile(context: ContainerContext, line: string, temporary = ''): Solution[] {
+  const beside = mountsIn(context).filter(({ kind, subPath, path }) =>
+    kind === 'files' && subPath && path !== '/etc/passwd' && posix.dirname(path) === posix.dirname(temporary));
+  const edited = beside.filter(({ path }) => temporary.startsWith(path) || /\bsed:.*\/sed\w+/.test(line));
+  const advice = `if the app edits ${edited.map(({ path }) => path).join(' or ')}, which is mounted read-only, ${COPY}`;
+  return edited.length > 0 ? [adviseProp(context, 'files', advice)] : [];
 }
 
 function full(context: ContainerContext, { path, mount: named }: Access): Solution[] {
@@ -127,7 +137,7 @@ function full(context: ContainerContext, { path, mount: named }: Access): Soluti
 /** A program that wants an empty folder, or all of its files, fails on the `lost+found` of a disk. */
 function notEmpty(context: ContainerContext, { line, path, mount }: Access): Solution[] {
   const claims = mountsIn(context).filter(({ kind, subPath }) => kind === 'claim' && subPath === undefined);
-  const isImplied = path === undefined && claims.length === 1 && /lost\+found|director/.test(line);
+  const isImplied = path === undefined && claims.length === 1 && /lost\+found|data ?dir/i.test(line);
   const claim = isImplied ? claims[0] : claims.find((one) => one.path === path?.replace(/\/lost\+found.*/, ''));
   if (claim === undefined) {
     return [];
@@ -179,7 +189,7 @@ function denied(context: ContainerContext, access: Access): Solution[] {
   const user = userOf(context);
   // a relative path may be in a claim
   const hasFile = path !== undefined || (/\w[./]\w+['"’)]?(:|$)|mkdir|\bopen\b/.test(line)
-    && !mountsIn(context).some(({ kind }) => kind === 'claim'));
+    && !/https?:\/\//.test(line) && !mountsIn(context).some(({ kind }) => kind === 'claim'));
   if (!user || !hasFile || /\b(bind|listen|connect|dial)\b/i.test(line)) {
     return [];
   }

@@ -18,7 +18,7 @@ const NEEDS_ROOT = anyOf(
   /(must|has to|needs to) (be )?(run |started )?(as )?root|only root|no new privileges|drop privilege as nonroot/,
 );
 const REFUSALS: [error: RegExp, explain: (context: ContainerContext, line: string) => Solution[]][] = [
-  [/heap out of memory|OutOfMemoryError(?!.*(thread|-XX))(:|$)|\bMemoryError|Perhaps out of memory/, heap],
+  [/heap out of memory|OutOfMemoryError(?!.*(thread|-XX|Metaspace))(:|$)|\bMemoryError|Perhaps out of memory/, heap],
   [/exec format error/i, format],
   [NEEDS_ROOT, root],
   [/(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
@@ -56,7 +56,8 @@ function format(context: ContainerContext, line: string): Solution[] {
 }
 
 function root(context: ContainerContext, line: string): Solution[] {
-  if (line.includes('lost+found')) {
+  // root wouldn't find a missing file either
+  if (/lost\+found|no such file|not found/i.test(line)) {
     return [];
   }
   if (isRestricted(context)) {
@@ -85,7 +86,8 @@ function portIn(line: string): number {
 function lowPort(context: ContainerContext, line: string): Solution[] {
   const port = portIn(line);
   const isOpen = context.pod.spec.securityContext?.sysctls?.some(({ name }: any) => name.includes('unprivileged_port'));
-  const advice = `the app opens the port ${port}, which the pod must declare to allow it`;
+  const advice = `the app opens the port ${port}, which the pod must declare to allow it. `
+    + 'If it isn\'t the main port, add it to ports';
   return port < 1024 && !isOpen ? [setPort(context, port, advice)] : [];
 }
 

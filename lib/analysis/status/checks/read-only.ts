@@ -11,6 +11,7 @@ export const WEB_ROOT = /^\/(var|srv)\/www$|\/(html|htdocs|public|wwwroot|webapp
 const OF_IMAGE = anyOf(
   /^\/$|^\/(etc|bin|sbin|lib|usr\/(local\/)?(bin|sbin|lib|etc))(\/|$)|^\/[^/]+\.\w+$/,
   /^\/(app|opt|srv|usr|var|var\/lib|home|usr\/src\/\w+|opt\/[^/]+)$/, WEB_ROOT,
+  /\/(node_modules|(site|dist)-packages)(?!.*\/\.cache)(\/|$)/,
 );
 /** A program that writes to one entry of such a folder usually writes to others. */
 const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/.]+(?=\/|$)|^\/(data|config)(?=\/)/;
@@ -63,7 +64,9 @@ function folderOf(path: string, line: string): string {
   if (/^(\/var)?\/run\/s6/.test(path)) {
     return '/run';
   }
-  const isFolder = CREATES_FOLDER.test(line) || isNamedLikeFolder || parent === '/';
+  // a copy creates many entries, and the log ends with any of them
+  const isEntry = INSTALLS.test(line) && DATA.test(parent);
+  const isFolder = (CREATES_FOLDER.test(line) && !isEntry) || isNamedLikeFolder || parent === '/';
   const own = OWN_FOLDER.exec(path)?.[0];
   // the image has the parent, and a program that relies on it fails in a volume that hides it
   if (own !== undefined && TEMPORARY.test(own) && isWithin(parent, own)) {

@@ -8,11 +8,14 @@ import { literal, variableFor } from '../solutions';
 
 /** The types of bindings, with their usual ports and the words by which hosts and variables refer to them. */
 const TYPES = [
-  { type: 'postgresql', port: 5432, words: /postgres|^pg|database|datasource|(\b|_)db(\b|_)/i },
-  { type: 'mysql', port: 3306, words: /mysql|maria|database|datasource|(\b|_)db(\b|_)/i },
+  { type: 'postgresql', port: 5432, words: /postgres|^pg/i },
+  { type: 'mysql', port: 3306, words: /mysql|maria/i },
   { type: 'redis', port: 6379, words: /redis|valkey/i },
   { type: 'rabbitmq', port: 5672, words: /rabbit|amqp/i },
 ];
+const ANY_DATABASE = /database|datasource|(\b|_)db(\b|_)/i;
+/** Databases that the library doesn't run. */
+export const OTHER_PRODUCT = /mongo|sqlite|mssql|oracle|clickhouse|influx|cassandra|couch|dynamo|neo4j/i;
 
 /** A declared owner, user or account. */
 export interface Login {
@@ -62,9 +65,16 @@ export function isServerPort(port: number | undefined): boolean {
   return TYPES.some((one) => one.port === port);
 }
 
+/** Returns the types that a name can mean. A product says more than a general word, as in `REDIS_DB`. */
+function typesNamed(name: string): typeof TYPES {
+  const named = TYPES.filter(({ words }) => words.test(name));
+  const isGeneral = named.length === 0 && ANY_DATABASE.test(name) && !OTHER_PRODUCT.test(name);
+  return isGeneral ? TYPES.filter(({ type }) => type.endsWith('sql')) : named;
+}
+
 /** Returns the only server that a port, or else the name of a host or a variable, can mean. */
 export function serverMeant(context: ContainerContext, name: string, port?: number): Server | undefined {
-  const types = TYPES.filter((one) => port === undefined ? one.words.test(name) : one.port === port);
+  const types = port === undefined ? typesNamed(name) : TYPES.filter((one) => one.port === port);
   const servers = serversAround(context);
   const fitting = servers.filter((server) => types.some(({ type }) => type === server.type));
   return [servers.filter((server) => server.name === name), fitting.filter(({ isConnected }) => isConnected), fitting]
@@ -92,8 +102,8 @@ export function entryFor(variable: string): string | undefined {
 
 /** Returns the variables of a container that seem to be meant for one of these entries of a server. */
 export function variablesFor({ container }: ContainerContext, server: Server, ...entries: string[]): any[] {
-  const words = TYPES.find(({ type }) => type === server.type)?.words;
-  return (container.env ?? []).filter(({ name }: any) => words?.test(name) && entries.includes(entryFor(name)!));
+  const isMeant = (name: string): boolean => typesNamed(name).some(({ type }) => type === server.type);
+  return (container.env ?? []).filter(({ name }: any) => isMeant(name) && entries.includes(entryFor(name)!));
 }
 
 /** Says how an app gets a server's address. It helps if the app reads another variable. */

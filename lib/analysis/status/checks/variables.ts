@@ -40,7 +40,8 @@ export function checkVariable(context: ContainerContext, clue: Clue): Solution[]
   if (UNSET.test(line)) {
     // a variable that turns a check off is no solution
     const missing = names.find((name) => !isSet(name) && !/ALLOW_EMPTY|INSECURE|SKIP|DISABLE|AUTH_METHOD/.test(name));
-    return missing === undefined ? [] : [setVariable(context, missing)];
+    const hasAlternative = /\b(either|one of)\b/i.test(line) && names.some(isSet);
+    return missing === undefined || hasAlternative ? [] : [setVariable(context, missing)];
   }
   return names.filter(isSet).slice(0, 1).map((name) => {
     const prop = plain.includes(name) ? 'env' : 'variables';

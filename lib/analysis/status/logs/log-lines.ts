@@ -67,13 +67,14 @@ export function shapeOf(line: string): string {
   return line.replace(/\d+/g, '0');
 }
 
-/** Returns the last distinct lines without stack frames. Before them come the last error and the `decisive` line. */
-export function excerptOf(lines: string[], decisive?: string): string[] {
+/** Returns the last distinct lines without stack frames. Before them come the last error and the `decisive` lines. */
+export function excerptOf(lines: string[], ...decisive: string[]): string[] {
   const lastOfShape = new Map(lines.map((line, index) => [shapeOf(line), index]));
   const distinct = lines.filter((line, index) => lastOfShape.get(shapeOf(line)) === index);
   const messages = distinct.filter((line) => !STACK_FRAME.test(line));
   const end = (messages.length > 0 ? messages : distinct).slice(-SHOWN_LINES);
   // the last error often only says that the program gives up
-  const shown = new Set([decisive, ...messages.filter(isError).slice(decisive ? -1 : -SHOWN_ERRORS), ...end]);
+  const errors = messages.filter(isError).slice(decisive.length > 0 ? -1 : -SHOWN_ERRORS);
+  const shown = new Set([...decisive, ...errors, ...end]);
   return lines.filter((line, index) => shown.has(line) && lines.lastIndexOf(line) === index);
 }

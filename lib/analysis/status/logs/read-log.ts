@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'util';
 import { UNREACHED, checkAddress } from '../checks/addresses';
-import type { Check } from '../checks/clue';
+import type { Check, Clue } from '../checks/clue';
 import { listenerIn } from '../checks/listeners';
 import { checkPath } from '../checks/paths';
 import { checkProcess } from '../checks/process';
@@ -54,11 +55,21 @@ export function readingOf(context: ContainerContext, log: string | undefined, ha
     for (const check of CHECKS) {
       const solutions = check(context, { line: lines[index], nearby });
       if (solutions.length > 0) {
-        return { lines, evidence: excerptOf(lines, lines[index]), solutions: guesses(solutions) };
+        const decisive = linesNeeded(context, check, { line: lines[index], nearby });
+        return { lines, evidence: excerptOf(lines, ...decisive), solutions: guesses(solutions) };
       }
     }
   }
   return { lines, evidence: excerptOf(lines), solutions: [] };
+}
+
+/** Returns the line of a clue, and the neighbours without which a check has another result. */
+function linesNeeded(context: ContainerContext, check: Check, { line, nearby }: Clue): string[] {
+  const solutions = check(context, { line, nearby });
+  return nearby.filter((other) => other !== line).reduce((needed, other) => {
+    const fewer = needed.filter((one) => one !== other);
+    return isDeepStrictEqual(check(context, { line, nearby: fewer }), solutions) ? fewer : needed;
+  }, nearby);
 }
 
 /** Whether a line only notes an absence: it says what follows from it, or the program got as far as to connect. */

@@ -28,16 +28,16 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     return undefined;
   }
   const hasRecovered = status.state.running && status.ready && !isOnProbation(view, status);
-  if (hasRecovered && mayCrashAgain(context, run)) {
-    return slowLoop(context, run);
+  const probe = killingProbe(context, run);
+  // a server that handles SIGTERM exits with 0 when a probe kills it
+  if (hasRecovered && (run.exitCode !== 0 || probe) && mayCrashAgain(context, run)) {
+    return slowLoop(context, run, probe);
   }
   const wasLong = secondsOfRun(run) >= BACK_OFF.reset;
   if (run.reason === 'OOMKilled') {
     return outOfMemory(context, hasRecovered, wasLong);
   }
-  const kill = containerEvents(context, 'Killing').find((event) =>
-    /failed \w+ probe/.test(event.message) && lastSeen(event) >= Math.max(timeOf(run.startedAt), timeOf(run.finishedAt) - KILL_SECONDS * 1000));
-  if (hasRecovered || (status.state.running && !isOnProbation(view, status) && !kill)) {
+  if (hasRecovered || (status.state.running && !isOnProbation(view, status) && !probe)) {
     return undefined;
   }
   if (['StartError', 'ContainerCannotRun'].includes(run.reason)) {
@@ -50,8 +50,7 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     const message = `the container ${name} restarts while it waits for ${pending.join(', ')}`;
     return { state: 'waiting', cause: 'dependency-pending', message, ...solutions.length > 0 && { evidence: log.evidence, solutions } };
   }
-  if (kill) {
-    const probe = /failed (\w+) probe/.exec(kill.message)![1];
+  if (probe) {
     const isFinal = !wasLong && timeOf(run.startedAt) > doneAt && (probe === 'startup' || status.restartCount > 1);
     return { ...failedProbe(context, log, probe), state: failedIf(isFinal), message: `the container ${name} was killed by its ${probe} probe` };
   }
@@ -67,19 +66,27 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
   };
 }
 
+/** Returns the kind of the probe that has ended a run. */
+function killingProbe(context: ContainerContext, run: any): string | undefined {
+  const since = Math.max(timeOf(run.startedAt), timeOf(run.finishedAt) - KILL_SECONDS * 1000);
+  return containerEvents(context, 'Killing').filter((event) => lastSeen(event) >= since)
+    .map(({ message }) => /failed (\w+) probe/.exec(message)?.[1]).find(Boolean);
+}
+
 /** Whether an app has crashed repeatedly, last with its servers ready, and hasn't yet outlasted that run. */
 function mayCrashAgain({ view, workload, status }: ContainerContext, run: any): boolean {
-  return isApp(workload) && status.restartCount > 1 && run.exitCode !== 0 && isOnProbation(view, status, BACK_OFF.reset)
+  return isApp(workload) && status.restartCount > 1 && isOnProbation(view, status, BACK_OFF.reset)
     && timeOf(run.startedAt) > prerequisitesOf(view, workload).doneAt;
 }
 
 /** An app that takes minutes to crash, as after a connection's timeout, is ready most of the time. */
-function slowLoop(context: ContainerContext, run: any): Diagnosis {
+function slowLoop(context: ContainerContext, run: any, probe: string | undefined): Diagnosis {
   if (run.reason === 'OOMKilled') {
     return { ...outOfMemory(context, false, false), state: 'waiting' };
   }
   const { container: { name }, status: { restartCount } } = context;
-  const { evidence, solutions } = readLastRun(context);
+  const log = readLastRun(context);
+  const { evidence, solutions } = probe ? failedProbe(context, log, probe) : log;
   const message = `the container ${name} has restarted ${restartCount} times, `
     + `and has yet to outlast its last run of ${secondsOfRun(run)} s`;
   return { state: 'waiting', cause: 'crash', message, evidence, solutions };
@@ -162,7 +169,10 @@ function byExitCode(context: ContainerContext, code: number, { lines }: LogReadi
     return [];
   }
   if (code === 0) {
-    return setCommand(context, 'run a program that stays in the foreground, or use a OneOffJob or ScheduledJob for one that ends');
+    const advice = 'run a program that stays in the foreground, or use a OneOffJob or ScheduledJob for one that ends';
+    // `command` would replace the image's entry point, which often only lacks a subcommand
+    return isApp(context.workload) && context.container.command === undefined
+      ? [setProp(context, 'args', '[\'<argument>\']', advice)] : setCommand(context, advice);
   }
   if ([126, 127].includes(code) && lines.length === 0) {
     return missingProgram(context, '');

@@ -109,7 +109,9 @@ function rejectedRequest(context: ContainerContext, result: ProbeResult, status:
     return [host];
   }
   if (status === 400 || status === 421) {
-    return hasHeader && !hasHosts ? [] : guesses([host]);
+    const mayBeTls = status === 400 && !hasHosts && result.probe.httpGet?.scheme !== 'HTTPS';
+    const advice = `${mayBeTls ? `unless the port ${result.port} expects TLS, ` : ''}${host.advice}`;
+    return hasHeader && !hasHosts ? [] : guesses([{ ...host, advice }]);
   }
   if (![401, 403, 404, 405].includes(status)) {
     return log.solutions;

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../objects';
 import { componentOf } from '../../updates';
 import { UNREACHED, deadAddress } from '../checks/addresses';
-import { checkListeners } from '../checks/listeners';
+import { checkListeners, listenerIn } from '../checks/listeners';
 import { timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, failedIf, waiting } from '../diagnosis';
@@ -59,7 +59,7 @@ export function failedProbe(context: ContainerContext, log: LogReading, kind: st
   const evidence = reported ? [redacted(reported.trim())] : [];
   const announced = REFUSED.test(reported) ? checkListeners(context, log.lines, port) : undefined;
   // an app may open a side port, and then fail before it opens its main one
-  const listener = announced && hasFaultAfter(context, log, announced.line) ? undefined : announced;
+  const listener = announced && hasFaultAfter(context, log, announced.line, port) ? undefined : announced;
   const rejection = rejectionIn(log.lines, reported);
   const shown = rejection && !log.evidence.includes(rejection) ? [rejection, ...log.evidence] : log.evidence;
   return {
@@ -88,9 +88,13 @@ export function stillRunning(context: ContainerContext, log: LogReading, since: 
 
 const isStuck = (line: string): boolean => isError(line) || UNREACHED.test(line);
 
-function hasFaultAfter(context: ContainerContext, { lines, solutions }: LogReading, line: string): boolean {
+function hasFaultAfter(
+  context: ContainerContext, { lines, solutions }: LogReading, line: string, port: number,
+): boolean {
   const rest = lines.slice(lines.lastIndexOf(line) + 1).join('\n');
-  return solutions.length > 0 && readingOf(context, rest, false).solutions.length > 0;
+  const endsWithError = rest !== '' && isError(lines[lines.length - 1]);
+  return (endsWithError && listenerIn(line)?.port !== port)
+    || (solutions.length > 0 && readingOf(context, rest, false).solutions.length > 0);
 }
 
 function unreadySince({ pod }: ContainerContext): number {

@@ -1,7 +1,7 @@
 import { Chart } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { isIP } from 'net';
+import { isIP, isIPv6 } from 'net';
 import { blockContains, nameMatches } from '../analysis/reachability';
 import { atSynthesis, warnNow } from '../core';
 import { fieldsOf, isInTree } from '../core/manifest';
@@ -33,8 +33,9 @@ export function checkBlockedAddresses(
         return;
       }
       const line = service ? lineForPods(address, namespace) : lineForHost(address);
+      const shown = isIPv6(host) ? `[${host}]` : host;
       warnNow(scope, 'blocked-address',
-        `${source} needs ${host}${port ? `:${port}` : ''}, which the NetworkPolicy blocks: call ${line}`);
+        `${source} needs ${shown}${port ? `:${port}` : ''}, which the NetworkPolicy blocks: call ${line}`);
     });
   }
 }

@@ -19,6 +19,15 @@ describe('an address that the NetworkPolicy blocks', () => {
     ['collector.observability.svc:4318', { env: { OTEL_ENDPOINT: 'http://collector.observability.svc:4318' } }],
     ['collector.observability:4317', { env: { OTEL_ENDPOINT: 'collector.observability:4317' } }],
     ['api.stripe.com:443', { env: { STRIPE_BASE_URL: 'https://api.stripe.com/v1' } }],
+    [RDS, { env: { EXTERNAL_DB_HOST: RDS } }],
+    [`${RDS}:5432`, { env: { ASSET_STORE: `postgres://${RDS}/a` } }],
+    [`${RDS}:5433`, { env: { DSN: `host=${RDS} port=5433 dbname=a` } }],
+    [`${RDS}:5433`, { env: { DSN: `Port=5433;Server=${RDS};Database=a` } }],
+    [`${RDS}:3306`, { env: { DSN: `me@tcp(${RDS}:3306)/a` } }],
+    ['graph.acme.corp:7687', { env: { PUBLICATIONS: 'bolt://graph.acme.corp:7687' } }],
+    ['ldap.acme.corp', { env: { USERS: 'ldaps://ldap.acme.corp' } }],
+    ['[fd00::1]:5432', { env: { DB: 'postgres://[fd00::1]/a' } }],
+    ['cache.infra.svc:11211', { env: { MEMCACHED: 'cache.infra.svc:11211' } }],
     ['sentry.io:443', { env: { REPORTS: 'https://sentry.io/1' } }],
     ['10.1.2.3:9092', { env: { KAFKA_BROKERS: '10.1.2.3:9092, 10.1.2.4:9092' } }],
     ['sqladmin.googleapis.com:443',
@@ -47,7 +56,7 @@ describe('no warning is given for', () => {
   test('addresses that the pod listens on, or puts into links', () => {
     const env = {
       HOST: '0.0.0.0', DB_HOST: '127.0.0.1', BASE_URL: 'https://a.example.com', CORS_ORIGIN: 'https://b.example.com',
-      SHOP_URL: 'https://shop.example.com', LOG_FILE: 'app.log',
+      SHOP_URL: 'https://shop.example.com', LOG_FILE: 'app.log', BUCKET: 's3://my.bucket/a', URLS: 'http://[::]:8080',
     };
     const ingress = { host: 'shop.example.com', controller: IngressController.traefik(), tls: Tls.fromController() };
 

@@ -99,6 +99,7 @@ export const WARNING_IDS = [
   'service-name-not-resolved',
   'service-not-selected',
   'session-affinity-ignored',
+  'shared-secret-has-other-keys',
   'single-member',
   'single-pod',
   'snapshot-restore-active',

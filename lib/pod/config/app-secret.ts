@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import { Check, copyOf, isPlain, closest, quote } from '../../core';
 import { Names } from '../../core/manifest';
 import { ExternalSecretProps, emitExternalSecret } from './external-secret';
+import { knownKeys } from './known-keys';
 import { SealedSecretProps, emitSealedSecret } from './sealed-secret';
 import { KEYS_OF_TYPE, SecretType, requireType } from './secret-type';
 
@@ -70,6 +71,7 @@ export class AppSecret {
   public _emit(scope: Construct, prop: string): void {
     const check = new Check(scope);
     this.check(check, prop);
+    this.keys.forEach((key) => knownKeys(scope, this.name).add(key));
     if (this.emit !== undefined) {
       this.emit(scope, prop);
       return;

@@ -2,6 +2,7 @@ import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { Names } from '../../core/manifest';
 import { AppSecret, useSecret } from './app-secret';
+import { knownKeys } from './known-keys';
 
 /** The source of a user name and a password. They are never part of the YAML. */
 export class Credentials {
@@ -46,13 +47,15 @@ export class Credentials {
   }
 
   /**
-   * Checks that an `AppSecret` has these keys.
+   * Checks that an `AppSecret` has these keys, and records them for a Secret that is only named.
    *
    * @internal
    */
   public _checkKeys(scope: Construct, prop: string, keys: string[]): void {
     if (this.declared !== undefined) {
       useSecret(scope, prop, this.declared.secret, keys);
+    } else if (!this.isGenerated) {
+      keys.forEach((key) => knownKeys(scope, this.secretName!).add(key));
     }
   }
 }

@@ -9,6 +9,7 @@ export * from './external-secret';
 export * from './file-options';
 export * from './file-source';
 export * from './files';
+export * from './known-keys';
 export * from './plain-text';
 export * from './program-source';
 export * from './sealed-secret';

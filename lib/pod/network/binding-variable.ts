@@ -7,6 +7,9 @@ import { derivedEntries, hasPlaceholder } from './derived-entries';
 /** The name of the workload of a public construct. It is set before the construct's variables are rendered. */
 export const WORKLOAD_NAME = new Slot<string>('workload-name');
 
+/** Other names that Secrets have for the parts of a login. */
+const LOGIN_KEYS = { username: /user(-?name)?$/, password: /(pass|passwd|password|pwd|auth|token)$/ };
+
 /** The binding of one workload. */
 export interface BindingOfClient {
   readonly workload: string;
@@ -33,6 +36,9 @@ export function bindingVariable(check: Check, binding: BindingOfClient, name: st
   check.variableName('connectTo', name);
   check.that(sharedBy !== undefined || known.includes(entry),
     `${name} refers to ${quote(entry)} of '${folder}', which has ${known.join(', ')}: use one of these`);
+  if (entry === 'uri' && derived.uri !== undefined) {
+    checkLogin(check, name, binding);
+  }
   if (isKnownAtStart(facts, entry)) {
     check.dataKey(`the entry of ${name}`, entry);
     return { name, valueFrom: { secretKeyRef: { name: bindingName(binding), key: entry } } };
@@ -45,4 +51,15 @@ export function bindingVariable(check: Check, binding: BindingOfClient, name: st
   // an entry names a file relative to the binding, but a variable needs its whole path
   const isFile = mountedCa !== undefined && value === CA_CERTIFICATE;
   return { name, value: escapeReferences(isFile ? mountedCaFile(mountedCa) : value) };
+}
+
+/** Rejects a derived URI that would omit a part of the login, because the Secret has it under another name. */
+function checkLogin(check: Check, variable: string, { folder, facts }: BindingOfClient): void {
+  const keys = facts.secrets.flatMap((secret) => Object.entries(secret.keys));
+  for (const [entry, pattern] of Object.entries(LOGIN_KEYS)) {
+    const meant = keys.find(([other]) => pattern.test(other))?.[1];
+    check.that(meant === undefined || entryNames(facts).includes(entry),
+      `${variable} would have a uri without a ${entry}, because '${folder}' has no such entry: `
+      + `name the entries in keys, as in { ${entry}: '${meant}' }`);
+  }
 }

@@ -139,7 +139,7 @@ export class Connection implements IConnectable {
       checkLoginVariable(client, facts!, name, entry);
       const variable = bindingVariable(check, { workload: WORKLOAD_NAME.get(client) ?? '', folder: this.name, facts: facts! }, name, entry);
       if (facts!.sharedBy !== undefined || !entryNames(facts!).includes(entry)) {
-        requestEntry(client, prop, { folder: this.name, entry, isBound: false });
+        requestEntry(client, prop, { folder: this.name, facts: facts!, entry, isBound: false });
       }
       return [variable];
     });

@@ -1,10 +1,10 @@
 import type { Construct } from 'constructs';
+import { isDeepStrictEqual } from 'util';
 import { Slot } from '../../core';
-import { WORKLOAD_NAME } from './binding-variable';
+import { BindingOfClient, WORKLOAD_NAME } from './binding-variable';
 
 /** A derived entry that `Connection.variable()` has used before the workload has the binding. */
-interface Request {
-  readonly folder: string;
+interface Request extends Omit<BindingOfClient, 'workload'> {
   readonly entry: string;
   isBound: boolean;
 }
@@ -22,9 +22,10 @@ export function requestEntry(client: Construct, prop: string, request: Request):
   });
 }
 
-/** Returns the entries that were requested of a new binding. */
-export function bindRequestedEntries(client: Construct, folder: string): string[] {
-  const requests = (REQUESTS.get(client) ?? []).filter((request) => request.folder === folder);
+/** Returns the entries that were requested of a new binding. Two connections can have the same name. */
+export function bindRequestedEntries(client: Construct, { folder, facts }: BindingOfClient): string[] {
+  const requests = (REQUESTS.get(client) ?? []).filter((request) => request.folder === folder
+    && isDeepStrictEqual([request.facts.entries, request.facts.secrets], [facts.entries, facts.secrets]));
   requests.forEach((request) => request.isBound = true);
   return requests.map(({ entry }) => entry);
 }

@@ -1,9 +1,9 @@
 import { Chart } from 'cdk8s';
 import { Construct } from 'constructs';
-import { Check, pickBy, quote } from '../../core';
+import { Check, atSynthesis, pickBy, quote, warnNow } from '../../core';
 import { Kube, emit } from '../../core/manifest';
-import { FileSource, emitFiles } from '../config';
-import { BindingContent, CA_CERTIFICATE, mountedCaFile } from './binding';
+import { FileSource, emitFiles, knownKeys } from '../config';
+import { BindingContent, CA_CERTIFICATE, SecretEntries, mountedCaFile } from './binding';
 import { derivedEntries } from './derived-entries';
 import { externalBinding } from './external/binding-options';
 import { Peer } from './peer';
@@ -59,6 +59,8 @@ export function allowClient(target: Target, client: AllowedClient): void {
     () => check.dnsLabel('allowClient: name', name),
     () => check.namespace('allowClient: namespace', namespace),
     () => client.serviceAccount === undefined || check.objectName('allowClient: serviceAccount', serviceAccount),
+    () => check.that(serviceAccount !== 'default',
+      'allowClient would let all pods with the ServiceAccount \'default\' read the binding: name that of the client'),
     () => check.that(Chart.of(scope).namespace !== undefined,
       'allowClient: clients need the namespace in the host name, but the chart has none: set its namespace'),
   );
@@ -67,6 +69,7 @@ export function allowClient(target: Target, client: AllowedClient): void {
     `allowClient: '${name}' of the namespace '${namespace}' has a connection to it already: give each client only one`);
   const { ports, facts } = target.reach(check, scope);
   const offer = offerOf(facts!);
+  atSynthesis(scope, () => offer.secrets.forEach((secret) => warnOfOtherKeys(scope, client, secret)));
 
   networkPolicy._allow('from', Peer.pods({ [INSTANCE_LABEL]: name }, namespace), ports);
   const grant = new Construct(scope, id);
@@ -81,6 +84,18 @@ export function allowClient(target: Target, client: AllowedClient): void {
     subjects: [{ kind: 'ServiceAccount', name: serviceAccount, namespace }],
   };
   emit(grant, 'RoleBinding', Kube.RoleBinding, { metadata, props, fields: Object.keys(props) });
+}
+
+/** A Role can't be limited to some keys of a Secret. */
+function warnOfOtherKeys(scope: Construct, client: AllowedClient, { name, keys }: SecretEntries): void {
+  // a URI repeats the login
+  const offered = [...Object.values(keys), ...keys.username === undefined ? [] : ['uri']];
+  const others = [...knownKeys(scope, name)].filter((key) => !offered.includes(key)).sort();
+  if (others.length > 0) {
+    warnNow(scope, 'shared-secret-has-other-keys',
+      `allowClient lets '${client.name}' of the namespace '${client.namespace}' read the whole Secret '${name}', `
+      + `which also has ${others.join(', ')}: give the shared credentials a Secret of their own`);
+  }
 }
 
 /** What `complete_binding.py` reads. */

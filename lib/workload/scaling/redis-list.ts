@@ -28,6 +28,8 @@ export function redisAccess(scope: Construct, prop: string, store: IConnectable,
   const { facts = { entries: {}, secrets: [] } } = target;
   const { type, host, port, database, tls, username, [CA]: caText, 'sentinel.master': group } = facts.entries;
   const named = `${prop} has the connection ${quote(connection.name)}`;
+  check.that(target.facts?.sharedBy === undefined,
+    `${named}, whose login KEDA can't read from another namespace: use Connection.redis() with a Secret of this one`);
   check.that(type === 'redis' && host !== undefined, `${named}, which isn't for Redis: use a KeyValueStore or Connection.redis()`);
   check.that(group === undefined, `${named}, which leads to Sentinels: use the store itself, or one of its accounts`);
   check.that(caText === undefined, `${named}, whose ca KEDA can read only from a Secret: use FileSource.secret()`);

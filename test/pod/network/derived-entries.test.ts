@@ -73,6 +73,27 @@ describe('a variable with the uri, whose Secret has only the login,', () => {
     expect(() => objectsOf(renamed)).toThrow('call connectTo() without name and networkOnly');
   });
 
+  test.each([
+    [managed, Connection.postgresql({ host: '10.2.2.2', secret })],
+    [managed, Connection.postgresql({ ...server, database: 'orders', secret: AppSecret.existing('b', secret.keys) })],
+    [Connection.shared('orders', 'production'), Connection.shared('orders', 'staging')],
+  ])('is never that of another connection with the same name (%#)', (first, second) => {
+    const api = aWebApp(aTeam(), { variables: { SECOND: second.variable('uri') } });
+    api.connectTo(first);
+    api.connectTo(second, { name: 'second' });
+
+    expect(() => objectsOf(api)).toThrow('or set the variable in its env');
+  });
+
+  test.each([
+    [['user', 'password'], '{ username: \'user\' }'],
+    [['username', 'postgres-password'], '{ password: \'postgres-password\' }'],
+  ])('is rejected with the keys %j', (keys, solution) => {
+    const target = Connection.postgresql({ ...server, secret: AppSecret.existing('login', keys) });
+
+    expect(() => aWebApp(aTeam()).connectTo(target, { env })).toThrow(solution);
+  });
+
   test('restarts the app for another host, and runs no migration again', () => {
     const [before, after] = ['10.1.1.1', '10.1.1.2'].map((host) => {
       const chart = aTeam();

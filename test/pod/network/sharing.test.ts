@@ -1,6 +1,7 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
-  Connection, DatabaseEngine, DatabasePrivileges, Expose, Exposure, MessageBroker, Peer, PostgresVersion, ServerTls,
+  AppSecret, Connection, Credentials, DatabaseEngine, DatabasePrivileges, Expose, Exposure, MessageBroker, Peer,
+  PostgresVersion, ScalingTrigger, ServerTls,
 } from '../../../lib';
 import { aDatabase, aKeyValueStore, aWebApp, aWorker, objectOf, objectsOf, rabbitmq, warningsOf } from '../../given';
 import { anOperatorDatabase } from '../../replicated/cloudnative-pg/given';
@@ -44,6 +45,24 @@ describe('the owner of a shared connection', () => {
     expect(others()).toEqual(before);
   });
 
+  const credentials = Credentials.fromSecret('all');
+  const accounts = [{ name: 'a', credentials }];
+  test.each<[string | undefined, (chart: Chart) => Connection]>([
+    [undefined, (chart) => aKeyValueStore(chart, { accounts }).endpoint],
+    ['replication-password',
+      (chart) => aDatabase(chart, { databases: accounts, systemCredentials: credentials }).endpoint],
+    ['admin', (chart) => aWebApp(chart).endpoint.withSecret(AppSecret.existing('all', ['a', 'admin']), { token: 'a' })],
+    ['other', (chart) => {
+      aWorker(chart).connectTo(Connection.redis({ host: '10.1.1.1', secret: AppSecret.existing('all', ['other']) }));
+      return aKeyValueStore(chart, { accounts }).endpoint;
+    }],
+  ])('is warned of the other keys in the Secret: %s', (key, connection) => {
+    const chart = aTeam();
+    connection(chart).allowClient('reports', 'sales');
+
+    expect(/which also has ([\w-]+)/.exec(warningsOf(() => objectsOf(chart)).join())?.[1]).toBe(key);
+  });
+
   test('never shows the Secret with its private key, and requires the CA of the client', () => {
     const chart = aTeam();
     const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls: ServerTls.certManager('ca') });
@@ -58,6 +77,7 @@ describe('the owner of a shared connection', () => {
   test.each<[string, (connection: Connection) => void]>([
     ['has a connection to it already', (one) => [1, 2].forEach(() => one.allowClient('reports', 'sales'))],
     ['allowClient: namespace', (one) => one.allowClient('reports', '*')],
+    ['all pods with the ServiceAccount', (one) => one.allowClient('reports', 'sales', 'default')],
     ['the chart has none', () => aWebApp(new Chart(new App(), 'a')).endpoint.allowClient('reports', 'sales')],
     ['call it in the app of the owner', () => Connection.shared('orders', 'shop').allowClient('reports', 'sales')],
   ])('gets the error: %s', (message, call) => {
@@ -86,6 +106,12 @@ describe('a client in another namespace', () => {
     expect(() => reports.connectTo(orders)).toThrow('Connection.shared(\'orders\', \'shop\')');
     reports.connectTo(orders, { networkOnly: true });
     expect(JSON.stringify(objectOf(orders, 'NetworkPolicy', 'orders').spec.ingress)).toContain('sales');
+  });
+
+  test('is told why KEDA has no access', () => {
+    const triggers = [ScalingTrigger.redisListIn(Connection.shared('jobs', 'shop'), { listName: 'a', listLength: 5 })];
+
+    expect(() => aWorker(aTeam('sales'), { eventScaling: { maxReplicas: 3, triggers } })).toThrow('another namespace');
   });
 
   test('is warned if it opens the port of a Service instead of that of the pods', () => {

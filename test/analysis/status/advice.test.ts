@@ -97,6 +97,9 @@ describe('a crash', () => {
     ['claim', '[ERROR] the data directory has files in it', /lost\+found/],
     ['postgres', 'Error: MONGO_DB_URL is required', /^env/],
     ['postgres', 'Error: REDIS_DB is required', /^env/],
+    ['tls', 'password authentication failed for user "orders"\nno pg_hba.conf entry, no encryption', /'password'/],
+    ['claim', 'mkdir /var/www/html/a: permission denied\nopen /var/www/html/a/b: no such file', /^security.fsGroup/],
+    ['plain', 'cp: /etc/a.conf: Read-only file system\nopen /etc/a.conf: no such file', /^security.asBuilt/],
     ['unconnected', 'TimeoutError: timed out', /app.connectTo\(search\)/],
   ])('of the app %s with the log %j has a solution, and shows the line', (app, log, solution) => {
     const diagnosis = crashed(APPS[app], log);
@@ -135,6 +138,11 @@ describe('a crash', () => {
     ['plain', 'Error: https://vault.example.com/v1/app: permission denied'],
     ['plain', 'ERROR the script timed out, referer: https://shop.example.com/'],
     ['proxy', 'MongoError: can\'t connect to the database on localhost'],
+    ['tls', 'could not open certificate file\nno pg_hba.conf entry, SSL off'],
+    ['claim', 'java.io.FileNotFoundException: /var/www/html/a (Too many open files)'],
+    ['claim', 'failed to write /var/www/html/a: input/output error'],
+    ['plain', 'failed to create client from /etc/a.json: invalid character'],
+    ['plain', 'su: user www does not exist'],
     ['sidecar', 'connect ECONNREFUSED 127.0.0.1:5432'],
     ['postgres', 'ERROR: permission denied for table a'],
     ['postgres', 'connection to server at "orders-primary.shop.svc" (10.96.9.9), port 5432 failed: Connection refused'],
@@ -206,19 +214,7 @@ test.each(['Blocked hosts: 10.0.0.1', 'plain HTTP request to HTTPS port'])('the 
   expect(probed(APPS.plain, 'statuscode: 400', `${line}\na\nb\nc\nd\ne`).evidence).toContain(line);
 });
 
-test.each([
-  [2, 130, 'Error', 'waiting'], [2, 130, 'OOMKilled', 'waiting'],
-  [1, 130, 'Error', 'done'], [2, 70, 'Error', 'done'], [2, 700, 'Error', 'done'],
-])('an app that is up for 100 s after restart %d, and last ran %d s until %s, is %s', (count, ran, reason, state) => {
-  const live = JSON.parse(JSON.stringify(APPS.plain));
-  const [status] = live.find(({ kind }: any) => kind === 'Pod').status.containerStatuses;
-  const terminated = { exitCode: 1, reason, startedAt: ago(110 + ran), finishedAt: ago(110) };
-  Object.assign(status, { restartCount: count, lastState: { terminated } });
-
-  expect(diagnosisOf(live)?.state ?? 'done').toBe(state);
-});
-
-test('an app that keeps exiting with 0 after minutes is done, unless a probe kills it', () => {
+test('an app that keeps exiting with 0 after minutes gets a solution only if a probe kills it', () => {
   const live = running({ health: Health.http('/', '/live') });
   const [status] = live.find(({ kind }: any) => kind === 'Pod').status.containerStatuses;
   const terminated = { exitCode: 0, startedAt: ago(240), finishedAt: ago(110) };
@@ -229,7 +225,7 @@ test('an app that keeps exiting with 0 after minutes is done, unless a probe kil
     reason, message, lastTimestamp: ago(115),
   }));
 
-  expect(diagnosisOf(live)).toBeUndefined();
+  expect(diagnosisOf(live)).toMatchObject({ state: 'waiting', solutions: [] });
   expect(diagnosisOf([...live, ...events])).toMatchObject({ state: 'waiting', solutions: [{ prop: 'health' }] });
 });
 

@@ -101,9 +101,13 @@ function reachesOneServer(context: ContainerContext): boolean {
 }
 
 /** Explains a server that has said that it demands TLS. */
-export function needsTls({ context, server, login }: Refusal): Solution[] {
+export function needsTls({ context, nearby, server, login }: Refusal): Solution[] {
   // then the error is of another server
   if (server.entries.sslmode === 'disable') {
+    return [];
+  }
+  // libpq tries again without TLS after any failure with it, and reports both attempts
+  if (nearby.some((line) => /authentication failed|certificate (file|verify)|private key file|SSL error/.test(line))) {
     return [];
   }
   const advice = `${server.name} requires TLS: turn it on in the app's settings`;

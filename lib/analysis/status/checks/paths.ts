@@ -25,8 +25,10 @@ const LOCKED = /already locked|is locked|(held|locked|in use|opened) by another|
 const SQLITE = /unable to open (the )?database|SQLITE_CANTOPEN|readonly database/i;
 const UNWRITABLE = anyOf(
   /(not|n't|must be|needs to be) writ(e)?able|write (access|permission)/, SQLITE,
-  /(cannot|can't|could not|couldn't|unable to|failed to) (create|write)/,
+  /(cannot|can't|could not|couldn't|unable to|failed to) (create(?! (\w+ )+from )|write)/,
 );
+/** The kernel's reason overrules the words of the app. Java reports each as a FileNotFoundException. */
+const OTHER_REASON = /too many open files|input\/output error|stale file handle|name too long|\(is a directory\)/i;
 /** The kernel and the node provide these, so no prop changes them. */
 const OF_NODE = /^\/(proc|sys|dev(?!\/shm))(\/|$)|docker\.sock$/;
 const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
@@ -48,7 +50,8 @@ const ERRORS: [error: RegExp, explain: (context: ContainerContext, access: Acces
 
 /** Explains an error of the file system. */
 export function checkPath(context: ContainerContext, { line, nearby }: Clue): Solution[] {
-  const [error, explain] = ERRORS.find(([one]) => one.test(line)) ?? [];
+  const [error, explain] = ERRORS.filter(([one]) => !OTHER_REASON.test(line) || ![UNWRITABLE, MISSING].includes(one))
+    .find(([one]) => one.test(line)) ?? [];
   if (error === undefined) {
     return [];
   }
@@ -56,7 +59,14 @@ export function checkPath(context: ContainerContext, { line, nearby }: Clue): So
   const path = (explain === rejectedFile ? mountedFileIn(context, line) : pathIn(operands, error))
     ?? impliedPath(context, line) ?? (error === READ_ONLY || error === DENIED ? pathNearby(nearby) : undefined);
   const mount = mountsIn(context).find((one) => path !== undefined && isWithin(path, one.path));
-  return OF_NODE.test(path ?? '') ? [] : explain!(context, { line, path, mount });
+  const isConsequence = [UNWRITABLE, MISSING].includes(error) && MISSING.test(line) && wasRefused(path, nearby);
+  return isConsequence || OF_NODE.test(path ?? '') ? [] : explain!(context, { line, path, mount });
+}
+
+/** A file is missing if it or its folder couldn't be created. That line has the cause. */
+function wasRefused(path: string | undefined, lines: string[]): boolean {
+  return [READ_ONLY, DENIED].some((error) => lines.filter((line) => error.test(line))
+    .map((line) => pathIn(line, error)).some((refused) => path && refused && isWithin(path, refused)));
 }
 
 /** An error that wraps the kernel's may have the path. */

@@ -56,8 +56,8 @@ function format(context: ContainerContext, line: string): Solution[] {
 }
 
 function root(context: ContainerContext, line: string): Solution[] {
-  // root wouldn't find a missing file either
-  if (/lost\+found|no such file|not found/i.test(line)) {
+  // root wouldn't find a missing file or user either
+  if (/lost\+found|no such file|not found|not exist|unknown user/i.test(line)) {
     return [];
   }
   if (isRestricted(context)) {

@@ -10,6 +10,7 @@ import { hasFailed } from '../progress';
 import { adviseProp, guesses, isApp, setProp } from '../solutions';
 import { ContainerContext, containerEvents, hasEnded, isOnProbation, isReady, secondsOfRun, statusesOf } from './pod-state';
 import { failedProbe } from './probes';
+import { isOwnFault, isWorthNote, mayEndAgain, wasLost } from './restarts';
 
 /** The kubelet's delays between restarts. It starts anew after a run of `reset` seconds. */
 const BACK_OFF = { first: 10, longest: 300, reset: 600 };
@@ -29,13 +30,17 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
   }
   const hasRecovered = status.state.running && status.ready && !isOnProbation(view, status);
   const probe = killingProbe(context, run);
+  const wasLong = secondsOfRun(run) >= BACK_OFF.reset;
+  const isUnproven = hasRecovered && mayEndAgain(context, run);
   // a server that handles SIGTERM exits with 0 when a probe kills it
-  if (hasRecovered && (run.exitCode !== 0 || probe) && mayCrashAgain(context, run)) {
+  if (isUnproven && !wasLong && isOwnFault(context, run, probe !== undefined)) {
     return slowLoop(context, run, probe);
   }
-  const wasLong = secondsOfRun(run) >= BACK_OFF.reset;
   if (run.reason === 'OOMKilled') {
     return outOfMemory(context, hasRecovered, wasLong);
+  }
+  if (isUnproven && isWorthNote(run)) {
+    return { state: 'done', cause: 'restarts', message: restartsOf(context, run) };
   }
   if (hasRecovered || (status.state.running && !isOnProbation(view, status) && !probe)) {
     return undefined;
@@ -45,6 +50,10 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
   }
   const { pending, doneAt } = prerequisitesOf(view, workload);
   const log = readLastRun(context);
+  if (wasLost(run)) {
+    const message = `the container ${name} has ended without a result, as when its node restarts`;
+    return { state: 'waiting', cause: 'crash', message, evidence: log.evidence };
+  }
   if (pending.length > 0 && !hasFailed(workload)) {
     const solutions = log.solutions.filter(({ prop }) => /volumes|security|memory/.test(prop ?? ''));
     const message = `the container ${name} restarts while it waits for ${pending.join(', ')}`;
@@ -73,10 +82,9 @@ function killingProbe(context: ContainerContext, run: any): string | undefined {
     .map(({ message }) => /failed (\w+) probe/.exec(message)?.[1]).find(Boolean);
 }
 
-/** Whether an app has crashed repeatedly, last with its servers ready, and hasn't yet outlasted that run. */
-function mayCrashAgain({ view, workload, status }: ContainerContext, run: any): boolean {
-  return isApp(workload) && status.restartCount > 1 && isOnProbation(view, status, BACK_OFF.reset)
-    && timeOf(run.startedAt) > prerequisitesOf(view, workload).doneAt;
+function restartsOf({ container, status }: ContainerContext, run: any): string {
+  return `the container ${container.name} has restarted ${status.restartCount} times, `
+    + `last after a run of ${secondsOfRun(run)} s with the exit code ${run.exitCode}`;
 }
 
 /** An app that takes minutes to crash, as after a connection's timeout, is ready most of the time. */
@@ -84,11 +92,9 @@ function slowLoop(context: ContainerContext, run: any, probe: string | undefined
   if (run.reason === 'OOMKilled') {
     return { ...outOfMemory(context, false, false), state: 'waiting' };
   }
-  const { container: { name }, status: { restartCount } } = context;
   const log = readLastRun(context);
   const { evidence, solutions } = probe ? failedProbe(context, log, probe) : log;
-  const message = `the container ${name} has restarted ${restartCount} times, `
-    + `and has yet to outlast its last run of ${secondsOfRun(run)} s`;
+  const message = `${restartsOf(context, run)}, and must stay up for longer`;
   return { state: 'waiting', cause: 'crash', message, evidence, solutions };
 }
 

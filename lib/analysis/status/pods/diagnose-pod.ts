@@ -24,7 +24,7 @@ export function diagnosePod(context: PodContext): Diagnosis[] {
   if (progress && !ofPod && !isReady(pod) && !hasEnded(pod)) {
     found.push(waiting('restoring', `the backup is being restored: ${progress}`));
   }
-  if (found.length === 0 && !isReady(pod) && !hasEnded(pod)) {
+  if (found.every(({ state }) => state === 'done') && !isReady(pod) && !hasEnded(pod)) {
     found.push(waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
   }
   return found.map((diagnosis) => ({ ...diagnosis, object: `Pod ${pod.metadata.name}` }));

@@ -50,13 +50,13 @@ export function secondsOfRun({ startedAt, finishedAt }: any): number {
   return timeOf(startedAt) === 0 ? 0 : (timeOf(finishedAt) - timeOf(startedAt)) / 1000;
 }
 
-/** Whether a restarted container hasn't yet run for longer than it did before, if that was at most `longest`. */
-export function isOnProbation(view: ClusterView, { state, lastState }: any, longest = MAX_PROBATION_SECONDS): boolean {
+/** Whether a restarted container hasn't yet run for longer than it did before, if that was a short run. */
+export function isOnProbation(view: ClusterView, { state, lastState }: any): boolean {
   if (!state?.running || !lastState?.terminated) {
     return false;
   }
   const before = secondsOfRun(lastState.terminated);
-  return before <= longest && view.secondsSince(state.running.startedAt) < before + OUTLIVE_SECONDS;
+  return before <= MAX_PROBATION_SECONDS && view.secondsSince(state.running.startedAt) < before + OUTLIVE_SECONDS;
 }
 
 /** Returns what the scheduler or the kubelet reports of a pod that isn't ready. */

@@ -12,6 +12,7 @@ export const PYTHON = 'docker.io/library/python:3.13.9-alpine3.22';
 /** A registry on the loopback interface of a node, which knows no image and denies those in `private/`. */
 export const REGISTRY_PORT = 5999;
 const MINIFLUX = 'docker.io/miniflux/miniflux:2.3.4';
+const POSTGRES = 'docker.io/percona/percona-distribution-postgresql:18.7';
 const SERVE = 'exec python3 -um http.server 8080';
 
 /** `changed`: props that replace those of the faulty construct. */
@@ -37,13 +38,21 @@ const fromRegistry = (path: string): Build => (chart, changed) => web({
   image: `127.0.0.1:${REGISTRY_PORT}/${path}:1.0.0`,
   scheduling: { nodeSelector: { 'kubernetes.io/hostname': chart.node.tryGetContext('registryNode') ?? 'node' } },
 })(chart, changed);
+const REDIRECT = `import http.server as s
+class Handler(s.BaseHTTPRequestHandler):
+  def do_GET(self):
+    self.send_response(200 if self.headers['X-Forwarded-Proto'] else 301)
+    self.send_header('Location', 'https://' + self.headers['Host'] + '/')
+    self.end_headers()
+s.test(Handler, port=8080)`;
 const mail = AppSecret.existing('mail', ['password']);
 
 /**
  * The construct `app` of each has the fault. `paste`: the code of the solution, if it has no placeholder but a path, and mends the fault.
  * `waits`: the prop is named while the construct is still waiting, because a slow start looks the same.
+ * `isLate`: the app already crashes while its database starts, so the time from its first crash has no aim.
  */
-export const FAULTS: { [name: string]: { build: Build; cause: string; prop: string; paste?: string; waits?: true } } = {
+export const FAULTS: { [name: string]: { build: Build; cause: string; prop: string; paste?: string; waits?: true; isLate?: true } } = {
   'image-not-found': { build: fromRegistry('acme/shop'), cause: 'image-not-found', prop: 'image' },
   'pull-denied': { build: fromRegistry('private/shop'), cause: 'pull-denied', prop: 'imagePull' },
   'no-probe-path': { build: web({ health: undefined }), cause: 'probe-rejected', prop: 'health', paste: 'health: Health.single(\'/<path>\')' },
@@ -122,6 +131,30 @@ export const FAULTS: { [name: string]: { build: Build; cause: string; prop: stri
       web(python('import time, urllib.request as r; time.sleep(2); r.urlopen(\'http://search/\', timeout=2)'))(chart, changed);
     },
     cause: 'crash', prop: 'connectTo',
+  },
+  'copied-site': {
+    build: web({ ...shell(`cp /etc/hostname /srv/index.html || true; ${SERVE} -d /srv`), health: Health.single('/index.html') }),
+    cause: 'probe-rejected', prop: 'security.asBuilt', paste: 'security: { asBuilt: \'it writes to /srv/index.html\' }',
+  },
+  'hidden-files': {
+    build: web({ ...shell(`ls /var/lib; ${SERVE}`), volumes: { '/var': Volume.ephemeral(Size.gibibytes(1)) } }),
+    cause: 'crash', prop: 'volumes',
+  },
+  'redirect': {
+    build: web({ ...python(REDIRECT), health: Health.single('/') }),
+    cause: 'probe-rejected', prop: 'health', paste: 'health: Health.single(\'/\', { headers: { \'X-Forwarded-Proto\': \'https\' } })',
+  },
+  'endless-init': {
+    build: web({
+      init: [{ name: 'wait', ...shell('until getent hosts db; do echo waiting for db; sleep 2; done') }],
+      rollout: Rollout.recreate({ progressDeadline: Duration.seconds(30) }),
+    }),
+    cause: 'running', prop: 'init.command',
+  },
+  'extension': {
+    build: (chart, changed) => web({ image: POSTGRES, ...shell('psql "$URL" -c "create extension earthdistance cascade"') })(chart, changed)
+      .connectTo(database({}, 'places')(chart), { env: { URL: 'uri' } }),
+    cause: 'crash', prop: 'extensions', isLate: true,
   },
   'migration': { build: migration({ ...shell('touch /var/log/shop.log'), retries: 0 }), cause: 'job-failed', prop: 'volumes' },
   'deadline': {

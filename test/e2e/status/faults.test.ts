@@ -59,7 +59,7 @@ const diagnosesOf = ({ constructs }: Status) => constructs.flatMap(({ diagnoses 
 const isOver = ({ state }: Status) => state !== 'waiting';
 const reportOfLast = (readings: { status: Status }[]) => reportOf(readings.at(-1)!.status, Date.now()).join('\n');
 
-test.concurrent.each(Object.entries(FAULTS))('names the prop for the fault %s', (name, { build, cause, prop, paste, waits }) =>
+test.concurrent.each(Object.entries(FAULTS))('names the prop for the fault %s', (name, { build, cause, prop, paste, waits, isLate }) =>
   inNamespace(name, async (namespace) => {
     const namesProp = (status: Status) =>
       diagnosesOf(status).some((one) => one.cause === cause && one.solutions?.find((solution) => solution.prop)?.prop === prop);
@@ -73,7 +73,7 @@ test.concurrent.each(Object.entries(FAULTS))('names the prop for the fault %s', 
     if (process.env.E2E_RECORD) writeRecording(name, snapshots.slice(-1));
 
     expect(namesProp(readings.at(-1)!.status)).toBe(true);
-    expect(named).toBeLessThanOrEqual(AIM_SECONDS);
+    expect(named).toBeLessThanOrEqual(isLate ? TIMEOUT_SECONDS : AIM_SECONDS);
     if (paste !== undefined) {
       expect(reportOfLast(readings)).toContain(paste);
       expect(reportOfLast(await watch(namespace, manifestsOf(build, namespace, paste), isOver))).not.toMatch(/failed|waiting/);

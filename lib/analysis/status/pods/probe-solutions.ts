@@ -85,7 +85,7 @@ function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution
     || (/443$/.test(String(port)) && /statuscode: 400|EOF|reset by peer/.test(reported)))) {
     return [{ prop: ofPort, advice: `the port ${port} expects TLS: declare it as HTTPS in ${ofPort}` }];
   }
-  if (/HTTP response to HTTPS/.test(reported)) {
+  if (/HTTP response to HTTPS|not look like a TLS/.test(reported)) {
     return [{ prop: ofPort, advice: `the port ${port} is declared as HTTPS, but has no TLS: correct ${ofPort}` }];
   }
   if (/malformed HTTP/.test(reported)) {

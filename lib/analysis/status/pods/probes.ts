@@ -15,7 +15,8 @@ import { DEFAULT_PATHS, REFUSED, probeSolutions, rejectionIn } from './probe-sol
 const REJECTED_SECONDS = { usually: 20, whileLoading: 90 };
 /** An ordinary start, whose failed probes aren't worth showing. */
 const START_SECONDS = 10;
-const REJECTED = /statuscode: 4(?!08|25|29)\d\d|HTTP response to HTTPS|malformed HTTP|executable file not found|does not implement the grpc/;
+const REJECTED =
+  /statuscode: 4(?!08|25|29)\d\d|HTTP response to HTTPS|not look like a TLS|malformed HTTP|executable file not found|does not implement the grpc/;
 
 /** Diagnoses a container that runs, and isn't ready. */
 export function probeProblem(context: ContainerContext): Diagnosis | undefined {

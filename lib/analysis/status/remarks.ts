@@ -52,7 +52,11 @@ export function weakCheck(view: ClusterView, workload: KubeObject, pods: KubeObj
   if (view.secondsSince(main.status.state?.running?.startedAt) > NEW_SECONDS) {
     return [remark];
   }
-  const { evidence, solutions } = readingOf(main, view.logOf(main.pod, main.container.name, false, true), false);
+  const log = view.logOf(main.pod, main.container.name, false, true);
+  const { lines, evidence, solutions } = readingOf(main, log, false);
+  if (lines.length === 0) {
+    return [remark];
+  }
   const details = { message: `${remark.message}. Its log has errors`, object: `Pod ${main.pod.metadata.name}` };
   const isOutcome = (line: string): boolean => isError(line) || listenerIn(line) !== undefined;
   const outcome = evidence.filter((line) => isOutcome(line) || !CONTINUATION.test(line))

@@ -271,6 +271,7 @@ test('an app that is done by its port alone says so, and shows an error of its c
 
   expect(diagnosisOf(APPS.plain)).toBeUndefined();
   expect(diagnosisOf(live)).toMatchObject({ state: 'done', cause: 'port-only' });
+  expect(diagnosisOf(live, { 'app/current': '' }).message).not.toContain('errors');
   expect(diagnosisOf(live, { 'app/current': 'Parse error' }))
     .toMatchObject({ state: 'done', evidence: ['Parse error'] });
   expect(diagnosisOf(live, { 'app/current': 'FATAL: no licence' }).evidence).toEqual(['FATAL: no licence']);

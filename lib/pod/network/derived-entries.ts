@@ -84,8 +84,10 @@ function mysql({ refer, login, location, caFile }: Parts): Partial<Templates> {
 }
 
 function redis({ entries, login, location, caFile }: Parts): Partial<Templates> {
+  // valkey-cli would log in with an empty user name
+  const user = login.startsWith(':') ? 'default' : '';
   return {
-    'uri': `${entries.tls === 'true' ? 'rediss' : 'redis'}://${login}${location}`,
+    'uri': `${entries.tls === 'true' ? 'rediss' : 'redis'}://${user}${login}${location}`,
     'username': 'default',
     'database': '0',
     'ca-file': caFile,

@@ -28,7 +28,7 @@ describe('a variable with the uri, whose Secret has only the login,', () => {
       { host: 'fd00::1', secret: onlyPassword, database: '{password}', entries: { username: 'me@db' } })],
     [`mysql://${LOGIN}@10.1.1.1:3306/blog?ssl-mode=REQUIRED`,
       () => Connection.mysql({ ...server, database: 'blog', sslMode: MysqlSslMode.REQUIRED })],
-    ['rediss://:{password}@10.1.1.1:6379/2',
+    ['rediss://default:{password}@10.1.1.1:6379/2',
       () => Connection.redis({ ...server, secret: onlyPassword, tls: true, database: 2 })],
     [`postgresql://${LOGIN}@orders-primary.shop.svc:5432/orders`, (chart) => aDatabase(chart, { databases: own })],
     [`postgresql://${LOGIN}@orders-pooler.shop.svc:5432/orders`,

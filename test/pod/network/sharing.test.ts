@@ -108,7 +108,7 @@ describe('a client in another namespace', () => {
     expect(JSON.stringify(objectOf(orders, 'NetworkPolicy', 'orders').spec.ingress)).toContain('sales');
   });
 
-  test('is told why KEDA has no access', () => {
+  test('gets an error for a trigger of KEDA', () => {
     const triggers = [ScalingTrigger.redisListIn(Connection.shared('jobs', 'shop'), { listName: 'a', listLength: 5 })];
 
     expect(() => aWorker(aTeam('sales'), { eventScaling: { maxReplicas: 3, triggers } })).toThrow('another namespace');

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { development, preview, production } from '../../../apps/stages/news';
 import { Platform, teamApp } from '../../../apps/stages/platform';
 import { reports } from '../../../apps/stages/sales';
+import { Expose, Exposure, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, OUTSIDE, apply, exec, find, get, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { scenarioIf } from '../helpers/scenario';
@@ -127,5 +128,21 @@ describe('two teams, by the steps of the manual,', () => {
 
     expect(await mayRead('sales', SECRET)).toBe('no');
     await waitFor('the closed port', 30, async () => (await inReports(IS_READY)).includes('no response'));
+  });
+
+  step('open the database to the addresses of a private network', async () => {
+    const news = teamApp('news', platform);
+    development(news, false);
+    const [chart] = news.charts;
+    const expose = Expose.loadBalancer({ sourceRanges: platform.database.cidrs });
+    new Exposure(chart, 'vpn', { target: chart.node.findChild('feeds') as ReplicatedDatabase, expose });
+
+    await apply(news.synthYaml(), '-n', DEVELOPMENT);
+
+    // the cluster may have no load balancers, so the pod with that address uses the Service directly
+    const command = IS_READY.map((word) => word.replace('feeds-primary', 'feeds-primary-lb'));
+    await waitFor('the open port', 30, async () =>
+      (await exec('managed', command, { namespace: OUTSIDE })).includes('accepting connections'));
+    expect(await inReports(command)).toContain('no response');
   });
 });

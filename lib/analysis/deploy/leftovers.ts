@@ -55,6 +55,7 @@ export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftove
       keep.set(object, user && `${displayName(user)} uses it`);
     }
   }
+  keepDependencies(removed, keep, inventory);
   keepRights(removed, keep, inventory);
   return { prune: removed.filter((object) => !keep.has(object)), keep };
 }
@@ -93,6 +94,19 @@ function wasWrittenTo(object: KubeObject): boolean {
     const declared = lastApplied(object)[field];
     return Object.entries(object[field] ?? {}).some(([key, value]) => value !== (declared?.[key] ?? ''));
   });
+}
+
+/** An object that remains keeps what it needs, as a certificate needs its issuer. */
+function keepDependencies(removed: KubeObject[], keep: Leftovers['keep'], { manifests, live }: Inventory): void {
+  const declared = new ObjectSet(manifests);
+  const pruned = new ObjectSet(removed.filter((object) => !keep.has(object)));
+  const others = live.all.filter((one) => !declared.get(idOf(one)) && !pruned.get(idOf(one))
+    && !pruned.all.some((owner) => isOwnedBy(one, owner)));
+  for (const user of [...manifests, ...others].filter(({ spec }) => spec)) {
+    dependenciesOf(user)
+      .flatMap(({ type, namespace, name }) => pruned.get(idFor(type, namespace ?? namespaceOf(user), name)) ?? [])
+      .forEach((object) => keep.set(object, `${displayName(user)} uses it`));
+  }
 }
 
 /** A removed ServiceAccount that remains keeps its bindings, and a binding outside of the manifests keeps its Role. */
@@ -177,7 +191,7 @@ function usersBeside(pruned: KubeObject[], { manifests, live }: Inventory): Kube
 }
 
 /** Whether an object, such as a Service, a policy or a budget, is for the pods of a workload, and not for all pods. */
-function selectsPodsOf(object: KubeObject, workload: KubeObject): boolean {
+export function selectsPodsOf(object: KubeObject, workload: KubeObject): boolean {
   const { kind, spec } = object;
   const selector = kind === 'Service' ? { matchLabels: spec?.selector } : spec?.podSelector ?? spec?.selector;
   return namespaceOf(object) === namespaceOf(workload) && !podTemplateOf(object)

@@ -53,8 +53,9 @@ export class Owners {
   public of(live: KubeObject): string[] {
     const holders = this.entries.get(idOf(live))?.filter(({ record, entry }) => holds(record, entry, live)) ?? [];
     const isOwn = (): boolean => this.inventory.own.some(({ entries }) => entries.some(({ uid }) => uid === live.metadata.uid));
+    const adopter = adopterOf(live);
     return [
-      ...Object.entries(SETS).filter(([label]) => live.metadata.labels?.[label] && !isOwn()).map(([, tool]) => tool),
+      ...adopter && !isOwn() ? [adopter] : [],
       ...holders.map(({ record }) => `${isPlain(record) ? '' : 'the chart '}${record.name} in the namespace ${record.namespace}`),
       ...marksOn(live).filter(([mark]) => !this.known.has(mark)).map(([, namespace]) => `another chart in the namespace ${namespace}`),
       ...this.inventory.elsewhere.get(idOf(live)) ?? [],
@@ -77,6 +78,13 @@ export function collisionOf(charts: SourceChart[], { manifests, own, elsewhere, 
     const isAtRisk = workloads.some((object) => !elsewhere.has(idOf(object)) || (!isPlain(record) && objects.some(isWorkload)));
     if (isAtRisk && !workloads.some((object) => declared.get(idOf(object)))) {
       return `the chart ${record.name} was deployed with ${listed(workloads.map(displayName))}, and now has none of its workloads: ${solution}`;
+    }
+    const added = objects.filter((object) => !workloads.some((one) => idOf(one) === idOf(object)));
+    const ofOtherStage = workloads.filter((object) => !declared.get(idOf(object)) && !elsewhere.has(idOf(object))
+      && added.some(({ kind, metadata }) => kind === object.kind && metadata.name === object.metadata.name));
+    if (ofOtherStage.length > 0) {
+      return `the chart ${record.name} was deployed with ${listed(ofOtherStage.map(displayName))}, `
+        + `which this source has in another namespace: ${solution}`;
     }
     const read = objects.flatMap((object) => files?.get(idOf(object)) ?? []);
     const [before, now] = [entries.flatMap((entry) => entry.files ?? []), read]

@@ -1,9 +1,11 @@
 import { KubeObject, displayName, podTemplateOf } from '../objects';
 import { gatesOf, isRunningJob } from '../status';
-import { ObjectSet, analyzeUpdate, componentOf, followsRollout, idOf, updateOf } from '../updates';
+import { ObjectSet, analyzeUpdate, componentOf, followsRollout, idOf, namespaceOf, updateOf } from '../updates';
 import { baselineOf } from './baseline';
+import { isDisposable } from './disposable';
 import type { Inventory } from './inventory';
 import { isAutoscaler } from './order';
+import { managerOf } from './ownership';
 import { isWorkload } from './recognition';
 import { SourceChart, driftedFields, fingerprintOf, isNamedByContent } from './record';
 import { unrestored } from './round-trip';
@@ -67,20 +69,38 @@ export function rollbackOf(now: Aftermath): Rollback {
   return { obstacles, charts, started, unstarted: jobs.filter((job) => isRunningJob(job) && !started.includes(job) && !existed(job)) };
 }
 
-/** Returns the objects that are neither as they were nor as this run has applied them. It may have deleted an autoscaler. */
+/**
+ * Returns the objects that a rollback would write or delete, and that are neither as they were nor as this run has
+ * applied them. It may have deleted an autoscaler.
+ */
 function changedByOthers(previous: ObjectSet, { manifests, own, live, before }: Aftermath): KubeObject[] {
   const declared = new ObjectSet(manifests);
   // a field that differed before the apply is one that the cluster rewrites
   const isEdited = (object: KubeObject, found: KubeObject): boolean => driftedFields(object, found).some((field) =>
     driftedFields(declared.get(idOf(object)) ?? object, found).includes(field)
     && !driftedFields(object, before.live.get(idOf(object)) ?? object).includes(field));
+  const isScaledUp = (object: KubeObject, found: KubeObject): boolean => !hasAutoscaler(found, live)
+    && [object, declared.get(idOf(object)) ?? before.live.get(idOf(object))]
+      .every((version) => found.spec?.replicas > version?.spec?.replicas);
   const entries = own.flatMap((record) => record.entries);
-  return previous.all.filter((object) => {
+  const knownOf = (object: KubeObject): string[] =>
+    entries.filter((entry) => idOf(entry.object) === idOf(object)).flatMap(({ fingerprints }) => fingerprints);
+  const added = manifests.filter((object) =>
+    !previous.get(idOf(object)) && live.get(idOf(object)) && isDisposable(object) && knownOf(object).length > 0);
+  return [...previous.all, ...added].filter((object) => !isNamedByContent(object)).filter((object) => {
     const found = live.get(idOf(object));
-    const known = entries.filter((entry) => idOf(entry.object) === idOf(object)).flatMap(({ fingerprints }) => fingerprints);
-    return !isNamedByContent(object)
-      && (found ? !known.includes(fingerprintOf(found)) || isEdited(object, found) : !isAutoscaler(object));
+    if (found === undefined) {
+      return !isAutoscaler(object);
+    }
+    // nothing shows which fields of a new object the cluster rewrites
+    const hasOtherFields = !added.includes(object) && (isEdited(object, found) || isScaledUp(object, found));
+    return hasOtherFields || managerOf(found) !== undefined || !knownOf(object).includes(fingerprintOf(found));
   });
+}
+
+function hasAutoscaler(workload: KubeObject, live: ObjectSet): boolean {
+  return live.all.some((one) => isAutoscaler(one) && namespaceOf(one) === namespaceOf(workload)
+    && one.spec?.scaleTargetRef?.name === workload.metadata.name);
 }
 
 /** A Job of the library runs while the previous version serves, which therefore bears its work. These are the exceptions. */

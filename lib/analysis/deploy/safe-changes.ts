@@ -4,6 +4,7 @@ import {
   Change, ObjectSet, Update, componentOf, dataMounts, differences, idFor, idOf, isOfMembers, listed, namespaceOf, targetsOfPod,
 } from '../updates';
 import { isDisposable } from './disposable';
+import { changesServer } from './servers';
 import { isNeverPulled } from './started';
 
 const METADATA = /^metadata\.(labels|annotations\.(?!cdk8s-patterns\/(expansion|hibernated|when-scaled)|cnpg\.io\/))/;
@@ -33,7 +34,7 @@ export function unsafeChanges(update: Update, live: ObjectSet): string[] {
         ...unknown.length > 0 ? [`changes in ${listed(unknown)}, which isn't known to be reversible`] : [],
         ...convertingImages(change, live).map((image) => `may have converted its data with ${image}`),
         ...leavesVolume(change) ? ['was stopped, and another workload may have converted its data'] : [],
-        ...changesServer(change) ? ['connects to another server, which may have new data'] : [],
+        ...changesServer(change, live) ? ['connects to another server, which may have new data'] : [],
       ].map((problem) => `${displayName(change.after)} ${problem}`);
     }),
   ];
@@ -94,14 +95,4 @@ function convertingImages({ type, before, after }: Change, live: ObjectSet): str
     return [];
   }
   return [...new Set(next)].filter((image) => !old.includes(image) && !isNeverPulled(image, after, live));
-}
-
-/** Whether a binding names another host or database, or replaces another binding. */
-function changesServer({ type, before, after, fields }: Change): boolean {
-  if (type === 'ConfigMap') {
-    return after.metadata.name.includes('-binding-') && fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));
-  }
-  const [old, next] = [before, after].map((object): string[] =>
-    (podTemplateOf(object)?.spec.volumes ?? []).map(({ name }: any) => name).filter((name: string) => name.startsWith('binding-')));
-  return old.some((name) => !next.includes(name)) && next.some((name) => !old.includes(name));
 }

@@ -1,16 +1,19 @@
 import { isDeepStrictEqual } from 'util';
 import { KubeObject, containersOf, podTemplateOf } from '../objects';
-import { ObjectSet, idOf, lastApplied } from '../updates';
+import { ObjectSet, differences, idOf, lastApplied } from '../updates';
+
+const NO_SETTING = /^(apiVersion|metadata|status|spec\.replicas)\b/;
 
 /**
  * Returns the applied workloads that have other images by now, or their previous pod template again. Their manifests
  * can't show that: an admission policy may rewrite them, and a field that they have dropped looks like an addition of
- * the cluster. Also returns the ConfigMaps that have a value of their previous manifest again.
+ * the cluster. Also returns all other objects that have a value of their previous manifest again.
  */
 export function superseded(applied: KubeObject[], before: ObjectSet, now: ObjectSet): KubeObject[] {
-  const settings = new ObjectSet(applied).ofType('ConfigMap').filter((object) =>
-    Object.entries(lastApplied(before.get(idOf(object)) ?? object).data ?? {})
-      .some(([key, old]) => old !== object.data?.[key] && old === now.get(idOf(object))?.data?.[key]));
+  const settings = applied.filter((object) => {
+    const [old, actual] = [before, now].map((objects) => objects.get(idOf(object)));
+    return !podTemplateOf(object) && old && actual && hasOldValue(old, object, actual);
+  });
   const workloads = new ObjectSet(applied).workloads.filter((object) => {
     const [old, wanted, actual] = [before.get(idOf(object)), object, now.get(idOf(object))]
       .map((version) => version && podTemplateOf(version));
@@ -20,4 +23,17 @@ export function superseded(applied: KubeObject[], before: ObjectSet, now: Object
     return hasOtherImage || isUndone;
   });
   return [...workloads, ...settings];
+}
+
+/** A field that both manifests have in common doesn't count: a controller may write it again after each apply. */
+function hasOldValue(old: KubeObject, applied: KubeObject, actual: KubeObject): boolean {
+  const [intended, remaining] = [differences(lastApplied(old), lastApplied(applied)), differences(old, actual)];
+  return differences(old, applied).filter((field) => !NO_SETTING.test(field))
+    .some((field) => touches(intended, field) && !touches(remaining, field));
+}
+
+function touches(paths: string[], field: string): boolean {
+  const isWithin = (inner: string, outer: string): boolean =>
+    inner === outer || inner.startsWith(`${outer}.`) || inner.startsWith(`${outer}[`);
+  return paths.some((path) => isWithin(path, field) || isWithin(field, path));
 }

@@ -50,6 +50,16 @@ test.each([['helm', 1], ['an-injector', 0]])('a surplus variable of %s: %i repor
   expect(remnantsOf(worker({ env: { OLD: 'b' } }), live)).toEqual([]);
 });
 
+test.each([[{}, 1], [{ suspend: false }, 0]])('a suspended CronJob whose manifest has %j: %i reports', (fields, count) => {
+  const spec = { jobTemplate: { spec: { template: worker().spec.template } }, ...fields };
+  const manifest = { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'a' }, spec };
+  const [live] = clusterAfter([manifest]).all;
+  live.spec.suspend = true;
+  live.metadata.managedFields = [{ manager: 'kubectl-patch', fieldsV1: { 'f:spec': { 'f:suspend': {} } } }];
+
+  expect(remnantsOf(manifest, live)).toHaveLength(count);
+});
+
 test.each([[true, 'rollout'], [false, 'not-applied']])('other replicas, autoscaled %s: %s', (isScaled, cause) => {
   const declared = [worker({ replicas: 2 })];
   const [{ kind, metadata: { name, namespace } }] = declared;

@@ -125,7 +125,8 @@ describe('a failed deploy is not rolled back', () => {
   });
 
   test('after kubectl set image, while an autoscaler is no obstacle', () => {
-    const inventory = deployed(web(), web(NEWER));
+    const autoscaling = { maxReplicas: 9 };
+    const inventory = deployed(web({ autoscaling }), web({ autoscaling, ...NEWER }));
     const [{ spec }] = inventory.live.ofType('Deployment');
 
     spec.replicas = 7;

@@ -17,6 +17,8 @@ const app = (name: string, item: Partial<Item> = {}) =>
   objectsOf({ type: 'app', namespace: 'one', name, version: 1, ...item });
 const keys = (version: number) => app('keys', { type: 'Secret', version });
 const settings = (version: number) => app('settings', { type: 'ConfigMap', version });
+const plain = (apiVersion: string, kind: string, fields: object) =>
+  [{ apiVersion, kind, metadata: { name: 'plain', namespace: 'one' }, ...fields }];
 const live = (id: string) => mockWorld.cluster.objects.get(id)!;
 const dist = folderWith({});
 const running = async () =>
@@ -345,6 +347,9 @@ describe('a change by another client', () => {
     ['ConfigMap/one/settings', ({ data }) => data.version = '2'],
     ['Deployment/one/api', ({ spec }) => spec.template.spec.terminationGracePeriodSeconds = 9],
     ['Deployment/one/old', ({ spec }) => spec.replicas = 0],
+    ['Deployment/one/api', ({ spec }) => spec.replicas = 5],
+    ['Deployment/one/api', ({ metadata }) => metadata.annotations['meta.helm.sh/release-name'] = 'api'],
+    ['Deployment/one/new', ({ spec }) => spec.template.spec.containers[0].args = ['--hotfix']],
   ])('of %s during the rollout prevents a rollback', async (id, edit) => {
     await deploy(shop(app('api'), app('old'), keys(1), settings(1)));
     mockWorld.meanwhile = (call) => call === 'apply 1' && edit(live(id));
@@ -368,6 +373,17 @@ describe('a change by another client', () => {
     await deploy(shop(app('api'), settings(2)), code);
   });
 
+  test.each([['list', 2], ['get', 0]])('that restores a Role whose verb becomes %s gives %i', async (verb, code) => {
+    const rules = (one: string) => ({ rules: [{ apiGroups: [''], resources: ['pods'], verbs: [one] }] });
+    const role = (one: string) => plain('rbac.authorization.k8s.io/v1', 'Role', rules(one));
+    const edit = () => Object.assign(live('Role/one/plain'), rules('watch'));
+    await deploy(shop(app('api'), role('get')));
+    edit();
+    mockWorld.meanwhile = (call) => call === 'apply 1' && edit();
+
+    await deploy(shop(app('api'), role(verb)), code);
+  });
+
   test('that undoes the rollout is no success, and nothing is pruned', async () => {
     const [first] = app('api');
     first.spec.template.spec.containers[0].args = ['--old'];
@@ -378,6 +394,44 @@ describe('a change by another client', () => {
     await deploy(shop(app('api')), 2, 'one/api has got another version');
     expect(await running()).toBe('api,old');
   });
+});
+
+test.each<[string, string, (name: string) => object[]]>([
+  ['a selector', 'another server', (name) => plain('v1', 'Service', { spec: { selector: { name }, ports: [{ port: 1 }] } })],
+  ['an alias', 'another server', (externalName) => plain('v1', 'Service', { spec: { type: 'ExternalName', externalName } })],
+  ['a host', 'another server', (name) => plain('v1', 'ConfigMap', { data: { url: `jdbc:postgresql://${name}/shop` } })],
+  ['a user', 'and rolled back', (name) => plain('v1', 'ConfigMap', { data: { url: `mysql://${name}@db/shop?o=${name}` } })],
+])('a failure after a change of %s: %s', async (_, message, pointingAt) => {
+  const servers = ['a', 'b'].flatMap((name) => app(name, { type: 'volume' }));
+  await deploy(shop(app('api'), servers, pointingAt('a')));
+
+  await deploy(shop(app('api', { fault: 'crash' }), servers, pointingAt('b')), 1, message);
+});
+
+test('the Secret of an operator is taken once', async () => {
+  await mockWorld.kubectl('create', keys(1));
+  live('Secret/one/keys').metadata.ownerReferences = [{ kind: 'Cluster', name: 'db', uid: 'db' }];
+
+  await deploy(shop(keys(2)), 2, 'the Cluster db');
+  await deploy(shop(keys(2)), 0, '', '--take-over');
+});
+
+test('a stage doesn\'t prune another whose record is in a common namespace', async () => {
+  const stage = (namespace: string) => shop(app('agent'), settings(1), app('api', { namespace }));
+  await deploy(stage('two'));
+
+  await deploy(stage('three'), 2, 'in another namespace');
+  await deploy(stage('three'), 0, 'deleted Deployment two/api', '--take-over');
+});
+
+test('an issuer remains for as long as a certificate names it', async () => {
+  const certificate = plain('cert-manager.io/v1', 'Certificate', { spec: { secretName: 'a', issuerRef: { name: 'plain' } } });
+  await deploy(shop(app('api'), plain('cert-manager.io/v1', 'Issuer', { spec: { selfSigned: {} } })));
+  await mockWorld.kubectl('apply', certificate);
+
+  await deploy(shop(app('api')), 0, '0 to delete');
+  await mockWorld.kubectl('delete', certificate);
+  await deploy(shop(app('api')), 0, '1 to delete');
 });
 
 test('two forms of an object are an error that can be accepted', async () => {

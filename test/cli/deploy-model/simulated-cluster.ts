@@ -10,6 +10,7 @@ const RESOURCES = [
   'statefulsets apps/v1 true StatefulSet', 'services v1 true Service',
   'networkpolicies networking.k8s.io/v1 true NetworkPolicy', 'serviceaccounts v1 true ServiceAccount',
   'roles rbac.authorization.k8s.io/v1 true Role', 'rolebindings rbac.authorization.k8s.io/v1 true RoleBinding',
+  'issuers cert-manager.io/v1 true Issuer', 'certificates cert-manager.io/v1 true Certificate',
   'apiservices apiregistration.k8s.io/v1 false APIService',
   'validatingwebhookconfigurations admissionregistration.k8s.io/v1 false ValidatingWebhookConfiguration',
 ].join('\n');

@@ -13,7 +13,9 @@ export function remnantsOf(manifest: KubeObject, live: KubeObject): string[] {
   }
   const [actual, wanted, written] = [stored(live), stored(manifest), foreign].map(settingsOf);
   const removable = live.metadata.annotations?.[LAST_APPLIED] && settingsOf(lastApplied(live));
-  return surplus(actual, written, [wanted, removable], '');
+  const staysSuspended = foreign.spec?.suspend === true
+    && [manifest, lastApplied(live)].every(({ spec }) => spec?.suspend === undefined);
+  return [...surplus(actual, written, [wanted, removable], ''), ...staysSuspended ? ['suspend'] : []];
 }
 
 /** Returns the parts of an object whose defaults are known. */

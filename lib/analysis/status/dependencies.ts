@@ -6,6 +6,8 @@ import { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './pro
 
 const INSTANCE = 'app.kubernetes.io/instance';
 const OPERATOR_LABEL = 'cnpg.io/cluster';
+/** Until all nodes route to a server that has become ready. */
+export const ENDPOINT_SECONDS = 5;
 
 /** The state of the servers and Jobs without which a workload may crash. */
 export interface Prerequisites {
@@ -30,7 +32,7 @@ export function prerequisitesOf(view: ClusterView, workload: KubeObject): Prereq
   const changes = policiesOf(view, workload).filter(({ metadata }) => metadata.generation > 1)
     .flatMap(({ metadata }) => metadata.managedFields ?? []);
   const times = [
-    ...pods.map((pod) => conditionOf(pod, 'Ready')?.lastTransitionTime),
+    ...pods.map((pod) => conditionOf(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp),
     ...jobs.map(({ status }) => status?.completionTime),
     ...changes.map(({ time }) => time),
   ];

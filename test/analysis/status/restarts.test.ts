@@ -45,7 +45,8 @@ const MOMENTS = [
   { restarts: 6, ran: 90_000, up: 15, ofFault: 'done', otherwise: 'done' },
 ];
 
-function outcomeOf({ name, sidecar, kind }: any, end: any, { restarts, ran, up, failover, isUnready }: any): string {
+function outcomeOf({ name, sidecar, kind }: any, end: any, moment: any): string {
+  const { restarts, ran, up, failover, replaced, isUnready } = moment;
   const live = LIVE.map((object) => ({ ...object, metadata: { ...object.metadata }, status: { ...object.status } }));
   const [workload, pod, member] =
     [name, `${name}-0`, 'orders-0'].map((uid) => live.find(({ metadata }) => metadata.uid === uid));
@@ -59,6 +60,10 @@ function outcomeOf({ name, sidecar, kind }: any, end: any, { restarts, ran, up, 
   };
   pod.status[sidecar ? 'initContainerStatuses' : 'containerStatuses'] = [status];
   member.status.conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: ago(failover ?? 900) }];
+  if (replaced) {
+    member.metadata.creationTimestamp = ago(replaced);
+    member.status = { phase: 'Pending' };
+  }
   if (isUnready) {
     pod.status.conditions = [];
   }
@@ -92,6 +97,23 @@ test.each(PLACES)('the restarts of $title are judged by their end, their length 
 test('an app that has crashed in a failover of its database causes no long wait', () => {
   expect(outcomeOf(PLACES[0], ENDS.error, { restarts: 4, ran: 300, up: 15, failover: 20 })).toBe('note');
   expect(outcomeOf(PLACES[0], ENDS.error, { restarts: 4, ran: 2, up: 15, failover: 20 })).toBe('done');
+  expect(outcomeOf(PLACES[0], ENDS.error, { restarts: 4, ran: 1, up: 15, failover: 28 })).toBe('done');
+  expect(outcomeOf(PLACES[0], ENDS.error, { restarts: 2, ran: 300, up: 15, replaced: 30 })).toBe('note');
+});
+
+test.each([
+  ['failed: statuscode: 404', 2, 'waiting'],
+  ['failed: statuscode: 404', 60, 'done'],
+  ['failed: statuscode: 503', 2, 'done'],
+  ['failed: context deadline exceeded', 2, 'done'],
+  ['errored: executable file not found', 2, 'done'],
+])('a ready container with the liveness result "%s" of %d s ago is %s', (result, seconds, state) => {
+  const event = {
+    apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
+    reason: 'Unhealthy', message: `Liveness probe ${result}`, lastTimestamp: ago(seconds),
+  };
+
+  expect(diagnosisOf([...LIVE, event])?.state ?? 'done').toBe(state);
 });
 
 test('a note doesn\'t make a pod done that isn\'t ready', () => {

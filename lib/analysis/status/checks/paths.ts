@@ -13,7 +13,9 @@ import { Mount, isRestricted, isWithin, mentions, mountsIn, settingsIn, userOf }
 
 /** Node.js reports a recursive `mkdir` on a read-only file system as ENOENT. */
 const READ_ONLY = /read-only file ?system|\bEROFS\b|ENOENT: no such file or directory, mkdir/i;
-const FULL = /no space left|ENOSPC(?!.*watch)|disk (is )?full|quota exceeded/i;
+const FULL = /no space left|ENOSPC|disk (is )?full|dis[ck] quota exceeded/i;
+/** The kernel's limit of watches has the error of a full disk, and a client repeats that of its database. */
+const FULL_ELSEWHERE = /inotify|\bwatch(ers?|es)?\b|could not (extend|resize)|SQLSTATE/i;
 const MODE = /(insecure|invalid|bad|wrong)\b.{0,20} permissions|world[- ](writable|access)|too open|by other users/i;
 const NOT_EMPTY = /lost\+found|(is not|isn't|must be) empty|has files in it/i;
 const DENIED = /permission denied(?! (for|to) | \(public)|\bEACCES\b|AccessDeniedException|path .* is denied/i;
@@ -29,6 +31,8 @@ const UNWRITABLE = anyOf(
 );
 /** The kernel's reason overrules the words of the app. Java reports each as a FileNotFoundException. */
 const OTHER_REASON = /too many open files|input\/output error|stale file handle|name too long|\(is a directory\)/i;
+/** The program in these errors exists. It lacks a library or its interpreter. */
+const OF_LOADER = /loading shared librar|\(required by |symbol not found|^exec \/|bad interpreter/;
 /** The kernel and the node provide these, so no prop changes them. */
 const OF_NODE = /^\/(proc|sys|dev(?!\/shm))(\/|$)|docker\.sock$/;
 const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
@@ -87,7 +91,7 @@ function rejectedFile(context: ContainerContext, { line, mount }: Access): Solut
   return [adviseProp(context, 'files', `the app rejects what is mounted at ${mount.path}: correct it`)];
 }
 
-/** SQLite doesn't name its file, and a relative path needs the working directory. */
+/** SQLite doesn't name its file, and a relative path needs the working directory or a mounted script. */
 function impliedPath(context: ContainerContext, line: string): string | undefined {
   if (SQLITE.test(line)) {
     const file = settingsIn(context).map(({ value }) => /(?<![\w./])\/[\w./-]+\.(db|sqlite3?)\b/.exec(value));
@@ -95,7 +99,9 @@ function impliedPath(context: ContainerContext, line: string): string | undefine
   }
   const [, relative] = /['"‘]([\w.-]*[./][\w./-]+)['"’]/.exec(line) ?? [];
   const { workingDir } = context.container;
-  return relative && workingDir && posix.resolve('/', workingDir, relative);
+  const [, script] = / \.(\/\S+\.sh): /.exec(line) ?? [];
+  return relative && workingDir ? posix.resolve('/', workingDir, relative)
+    : mountsIn(context).find(({ path }) => script !== undefined && path.endsWith(script))?.path;
 }
 
 function readOnly(context: ContainerContext, { line, path, mount }: Access): Solution[] {
@@ -120,7 +126,10 @@ function replacedFile(context: ContainerContext, line: string, temporary = ''): 
   return edited.length > 0 ? [adviseProp(context, 'files', advice)] : [];
 }
 
-function full(context: ContainerContext, { path, mount: named }: Access): Solution[] {
+function full(context: ContainerContext, { line, path, mount: named }: Access): Solution[] {
+  if (FULL_ELSEWHERE.test(line)) {
+    return [];
+  }
   // a failed write names no file, and a full scratch volume causes an eviction instead
   const limited = mountsIn(context).filter(({ kind }) => ['claim', 'memory'].includes(kind));
   const mount = path === undefined && limited.length === 1 ? limited[0] : named;
@@ -241,6 +250,9 @@ function unwritable(context: ContainerContext, access: Access): Solution[] {
 }
 
 function missing(context: ContainerContext, { line, path, mount }: Access): Solution[] {
+  if (OF_LOADER.test(line)) {
+    return [];
+  }
   const ofCode = mountsIn(context).find((one) => one.path === context.container.workingDir || APP_ROOT.test(one.path));
   if (path === undefined && ofCode && ofCode.kind !== 'files' && /module|jarfile|Gemfile|input file|\.\//i.test(line)) {
     return [hiddenBy(context, ofCode, ofCode.path)];

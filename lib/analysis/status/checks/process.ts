@@ -18,10 +18,10 @@ const NEEDS_ROOT = anyOf(
   /(must|has to|needs to) (be )?(run |started )?(as )?root|only root|no new privileges|drop privilege as nonroot/,
 );
 const REFUSALS: [error: RegExp, explain: (context: ContainerContext, line: string) => Solution[]][] = [
-  [/heap out of memory|OutOfMemoryError(?!.*(thread|-XX|Metaspace))(:|$)|\bMemoryError|Perhaps out of memory/, heap],
+  [/heap out of memory|\bOutOfMemoryError(?!.*(thread|-XX|Metaspace))(:|$)|\bMemoryError|Perhaps out of memory/, heap],
   [/exec format error/i, format],
   [NEEDS_ROOT, root],
-  [/(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
+  [/(?<!\bdo ?)(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
   [/(^exec |\bexec: ).*operation not permitted/i, capability],
   [/^(?=.*\b(bind|listen)\b).*(not permitted|permission denied|EACCES)/i, lowPort],
   [/address (already )?in use|EADDRINUSE|port \d+ (is|was) already in use/i, takenPort],
@@ -99,7 +99,7 @@ function takenPort(context: ContainerContext, line: string): Solution[] {
     mentions(JSON.stringify([ports, command, args, env]), String(port)))
     ?? (others.length === 1 ? others[0] : undefined);
   const advice = `${container.name} shares its ports with the container ${other?.name}: let one listen on another port`;
-  return other ? [{ prop: 'sidecars', advice }] : [];
+  return other && !/\bunix\b|\.sock\b/.test(line) ? [{ prop: 'sidecars', advice }] : [];
 }
 
 function userName(context: ContainerContext): Solution[] {

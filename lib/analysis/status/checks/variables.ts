@@ -22,6 +22,8 @@ const UNSET = anyOf(
 const INVALID = /invalid|not (a )?valid|must (be|have|start|contain)|malformed|too short|unsupported|(not|to) parse/i;
 /** These are about the constants of a program. */
 const OF_CODE = /ReferenceError|NameError|AttributeError|ImportError|constant|symbol|properties of|^\s+(raise|throw) /;
+/** SQL has names in capitals too. */
+const OF_SCHEMA = /\b([Tt]able|[Cc]olumn|[Ss]equence):? \W?[A-Z_]{2}/;
 
 /** Explains an error about a variable. */
 export function checkVariable(context: ContainerContext, clue: Clue): Solution[] {
@@ -29,7 +31,8 @@ export function checkVariable(context: ContainerContext, clue: Clue): Solution[]
   // any dictionary of Python raises this error
   const trace = clue.nearby.join('\n');
   const isOfDict = /KeyError/.test(line) && /File "/.test(trace) && !/environ|\bos\b|KeyError\(key/.test(trace);
-  const names = OF_CODE.test(line) || isOfDict ? [] : [...new Set(line.match(NAME) ?? line.match(SHORT_NAME))];
+  const isOtherName = OF_CODE.test(line) || OF_SCHEMA.test(line) || isOfDict;
+  const names = isOtherName ? [] : [...new Set(line.match(NAME) ?? line.match(SHORT_NAME))];
   if (names.length === 0 || !(UNSET.test(line) || INVALID.test(line))) {
     return rejectedValue(context, line);
   }

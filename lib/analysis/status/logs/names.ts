@@ -6,8 +6,12 @@ const PATH = new RegExp([
   /(?<=['"‘])(\/[\w.@+/ -]+?)\/?(?=\\?['"’])/,
   /(?<=^|[\s'"`‘(=[]|unix:|file:|sqlite:)(\/[\w.@+/-]+)(?![\w./@+-]|:\d|: line \d|: \d+:| on line \d|\(\d)/,
 ].map(({ source }) => source).join('|'), 'g');
-/** `/entrypoint.sh: message`, and the path of a request. */
-const NO_OPERAND = /^\/\S+\.sh: (?=.*\w: )|\b(GET|POST|PUT|HEAD) \/\S*/g;
+/** The program that reports an error, the file whose content it is about, and the path of a request. */
+const NO_OPERAND = new RegExp([
+  /^\/(\S+\.sh|\S*bin\/\S+): (?=.*\w\W?: )/,
+  /(?<=\b(found|defined) in )(file )?\W?\/\S+\w\.\w{2,}(?![\w/])/,
+  /\b(GET|POST|PUT|HEAD) \/\S*/,
+].map(({ source }) => source).join('|'), 'g');
 /** `db:5432`, `db port 5432`, `"db" (10.0.0.1), port 5432`, `host='db', port=5432`, `('db', 5432)`. */
 const HOST = /(?<![\w.-])([a-z][\w.-]*|\d+(?:\.\d+){3}|\[[\da-f:]+\]|::1)/;
 const PORT = /(?:["'`]?:|[\\"'`)]*,? (?:on )?port[ =]|', )(\d{2,5})\b(?!:\d)/;
@@ -20,7 +24,7 @@ const SCHEME_PORTS = new Map(Object.entries({
 const SOURCE_FILE = /\.([cm]?[jt]s|py|rb|go|java|kt|php|rs|c|cc|cs|exs?|conf|sh)$|^(on|at|to|dns|net|errno|code)$/;
 const BEFORE_NAME = anyOf(
   /ENOTFOUND|EAI_AGAIN|\blookup(?= \S+(?: on |: ))|UnknownHostException:|getaddrinfo for|bad address|can't find/,
-  /resolve(?: host(?: ?name)?:?| address:?)?(?= \\?['"])|resolve host:|host(?: name)?(?= \\?['"])|in upstream/,
+  /(?:to resolve|resolve (?:host ?name|address):?|host(?: name)?)(?= \\?['"])|resolve host:|in upstream/,
 );
 const LOOKED_UP = new RegExp(`(?:${BEFORE_NAME.source}) \\\\?['"]?([a-z][\\w.-]*\\w)`, 'i');
 

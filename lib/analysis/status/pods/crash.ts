@@ -2,7 +2,7 @@ import { isOfMembers } from '../../updates';
 import { moreMemory } from '../checks/process';
 import { mentions } from '../checks/settings';
 import { conditionOf, lastSeen, timeOf } from '../cluster-view';
-import { prerequisitesOf } from '../dependencies';
+import { ENDPOINT_SECONDS, prerequisitesOf } from '../dependencies';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { isError, linesOf } from '../logs/log-lines';
 import { LogReading, readLastRun, readingOf } from '../logs/read-log';
@@ -18,8 +18,6 @@ const BACK_OFF = { first: 10, longest: 300, reset: 600 };
 const CRASHES = { app: 3, member: 4 };
 /** The longest usual time between the kubelet's decision to kill a container and its end. */
 const KILL_SECONDS = 120;
-/** Until all nodes route to a server that has become ready. */
-const ENDPOINT_SECONDS = 5;
 
 /** Diagnoses a container that has ended, and hasn't recovered since. */
 export function crashProblem(context: ContainerContext): Diagnosis | undefined {

@@ -2,7 +2,7 @@ import type { KubeObject } from '../../objects';
 import { componentOf } from '../../updates';
 import { UNREACHED, deadAddress } from '../checks/addresses';
 import { checkListeners, listenerIn } from '../checks/listeners';
-import { timeOf } from '../cluster-view';
+import { lastSeen, timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
 import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { excerptOf, isError, redacted } from '../logs/log-lines';
@@ -18,12 +18,16 @@ const START_SECONDS = 10;
 const REJECTED =
   /statuscode: 4(?!08|25|29)\d\d|HTTP response to HTTPS|not look like a TLS|malformed HTTP|executable file not found|does not implement the grpc/;
 
-/** Diagnoses a container that runs, and isn't ready. */
+/** Diagnoses a container that runs, and doesn't pass its probes. */
 export function probeProblem(context: ContainerContext): Diagnosis | undefined {
   const { view, workload, container, status } = context;
   // the controller of a database explains its members
-  if (!status.state?.running || status.ready || (componentOf(workload) && !isApp(workload))) {
+  if (!status.state?.running || (componentOf(workload) && !isApp(workload))) {
     return undefined;
+  }
+  if (status.ready) {
+    return container?.livenessProbe && rejectsLiveness(context)
+      ? { ...failedProbe(context, readLog(context), 'liveness'), state: 'waiting' } : undefined;
   }
   const startedAt = timeOf(status.state.running.startedAt);
   if (view.secondsSince(startedAt) < START_SECONDS) {
@@ -46,6 +50,17 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
   const isRejected = rejectedFor >= REJECTED_SECONDS[mayBeLoading ? 'whileLoading' : 'usually'];
   const isOverdue = kind === 'readiness' && view.secondsSince(Math.max(since, unreadySince(context))) > workload.spec.progressDeadlineSeconds;
   return { ...failedProbe(context, log, kind), state: failedIf(isRejected || isOverdue) };
+}
+
+/** A container stays ready until its liveness probe kills it. A timeout or a 503 may pass, unlike a 404. */
+function rejectsLiveness(context: ContainerContext): boolean {
+  const { view, container: { livenessProbe }, status } = context;
+  const event = failureOf(context, 'liveness');
+  const { periodSeconds = 10, timeoutSeconds = 1 } = livenessProbe;
+  // a probe that has "errored" kills nothing
+  return event !== undefined && /probe failed/.test(event.message) && REJECTED.test(event.message)
+    && lastSeen(event) >= timeOf(status.state.running.startedAt)
+    && view.secondsSince(lastSeen(event)) <= periodSeconds + timeoutSeconds;
 }
 
 /** Explains the failures of a container's `startup`, `readiness` or `liveness` probe. */

@@ -1,7 +1,7 @@
 // Judges a container that is ready again. One that takes minutes to crash is ready most of the time.
 import { componentOf } from '../../updates';
 import { timeOf } from '../cluster-view';
-import { prerequisitesOf } from '../dependencies';
+import { ENDPOINT_SECONDS, prerequisitesOf } from '../dependencies';
 import { isApp, isMain } from '../solutions';
 import { ContainerContext, secondsOfRun } from './pod-state';
 
@@ -28,8 +28,9 @@ export function isOwnFault(context: ContainerContext, run: any, wasKilled: boole
   // a worker or a sidecar may end after a number of jobs
   const mustStay = ['web', 'stateful'].includes(component ?? '') && isMain(context);
   const isUnplanned = mustStay || wasKilled || run.exitCode !== 0 || run.reason === 'OOMKilled';
+  const { doneAt } = prerequisitesOf(view, workload);
   return (isApp(workload) || !component) && isUnplanned && !wasLost(run)
-    && timeOf(run.startedAt) > prerequisitesOf(view, workload).doneAt;
+    && timeOf(run.startedAt) > doneAt && timeOf(run.finishedAt) > doneAt + ENDPOINT_SECONDS * 1000;
 }
 
 /** Whether a user should know of repeated restarts that the command doesn't wait for. */

@@ -19,16 +19,14 @@ const BACKUP = { ...SOURCE, retention: { count: 2 } };
 /** More than the time by which a volume may be older than a backup. */
 const MARGIN_SECONDS = 63;
 const OBSERVED_SECONDS = 10;
-/**
- * More than one part of an upload after compression, a field with a TTL, which needs the newest format, and another
- * database.
- */
-const FILL = `for i = 1, 600 do
+/** A tenth of more than one part of an upload. On a busy node, a script for all would last until a failover. */
+const pages = (tenth: number) => `for i = ${60 * tenth + 1}, ${60 * tenth + 60} do
     local parts = {}
     for j = 1, 1000 do parts[j] = server.sha1hex(i .. ':' .. j) end
     server.call('SET', 'page:' .. i, table.concat(parts))
-  end
-  server.call('HSETEX', 'session', 'EX', 86400, 'FIELDS', 1, 'user', 'ann')
+  end`;
+/** A field with a TTL, which needs the newest format, and another database. */
+const FILL = `server.call('HSETEX', 'session', 'EX', 86400, 'FIELDS', 1, 'user', 'ann')
   server.call('SELECT', 3)
   return server.call('RPUSH', 'queue', 'first', 'second')`;
 const DIGEST = `local sum = ''
@@ -61,6 +59,7 @@ describe('backups of Valkey', () => {
     await loseNamespace();
     await declare({ backup: BACKUP });
     await waitFor('the first backup', 180, async () => (await backups()).length > 0);
+    for (let tenth = 0; tenth < 10; tenth++) await onPrimary(pages(tenth));
     expect(await onPrimary(FILL)).toBe('2');
     expect(await runJob('backup')).toContain('backup succeeded');
     [[earlier], time] = [await digests(), new Date().toISOString()];

@@ -14,7 +14,7 @@ function stageChart(scope: Construct, id: string, stage: Stage): Chart {
   return chart;
 }
 
-/** The same in every stage, whoever runs the database. */
+/** The same in every stage, with any database. */
 function feedReader(chart: Chart, database: IConnectable): StatelessWebApp {
   const web = new StatelessWebApp(chart, 'web', { image: IMAGE, port: 8080 });
   const migrate = new Migration(chart, 'migrate', { image: IMAGE, command: ['miniflux', '-migrate'], before: [web] });

@@ -2,7 +2,8 @@ import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Connection, PatternDefaults, Stage, Worker } from '../../lib';
 
-const REPORT = 'trap exit TERM; while :; do psql "$DATABASE_URL" -c "select count(*) from feeds"; sleep 60 & wait; done';
+const REPORT =
+  'trap exit TERM; while :; do psql "$DATABASE_URL" -c "select count(*) from feeds"; sleep 60 & wait; done';
 
 /** A client of the news team's database and web app. It imports none of that team's code. */
 export function reports(scope: Construct, namespace = 'sales'): void {

@@ -12,7 +12,8 @@ import { DNS_PORTS } from './reference-warnings';
 import { RemoteAddress, remoteAddressesIn } from './remote-addresses';
 
 /** A Service, or one of its pods. Without `.svc`, it has two labels, and the second is no common top-level domain. */
-const SERVICE = /(?:^|\.)([^.]+)\.([^.]+)\.svc(?:\.|$)|^([^.]+)\.(?!(?:com|org|net|dev|app|cloud|internal|..)$)([^.]+)$/;
+const SERVICE =
+  /(?:^|\.)([^.]+)\.([^.]+)\.svc(?:\.|$)|^([^.]+)\.(?!(?:com|org|net|dev|app|cloud|internal|..)$)([^.]+)$/;
 /** Names that usually resolve to a private address. */
 const PRIVATE = /\.((rds|cache|docdb|memorydb)\.(\S+\.)?amazonaws\.com|internal|local|lan|corp)$|\bprivate(link)?\./;
 const CLOUD_SQL_PROXY = /\/(cloud-sql-proxy|gce-proxy)[:@]/;

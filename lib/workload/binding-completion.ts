@@ -44,7 +44,7 @@ export function checkIdentity(check: Check, { folder, facts }: BindingOfClient, 
     `connectTo('${folder}') would let all pods with the ServiceAccount 'default' read the credentials: `
     + 'give the pods a ServiceAccount of their own');
   check.that(facts.sharedBy === undefined || identity.instance !== undefined,
-    `connectTo('${folder}'): the owner selects its clients by the label app.kubernetes.io/instance: add it to the pods`);
+    `connectTo('${folder}'): the owner selects clients by the label app.kubernetes.io/instance: add it to the pods`);
 }
 
 /**

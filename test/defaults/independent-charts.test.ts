@@ -90,7 +90,7 @@ describe('a chart', () => {
 });
 
 test('a Secret that SOPS has encrypted is a safe update', () => {
-  const plain = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' }, data: { key: 'ENC[AES256_GCM,data:AA==]' } };
+  const plain = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' }, data: { key: 'ENC[AES256_GCM]' } };
 
   expect(matchers.toBeSafeUpdateOf([{ ...plain, sops: { version: '3.10.2' } }], []).pass).toBe(true);
   expect(matchers.toBeSafeUpdateOf([plain], []).pass).toBe(false);

@@ -23,7 +23,8 @@ describe('a Terminating claim', () => {
     ['stops the update of an app', app(), app(LARGER), ['claim-terminating']],
     ['leaves the update of a database to its controller', database(), database(LARGER), []],
   ])('%s', (_, before, after, errors) => {
-    const { findings } = planOf({ ...beside(deployed(before), ...CLAIMS), manifests: manifestsOf(after) }, { allow: [] });
+    const { findings } =
+      planOf({ ...beside(deployed(before), ...CLAIMS), manifests: manifestsOf(after) }, { allow: [] });
     expect(findings.filter(({ severity }) => severity === 'error').map(({ rule }) => rule)).toEqual(errors);
   });
 

@@ -140,7 +140,8 @@ describe('a derived entry without a secret is a plain variable:', () => {
     ['jdbc', 'jdbc:mysql://10.1.1.1:3306/blog', Connection.mysql({ ...server, database: 'blog' })],
     ['sslmode', 'prefer', managed],
     ['ca-file', '/bindings/postgresql/ca.crt', Connection.postgresql({ ...verified, ca })],
-    ['uri', 'postgresql://iam@10.1.1.1:5432', Connection.postgresql({ host: '10.1.1.1', entries: { username: 'iam' } })],
+    ['uri', 'postgresql://iam@10.1.1.1:5432',
+      Connection.postgresql({ host: '10.1.1.1', entries: { username: 'iam' } })],
     ['database', '0', Connection.redis(server)],
   ])('%s is %s', (entry, value, target) => {
     const chart = aChart();

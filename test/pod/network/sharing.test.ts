@@ -130,7 +130,8 @@ describe('a client in a private network', () => {
     ['jobs-primary', 'jobs', (chart) => aKeyValueStore(chart).endpoint],
   ])('reaches the pods of %s through a load balancer', (service, policy, target) => {
     const chart = aTeam();
-    new Exposure(chart, 'vpn', { target: target(chart), expose: Expose.loadBalancer({ sourceRanges: ['10.8.0.0/16'] }) });
+    const expose = Expose.loadBalancer({ sourceRanges: ['10.8.0.0/16'] });
+    new Exposure(chart, 'vpn', { target: target(chart), expose });
 
     const { selector, ports: [{ port, targetPort }] } = objectOf(chart, 'Service', service).spec;
     expect(objectOf(chart, 'Service', `${service}-lb`).spec).toMatchObject({ selector, ports: [{ port, targetPort }] });

@@ -102,18 +102,27 @@ test('an app that has crashed in a failover of its database causes no long wait'
 });
 
 test.each([
-  ['failed: statuscode: 404', 2, 'waiting'],
-  ['failed: statuscode: 404', 60, 'done'],
-  ['failed: statuscode: 503', 2, 'done'],
-  ['failed: context deadline exceeded', 2, 'done'],
-  ['errored: executable file not found', 2, 'done'],
-])('a ready container with the liveness result "%s" of %d s ago is %s', (result, seconds, state) => {
+  ['Liveness probe failed: statuscode: 404', 2, 'waiting'],
+  ['Liveness probe failed: statuscode: 404', 60, 'done'],
+  ['Liveness probe failed: statuscode: 503', 2, 'done'],
+  ['Liveness probe failed: context deadline exceeded', 2, 'done'],
+  ['Liveness probe failed: sh: 1: curl: not found', 2, 'waiting'],
+  ['Liveness probe errored: executable file not found', 2, 'done'],
+  ['Readiness probe failed: statuscode: 401', 1, 'waiting'],
+  ['Readiness probe failed: statuscode: 404', 2, 'done'],
+  ['Readiness probe failed: statuscode: 503', 1, 'done'],
+  ['Container app failed liveness probe', 20, 'waiting'],
+  ['Container app failed liveness probe', 100, 'done'],
+])('a container that has run for 100 s and been ready for 2 s, with "%s" %d s ago, is %s', (message, age, state) => {
   const event = {
     apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
-    reason: 'Unhealthy', message: `Liveness probe ${result}`, lastTimestamp: ago(seconds),
+    reason: message.startsWith('Container') ? 'Killing' : 'Unhealthy', message, lastTimestamp: ago(age),
   };
+  const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: ago(2) }];
+  const live = LIVE.map((one) =>
+    one.metadata.uid === 'app-0' ? { ...one, status: { ...one.status, conditions } } : one);
 
-  expect(diagnosisOf([...LIVE, event])?.state ?? 'done').toBe(state);
+  expect(diagnosisOf([...live, event])?.state ?? 'done').toBe(state);
 });
 
 test('a note doesn\'t make a pod done that isn\'t ready', () => {

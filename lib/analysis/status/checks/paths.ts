@@ -25,14 +25,17 @@ const MISSING = anyOf(
 );
 const LOCKED = /already locked|is locked|(held|locked|in use|opened) by another|\block\b.*temporarily unavailable/i;
 const SQLITE = /unable to open (the )?database|SQLITE_CANTOPEN|readonly database/i;
+/** In `failed to create server: open /a`, the path belongs to another operation. */
 const UNWRITABLE = anyOf(
   /(not|n't|must be|needs to be) writ(e)?able|write (access|permission)/, SQLITE,
-  /(cannot|can't|could not|couldn't|unable to|failed to) (create(?! (\w+ )+from )|write)/,
+  /(cannot|can't|could not|couldn't|unable to|failed to) (create(?! (\w+ )+from |[^/]*: \w[^/]*\/)|write)/,
 );
 /** The kernel's reason overrules the words of the app. Java reports each as a FileNotFoundException. */
 const OTHER_REASON = /too many open files|input\/output error|stale file handle|name too long|\(is a directory\)/i;
 /** The program in these errors exists. It lacks a library or its interpreter. */
 const OF_LOADER = /loading shared librar|\(required by |symbol not found|^exec \/|bad interpreter/;
+/** A socket is missing until its server runs, whatever is mounted. */
+const OF_SOCKET = /\bconnect\(\)|\bconnect ENOENT|\bdial unix/;
 /** The kernel and the node provide these, so no prop changes them. */
 const OF_NODE = /^\/(proc|sys|dev(?!\/shm))(\/|$)|docker\.sock$/;
 const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
@@ -250,7 +253,7 @@ function unwritable(context: ContainerContext, access: Access): Solution[] {
 }
 
 function missing(context: ContainerContext, { line, path, mount }: Access): Solution[] {
-  if (OF_LOADER.test(line)) {
+  if (OF_LOADER.test(line) || OF_SOCKET.test(line)) {
     return [];
   }
   const ofCode = mountsIn(context).find((one) => one.path === context.container.workingDir || APP_ROOT.test(one.path));
@@ -277,7 +280,8 @@ function missing(context: ContainerContext, { line, path, mount }: Access): Solu
     return [adviseProp(context, 'files', `the file is mounted at ${elsewhere.path}: mount it at ${path}`)];
   }
   const setting = settingsIn(context).find(({ value }) => mentions(value, path));
-  if (CONFIGURATION.test(path) && /no such|ENOENT|file|exist/i.test(line)) {
+  // sed couldn't edit a mounted file
+  if (CONFIGURATION.test(path) && /no such|ENOENT|file|exist/i.test(line) && !line.startsWith('sed:')) {
     const advice = `nothing is mounted at ${path}: add the file${setting ? `, or correct ${setting.source}` : ''}`;
     const source =
       /\.(pem|key)$|secrets/.test(path) ? 'FileSource.secret(<secret>, \'<key>\')' : 'FileSource.local(\'<file>\')';
@@ -295,5 +299,6 @@ export function hiddenBy(context: ContainerContext, { kind, path: folder }: Moun
   }
   const what = kind === 'claim' ? kind : 'volume';
   return adviseProp(context, 'volumes', `the ${what} at ${folder} starts empty, and hides `
-    + 'the image\'s files there: mount it only at the folder that the app writes to, or fill it in an init container');
+    + 'the image\'s files there: if the missing file is one of these, '
+    + 'mount it only at the folder that the app writes to, or fill it in an init container');
 }

@@ -17,8 +17,10 @@ const NEEDS_ROOT = anyOf(
   /^((user|group)(add|mod)|add(user|group)): .*(denied|lock|read-only)/,
   /(must|has to|needs to) (be )?(run |started )?(as )?root|only root|no new privileges|drop privilege as nonroot/,
 );
+const FULL_HEAP =
+  /heap out of memory|\bOutOfMemoryError($|: (Java heap|GC overhead|.*buffer))|\bMemoryError|Perhaps out of memory/;
 const REFUSALS: [error: RegExp, explain: (context: ContainerContext, line: string) => Solution[]][] = [
-  [/heap out of memory|\bOutOfMemoryError(?!.*(thread|-XX|Metaspace))(:|$)|\bMemoryError|Perhaps out of memory/, heap],
+  [FULL_HEAP, heap],
   [/exec format error/i, format],
   [NEEDS_ROOT, root],
   [/(?<!\bdo ?)(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
@@ -73,7 +75,7 @@ function notRoot(context: ContainerContext): Solution[] {
 }
 
 function capability(context: ContainerContext): Solution[] {
-  const advice = 'keep the capability that the program is marked with';
+  const advice = 'keep the capability that the program is marked with, which getcap prints: this one is the most common';
   return isRestricted(context) && !context.container.securityContext.capabilities?.add
     ? [setProp(context, 'security.capabilities', '[Capability.NET_BIND_SERVICE]', advice)] : [];
 }
@@ -97,7 +99,7 @@ function takenPort(context: ContainerContext, line: string): Solution[] {
   const others = neighboursOf(pod, container);
   const other = others.find(({ ports, command, args, env }) =>
     mentions(JSON.stringify([ports, command, args, env]), String(port)))
-    ?? (others.length === 1 ? others[0] : undefined);
+    ?? (others.length === 1 && !others[0].ports?.length ? others[0] : undefined);
   const advice = `${container.name} shares its ports with the container ${other?.name}: let one listen on another port`;
   return other && !/\bunix\b|\.sock\b/.test(line) ? [{ prop: 'sidecars', advice }] : [];
 }

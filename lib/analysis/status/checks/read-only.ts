@@ -11,7 +11,7 @@ export const WEB_ROOT = /^\/(var|srv)\/www$|\/(html|htdocs|public|wwwroot|webapp
 const OF_IMAGE = anyOf(
   /^\/$|^\/(etc|bin|sbin|lib|usr\/(local\/)?(bin|sbin|lib|etc))(\/|$)|^\/[^/]+\.\w+$/,
   /^\/(app|opt|srv|usr|var|var\/lib|home|usr\/src\/\w+|opt\/[^/]+)$/, WEB_ROOT,
-  /\/(node_modules|(site|dist)-packages)(?!.*\/\.cache)(\/|$)/,
+  /\/(node_modules|(site|dist)-packages)(?!.*\/\.cache)(\/|$)/, /^\/var\/(lib|cache)\/(apt|dpkg|apk|rpm|dnf|yum)(\/|$)/,
 );
 /** A program that writes to one entry of such a folder usually writes to others. */
 const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/.]+(?=\/|$)|^\/(data|config)(?=\/)/;

@@ -7,8 +7,9 @@ import type { Clue } from './clue';
 import { entryFor, passEntries, serverMeant } from './servers';
 import { settingsIn } from './settings';
 
-/** Without the codes of errors, which look the same. */
-const NAME = /(?<![\w/.-])(?!ERR?_|E_|SQLITE_|\w*(?:NOT_FOUND|ERROR)\b)[A-Z][A-Z\d]*(?:_+[A-Z\d]+)+(?![\w/(-]|\.\w)/g;
+const NAME = /(?<![\w/.-])[A-Z][A-Z\d]*(?:_+[A-Z\d]+)+(?![\w/(-]|\.\w)/g;
+/** The codes of errors look like names. */
+const ERROR_CODE = /\b((ERR?|E|SQLITE|INVALID|FAILED|MISSING)_\w+|\w+_(FOUND|ERROR|FAILED|DENIED))\b/g;
 /** A single word is a name only where the line says so. Levels are written in capitals too. */
 const SHORT_NAME = new RegExp([
   /(?<=(?:[Vv]ar(?:iable)?s?:?|KeyError:|not found:) \W{0,2})[A-Z]{3,}\b/,
@@ -32,7 +33,7 @@ export function checkVariable(context: ContainerContext, clue: Clue): Solution[]
   const trace = clue.nearby.join('\n');
   const isOfDict = /KeyError/.test(line) && /File "/.test(trace) && !/environ|\bos\b|KeyError\(key/.test(trace);
   const isOtherName = OF_CODE.test(line) || OF_SCHEMA.test(line) || isOfDict;
-  const names = isOtherName ? [] : [...new Set(line.match(NAME) ?? line.match(SHORT_NAME))];
+  const names = isOtherName ? [] : [...new Set(line.replace(ERROR_CODE, '').match(NAME) ?? line.match(SHORT_NAME))];
   if (names.length === 0 || !(UNSET.test(line) || INVALID.test(line))) {
     return rejectedValue(context, line);
   }
@@ -55,8 +56,10 @@ export function checkVariable(context: ContainerContext, clue: Clue): Solution[]
 /** An error that quotes the value of one variable is about that variable. */
 function rejectedValue(context: ContainerContext, line: string): Solution[] {
   const isRejection = INVALID.test(line) || /unknown (?!database|host)|NumberFormat/i.test(line);
+  // in `invalid password for user "admin"`, the value only says where the error is
+  const text = line.replace(/\b(for|in|of) (\w+ )?(['"]).*?\3/g, '');
   const quoted = (isRejection ? settingsIn(context) : []).filter(({ variable, value }) =>
-    variable !== undefined && /^[^/].+/.test(value) && [`'${value}'`, `"${value}"`].some((one) => line.includes(one)));
+    variable !== undefined && /^[^/].+/.test(value) && [`'${value}'`, `"${value}"`].some((one) => text.includes(one)));
   const advice = `the app rejects the value of ${quoted[0]?.variable}: correct it`;
   return quoted.length === 1 ? [adviseProp(context, 'env', advice)] : [];
 }

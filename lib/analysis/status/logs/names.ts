@@ -10,7 +10,7 @@ const PATH = new RegExp([
 const NO_OPERAND = new RegExp([
   /^\/(\S+\.sh|\S*bin\/\S+): (?=.*\w\W?: )/,
   /(?<=\b(found|defined) in )(file )?\W?\/\S+\w\.\w{2,}(?![\w/])/,
-  /\b(GET|POST|PUT|HEAD) \/\S*/,
+  /(\b(GET|POST|PUT|HEAD)|^Not Found:) \/\S*/,
 ].map(({ source }) => source).join('|'), 'g');
 /** `db:5432`, `db port 5432`, `"db" (10.0.0.1), port 5432`, `host='db', port=5432`, `('db', 5432)`. */
 const HOST = /(?<![\w.-])([a-z][\w.-]*|\d+(?:\.\d+){3}|\[[\da-f:]+\]|::1)/;

@@ -8,7 +8,7 @@ import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { excerptOf, isError, redacted } from '../logs/log-lines';
 import { LogReading, readLog, readingOf } from '../logs/read-log';
 import { guesses, isApp, isOfUser } from '../solutions';
-import { ContainerContext, containerEvents } from './pod-state';
+import { ContainerContext, containerEvents, isReady } from './pod-state';
 import { DEFAULT_PATHS, REFUSED, probeSolutions, rejectionIn } from './probe-solutions';
 
 /** How long a probe is rejected before that is a failure. Some servers respond with 404 on their real path until the app is loaded. */
@@ -17,6 +17,8 @@ const REJECTED_SECONDS = { usually: 20, whileLoading: 90 };
 const START_SECONDS = 10;
 const REJECTED =
   /statuscode: 4(?!08|25|29)\d\d|HTTP response to HTTPS|not look like a TLS|malformed HTTP|executable file not found|does not implement the grpc/;
+/** The shell of a probe lacks a program. */
+const NO_PROGRAM = /sh: .*: (command )?not found/;
 
 /** Diagnoses a container that runs, and doesn't pass its probes. */
 export function probeProblem(context: ContainerContext): Diagnosis | undefined {
@@ -26,8 +28,8 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
     return undefined;
   }
   if (status.ready) {
-    return container?.livenessProbe && rejectsLiveness(context)
-      ? { ...failedProbe(context, readLog(context), 'liveness'), state: 'waiting' } : undefined;
+    const failing = container && failingProbeOfReady(context);
+    return failing && { ...failedProbe(context, readLog(context), failing), state: 'waiting' };
   }
   const startedAt = timeOf(status.state.running.startedAt);
   if (view.secondsSince(startedAt) < START_SECONDS) {
@@ -48,19 +50,31 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
   // the kubelet stops repeating an Event after a while, so only its first time counts
   const rejectedFor = REJECTED.test(event?.message) ? view.secondsSince(Math.max(since, timeOf(event!.firstTimestamp))) : 0;
   const isRejected = rejectedFor >= REJECTED_SECONDS[mayBeLoading ? 'whileLoading' : 'usually'];
-  const isOverdue = kind === 'readiness' && view.secondsSince(Math.max(since, unreadySince(context))) > workload.spec.progressDeadlineSeconds;
+  const isOverdue = kind === 'readiness' && view.secondsSince(Math.max(since, readinessChangedAt(context))) > workload.spec.progressDeadlineSeconds;
   return { ...failedProbe(context, log, kind), state: failedIf(isRejected || isOverdue) };
 }
 
-/** A container stays ready until its liveness probe kills it. A timeout or a 503 may pass, unlike a 404. */
-function rejectsLiveness(context: ContainerContext): boolean {
-  const { view, container: { livenessProbe }, status } = context;
-  const event = failureOf(context, 'liveness');
-  const { periodSeconds = 10, timeoutSeconds = 1 } = livenessProbe;
-  // a probe that has "errored" kills nothing
-  return event !== undefined && /probe failed/.test(event.message) && REJECTED.test(event.message)
-    && lastSeen(event) >= timeOf(status.state.running.startedAt)
-    && view.secondsSince(lastSeen(event)) <= periodSeconds + timeoutSeconds;
+/** A container stays ready until a probe has failed several times, and during the grace period of a kill. */
+function failingProbeOfReady(context: ContainerContext): string | undefined {
+  const startedAt = timeOf(context.status.state.running.startedAt);
+  const isBeingKilled = containerEvents(context, 'Killing')
+    .some((event) => /failed liveness probe/.test(event.message) && lastSeen(event) > startedAt);
+  if (isBeingKilled || rejectsProbe(context, 'liveness', startedAt)) {
+    return 'liveness';
+  }
+  // these times have whole seconds, and a rejection may have preceded the success
+  const afterReady = Math.max(startedAt, readinessChangedAt(context)) + 1000;
+  return isReady(context.pod) && rejectsProbe(context, 'readiness', afterReady) ? 'readiness' : undefined;
+}
+
+/** Whether the latest run of a probe was rejected. A timeout or a 503 may pass, unlike a 404. */
+function rejectsProbe(context: ContainerContext, kind: string, since: number): boolean {
+  const event = failureOf(context, kind);
+  const { periodSeconds = 10, timeoutSeconds = 1 } = context.container[`${kind}Probe`] ?? {};
+  // a probe that has "errored" changes nothing
+  return event !== undefined && /probe failed/.test(event.message)
+    && (REJECTED.test(event.message) || NO_PROGRAM.test(event.message))
+    && lastSeen(event) >= since && context.view.secondsSince(lastSeen(event)) <= periodSeconds + timeoutSeconds;
 }
 
 /** Explains the failures of a container's `startup`, `readiness` or `liveness` probe. */
@@ -113,7 +127,7 @@ function hasFaultAfter(
     || (solutions.length > 0 && readingOf(context, rest, false).solutions.length > 0);
 }
 
-function unreadySince({ pod }: ContainerContext): number {
+function readinessChangedAt({ pod }: ContainerContext): number {
   return timeOf(pod.status.conditions?.find(({ type }: any) => type === 'Ready')?.lastTransitionTime);
 }
 

@@ -9,17 +9,19 @@ def is_empty(folder):
   return os.access(folder, os.R_OK | os.X_OK) and all(
     entry.name == 'lost+found' or entry.is_dir(follow_symlinks=False) and is_empty(entry)
     for entry in os.scandir(folder))
-for folder in filter(is_empty, sys.argv[1:]):
-  sys.exit('error: restoreFrom is set, but the volume %s has no files. If its claim lacks a dataSource, delete the '
-    'StatefulSet and that claim, and apply the claims first. If the snapshot is empty, remove restoreFrom'
-    % os.path.basename(folder))
+folders = sys.argv[1:]
+if folders and all(map(is_empty, folders)):
+  sys.exit('error: restoreFrom is set, but the volume %s has no files. If the claims lack a dataSource, delete them '
+    'and the StatefulSet, and apply the claims first. If the snapshot is empty, remove restoreFrom'
+    % os.path.basename(folders[0]))
 `;
 
 /**
- * Returns the init container that keeps a member from starting on an empty volume during a restore from snapshots.
+ * Returns the init container that keeps a member from starting on empty volumes during a restore from snapshots.
  *
  * A StatefulSet that is applied before the restored claims creates empty claims with their names. A pod has no right
- * to read its claims, so the files decide. It has the `resources` of the app, to which an init container adds nothing.
+ * to read its claims, so the files decide. One empty volume beside others proves nothing, because an app may not use
+ * it yet. The container has the `resources` of the app, to which an init container adds nothing.
  */
 export function restoreCheck(scope: Construct, volumes: string[], { resources }: ContainerOptions): HelperOptions {
   const mounts = [...volumes].sort().map((volume) => ({ volume, path: `${VOLUMES}/${volume}`, readOnly: true }));

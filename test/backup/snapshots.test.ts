@@ -127,7 +127,7 @@ describe('the check of restored claims', () => {
     expect(initOf(Chart.of(database))[0].command.at(-1)).toBe('/restored/data');
   });
 
-  testWithPython('fails until each volume has a file', () => {
+  testWithPython('fails until any volume has a file', () => {
     const folder = mkdtempSync(`${tmpdir()}/restored-`);
     const [program, ...args] = initOf(anApp({ restoreFrom }))[0].command.map((word: string) => word.replace(/^\/restored/, folder));
     ['data/lost+found', 'data/sub', 'logs'].forEach((path) => mkdirSync(`${folder}/${path}`, { recursive: true }));
@@ -137,7 +137,7 @@ describe('the check of restored claims', () => {
       return [status, /the volume (\w+) has no files/.exec(stderr)?.[1]];
     });
     rmSync(folder, { recursive: true });
-    expect(results).toEqual([[1, 'data'], [1, 'logs'], [0, undefined]]);
+    expect(results).toEqual([[1, 'data'], [0, undefined], [0, undefined]]);
   });
 });
 

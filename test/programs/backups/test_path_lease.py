@@ -130,6 +130,32 @@ class PathWithLease(LeaseTest):
             self.sites.elapse(30)
             self.assertEqual('new', self.file.content['holder'])
 
+    def test_stays_with_its_holder_if_the_file_is_lost_beside_a_copy_and_an_earlier_holder(self):
+        self.owner.status['data']['backup.success'] = json.dumps({'at': 3601, 'location': self.owner.lease().location})
+        holder = self.sites.replace_all()
+        self.assertEqual('', wait_of(holder))
+        others = [self.owner, self.observing(copy_of=holder)]
+        self.sites.running = [*others, holder]
+        self.sites.elapse(30)
+        for self.file.content in (None, {'holder': 1}):
+            self.assertTrue(all(attempt(site) for site in others for attempt in (refusal, wait_of)))
+            self.sites.elapse(LONG)
+            self.assertEqual('', refusal(holder))
+
+    def test_is_free_if_nobody_replaces_a_lost_file(self):
+        for attempt in (wait_of, refusal):
+            site = self.observing()
+            self.sites.running, self.file.content = [site], None
+            self.sites.elapse(150)
+            self.assertIn('is observed', attempt(site))
+            self.sites.elapse(60)
+            self.assertEqual('', attempt(site))
+
+    def test_is_renewed_without_the_config_map_whose_absence_a_new_pod_reports(self):
+        self.owner.api_error = 404
+        self.assertIn('is in use', wait_of(self.observing()))
+        self.assertIn('apply the manifests again', refusal(self.owner))
+
     def test_gets_one_write_in_an_interval_from_three_members(self):
         self.owner.restart(members=3)
         self.sites.elapse(30)

@@ -11,7 +11,7 @@ from typing import Callable, Optional
 
 from ..common import kube_api
 from ..common.log_once import LogOnce
-from .path_lease import OWN, Lease, LeaseFile, View
+from .path_lease import LOST, OWN, Lease, LeaseFile, View
 
 RENEW_SECONDS, OBSERVE_SECONDS = 30, 10
 # Four missed renewals: longer than the restart of a single member.
@@ -77,12 +77,15 @@ class LeaseKeeper:
         view = View(status, lease.seen_in(status), lease.read())
         # the UIDs differ if the ConfigMap was replaced while this process ran, which no copy can claim
         is_held = view.lease is not None and view.lease['holder'] in (lease.uid, self.uid)
+        was_held = view.seen.get('beat') == OWN
         if view.lease and is_held:
             self.renew(lease, view.lease)
-            if view.seen.get('beat') != OWN:
+            if not was_held:
                 lease.record(OWN)
-        elif not view.lease and (view.seen.get('beat') == OWN or has_backed_up(status, lease.location)):
+        elif not (view.lease or view.misses_other_lease()) and (was_held or has_backed_up(status, lease.location)):
             lease.take()
+        elif was_held:
+            lease.record(LOST)
         else:
             self.observe(lease, view)
         self.uid = lease.uid
@@ -100,9 +103,10 @@ class LeaseKeeper:
         if beat != self.beat or not view.seen:
             self.beat, self.since = beat, time.monotonic()
         needed = SILENT_SECONDS if view.lease else SILENT_WITHOUT_LEASE_SECONDS
+        is_observed = view.seen == {'beat': beat, 'silent': False} or view.misses_other_lease()
         if not view.seen:
             lease.record(beat)
-        elif view.seen == {'beat': beat, 'silent': False} and time.monotonic() - self.since >= needed:
+        elif is_observed and time.monotonic() - self.since >= needed:
             lease.record(beat, silent=True)
 
     def hibernates(self) -> bool:

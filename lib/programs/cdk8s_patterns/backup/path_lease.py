@@ -22,8 +22,10 @@ from . import backup_status, path_history
 FILE = 'lease.json'
 # Annotations of the status ConfigMap: what this cluster has seen, and the user's decision.
 SEEN, TAKE_OVER = 'cdk8s-patterns/lease-seen', 'cdk8s-patterns/take-over'
-# Recorded in place of a beat while this cluster holds the lease.
-OWN = 'own'
+# Recorded in place of a beat while this cluster holds the lease, and when another one has taken it.
+OWN, LOST = 'own', 'lost'
+# Begins the beat of a path without a lease.
+NO_LEASE = 'after '
 # For the write of a cluster that has taken the lease at the same time.
 SETTLE_SECONDS = 2
 # A Job waits five minutes for the result of the observation.
@@ -57,6 +59,11 @@ class View(NamedTuple):
     seen: dict
     lease: Optional[dict]
 
+    def misses_other_lease(self) -> bool:
+        """Whether the lease of another cluster was deleted or damaged. If that cluster runs, it replaces the file."""
+        beat = self.seen.get('beat', OWN)
+        return not self.lease and beat != OWN and not beat.startswith(NO_LEASE)
+
 
 class Lease:
     def __init__(self, config: dict, file: LeaseFile, uid: Optional[str] = None) -> None:
@@ -74,7 +81,7 @@ class Lease:
         view = self.view()
         if not self.is_own(view.lease):
             check_history()
-            if view.lease:
+            if view.lease or view.misses_other_lease():
                 self.check_free(view, may_force)
             self.take()
 
@@ -93,7 +100,7 @@ class Lease:
         try:
             view = self.view()
             if not self.is_own(view.lease):
-                if view.lease or start.how == path_history.RECOVER:
+                if view.lease or view.misses_other_lease() or start.how == path_history.RECOVER:
                     self.check_free(view, may_force=True)
                 self.take()
         except OSError as error:
@@ -105,13 +112,14 @@ class Lease:
         lease = view.lease or {}
         subject = 'the backup path %s' % self.config['backup']['location']['path']
         where = ' in the namespace %s' % lease['namespace'] if 'namespace' in lease else ''
-        has_run = bool(view.seen) and view.seen['beat'] != self.beat_of(view.lease)
+        is_missing = view.misses_other_lease()
+        has_run = bool(view.seen) and not is_missing and view.seen['beat'] != self.beat_of(view.lease)
         if has_run:
-            state = 'was taken over by' if view.seen['beat'] == OWN else 'is in use by'
+            state = 'was taken over by' if view.seen['beat'] in (OWN, LOST) else 'is in use by'
             problem = '%s %s another cluster%s' % (subject, state, where)
         elif lease.get('hibernates'):
             problem = '%s belongs to a hibernating cluster%s' % (subject, where)
-        elif not view.seen.get('silent'):
+        elif is_missing or not view.seen.get('silent'):
             raise Undecided('%s was used by another cluster%s, and is observed for up to three minutes to see whether '
                             'that still runs: %s' % (subject, where, ENDS_BY_ITSELF))
         elif lease.get('host') == self.config['hosts'][0] and lease.get('namespace') != kube_api.read('namespace'):
@@ -155,7 +163,13 @@ class Lease:
 
     def status(self) -> dict:
         """An empty patch changes nothing, and needs only the permission with which all these pods report results."""
-        status = kube_api.call('PATCH', backup_status.path(self.config['name']), {}, kube_api.MERGE_PATCH)
+        try:
+            status = kube_api.call('PATCH', backup_status.path(self.config['name']), {}, kube_api.MERGE_PATCH)
+        except OSError as error:
+            if getattr(error, 'code', None) != 404:
+                raise
+            raise NotHeld('the ConfigMap %s-backup-status is missing, by which this cluster holds its backup path: '
+                          'apply the manifests again' % self.config['name']) from None
         self.uid = status['metadata']['uid']
         return status
 
@@ -178,7 +192,7 @@ class Lease:
         return lease is not None and lease['holder'] == self.uid
 
     def beat_of(self, lease: Optional[dict]) -> str:
-        return lease['beat'] if lease else 'after ' + self.file.newest()
+        return lease['beat'] if lease else NO_LEASE + self.file.newest()
 
 
 def annotations_of(status: dict) -> dict:

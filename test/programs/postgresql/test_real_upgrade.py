@@ -53,7 +53,8 @@ SEARCHED = """
     create function "Outer words"(text) returns tsvector immutable language plpgsql as 'begin return public.INNER_WORDS($1); end';
     create function wörter(text) returns tsvector immutable return inner_words($1);
     create function public.name(text) returns tsquery stable return to_tsquery($1);
-    create table towns (name text, path ltree, words tsvector) partition by list (name);
+    create domain document as tsvector;
+    create table towns (name text, path ltree, words tsvector, body document) partition by list (name);
     create table all_towns partition of towns default;
     create index trigrams on towns using gin (name gin_trgm_ops);
     create index nested on towns using gin ("Outer words"(name));
@@ -172,7 +173,8 @@ class RealUpgrade(unittest.TestCase):
                     for text in changed_answers.findings(self.primary, changes)]
         self.assertEqual([], named(changed_answers.REFUSED, 16, 17))
         self.assertEqual(['icu.counted libc.counted'], named(changed_answers.WARNED, 16, 17))
-        self.assertEqual(['icu.counted icu.towns.words', 'icu.composed libc.composed'], named(changed_answers.WARNED, 17, 18))
+        self.assertEqual(['icu.counted icu.towns.body icu.towns.words', 'icu.composed libc.composed'],
+                         named(changed_answers.WARNED, 17, 18))
         self.assertEqual(['icu.nested icu.trigrams icu.paths libc.paths'], named(changed_answers.REFUSED, 16, 18))
         self.assertRaisesRegex(OSError, 'trigrams.* would miss rows', upgrade_check.check, self.primary)
 

@@ -31,9 +31,11 @@ INDEXES = """
         array(select opcname from pg_opclass where oid = any (indclass)))
       from pg_index join pg_class c on c.oid = indexrelid
       where c.oid >= 16384 and relpersistence = 'p' and (indisvalid or relkind = 'I') and not relispartition"""
+# A domain has the output function of its base type, such as `tsvectorout`.
 VALUES = """
-    select format('%s.%I', attrelid::regclass, attname), concat(atttypid::regtype, ' ', pg_get_expr(adbin, adrelid))
-      from pg_attribute join pg_class c on c.oid = attrelid
+    select format('%s.%I', attrelid::regclass, attname),
+        concat_ws(' ', atttypid::regtype, left(typoutput::text, -3), pg_get_expr(adbin, adrelid))
+      from pg_attribute join pg_class c on c.oid = attrelid join pg_type t on t.oid = atttypid
         left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum) and attgenerated <> ''
       where c.oid >= 16384 and relkind in ('r', 'p') and relpersistence = 'p' and not relispartition and attnum > 0
     union all select oid::regclass::text, pg_get_viewdef(oid) from pg_class where relkind = 'm'

@@ -224,6 +224,8 @@ class Model(model.Model):
             self.world.violate('vote', why)
         if self.has_lost_majority():
             self.world.end(allowances.LOST_MAJORITY.name)
+        if self.start_empty(why):
+            return True
         if self.has_lost_seed():
             self.world.end(allowances.LOST_SEED.name)
         remedies = self.delete_queue, self.consume, self.scale_up, self.forget, self.give_up_second_cluster, self.replace, self.force_join
@@ -245,7 +247,14 @@ class Model(model.Model):
         """
         servers = self.broker.servers.values()
         has_data = any(server.data.khepri and server.metadata.number for server in servers)
-        return any(server.phase == JOINING for server in servers) and not has_data
+        return any(server.phase == JOINING and not server.pod.volume.deleted for server in servers) and not has_data
+
+    def start_empty(self, why: str) -> bool:
+        """Only if no member has received any of the cluster's metadata."""
+        has_data = any(server.data.khepri and server.metadata.number for server in self.broker.servers.values())
+        if has_data or 'delete all claims and pods' not in why:
+            return False
+        return all(map(self.delete_claim, list(self.world.cluster.pods)))
 
     def manually(self, command: str) -> bool:
         self.world.note('MANUAL ' + command)

@@ -11,6 +11,8 @@ MUTATIONS = [
              script='queue_loses_its_leader_in_a_scale_down', invariant='expectation'),
     Mutation('a bootstrap is permitted beside other claims', 'bootstrap_permit.py', 'if names == []', 'if names is not None',
              script='empty_member_beside_the_last_copies', invariant='bootstrap'),
+    Mutation('a joiner of a lost cluster is not named', 'decision.py', 'bootstrap_permit.advice(want, seen) or ',
+             '', script='all_data_is_lost_while_a_member_joins', invariant='expectation'),
     Mutation('a bootstrap needs no permission', SHELL, 'and not server.is_permitted', 'and False',
              script='last_copies_are_recalled_for_an_empty_member', invariant='bootstrap'),
     Mutation('a queue that keeps a stopped member names no way out', 'decision.py', ': if that lasts, scale up again', '',

@@ -292,6 +292,15 @@ def queue_loses_its_leader_in_a_scale_down(stage: Stage) -> Waits:
     stage.expect('rabbitmqctl delete_queue' in stage.why(), stage.why())
 
 
+def all_data_is_lost_while_a_member_joins(stage: Stage) -> Waits:
+    stage.fault('emptied_volume', on=1)
+    yield lambda: stage.pod(1).volume.data and stage.pod(1).volume.data.seed
+    for ordinal in (0, 2):
+        stage.fault('emptied_volume', on=ordinal)
+    yield 150
+    stage.expect('while orders-1 may have data' in stage.why(), stage.why())
+
+
 def recalled_members_find_no_node(stage: Stage) -> Waits:
     yield 15
     stage.apply(members=1)
@@ -303,6 +312,8 @@ def recalled_members_find_no_node(stage: Stage) -> Waits:
 ACCEPTED = ('the user accepts a loss',)
 SCALE_UP = ('scale up',)
 SCRIPTS = [
+    Script(all_data_is_lost_while_a_member_joins, manual=('replacement of a claim',), allowances=(LAST_COPY.name,),
+           seeds=2),
     Script(both_voters_lose_their_volumes, {'members': 5, 'old': 'removed'}, manual=('force-join',),
            allowances=ACCEPTED, seeds=2),
     Script(queue_loses_its_leader_in_a_scale_down, {'members': 1}, manual=('delete_queue',),

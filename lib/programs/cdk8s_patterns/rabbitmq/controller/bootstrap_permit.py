@@ -4,6 +4,7 @@ Members can't see claims. The rule ignores the declared number of members, which
 """
 from typing import Dict, List, Optional
 
+from ...engine.controller.diagnosis import listed, pod_problem
 from ...engine.controller.pods import claimed
 from ...engine.controller.state import Pod
 from ...engine.hooks import Step
@@ -33,6 +34,17 @@ def next_step(want: Want, seen: Seen) -> Optional[Step]:
     return 'wait', ('no member has data, but claims of removed members may have: scale up again, or start empty: '
                     'kubectl --namespace %s delete pvc %s'
                     % (seen['statefulset']['namespace'], ' '.join('data-' + name for name in names)))
+
+
+def advice(want: Want, seen: Seen) -> str:
+    """A member that began to join a lost cluster never boots. From outside, it looks like one with the last copy."""
+    names = seen.get('bootstrap_obstacles')
+    if not names or not all(name in want['members'] and name in seen['pods'] and not pod_problem(name, seen)
+                            for name in names):
+        return ''
+    return ('. No new cluster starts while %s may have data. Only if the other volumes are lost and no member ever '
+            'boots: delete all claims and pods, which loses all messages (docs/how-to/troubleshooting.md)'
+            % listed(names))
 
 
 def permit(host: str) -> None:

@@ -30,7 +30,8 @@ class Decisions(hooks.Engine[Want, Seen]):
 
     def heal(self, want: Want, seen: Seen) -> Step:
         silent = [name for name in want['members'] if seen['members'].get(name) is None]
-        reason = ': ' + unreachable(silent, seen) + membership.boot_advice(seen) if silent else ''
+        advice = bootstrap_permit.advice(want, seen) or membership.boot_advice(seen)
+        reason = ': ' + unreachable(silent, seen) + advice if silent else ''
         return bootstrap_permit.next_step(want, seen) or ('wait', 'the management API is unavailable' + reason)
 
     def healthy(self, member: Optional[Member]) -> bool:

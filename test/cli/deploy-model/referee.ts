@@ -29,7 +29,7 @@ export class Referee {
           && (isBroken(object) || contentOf(object) !== contentOf(after.get(idOf(object)))),
       })),
       ...broken('the run', {
-        'no result, and no reason': outcome.code === 2 && !/with --take-over$/.test(outcome.output),
+        'no result, and no reason': outcome.code === 2 && !/with --take-over$/.test(outcome.output.trimEnd()),
         'a sound source has failed': /^(Failed|Still waiting)/m.test(outcome.output) && !declared.all.some(isBroken),
         'a rollback has failed': outcome.output.includes('hasn\'t succeeded either'),
       }),

@@ -107,6 +107,14 @@ test.each([
   ['Liveness probe failed: statuscode: 503', 2, 'done'],
   ['Liveness probe failed: context deadline exceeded', 2, 'done'],
   ['Liveness probe failed: sh: 1: curl: not found', 2, 'waiting'],
+  ['Liveness probe failed: bash: line 1: /health.sh: No such file or directory', 2, 'waiting'],
+  ['Liveness probe failed: sh: 1: /health.sh: Permission denied', 2, 'waiting'],
+  ['Liveness probe failed: cat: /tmp/beat: No such file or directory', 2, 'done'],
+  ['Liveness probe failed: curl: (22) The requested URL returned error: 404', 2, 'waiting'],
+  ['Liveness probe failed: curl: (22) The requested URL returned error: 429', 2, 'done'],
+  ['Liveness probe failed: wget: server returned error: HTTP/1.1 401 Unauthorized', 2, 'waiting'],
+  ['Liveness probe failed: ERROR 404: Not Found.', 2, 'waiting'],
+  ['Liveness probe failed: Get "/login": stopped after 10 redirects', 2, 'waiting'],
   ['Liveness probe errored: executable file not found', 2, 'done'],
   ['Readiness probe failed: statuscode: 401', 1, 'waiting'],
   ['Readiness probe failed: statuscode: 404', 2, 'done'],
@@ -114,16 +122,39 @@ test.each([
   ['Container app failed liveness probe', 20, 'waiting'],
   ['Container app failed liveness probe', 100, 'done'],
 ])('a container that has run for 100 s and been ready for 2 s, with "%s" %d s ago, is %s', (message, age, state) => {
-  const event = {
-    apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
-    reason: message.startsWith('Container') ? 'Killing' : 'Unhealthy', message, lastTimestamp: ago(age),
-  };
-  const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: ago(2) }];
-  const live = LIVE.map((one) =>
-    one.metadata.uid === 'app-0' ? { ...one, status: { ...one.status, conditions } } : one);
-
-  expect(diagnosisOf([...live, event])?.state ?? 'done').toBe(state);
+  expect(stateAfter([[message, age]])).toBe(state);
 });
+
+test.each([
+  [110, 2, 'waiting'], [110, 110, 'done'], [500, 2, 'done'],
+])('a container that was killed %d s ago, and refused that probe %d s ago, is %s', (killed, refused, state) => {
+  const lastState = { terminated: { exitCode: 143, startedAt: ago(300), finishedAt: ago(101) } };
+
+  expect(stateAfter(
+    [['Container app failed liveness probe', killed], ['Liveness probe failed: connection refused', refused]],
+    ({ status }) => Object.assign(status.containerStatuses[0], { restartCount: 1, lastState }),
+  )).toBe(state);
+});
+
+test.each([[5, 'done'], [1, 'waiting']])('a request that passed 2 s ago, and got 404 %d s ago, is %s', (age, state) => {
+  expect(stateAfter(
+    [['Liveness probe failed: statuscode: 404', age]],
+    ({ spec: { containers: [main] } }) => main.livenessProbe.httpGet = main.readinessProbe.httpGet,
+  )).toBe(state);
+});
+
+/** Returns the state of an app that has been ready for 2 s. Each Event is a message and its age. */
+function stateAfter(events: [string, number][], change?: (pod: any) => unknown): string {
+  const original = LIVE.find(({ metadata }) => metadata.uid === 'app-0');
+  const pod = JSON.parse(JSON.stringify(original));
+  pod.status.conditions[0].lastTransitionTime = ago(2);
+  change?.(pod);
+  const reported = events.map(([message, age], i) => ({
+    apiVersion: 'v1', kind: 'Event', metadata: { name: `e${i}` }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
+    reason: message.startsWith('Container') ? 'Killing' : 'Unhealthy', message, lastTimestamp: ago(age),
+  }));
+  return diagnosisOf([...LIVE.filter((one) => one !== original), pod, ...reported])?.state ?? 'done';
+}
 
 test('a note doesn\'t make a pod done that isn\'t ready', () => {
   const moment = { restarts: 1, ran: 700, up: 15, isUnready: true };

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../../objects';
 import { componentOf } from '../../updates';
 import { UNREACHED, deadAddress } from '../checks/addresses';
@@ -17,8 +18,10 @@ const REJECTED_SECONDS = { usually: 20, whileLoading: 90 };
 const START_SECONDS = 10;
 const REJECTED =
   /statuscode: 4(?!08|25|29)\d\d|HTTP response to HTTPS|not look like a TLS|malformed HTTP|executable file not found|does not implement the grpc/;
-/** The shell of a probe lacks a program. */
-const NO_PROGRAM = /sh: .*: (command )?not found/;
+/** The shell of a probe can't run a program. */
+const NO_PROGRAM = /sh: .*: ((command )?not found|No such file|Permission denied)/;
+/** A rejection in the words of curl or wget, or a loop of redirects. */
+const NO_PAGE = /(returned error: (HTTP\S+ )?|ERROR )4(?!08|25|29)\d\d\b|stopped after \d+ redirects/;
 
 /** Diagnoses a container that runs, and doesn't pass its probes. */
 export function probeProblem(context: ContainerContext): Diagnosis | undefined {
@@ -56,25 +59,38 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
 
 /** A container stays ready until a probe has failed several times, and during the grace period of a kill. */
 function failingProbeOfReady(context: ContainerContext): string | undefined {
-  const startedAt = timeOf(context.status.state.running.startedAt);
-  const isBeingKilled = containerEvents(context, 'Killing')
-    .some((event) => /failed liveness probe/.test(event.message) && lastSeen(event) > startedAt);
-  if (isBeingKilled || rejectsProbe(context, 'liveness', startedAt)) {
-    return 'liveness';
-  }
+  const { pod, container: { livenessProbe, readinessProbe }, status: { state, lastState } } = context;
+  const startedAt = timeOf(state.running.startedAt);
   // these times have whole seconds, and a rejection may have preceded the success
   const afterReady = Math.max(startedAt, readinessChangedAt(context)) + 1000;
-  return isReady(context.pod) && rejectsProbe(context, 'readiness', afterReady) ? 'readiness' : undefined;
+  const isSameRequest = livenessProbe?.httpGet && isDeepStrictEqual(livenessProbe.httpGet, readinessProbe?.httpGet);
+  const failure = currentFailure(context, 'liveness', isSameRequest ? afterReady : startedAt);
+  const failsAgain = failure && lastState?.terminated && isKilledAfter(context, timeOf(lastState.terminated.startedAt));
+  if (isKilledAfter(context, startedAt) || failsAgain || isLasting(failure)) {
+    return 'liveness';
+  }
+  return isReady(pod) && isLasting(currentFailure(context, 'readiness', afterReady)) ? 'readiness' : undefined;
 }
 
-/** Whether the latest run of a probe was rejected. A timeout or a 503 may pass, unlike a 404. */
-function rejectsProbe(context: ContainerContext, kind: string, since: number): boolean {
+function isKilledAfter(context: ContainerContext, time: number): boolean {
+  return containerEvents(context, 'Killing')
+    .some((event) => /failed liveness probe/.test(event.message) && lastSeen(event) > time);
+}
+
+/** A timeout or a 503 may pass, unlike a 404. */
+function isLasting(failure: string | undefined): boolean {
+  return [REJECTED, NO_PROGRAM, NO_PAGE].some((pattern) => pattern.test(failure ?? ''));
+}
+
+/** Returns the kubelet's message if the latest run of a probe has failed. */
+function currentFailure(context: ContainerContext, kind: string, since: number): string | undefined {
   const event = failureOf(context, kind);
   const { periodSeconds = 10, timeoutSeconds = 1 } = context.container[`${kind}Probe`] ?? {};
   // a probe that has "errored" changes nothing
-  return event !== undefined && /probe failed/.test(event.message)
-    && (REJECTED.test(event.message) || NO_PROGRAM.test(event.message))
-    && lastSeen(event) >= since && context.view.secondsSince(lastSeen(event)) <= periodSeconds + timeoutSeconds;
+  if (event === undefined || !/probe failed/.test(event.message) || lastSeen(event) < since) {
+    return undefined;
+  }
+  return context.view.secondsSince(lastSeen(event)) <= periodSeconds + timeoutSeconds ? event.message : undefined;
 }
 
 /** Explains the failures of a container's `startup`, `readiness` or `liveness` probe. */

@@ -8,6 +8,7 @@ import subprocess
 from unittest import mock
 
 from backups.strict_store import StrictStore
+from cdk8s_patterns.backup.path_lease import Lease
 from cdk8s_patterns.valkey import resp
 from cdk8s_patterns.valkey.backup import jobs, restore
 from local_servers import KUBECTL, documented
@@ -130,6 +131,10 @@ class Restore(StoreTest):
     def test_a_backup_needs_no_volume_no_secret_and_no_other_object_of_its_path(self) -> None:
         self.start_with_keys(KEYS)
         store = StrictStore(self)
+        # the lease needs an API server, and test_backup.py has its cases
+        lease = mock.patch.multiple(Lease, require=mock.Mock(), before_bootstrap=lambda _, start: start)
+        lease.start()
+        self.addCleanup(lease.stop)
         for name in ('access-key-id', 'secret-access-key'):
             (self.folder / name).write_text('example')
         location = {'bucket': 'backups', 'region': 'auto', 'endpoint': store.endpoint, 'path': 'orders', 'pathStyle': True,

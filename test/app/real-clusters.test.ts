@@ -89,7 +89,7 @@ describe('detection of secrets in plain text', () => {
 
   test.each([
     { APP_SECRET_KEY: 'file:///run/secrets/key' }, { GF_SECURITY_ADMIN_PASSWORD: '$__file{/run/secrets/admin}' }, { DB_PASSWORD: '$(OTHER)' }, { MAX_TOKENS: '4k' },
-    { URL: 'postgres://app:$(PGPASSWORD)@db.example.com/app' }, { DSN: 'host=db passfile=/run/secrets/pgpass' },
+    { URL: 'postgres://app:$(PGPASSWORD)@localhost/app' }, { DSN: 'host=db passfile=/run/secrets/pgpass' },
   ])('accepts the variable %j', (env: any) => {
     expect(templateOf({ env, envFrom }).spec.containers[0].env).toEqual([...Object.entries(env).map(([name, value]) => ({ name, value })), HOME]);
   });

@@ -1,3 +1,5 @@
+// @engines all
+// @smoke
 import { UP } from './helpers/time-budgets';
 import { exec, get, list } from './helpers/cluster';
 import { engine, memberHost, memberPods } from './helpers/engine';

@@ -1,3 +1,5 @@
+// @engines all
+// @smoke
 import type { TimeBudget } from './helpers/time-budgets';
 import { KubeObject, get, waitFor } from './helpers/cluster';
 import { engine, replaced, settled } from './helpers/engine';

@@ -1,3 +1,4 @@
+// @engines main
 import { PARTITION_SECONDS } from './helpers/time-budgets';
 import { sleep } from './helpers/cluster';
 import { engine, settled } from './helpers/engine';

@@ -1,3 +1,4 @@
+// @engines main
 import { OUTAGE_BUDGET } from './helpers/time-budgets';
 import { apply, kubectl, waitFor } from './helpers/cluster';
 import { MEMBERS, engine, memberName, memberPods, noPods, replaced, scale, settled } from './helpers/engine';

@@ -1,3 +1,4 @@
+// @engines main
 import { engine, restore } from './helpers/engine';
 import type { Change } from './helpers/engine-under-test';
 import { gaps, print, scenario } from './helpers/scenario';

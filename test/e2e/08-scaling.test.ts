@@ -1,3 +1,4 @@
+// @engines main
 import { find } from './helpers/cluster';
 import { engine, memberName, restore, switchOver } from './helpers/engine';
 import { expectResized, resize } from './helpers/resize';

@@ -1,3 +1,5 @@
+// @engines all
+// @smoke
 import { changedObjects } from './helpers/apply-output';
 import { KubeObject, apply, kubectl, tryKubectl } from './helpers/cluster';
 import { engine, memberPods, restore } from './helpers/engine';

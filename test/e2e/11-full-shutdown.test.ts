@@ -1,3 +1,5 @@
+// @engines all
+// @smoke
 import { REJOINED } from './helpers/time-budgets';
 import { underBusyLoad } from './helpers/busy-nodes';
 import { FullStop, Stop, WRITABLE, deleted, expectRejoined, scaled, stopAll } from './helpers/full-shutdown';

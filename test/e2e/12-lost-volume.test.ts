@@ -1,3 +1,4 @@
+// @engines main
 import { LOST_VOLUME } from './helpers/time-budgets';
 import { Kill, KillResult, expectConfirmationNeeded, expectRecovery, killAll, standbysFirst, allAtOnce } from './helpers/kill-all';
 import { underBusyLoad } from './helpers/busy-nodes';

@@ -1,3 +1,4 @@
+// @engines main
 import { CATCHES_UP, PARTITION_SECONDS, UNREADY, NO_PAUSE } from './helpers/time-budgets';
 import { partitionReplica, expectNoPause } from './helpers/replica-partition';
 import { CLUSTER_TOOL } from './helpers/faults';

@@ -1,3 +1,4 @@
+// @engines main
 import { drain } from './helpers/drain';
 import { engine, memberPods, rollout, settled } from './helpers/engine';
 import { uncordon } from './helpers/faults';

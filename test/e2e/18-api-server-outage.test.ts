@@ -1,3 +1,5 @@
+// @engines main
+// @needs api-server
 import { API_OUTAGE_SECONDS, NO_PAUSE } from './helpers/time-budgets';
 import { NO_API_STOP, canStopApiServer } from './helpers/api-server';
 import { rowSummary } from './helpers/ledger';

@@ -1,3 +1,4 @@
+// @engines main
 import type { TimeBudget } from './helpers/time-budgets';
 import { KubeObject } from './helpers/cluster';
 import { engine } from './helpers/engine';

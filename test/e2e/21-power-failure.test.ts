@@ -1,3 +1,5 @@
+// @engines main
+// @needs power
 import { POWER_FAILURE } from './helpers/time-budgets';
 import { restartApp } from './helpers/start-app';
 import { MEMBERS, memberPods, settled } from './helpers/engine';

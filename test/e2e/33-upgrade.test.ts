@@ -1,3 +1,5 @@
+// @engines main postgresql-17
+// @needs(mysql-9.7) mysql-lenient
 import { apply, get, list, resetNamespaces, sleep } from './helpers/cluster';
 import { engine, memberPods, restore, rollout } from './helpers/engine';
 import { IS_DEFAULT_SERIES } from './engines/images';

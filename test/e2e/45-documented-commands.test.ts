@@ -1,3 +1,4 @@
+// @engines main
 import { settled } from './helpers/engine';
 import { documentedCommands, runDocumented } from './helpers/documented-commands';
 import { print, scenarioWhere } from './helpers/scenario';

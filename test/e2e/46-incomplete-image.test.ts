@@ -1,3 +1,4 @@
+// @engines main
 import { containersOf, podTemplateOf } from '../../lib/analysis/objects';
 import { apply, exec, kubectl, resetNamespaces, waitFor } from './helpers/cluster';
 import { engine, memberName, memberPods, restore, settled } from './helpers/engine';

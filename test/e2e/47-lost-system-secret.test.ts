@@ -1,3 +1,4 @@
+// @engines main
 import { SYSTEM_SECRET, entries } from './helpers/accounts';
 import { kubectl } from './helpers/cluster';
 import { withoutController } from './helpers/controller-outage';

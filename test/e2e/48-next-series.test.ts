@@ -1,3 +1,6 @@
+// @engines mysql-8.4 rabbitmq-4.2
+// @needs(mysql-8.4) mysql-9.7
+// @needs(rabbitmq-4.2) rabbitmq-4.3
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { exec } from './helpers/cluster';

@@ -1,3 +1,5 @@
+// @engines main
+// @needs kubelet
 import { engine, settled } from './helpers/engine';
 import { Ledger, rowSummary } from './helpers/ledger';
 import { CAN_LOSE_NODE, loseNodeOf } from './helpers/lost-node';

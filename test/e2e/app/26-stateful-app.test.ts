@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { PodManagementPolicy } from '../../../lib';
 import { isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { LISTENER, Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';

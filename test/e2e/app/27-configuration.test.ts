@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { AppConfig, AppSecret, FileSource, Variable, Worker } from '../../../lib';
 import { NAMESPACE, apply, exec, kubectl, list, run, waitFor } from '../helpers/cluster';
 import { documentedCommands } from '../helpers/documented-commands';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { Migration } from '../../../lib';
 import { KubeObject, get, isReady, kubectl, list, sleep, tryKubectl, waitFor } from '../helpers/cluster';
 import { restore, rollout } from '../helpers/engine';

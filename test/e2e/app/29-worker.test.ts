@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { Worker } from '../../../lib';
 import { kubectl, sleep, waitFor } from '../helpers/cluster';
 import { PodSignaller } from '../helpers/pod-signaller';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { OneOffJob, ScheduledJob } from '../../../lib';
 import { get, list, waitFor } from '../helpers/cluster';
 import { print, scenario } from '../helpers/scenario';

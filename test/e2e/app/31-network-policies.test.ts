@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { ApiObject } from 'cdk8s';
 import { Connection, ForeignWorkload, Health, Port, StatelessWebApp, Worker } from '../../../lib';
 import { NAMESPACE, OUTSIDE } from '../helpers/cluster';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { FileSource, Peer, StaticSite } from '../../../lib';
 import { exec, kubectl } from '../helpers/cluster';
 import { LOAD_LABELS, CLIENT } from '../helpers/load';

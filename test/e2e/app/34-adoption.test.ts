@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { FILE, FRONT, LEDGER, handwritten, fromLibrary, isAdopted } from './adoption';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 import { changedObjects } from '../helpers/apply-output';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { Chart, Size } from 'cdk8s';
 import { AwsEbsOptions, Health, PatternApp, Port, StatefulApp, StorageClass, Volume } from '../../../lib';
 import { NAMESPACE, apply, find, get, kubectl, waitFor } from '../helpers/cluster';

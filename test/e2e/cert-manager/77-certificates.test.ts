@@ -1,3 +1,7 @@
+// @engines main
+// @needs cert-manager
+// @needs(postgresql-18) test/e2e/pooler/pgbouncer.image readme postgresql-17
+// @set-up real/set-up.ts
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Chart } from 'cdk8s';

@@ -1,3 +1,6 @@
+// @engines postgresql-17
+// @needs cloudnative-pg
+// @set-up real/set-up.ts
 import { median } from '../../../bench/measure';
 import { apply, sleep } from '../helpers/cluster';
 import { expectNoLoss, rowSummary } from '../helpers/ledger';

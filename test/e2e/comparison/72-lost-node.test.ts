@@ -1,3 +1,6 @@
+// @engines postgresql-17
+// @needs cloudnative-pg kubelet
+// @set-up real/set-up.ts
 import { median } from '../../../bench/measure';
 import { NAMESPACE, kubectl } from '../helpers/cluster';
 import { cordon, uncordon } from '../helpers/faults';

@@ -1,3 +1,5 @@
+// @engines rabbitmq-4.3
+// @set-up real/set-up.ts
 import { apply, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { settled } from '../helpers/engine';
 import { scenario } from '../helpers/scenario';

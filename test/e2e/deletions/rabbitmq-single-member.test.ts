@@ -1,3 +1,5 @@
+// @engines rabbitmq-4.3
+// @set-up real/set-up.ts
 import { RabbitmqRemoval } from '../../../lib';
 import { apply, get, isReady, kubectl, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { scenario } from '../helpers/scenario';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { Size } from 'cdk8s';
 import { DatabaseEngine, PostgresVersion, ReplicatedDatabase } from '../../../lib';
 import { statusesOf } from '../../../lib/analysis/status';

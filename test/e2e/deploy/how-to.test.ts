@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 helm main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection, FileSource, Migration, OneOffJob } from '../../../lib';

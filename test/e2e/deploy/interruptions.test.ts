@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { Duration } from 'cdk8s';
 import { Rollout } from '../../../lib';
 import { Build, NO_PROGRAM, ON_TERMINAL, Project, inProject, shows, worker } from './project';

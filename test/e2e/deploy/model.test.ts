@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { statusesOf } from '../../../lib/analysis/status';
 import { contentOf, isBroken } from '../../cli/deploy-model/items';
 import { RECORD, World, play } from '../../cli/deploy-model/play';

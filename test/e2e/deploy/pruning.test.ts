@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { join } from 'node:path';
 import { ApiObject, App, Chart } from 'cdk8s';
 import { Expose, FileSource, Peer } from '../../../lib';

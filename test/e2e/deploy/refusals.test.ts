@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { writeFileSync } from 'node:fs';
 import { AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { Duration } from 'cdk8s';
 import { Connection, Health, Migration, OneOffJob, Peer, Rollout } from '../../../lib';
 import { PYTHON, REGISTRY_PORT } from '../../analysis/status/cases';

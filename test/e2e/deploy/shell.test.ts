@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { Size } from 'cdk8s';
 import { aBroker, aDatabase, aKeyValueStore, mysql, rabbitmq } from '../../given';
 import { NAMESPACE } from '../helpers/cluster';

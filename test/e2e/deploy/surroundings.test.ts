@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up deploy/set-up.ts
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiObject } from 'cdk8s';

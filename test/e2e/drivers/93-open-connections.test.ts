@@ -1,3 +1,7 @@
+// @engines main
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:drivers
+// @needs(postgresql-18) test/e2e/pooler/pgbouncer.image readme postgresql-17
+// @set-up real/set-up.ts
 import { IMAGES } from '../engines/images';
 import { KubeObject, exec, sleep, waitFor } from '../helpers/cluster';
 import { engine, rollout, settled } from '../helpers/engine';

@@ -1,3 +1,7 @@
+// @engines main
+// @needs snapshots
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { Health, StatefulApp, StorageClass, Volume, VolumeExpansion } from '../../../lib';
 import { NAMESPACE, apply, get, kubectl, resetNamespaces } from '../helpers/cluster';

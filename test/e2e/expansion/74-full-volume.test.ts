@@ -1,3 +1,6 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { Size } from 'cdk8s';
 import { StorageClass } from '../../../lib';
 import { apply, resetNamespaces, waitFor } from '../helpers/cluster';

@@ -1,3 +1,7 @@
+// @engines main
+// @needs helm
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { ImagePullPolicy, Metrics, ReplicatedWorkload, Worker } from '../../../lib';

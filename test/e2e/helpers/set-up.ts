@@ -12,7 +12,7 @@ export default async function setUp(): Promise<void> {
   if (await find(`storageclass/${POWER_CLASS}`)) process.env.E2E_CAN_CUT_POWER = 'yes';
   if (await find(`storageclass/${SHARED_CLASS}`)) process.env.E2E_HAS_SHARED_CLASS = 'yes';
   // with .ci/suite, a file starts the app only if it needs it. 01 measures this start
-  if (process.env.E2E_FILE && !process.env.E2E_FILE.startsWith('01-')) {
+  if (process.env.E2E === 'suite' && !process.env.E2E_FILES!.startsWith('01-')) {
     if (await isDiscarded()) await pullImages(engine.synth({}));
     return;
   }

@@ -1,3 +1,6 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { Size } from 'cdk8s';
 import { ClaimRetention } from '../../../lib';
 import { apply, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';

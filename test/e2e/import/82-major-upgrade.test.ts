@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 readme postgresql-17
+// @set-up real/set-up.ts
 import { exec, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { print, scenario } from '../helpers/scenario';
 import { SETTLED_SECONDS } from '../helpers/time-budgets';

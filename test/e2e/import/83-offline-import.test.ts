@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
+// @set-up real/set-up.ts
 import { randomUUID } from 'node:crypto';
 import { AppSecret, Connection, Peer, ReplicatedDatabase } from '../../../lib';
 import { kubectl, resetNamespaces, waitFor } from '../helpers/cluster';

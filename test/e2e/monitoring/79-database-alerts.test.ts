@@ -1,3 +1,7 @@
+// @engines postgresql-18 mysql-9.7
+// @needs prometheus
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { App, Chart, Duration } from 'cdk8s';
 import { HostSpread, Metrics, Peer, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, apply, isReady, resetNamespaces, waitFor } from '../helpers/cluster';

@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { deleteCertificate, doubt, putCertificate } from '../helpers/certificates';
 import { NAMESPACE, apply, waitFor } from '../helpers/cluster';
 import { engine, memberHosts, memberPods, restore, rolled } from '../helpers/engine';

@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { engine, memberPods, settled } from '../helpers/engine';
 import { expectNoLoss, rowSummary } from '../helpers/ledger';
 import { print, scenario } from '../helpers/scenario';

@@ -1,3 +1,5 @@
+// @engines mysql-9.7
+// @needs mysql-lenient
 import { DatabasePrivileges } from '../../../lib';
 import { apply, sleep, waitFor } from '../helpers/cluster';
 import { restore, rolled, settled, switchOver } from '../helpers/engine';

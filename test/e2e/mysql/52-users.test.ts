@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { DatabasePrivileges, DatabaseUser } from '../../../lib';
 import { apply, kubectl, waitFor } from '../helpers/cluster';
 import { restore, rollout, settled } from '../helpers/engine';

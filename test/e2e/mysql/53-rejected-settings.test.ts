@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { apply, list, sleep, waitFor } from '../helpers/cluster';
 import { memberPods, restore, settled } from '../helpers/engine';
 import { print, scenario } from '../helpers/scenario';

@@ -1,3 +1,5 @@
+// @engines mysql-9.7
+// @needs frameworks
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { NAMESPACE, apply, get, run, waitFor } from '../helpers/cluster';

@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { kubectl, waitFor } from '../helpers/cluster';
 import { engine, settled } from '../helpers/engine';
 import { runOperation } from '../helpers/operation';

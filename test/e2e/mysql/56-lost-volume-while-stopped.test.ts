@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { kubectl } from '../helpers/cluster';
 import { MEMBERS, noPods, scale, settled } from '../helpers/engine';
 import { expectNoLoss, rowSummary } from '../helpers/ledger';

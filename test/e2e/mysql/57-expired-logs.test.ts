@@ -1,3 +1,4 @@
+// @engines mysql-9.7
 import { get, kubectl, sleep } from '../helpers/cluster';
 import { engine, settled } from '../helpers/engine';
 import { cordon, uncordon } from '../helpers/faults';

@@ -1,3 +1,5 @@
+// @engines mysql-9.7
+// @needs s3
 import { RecoveryTarget } from '../../../lib';
 import { apply, kubectl, resetNamespaces } from '../helpers/cluster';
 import { settled } from '../helpers/engine';

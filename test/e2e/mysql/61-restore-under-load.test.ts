@@ -1,3 +1,5 @@
+// @engines mysql-9.7
+// @needs s3
 import { RecoveryTarget } from '../../../lib';
 import { apply, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';

@@ -1,3 +1,5 @@
+// @engines mysql-9.7
+// @needs s3
 import { RecoveryTarget } from '../../../lib';
 import { remountSecrets } from '../helpers/accounts';
 import { apply, createNamespaces, get, kubectl, waitFor } from '../helpers/cluster';

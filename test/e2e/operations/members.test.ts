@@ -1,3 +1,5 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
 import { NO_PAUSE } from '../helpers/time-budgets';
 import { apply, get, kubectl, sleep } from '../helpers/cluster';
 import { engine, memberName, memberPods, restore, rolled, switchOver } from '../helpers/engine';

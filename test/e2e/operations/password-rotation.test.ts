@@ -1,3 +1,5 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
 import { randomBytes } from 'node:crypto';
 import { Credentials, DatabasePrivileges } from '../../../lib';
 import { OWNER_SECRET, SYSTEM_SECRET, decoded, encoded, entries, patch, remountSecrets } from '../helpers/accounts';

@@ -1,3 +1,5 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
 import { OWNER_SECRET, SYSTEM_SECRET, canQuery, entries, ownerAccount } from '../helpers/accounts';
 import { UP } from '../helpers/time-budgets';
 import { apply, find, kubectl, list, sleep, waitFor } from '../helpers/cluster';

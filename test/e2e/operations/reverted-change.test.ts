@@ -1,3 +1,5 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
 import { apply, isReady, sleep } from '../helpers/cluster';
 import { MEMBERS, engine, memberPods, restore, rolled, settled } from '../helpers/engine';
 import type { AppOptions } from '../helpers/engine-under-test';

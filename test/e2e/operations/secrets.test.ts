@@ -1,3 +1,5 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
 import { Credentials, Database } from '../../../lib';
 import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch, remountSecrets } from '../helpers/accounts';
 import { NO_PAUSE } from '../helpers/time-budgets';

@@ -1,3 +1,5 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
 import { TimeBudget, NO_PAUSE } from '../helpers/time-budgets';
 import { get, kubectl, sleep } from '../helpers/cluster';
 import { MEMBERS, engine, memberName, restore, rolled, switchOver } from '../helpers/engine';

@@ -1,3 +1,6 @@
+// @engines postgresql-17
+// @needs cloudnative-pg
+// @set-up real/set-up.ts
 import type { Construct } from 'constructs';
 import { CloudNativePgDatabase, CloudNativePgDatabaseProps, DatabasePrivileges, Peer } from '../../../lib';
 import { changedObjects } from '../helpers/apply-output';

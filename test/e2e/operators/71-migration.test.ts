@@ -1,3 +1,6 @@
+// @engines postgresql-17
+// @needs cloudnative-pg
+// @set-up real/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { DatabasePrivileges, IDatabase, PatternDefaults, Peer, Stage } from '../../../lib';
 import { aDatabase, aWebApp } from '../../given';

@@ -1,3 +1,6 @@
+// @engines postgresql-17
+// @needs snapshots cert-manager prometheus cloudnative-pg
+// @set-up real/set-up.ts
 import { readFileSync } from 'node:fs';
 import { App, Chart, Duration, Size } from 'cdk8s';
 import { CloudNativePgDatabaseProps, DataImport, Metrics, PostgresVersion, StorageClass, Worker } from '../../../lib';

@@ -1,3 +1,6 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { Peer } from '../../../lib';
 import { KubeObject, get, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 readme postgresql-17
+// @set-up real/set-up.ts
 import { AppSecret, PostgresVersion, ServerTls } from '../../../lib';
 import { putCertificate } from '../helpers/certificates';
 import { apply, exec, resetNamespaces, waitFor } from '../helpers/cluster';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
+// @set-up real/set-up.ts
 import { apply, get, resetNamespaces, waitFor } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { scenario } from '../helpers/scenario';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/pooler/pgbouncer.image readme postgresql-17
+// @set-up real/set-up.ts
 import { median } from '../../../bench/measure';
 import { KubeObject, NAMESPACE, apply, exec, get, kubectl, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';

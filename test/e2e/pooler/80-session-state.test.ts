@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/pooler/pgbouncer.image readme postgresql-17
+// @set-up real/set-up.ts
 import { PoolMode } from '../../../lib';
 import { apply, resetNamespaces, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { REINITIALISED } from '../helpers/time-budgets';
 import { rowSummary } from '../helpers/ledger';
 import { print, scenario } from '../helpers/scenario';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs faketime readme postgresql-17
 import { FORCE_DELETED_GAP } from '../helpers/time-budgets';
 import { KubeObject } from '../helpers/cluster';
 import { memberName, replaced, restore, settled, switchOver } from '../helpers/engine';

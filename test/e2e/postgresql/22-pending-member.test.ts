@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { HostSpread } from '../../../lib';
 import { SCHEDULED, UPDATE_GAP } from '../helpers/time-budgets';
 import { memberName, restore, rolled, settled, switchOver } from '../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { EXTRA_SECONDS, FULL_SHUTDOWN, OUTAGE_BUDGET } from '../helpers/time-budgets';
 import { get, kubectl, list, waitFor } from '../helpers/cluster';
 import { MEMBERS, memberName, noPods, replaced, settled, switchOver } from '../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { REINITIALISED, FORCE_DELETED_GAP, GRACEFUL_GAP, LOCK_EXPIRY_GAP, TimeBudget } from '../helpers/time-budgets';
 import { KubeObject, exec } from '../helpers/cluster';
 import { MEMBERS, replaced, settled } from '../helpers/engine';

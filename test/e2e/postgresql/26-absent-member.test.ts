@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { get, kubectl, waitFor } from '../helpers/cluster';
 import { MEMBERS, settled } from '../helpers/engine';
 import { cordon, uncordon } from '../helpers/faults';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { exec, get, waitFor } from '../helpers/cluster';
 import { engine, settled } from '../helpers/engine';
 import { runOperation } from '../helpers/operation';

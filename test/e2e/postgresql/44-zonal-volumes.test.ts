@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs snapshots readme postgresql-17
 import { HostSpread } from '../../../lib';
 import { get, kubectl, list, sleep, waitFor } from '../helpers/cluster';
 import { MEMBERS, memberPods, settled } from '../helpers/engine';

@@ -1,3 +1,4 @@
+// @engines postgresql-17
 import { DatabasePrivileges } from '../../../lib';
 import { apply, exec, waitFor } from '../helpers/cluster';
 import { replaced, rolled, rollout, settled, switchOver } from '../helpers/engine';

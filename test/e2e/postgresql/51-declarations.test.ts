@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs django readme postgresql-17
 import { DatabasePrivileges, PostgresqlEngineProps } from '../../../lib';
 import { apply, exec, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { engine, memberPods, restore, rolled, rollout, settled } from '../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs postgresql-16 readme postgresql-17
 import { PostgresLogicalSlot, PostgresVersion } from '../../../lib';
 import { apply, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { engine, replaced, settled, switchOver } from '../helpers/engine';

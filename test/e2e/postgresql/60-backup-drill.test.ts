@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs s3 prometheus readme postgresql-17
 import { encoded, patch, remountSecrets } from '../helpers/accounts';
 import { apply, exec, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';

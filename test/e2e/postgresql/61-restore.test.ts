@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs s3 readme postgresql-17
 import { Credentials, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
 import { apply, exec, get, isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { settled } from '../helpers/engine';

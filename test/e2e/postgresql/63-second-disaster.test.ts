@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs s3 readme postgresql-17
 import { AppSecret, RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
 import { decoded, entries, remountSecrets } from '../helpers/accounts';
 import { apply, exec, find, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';

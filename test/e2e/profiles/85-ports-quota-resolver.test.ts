@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up real/set-up.ts
 import { NetworkPlugin, Peer } from '../../../lib';
 import { Traffic, trafficSummary } from '../app/traffic';
 import { apply, exec, get, kubectl, list, sleep, waitFor } from '../helpers/cluster';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 main readme postgresql-17
+// @set-up real/set-up.ts
 import { ClusterProfile } from '../../../lib';
 import { apply, exec, get, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
 import { HAS_STORE, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';

@@ -1,3 +1,6 @@
+// @engines main
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';

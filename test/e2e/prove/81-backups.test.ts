@@ -1,3 +1,7 @@
+// @engines postgresql-18 mysql-9.7 rabbitmq-4.3
+// @needs s3
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';

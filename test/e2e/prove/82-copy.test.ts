@@ -1,3 +1,7 @@
+// @engines main
+// @needs s3
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { NAMESPACE, OUTSIDE, apply, exec, get, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { engine, memberName } from '../helpers/engine';

@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { apply, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
 import { restore, rollout } from '../helpers/engine';
 import { deleteByForce } from '../helpers/faults';

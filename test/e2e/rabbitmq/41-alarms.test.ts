@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { restore } from '../helpers/engine';
 import { scenario } from '../helpers/scenario';
 import { underLoad } from '../helpers/under-load';

@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { queueReplicas } from '../../../lib/cli/prove/rabbitmq-api';
 import { find, get, isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { memberName, replaced, settled } from '../helpers/engine';

@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { MessageBrokerProps, RabbitmqQueueType } from '../../../lib';
 import { apply, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { withoutController } from '../helpers/controller-outage';

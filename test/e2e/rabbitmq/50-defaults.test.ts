@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { memberName, settled } from '../helpers/engine';
 import { expectNoLoss, rowSummary } from '../helpers/ledger';
 import { print, scenario } from '../helpers/scenario';

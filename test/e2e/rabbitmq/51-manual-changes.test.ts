@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { RabbitmqQueueType, RabbitmqTag } from '../../../lib';
 import { apply, kubectl, waitFor } from '../helpers/cluster';
 import { memberName, restore, rollout } from '../helpers/engine';

@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { Duration } from 'cdk8s';
 import { RabbitmqEngineProps, RabbitmqExchangeType, RabbitmqImage, RabbitmqProtocol, RabbitmqQueueType } from '../../../lib';
 import { asClient } from '../helpers/clients';

@@ -1,3 +1,4 @@
+// @engines rabbitmq-4.3
 import { RabbitmqImage } from '../../../lib';
 import { apply, list, sleep, waitFor } from '../helpers/cluster';
 import { memberPods, restore, settled } from '../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines rabbitmq-4.3
+// @needs s3
 import { MessageBrokerProps, RecoveryTarget } from '../../../lib';
 import { apply, resetNamespaces, waitFor } from '../helpers/cluster';
 import { memberName } from '../helpers/engine';

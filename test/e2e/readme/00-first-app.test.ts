@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
+// @set-up readme/set-up.ts
 import { ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

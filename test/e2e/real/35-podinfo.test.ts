@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs web apps/real/podinfo/podinfo.image main readme postgresql-17
+// @set-up real/set-up.ts
 import { Podinfo } from '../../../apps/real/podinfo/podinfo';
 import { Peer } from '../../../lib';
 import { NAMESPACE, OUTSIDE, apply, isReady, kubectl, list, waitFor } from '../helpers/cluster';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up real/set-up.ts
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

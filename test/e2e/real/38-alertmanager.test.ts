@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs apps/real/alertmanager/alertmanager.image main readme postgresql-17
+// @set-up real/set-up.ts
 import { Alertmanager } from '../../../apps/real/alertmanager/alertmanager';
 import { Peer } from '../../../lib';
 import { NAMESPACE, apply, get, waitFor } from '../helpers/cluster';

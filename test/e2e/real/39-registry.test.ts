@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs apps/real/registry/registry.image main readme postgresql-17
+// @set-up real/set-up.ts
 import { createHash } from 'crypto';
 import { Registry } from '../../../apps/real/registry/registry';
 import { Peer } from '../../../lib';

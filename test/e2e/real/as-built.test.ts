@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/real/runtimes.image test/e2e/status/servers.image web main readme postgresql-17
+// @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import { FileSource, Health, PatternApp, PatternDefaults, Port, RandomSecret, Stage, StatefulApp, Volume } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import {
   DatabaseEngine, KeyValueEngine, KeyValueStore, PatternApp, PatternDefaults, ReplicatedDatabase, Stage, ValkeyPurpose, Worker,

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import { mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/real/runtimes.image test/e2e/status/servers.image main readme postgresql-17
+// @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import {
   Migration, OneOffJob, PatternApp, Peer, ProgramProps, RandomSecret, SecretFormat, Variable, Volume, Worker,

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:directus recipe:seaweedfs main readme postgresql-17
+// @set-up recipes/set-up.ts
 import { directus } from '../../../apps/recipes/directus';
 import { generatedKey } from './deploy';
 import { keepsItsData } from './keeps-its-data';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:n8n main readme postgresql-17
+// @set-up recipes/set-up.ts
 import { randomUUID } from 'node:crypto';
 import { n8n } from '../../../apps/recipes/n8n';
 import { kubectl } from '../helpers/cluster';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:nextjs main readme postgresql-17
+// @set-up recipes/set-up.ts
 import { nextjs } from '../../../apps/recipes/nextjs';
 import { keepsItsData } from './keeps-its-data';
 

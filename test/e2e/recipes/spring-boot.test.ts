@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:spring-boot main readme postgresql-17
+// @set-up recipes/set-up.ts
 import { springBoot } from '../../../apps/recipes/spring-boot';
 import { keepsItsData } from './keeps-its-data';
 

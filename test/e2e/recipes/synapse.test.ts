@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:synapse main readme postgresql-17
+// @set-up recipes/set-up.ts
 import { createHmac, randomUUID } from 'node:crypto';
 import { synapse } from '../../../apps/recipes/synapse';
 import { generatedKey } from './deploy';

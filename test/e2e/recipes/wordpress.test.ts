@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs kubelet test/e2e/drivers/haproxy.image recipe:wordpress main readme postgresql-17
+// @set-up recipes/set-up.ts
 import { randomUUID } from 'node:crypto';
 import { wordpress } from '../../../apps/recipes/wordpress';
 import { keepsItsData } from './keeps-its-data';

@@ -6,7 +6,8 @@ import { discardNamespaces, list, resetNamespaces } from '../helpers/cluster';
 import { CLUSTER_TOOL, uncordon } from '../helpers/faults';
 import { removePolicy } from '../helpers/policy';
 import { discardApp } from '../helpers/shared-app';
-import { ROOT, Run } from './plan';
+import { Needs } from './needs';
+import { ROOT, Run, variablesOf } from './plan';
 import { Outcome, outcomeOf } from './record';
 
 const LOGS = join(ROOT, 'dist/e2e');
@@ -24,39 +25,33 @@ export class FrozenCopy {
     for (const name of files) cpSync(join(ROOT, name), join(folder, name), { verbatimSymlinks: true });
     for (const name of ['node_modules', '.git']) symlinkSync(join(ROOT, name), join(folder, name));
     mkdirSync(LOGS, { recursive: true });
-    return new FrozenCopy(folder, nodes);
+    return new FrozenCopy(folder, nodes, new Needs(folder));
   }
 
-  /** The variables of each need, or undefined if it can't be provided. */
-  private readonly provided = new Map<string, Record<string, string> | undefined>();
   /** The target whose app is running. */
   private app?: string;
 
-  private constructor(private readonly folder: string, private readonly nodes: string[]) {}
+  private constructor(private readonly folder: string, private readonly nodes: string[], private readonly needs: Needs) {}
 
   async prepare(run: Run): Promise<boolean> {
-    const missing = run.needs.find((need) => !this.provide(need));
-    if (missing) {
-      console.log(`${run.name} is left out, because ".ci/provide ${missing}" has failed`);
-    } else if (!run.sharesApp || this.app !== run.target) {
+    if (!this.needs.provide(run)) return false;
+    if (run.setUp || this.app !== run.target) {
       this.app = undefined;
       await resetNamespaces();
       await discardApp();
     }
-    return !missing;
+    return true;
   }
 
   async execute(run: Run, seconds: number): Promise<Outcome> {
-    const [E2E_ENGINE, E2E_SERIES] = run.target.split('-');
-    const own = { E2E: 'suite', E2E_FILE: run.file, E2E_ENGINE, E2E_SERIES };
-    const env = Object.assign({}, DEFAULTS, ...run.needs.map((need) => this.provide(need)), process.env, own);
+    const env = { ...DEFAULTS, ...this.needs.variablesOf([run]), ...process.env, ...variablesOf([run]), E2E: 'suite' };
     const [report, log] = [join(this.folder, 'report.json'), openSync(logOf(run), 'w')];
     rmSync(report, { force: true });
     spawnSync('node_modules/.bin/jest', ['--config=test/e2e/jest.config.js', '--forceExit', '--json', `--outputFile=${report}`],
       { cwd: this.folder, env, stdio: ['ignore', log, log], timeout: Math.ceil(Math.min(seconds, MAX_FILE_SECONDS)) * 1000 });
     closeSync(log);
     const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
-    this.app = run.sharesApp && !outcome.failed.length ? run.target : undefined;
+    this.app = !run.setUp && !outcome.failed.length ? run.target : undefined;
     if (outcome.failed.length) await this.repairCluster(env);
     return outcome;
   }
@@ -64,16 +59,6 @@ export class FrozenCopy {
   async close(): Promise<void> {
     rmSync(this.folder, { recursive: true });
     await discardNamespaces();
-  }
-
-  private provide(need: string): Record<string, string> | undefined {
-    if (!this.provided.has(need)) {
-      // several needs have an image in common, which the nodes get once
-      const env = { LOADED_IMAGES: join(this.folder, 'loaded-images'), ...process.env };
-      const { status, stdout } = spawnSync(join(ROOT, '.ci/provide'), [need], { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
-      this.provided.set(need, status === 0 ? Object.fromEntries([...stdout.matchAll(/^(\w+)=(.*)$/gm)].map((match) => match.slice(1))) : undefined);
-    }
-    return this.provided.get(need);
   }
 
   /** Undoes what a scenario that failed or was stopped can leave outside of its namespaces. */

@@ -4,21 +4,15 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { FrozenCopy, logOf } from './frozen-copy';
 import { Inputs } from './inputs';
+import { listing } from './listing';
 import { PAGE, withResults } from './page';
 import { ROOT, Run, plan } from './plan';
 import { Results, STATES, readRecord, stateOf, writeRecord } from './record';
 import { due, round } from './round';
+import { select, shardOf } from './select';
 
 const [ALL, inputs] = [plan(), Inputs.ofCheckout()];
 const digest = (run: Run): string => inputs.digest(run);
-
-function select(patterns: string[], shard = '1/1'): Run[] {
-  const [number, shards] = shard.split('/').map(Number);
-  if (!(number >= 1 && number <= shards)) throw new Error(`--shard must be like 2/8, got '${shard}'`);
-  const named = ALL.filter(({ name }) => patterns.every((pattern) => new RegExp(pattern).test(name)));
-  if (!named.length) throw new Error(`no file matches all of ${patterns.join(', ')}: see --status`);
-  return named.filter((_, index) => Math.floor(index * shards / named.length) === number - 1);
-}
 
 function publish(results: Results): void {
   writeRecord(ALL, results);
@@ -55,9 +49,21 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
 async function main(): Promise<boolean> {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { minutes: { type: 'string' }, shard: { type: 'string' }, again: { type: 'boolean' }, status: { type: 'boolean' } },
+    options: {
+      minutes: { type: 'string' },
+      shard: { type: 'string' },
+      again: { type: 'boolean' },
+      smoke: { type: 'boolean' },
+      status: { type: 'boolean' },
+      list: { type: 'boolean' },
+    },
   });
-  const [runs, results, minutes] = [select(positionals, values.shard), readRecord(), Number(values.minutes ?? Infinity)];
+  const runs = shardOf(select(ALL.filter((run) => run.isSmoke || !values.smoke), positionals), values.shard);
+  if (values.list) {
+    await new Promise((resolve) => process.stdout.write(`${listing(runs)}\n`, resolve));
+    return true;
+  }
+  const [results, minutes] = [readRecord(), Number(values.minutes ?? Infinity)];
   if (!(minutes > 0)) throw new Error(`--minutes must be a positive number, got '${values.minutes}'`);
   publish(results);
   return values.status ? printStatus(runs, results) : runAll(values.again ? runs : due(runs, results, digest), minutes);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { ROOT, Run, TARGETS } from './plan';
+import { TARGETS } from './declaration';
+import { ROOT, Run } from './plan';
 import { Results, State, stateOf } from './record';
 
 export const PAGE = join(ROOT, 'docs/reference/what-is-tested.md');

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs snapshots readme postgresql-17
+// @set-up real/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { BackupStore, FolderBackup, Health, Metrics, PersistentFolder, SnapshotBackup, StatefulApp, StorageClass, Volume, Worker } from '../../../lib';
 import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';

@@ -1,3 +1,7 @@
+// @engines postgresql-18 mysql-9.7
+// @needs snapshots
+// @needs(postgresql-18) readme postgresql-17
+// @set-up real/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { BackupStore, DatabaseEngine, Engine, HostSpread, ReplicatedDatabase, StorageClass } from '../../../lib';
 import { NAMESPACE, apply, kubectl, list, waitFor } from '../helpers/cluster';

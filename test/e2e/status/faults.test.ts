@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/status/servers.image main readme postgresql-17
+// @set-up status/set-up.ts
 // With E2E_RECORD=1, this renews the recordings of test/analysis/status.
 import { Snapshot, Status } from '../../../lib/analysis/status';
 import { ClusterReader, Kubectl } from '../../../lib/cli';

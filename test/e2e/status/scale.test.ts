@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/status/servers.image build main readme postgresql-17
+// @set-up status/set-up.ts
 // Measures the built command, so it needs `npm run build`, or E2E_CLI.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

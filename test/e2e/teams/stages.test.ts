@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs external-secrets readme postgresql-17
+// @set-up teams/set-up.ts
 import { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs traefik readme postgresql-17
+// @set-up real/set-up.ts
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { putCertificate } from '../helpers/certificates';

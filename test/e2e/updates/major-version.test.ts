@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up updates/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, DatabasePrivileges, PostgresVersion, ReplicatedDatabase } from '../../../lib';
 import { analyzeUpdate } from '../../../lib/analysis/updates';

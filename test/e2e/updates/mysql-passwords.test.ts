@@ -1,3 +1,6 @@
+// @engines mysql-9.7
+// @needs main
+// @set-up updates/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, waitFor } from '../helpers/cluster';

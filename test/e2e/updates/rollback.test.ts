@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up updates/set-up.ts
 import { App, Chart, Duration, Size } from 'cdk8s';
 import { FileSource, Health, PodManagementPolicy, Port, Probe, StatefulApp, StatelessWebApp, UpdateStrategy } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up updates/set-up.ts
 import { App, Chart } from 'cdk8s';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { analyzeUpdate } from '../../../lib/analysis/updates';

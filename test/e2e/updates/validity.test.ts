@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs main readme postgresql-17
+// @set-up updates/set-up.ts
 import { VALIDITY } from '../../analysis/updates/cases/validity';
 import { OUTSIDE, tryKubectl } from '../helpers/cluster';
 

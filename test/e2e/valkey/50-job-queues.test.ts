@@ -1,3 +1,5 @@
+// @engines valkey-9.1
+// @needs test/e2e/valkey/celery.image
 import { KubeObject, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { engine, replaced, rolled, settled } from '../helpers/engine';
 import { deleteByForce, deleteGracefully, faults } from '../helpers/faults';

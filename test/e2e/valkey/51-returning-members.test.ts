@@ -1,3 +1,4 @@
+// @engines valkey-9.1
 import { KubeObject, exec, sleep } from '../helpers/cluster';
 import { engine, memberPods, settled } from '../helpers/engine';
 import { expectNoLoss, rowSummary } from '../helpers/ledger';

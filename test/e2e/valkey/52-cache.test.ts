@@ -1,3 +1,4 @@
+// @engines valkey-9.1
 import { Size } from 'cdk8s';
 import { ValkeyPurpose } from '../../../lib';
 import { apply, exec, list, resetNamespaces, waitFor } from '../helpers/cluster';

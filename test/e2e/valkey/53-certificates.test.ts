@@ -1,3 +1,5 @@
+// @engines valkey-9.1
+// @needs s3
 import { AppSecret, ServerTls } from '../../../lib';
 import { doubt, putCertificate } from '../helpers/certificates';
 import { NAMESPACE, exec, resetNamespaces, waitFor } from '../helpers/cluster';

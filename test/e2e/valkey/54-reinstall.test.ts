@@ -1,3 +1,4 @@
+// @engines valkey-9.1
 import { OWNER_SECRET, SYSTEM_SECRET, entries } from '../helpers/accounts';
 import { apply, exec, kubectl, waitFor } from '../helpers/cluster';
 import { SELECTOR, engine, noPods, settled } from '../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines valkey-9.1
+// @needs prometheus
 import { Duration } from 'cdk8s';
 import { AppSecret, ServerTls } from '../../../lib';
 import { Faults } from '../../../lib/cli/prove/faults';

@@ -1,3 +1,5 @@
+// @engines valkey-9.1
+// @needs s3
 import { join } from 'node:path';
 import { KeyValueStoreProps, RecoveryTarget } from '../../../lib';
 import { NAMESPACE, apply, resetNamespaces, run, sleep, waitFor } from '../helpers/cluster';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/drivers/haproxy.image readme postgresql-17
+// @set-up real/set-up.ts
 import * as cdk8s from 'cdk8s';
 import * as library from '../../../lib';
 import { PYTHON } from '../../../lib/workload';

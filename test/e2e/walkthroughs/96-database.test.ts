@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs test/e2e/drivers/haproxy.image readme postgresql-17
+// @set-up real/set-up.ts
 import { DatabaseEngine } from '../../../lib';
 import { exec, get, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
 import { documentedCommands } from '../helpers/documented-commands';

@@ -1,3 +1,6 @@
+// @engines postgresql-18
+// @needs s3 test/e2e/drivers/haproxy.image readme postgresql-17
+// @set-up real/set-up.ts
 import { RecoveryTarget } from '../../../lib';
 import { exec, find, resetNamespaces, waitFor } from '../helpers/cluster';
 import { documentedCommands } from '../helpers/documented-commands';

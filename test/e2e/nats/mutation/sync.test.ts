@@ -1,3 +1,5 @@
+// @engines nats-2.15
+// @needs power
 import { restartApp } from '../../helpers/start-app';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../helpers/power-failure';

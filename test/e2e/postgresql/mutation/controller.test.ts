@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { HostSpread } from '../../../../lib';
 import { expectRecovery, killAll, standbysFirst } from '../../helpers/kill-all';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { UNREADY } from '../../helpers/time-budgets';
 import { waitFor } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

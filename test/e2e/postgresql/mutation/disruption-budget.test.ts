@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { kubectl } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { settled } from '../../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs power readme postgresql-17
 import { restartApp } from '../../helpers/start-app';
 import { startClient } from '../../helpers/clients';
 import { waitFor } from '../../helpers/cluster';

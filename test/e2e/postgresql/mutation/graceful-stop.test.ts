@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { underTraffic } from '../../app/traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from '../../app/change-under-traffic';
 import { kubectl } from '../../helpers/cluster';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { isReady, kubectl, list, waitFor } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { LISTENER, Endpoints, expectBlocked, reach, serviceIp } from '../../helpers/reachability';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs api-server readme postgresql-17
 import { NO_API_STOP, canStopApiServer } from '../../helpers/api-server';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { partitionReplica, expectNoPause } from '../../helpers/replica-partition';

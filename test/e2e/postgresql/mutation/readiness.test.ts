@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { expectRemoved, loseApiPod } from '../../app/lost-api-pod';
 import { underTraffic } from '../../app/traffic';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { MEMBERS, memberName, restore, switchOver } from '../../helpers/engine';
 import { Ledger } from '../../helpers/ledger';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { MEMBERS, restore } from '../../helpers/engine';
 import { expectDetected, expectPasses } from '../../helpers/mutation';
 import { expectResized, resize } from '../../helpers/resize';

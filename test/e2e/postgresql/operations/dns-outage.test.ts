@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { SETTLED_SECONDS } from '../../helpers/time-budgets';
 import { sleep } from '../../helpers/cluster';
 import { memberName, restore, rolled, settled, switchOver } from '../../helpers/engine';

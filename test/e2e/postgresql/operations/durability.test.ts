@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { Durability } from '../../../../lib';
 import { NO_PAUSE } from '../../helpers/time-budgets';
 import { list, waitFor } from '../../helpers/cluster';

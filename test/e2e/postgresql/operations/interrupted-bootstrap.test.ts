@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { UP } from '../../helpers/time-budgets';
 import { apply, exec, get, kubectl, resetNamespaces, waitFor } from '../../helpers/cluster';
 import { MEMBERS, engine, memberPods, settled } from '../../helpers/engine';

@@ -1,3 +1,5 @@
+// @engines postgresql-18
+// @needs readme postgresql-17
 import { TimeBudget, REINITIALISED, NO_PAUSE, UPDATE_GAP } from '../../helpers/time-budgets';
 import { exec, kubectl, waitFor } from '../../helpers/cluster';
 import { MEMBERS, memberName, restore, settled, switchOver } from '../../helpers/engine';

@@ -1,3 +1,4 @@
+// @engines valkey-9.1
 import { decoded, OWNER_SECRET, entries } from '../../helpers/accounts';
 import { NAMESPACE, apply, exec, get, kubectl, sleep, waitFor } from '../../helpers/cluster';
 import { idleUsage } from '../../comparison/measurements';

@@ -1,3 +1,4 @@
+// @engines valkey-9.1
 import { sleep } from '../../helpers/cluster';
 import { settled } from '../../helpers/engine';
 import { CLUSTER_TOOL, whilePartitioned } from '../../helpers/faults';

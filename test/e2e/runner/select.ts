@@ -1,0 +1,33 @@
+import { TARGETS } from './declaration';
+import { Run } from './plan';
+
+const namesTarget = (word: string, target: string): boolean => target === word || target.startsWith(`${word}-`);
+const isEngine = (word: string): boolean => TARGETS.some((target) => namesTarget(word, target));
+
+function matches(word: string, { name, target, file }: Run): boolean {
+  if (isEngine(word)) return namesTarget(word, target);
+  if (word.endsWith('.test.ts')) return `/test/e2e/${file}`.endsWith(`/${word}`);
+  return new RegExp(word).test(word.includes(' ') ? name : name.slice(target.length + 1));
+}
+
+/**
+ * The runs that have one of the named engines or series, and one of the named files. A file is named by its path or by
+ * a regular expression. One with a space is for the whole name of a run. Throws if an argument selects nothing.
+ */
+export function select(runs: Run[], words: string[]): Run[] {
+  const kinds = [words.filter(isEngine), words.filter((word) => !isEngine(word))].filter((kind) => kind.length > 0);
+  const selected = runs.filter((run) => kinds.every((kind) => kind.some((word) => matches(word, run))));
+  const idle = words.filter((word) => !selected.some((run) => matches(word, run)));
+  if (idle.length > 0) {
+    throw new Error(`nothing is selected by '${idle.join('\' and \'')}': .ci/suite --list shows the files and engines`);
+  }
+  return selected;
+}
+
+/** One of the equal parts of the runs, such as `2/8`. */
+export function shardOf(runs: Run[], shard = '1/1'): Run[] {
+  const [number, shards] = shard.split('/').map(Number);
+  const part = runs.filter((_, index) => Math.floor(index * shards / runs.length) === number - 1);
+  if (part.length === 0) throw new Error(`--shard must be like 2/8 and select a file, got '${shard}'`);
+  return part;
+}

@@ -1,0 +1,75 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { TARGETS, declarationOf } from '../e2e/runner/declaration';
+import { listing } from '../e2e/runner/listing';
+import { ROOT, plan } from '../e2e/runner/plan';
+import { select, shardOf } from '../e2e/runner/select';
+
+const ALL = plan();
+
+describe('the declaration of a file', () => {
+  test('gives each series the common needs and its own, in any order of the lines', () => {
+    const words = fc.subarray(['s3', 'recipe:n8n', 'a/b.image']);
+    const order = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
+
+    fc.assert(fc.property(fc.shuffledSubarray(TARGETS, { minLength: 1 }), words, order, (targets, needs, places) => {
+      const lines = [`engines ${targets.join('  ')}`, `needs ${needs.join(' ')}`, `needs(${targets[0]}) own`];
+      const source = places.map((place) => `// @${lines[place]}\n`).join('');
+
+      expect([...declarationOf('x', source).needs])
+        .toEqual(targets.map((target, index) => [target, [target, ...needs, ...index ? [] : ['own']]]));
+    }), { seed: 1 });
+  });
+
+  test.each([
+    ['', 'x must have a line "// @engines"'],
+    ['// @engines mysql', 'x must have a line "// @engines"'],
+    ['// @engines main\n// @need s3', 'x has the unknown tag @need:'],
+    ['// @engines main\n// @needs(mysql-8.4) s3', 'x has the unknown tag @needs(mysql-8.4):'],
+  ])('is refused as %j', (source, message) => {
+    expect(() => declarationOf('x', source)).toThrow(message);
+  });
+
+  test('names a set-up that exists', () => {
+    expect(ALL.filter(({ setUp = '' }) => !existsSync(join(ROOT, 'test/e2e', setUp)))).toEqual([]);
+  });
+});
+
+describe('the selector', () => {
+  test('takes all runs without arguments, and each in one shard', () => {
+    expect(['1/3', '2/3', '3/3'].flatMap((shard) => shardOf(select(ALL, []), shard))).toEqual(ALL);
+  });
+
+  test.each([
+    [['pooler/76', 'import/83'], ['postgresql-18 import/83-offline-import', 'postgresql-18 pooler/76-pooler']],
+    [['mysql-8.4', '04', '01'], ['mysql-8.4 01-up', 'mysql-8.4 04-lost-primary']],
+    [['mysql', 'nats', '01-'], ['mysql-9.7 01-up', 'mysql-8.4 01-up', 'nats-2.15 01-up']],
+    [['postgresql-18', '18'], ['postgresql-18 18-api-server-outage']],
+    [['valkey-9.1 01'], ['valkey-9.1 01-up']],
+    [['test/e2e/deploy/shell.test.ts'], ['postgresql-18 deploy/shell']],
+  ])('takes for %j the runs %j', (words, names) => {
+    expect(select(ALL, words).map(({ name }) => name)).toEqual(names);
+  });
+
+  test.each([
+    [['pooler/', 'imprt/'], 'imprt/'],
+    [['mysql', '01', 'pooler/'], 'pooler/'],
+    [['mysql', 'postgresql', 'pooler/'], 'mysql'],
+    [['mysql-5.7', '01'], 'mysql-5.7'],
+  ])('refuses %j because of %s', (words, idle) => {
+    expect(() => select(ALL, words)).toThrow(`nothing is selected by '${idle}':`);
+  });
+
+  test.each(['0/2', '3/2', 'x', '2/9999'])('refuses the shard %s', (shard) => {
+    expect(() => shardOf(ALL, shard)).toThrow('--shard must be like 2/8');
+  });
+
+  test('lists a file with its titles', () => {
+    expect(listing(select(ALL, ['valkey', '49-'])).split('\n')).toEqual([
+      '49-lost-node.test.ts: valkey-9.1; needs kubelet',
+      '  loss of the primary\'s node',
+      expect.stringMatching(/^ {4}writes continue/),
+    ]);
+  });
+});

@@ -1,15 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Inputs } from '../e2e/runner/inputs';
+import { originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
 import { ROOT, Run, plan } from '../e2e/runner/plan';
-import { Results, following, outcomeOf, readRecord, stateOf } from '../e2e/runner/record';
+import { Results, following, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
 import { due, round } from '../e2e/runner/round';
 import { inFolder } from '../output';
 
 const ALL = plan();
-const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, commit: 'c', digest: 'now' };
+const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c', digest: 'now' };
 const FAILED = { ...PASSED, failed: ['loses no row'] };
 const runsOf = (results: Results) => Object.keys(results).map((name) => ({ ...ALL[0], name }));
 
@@ -29,11 +30,28 @@ describe('the result of a file', () => {
     expect(stateOf({ ...PASSED, ...outcomeOf(json) })).toBe(state);
   });
 
-  test('stays flaky until its inputs change', () => {
-    const flaky = following(following(FAILED, PASSED), PASSED);
-    const changed = { ...PASSED, digest: 'next' };
+  test('stays flaky with other inputs too, until the cause is named', () => {
+    const flaky = following(following(following(undefined, FAILED), PASSED), { ...PASSED, digest: 'next' });
+    const explained = following(withCause({ flaky }, runsOf({ flaky }), 'a race').flaky, PASSED);
 
-    expect([flaky, following(flaky, changed), following(FAILED, changed)].map((result) => stateOf(result))).toEqual(['flaky', 'passed', 'passed']);
+    expect([stateOf(flaky), flaky.unexplained]).toEqual(['flaky', ['c: loses no row']]);
+    expect([stateOf(explained), explained.causes]).toEqual(['passed', ['a race']]);
+  });
+
+  test('is still failed when only its cause is named', () => {
+    const results = { failed: following(undefined, FAILED) };
+
+    expect(stateOf(withCause(results, runsOf(results), 'a race').failed)).toBe('failed');
+  });
+
+  test.each([0, 2])('gets no cause that is for %d files', (files) => {
+    const results = Object.fromEntries(ALL.slice(0, files).map(({ name }) => [name, following(undefined, FAILED)]));
+
+    expect(() => withCause(results, ALL, 'a race')).toThrow(`got ${files}`);
+  });
+
+  test('is stale if its tree had uncommitted changes', () => {
+    expect(stateOf({ ...PASSED, commit: 'c-dirty' }, 'now')).toBe('stale');
   });
 });
 
@@ -55,11 +73,11 @@ describe('a round', () => {
     };
 
     await round(runsOf(results), results, 550,
-      { commit: 'd', digest: () => 'next', now: () => time, prepare: async ({ name }) => name !== 'unprovided', execute, save });
+      { origin: { version: '1.0.0', commit: 'd' }, digest: () => 'next', now: () => time, prepare: async ({ name }) => name !== 'unprovided', execute, save });
 
     expect(started).toEqual([['first', 550], ['second', 350], ['stopped', 150]]);
     expect(save.mock.calls.map(([{ name }, result]) => [name, result]))
-      .toEqual(['first', 'second'].map((name) => [name, { ...FAILED, seconds: 200, commit: 'd', digest: 'next' }]));
+      .toEqual(['first', 'second'].map((name) => [name, { ...FAILED, seconds: 200, commit: 'd', digest: 'next', unexplained: ['d: loses no row'] }]));
   });
 });
 
@@ -88,6 +106,18 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
   expect(Inputs.ofCheckout().files.get('test/programs/cdk8s_patterns')).toBe('../../lib/programs/cdk8s_patterns');
 });
 
+(IS_CHECKOUT ? test : test.skip)('a new file is an uncommitted change, and the record is none', () => inFolder((folder) => {
+  writeFileSync(join(folder, 'CHANGELOG.md'), '## [2.0.0] - unreleased\n## [1.0.0]\n');
+  spawnSync('git init && git add . && git -c user.name=a -c user.email=a@example.com commit -m First', { cwd: folder, shell: true });
+  mkdirSync(join(folder, 'test/e2e'), { recursive: true });
+  const [before, after] = ['record.json', 'new.ts'].map((name) => {
+    writeFileSync(join(folder, 'test/e2e', name), '');
+    return originOf(folder);
+  });
+
+  expect(after).toEqual({ version: '2.0.0', commit: `${before.commit}-dirty` });
+}));
+
 test('the images that the plan names have a description', () => {
   expect(ALL.flatMap(({ needs }) => needs).filter((need) => need.endsWith('.image') && !existsSync(join(ROOT, need)))).toEqual([]);
 });
@@ -108,12 +138,13 @@ describe('"What is tested"', () => {
     expect(page).toBe(withResults(page, ALL, readRecord()));
   });
 
-  test('names what has failed and what has never run', () => {
+  test('names what has failed, what has never run, and the versions', () => {
     const runs = ALL.filter(({ target }) => target === 'postgresql-16').slice(0, 3);
 
     expect(withResults(page, runs, { [runs[0].name]: PASSED, [runs[1].name]: FAILED })).toContain([
       '| **all** | 1 | 0 | 1 | 1 | 0 |', '', '| result | series | files |', '|---|---|---|',
-      '| failed | postgresql-16 | `04-lost-primary` (loses no row) |', '| never run | postgresql-16 | `09-isolation` |',
+      '| failed | postgresql-16 | `04-lost-primary` (loses no row) |', '| never run | postgresql-16 | `09-isolation` |', '',
+      '| series | during the development of | passed | of these, with uncommitted changes |', '|---|---|---|---|', '| postgresql-16 | 1.0.0 | 1 | 0 |',
     ].join('\n'));
   });
 });

@@ -6,6 +6,7 @@ import { allowFromOutside, asClient } from './clients';
 import { NAMESPACE, OUTSIDE, sleep, waitFor } from './cluster';
 import { engine, memberHosts } from './engine';
 import { Load, PodOptions } from './load';
+import { logPause } from './pause-log';
 import { ONCE, scenarioNumber } from './scenario';
 
 /** The longest time without an acknowledged row, in seconds, for clients that connect through the Service and by the names of the members. */
@@ -109,9 +110,11 @@ export class Ledger {
     return (await this.both((load) => load.report())).map((report) => report.windows.filter((w) => !w.steady).at(-1)!);
   }
 
-  /** The longest gaps in the window of the last fault. */
+  /** The longest gaps in the window of the last fault. The record keeps that through the Service. */
   async gap(): Promise<Gap> {
-    const [service, members] = (await this.lastFault()).map((window) => window.longestGapMs / 1000);
+    const windows = await this.lastFault();
+    const [service, members] = windows.map((window) => window.longestGapMs / 1000);
+    logPause(windows[0].label, service);
     return { service, members };
   }
 

@@ -7,8 +7,9 @@ import { synthCluster } from '../helpers/cluster-under-test';
 import { engine, replaced } from '../helpers/engine';
 import { deleteByForce, deleteGracefully } from '../helpers/faults';
 import { Gap, Ledger, rowSummary } from '../helpers/ledger';
-import { expectShortPause, losePrimary } from '../helpers/lost-primary';
-import { REPEATS, print, scenario } from '../helpers/scenario';
+import { RESULTS_FOR_MEDIAN, expectShortPause, losePrimary } from '../helpers/lost-primary';
+import { logPause } from '../helpers/pause-log';
+import { print, scenario } from '../helpers/scenario';
 import { startManifests } from '../helpers/start-app';
 import { SETTLED_SECONDS, TimeBudget } from '../helpers/time-budgets';
 
@@ -16,6 +17,8 @@ const { service, port } = engine.clients;
 /** One connection, which no timeout rescues: the defaults of drivers are ten seconds or more. */
 const CLIENT = { WORKERS: '1', BACKOFF_MS: '20', CONNECT_MS: '30000', QUERY_MS: '30000', HEARTBEAT_SECONDS: '60' };
 const PER_SECOND = 25;
+/** Also in .ci/suite, because the manual publishes medians. */
+const REPEATS = Number(process.env.E2E_REPEATS ?? RESULTS_FOR_MEDIAN);
 /** On the node's network, each engine needs its own. */
 const CONTROL_PORT = String(20_000 + port);
 
@@ -56,6 +59,7 @@ describe('a client with default timeouts, which writes through the Service from 
       const gap = await losePrimary(ledger, `${name} ${i}`, fault);
       const { service: fromPod, members: fromNode } = gap;
       print(92, `${name}: ${fromPod.toFixed(2)} s from a pod, ${fromNode.toFixed(2)} s from a node`);
+      logPause(`${name}, from a node`, fromNode);
       found.push(gap);
     }
     const rows = await ledger.verify();

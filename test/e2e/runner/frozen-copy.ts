@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardNamespaces, list, resetNamespaces } from '../helpers/cluster';
 import { CLUSTER_TOOL, uncordon } from '../helpers/faults';
+import { readPauses } from '../helpers/pause-log';
 import { removePolicy } from '../helpers/policy';
 import { discardApp } from '../helpers/shared-app';
 import { Needs } from './needs';
 import { ROOT, Run, variablesOf } from './plan';
+import { MEASUREMENTS, contradictions, publishedPauses } from './published-pauses';
 import { Outcome, outcomeOf } from './record';
 
 const LOGS = join(ROOT, 'dist/e2e');
@@ -44,16 +46,20 @@ export class FrozenCopy {
   }
 
   async execute(run: Run, seconds: number): Promise<Outcome> {
-    const env = { ...DEFAULTS, ...this.needs.variablesOf([run]), ...process.env, ...variablesOf([run]), E2E: 'suite' };
+    const E2E_PAUSE_LOG = join(this.folder, 'pauses.jsonl');
+    const env = { ...DEFAULTS, ...this.needs.variablesOf([run]), ...process.env, ...variablesOf([run]), E2E: 'suite', E2E_PAUSE_LOG };
     const [report, log] = [join(this.folder, 'report.json'), openSync(logOf(run), 'w')];
-    rmSync(report, { force: true });
+    for (const file of [report, E2E_PAUSE_LOG]) rmSync(file, { force: true });
     spawnSync('node_modules/.bin/jest', ['--config=test/e2e/jest.config.js', '--forceExit', '--json', `--outputFile=${report}`],
       { cwd: this.folder, env, stdio: ['ignore', log, log], timeout: Math.ceil(Math.min(seconds, MAX_FILE_SECONDS)) * 1000 });
     closeSync(log);
     const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
     this.app = !run.setUp && !outcome.failed.length ? run.target : undefined;
     if (outcome.failed.length) await this.repairCluster(env);
-    return outcome;
+    const pauses = readPauses(E2E_PAUSE_LOG);
+    if (outcome.failed.length || outcome.skipped.length) return { ...outcome, pauses };
+    const published = publishedPauses(readFileSync(join(this.folder, MEASUREMENTS), 'utf8'));
+    return { ...outcome, pauses, failed: contradictions(published, run, pauses) };
   }
 
   async close(): Promise<void> {

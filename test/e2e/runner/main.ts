@@ -1,13 +1,13 @@
 // The command line of .ci/suite.
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { FrozenCopy, logOf } from './frozen-copy';
 import { Inputs } from './inputs';
 import { listing } from './listing';
+import { isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
-import { ROOT, Run, plan } from './plan';
-import { Results, STATES, readRecord, stateOf, writeRecord } from './record';
+import { Run, plan } from './plan';
+import { Results, STATES, readRecord, stateOf, withCause, writeRecord } from './record';
 import { due, round } from './round';
 import { select, shardOf } from './select';
 
@@ -19,19 +19,21 @@ function publish(results: Results): void {
   writeFileSync(PAGE, withResults(readFileSync(PAGE, 'utf8'), ALL, results));
 }
 
-/** Returns whether nothing is due. */
+/** Returns whether nothing is due or flaky. */
 function printStatus(runs: Run[], results: Results): boolean {
   const states = runs.map((run) => stateOf(results[run.name], digest(run)));
   runs.forEach(({ name }, index) => console.log(`${states[index].padEnd(15)}${name}`));
   console.log(STATES.map((state) => `${states.filter((one) => one === state).length} ${state}`).join(', '));
-  return due(runs, results, digest).length === 0;
+  return due(runs, results, digest).length === 0 && !states.includes('flaky');
 }
 
 /** Returns whether something has run, if anything was due, and nothing has failed. */
 async function runAll(runs: Run[], minutes: number): Promise<boolean> {
+  const origin = originOf();
+  if (isUncommitted(origin)) console.log('the tree has uncommitted changes: its results are marked, and remain due');
   const copy = await FrozenCopy.of(inputs.files.keys());
   const obtained = await round(runs, readRecord(), minutes * 60, {
-    commit: execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim(),
+    origin,
     digest,
     now: () => performance.now() / 1000,
     prepare: (run) => copy.prepare(run),
@@ -39,6 +41,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
     save: (run, result) => {
       publish({ ...readRecord(), [run.name]: result });
       console.log(`${stateOf(result).padEnd(15)}${run.name} (${result.seconds} s)${result.failed.length ? `, see ${logOf(run)}` : ''}`);
+      result.failed.forEach((title) => console.log(`  ${title}`));
     },
   }).finally(() => copy.close());
   const failures = obtained.filter(({ failed }) => failed.length).length;
@@ -52,6 +55,7 @@ async function main(): Promise<boolean> {
     options: {
       minutes: { type: 'string' },
       shard: { type: 'string' },
+      cause: { type: 'string' },
       again: { type: 'boolean' },
       smoke: { type: 'boolean' },
       status: { type: 'boolean' },
@@ -61,6 +65,10 @@ async function main(): Promise<boolean> {
   const runs = shardOf(select(ALL.filter((run) => run.isSmoke || !values.smoke), positionals), values.shard);
   if (values.list) {
     await new Promise((resolve) => process.stdout.write(`${listing(runs)}\n`, resolve));
+    return true;
+  }
+  if (values.cause !== undefined) {
+    publish(withCause(readRecord(), runs, values.cause));
     return true;
   }
   const [results, minutes] = [readRecord(), Number(values.minutes ?? Infinity)];

@@ -1,5 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Pauses } from '../helpers/pause-log';
+import { Origin, isUncommitted } from './origin';
 import { ROOT, Run } from './plan';
 
 const FILE = join(ROOT, 'test/e2e/record.json');
@@ -10,15 +12,17 @@ export interface Outcome {
   readonly failed: string[];
   /** Scenarios whose requirement was missing. */
   readonly skipped: string[];
+  readonly pauses?: Pauses;
 }
 
 /** The latest result of a run. */
-export interface Result extends Outcome {
+export interface Result extends Outcome, Origin {
   readonly seconds: number;
-  readonly commit: string;
   readonly digest: string;
-  /** It has failed before with the same digest. */
-  readonly flaky?: true;
+  /** The failures of this and of earlier runs whose cause nobody has named, each with its commit. */
+  readonly unexplained?: string[];
+  /** The named causes of earlier failures. */
+  readonly causes?: string[];
 }
 
 export type Results = Record<string, Result | undefined>;
@@ -27,12 +31,12 @@ export type Results = Record<string, Result | undefined>;
 export const STATES = ['failed', 'never run', 'stale', 'flaky', 'passed', 'not applicable'] as const;
 export type State = typeof STATES[number];
 
-/** Without `digest`, no result is stale. */
-export function stateOf(result: Result | undefined, digest = result?.digest): State {
+/** Without `digest`, no result is stale. With it, so is one from an uncommitted tree. */
+export function stateOf(result: Result | undefined, digest?: string): State {
   if (result?.failed.length) return 'failed';
   if (result === undefined || result.skipped.length) return 'never run';
-  if (result.digest !== digest) return 'stale';
-  if (result.flaky) return 'flaky';
+  if (digest && (result.digest !== digest || isUncommitted(result))) return 'stale';
+  if (result.unexplained) return 'flaky';
   return result.passed ? 'passed' : 'not applicable';
 }
 
@@ -50,8 +54,19 @@ export function outcomeOf(report: any): Outcome {
 
 /** Returns the result that replaces `previous`. */
 export function following(previous: Result | undefined, result: Result): Result {
-  const hasFailed = previous?.digest === result.digest && (previous.flaky || previous.failed.length > 0);
-  return hasFailed ? { ...result, flaky: true } : result;
+  const failures = result.failed.map((title) => `${result.commit}: ${title}`);
+  const unexplained = [...new Set([...previous?.unexplained ?? [], ...failures])];
+  return { ...result, unexplained: unexplained.length ? unexplained : undefined, causes: previous?.causes };
+}
+
+/** Names the cause of all failures of these runs so far. One that is still failed has to run again. */
+export function withCause(results: Results, runs: Run[], cause: string): Results {
+  const open = runs.filter(({ name }) => results[name]?.unexplained);
+  const files = new Set(open.map(({ file }) => file));
+  if (!cause.trim()) throw new Error('--cause must be a sentence');
+  if (files.size !== 1) throw new Error(`--cause needs one file with an unexplained failure, got ${files.size}`);
+  const explained = ({ unexplained, ...result }: Result): Result => ({ ...result, causes: [...result.causes ?? [], cause] });
+  return { ...results, ...Object.fromEntries(open.map(({ name }) => [name, explained(results[name]!)])) };
 }
 
 export const readRecord = (): Results => JSON.parse(readFileSync(FILE, 'utf8'));

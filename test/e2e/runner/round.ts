@@ -1,3 +1,4 @@
+import { Origin } from './origin';
 import { Run } from './plan';
 import { Outcome, Result, Results, STATES, following, stateOf } from './record';
 
@@ -6,7 +7,7 @@ const UNKNOWN_SECONDS = 240;
 
 /** What a round needs from the outside. */
 export interface Surroundings {
-  readonly commit: string;
+  readonly origin: Origin;
   digest(run: Run): string;
   /** In seconds. */
   now(): number;
@@ -33,7 +34,7 @@ export async function round(runs: Run[], results: Results, seconds: number, outs
     const began = outside.now();
     const outcome = await outside.execute(run, end - began);
     if (outside.now() >= end) break;
-    const measured = { seconds: Math.round(outside.now() - began), commit: outside.commit, digest: outside.digest(run) };
+    const measured = { seconds: Math.round(outside.now() - began), ...outside.origin, digest: outside.digest(run) };
     const result = following(results[run.name], { ...outcome, ...measured });
     obtained.push(result);
     outside.save(run, result);

@@ -2,7 +2,8 @@
 import { PARTITION_SECONDS } from './helpers/time-budgets';
 import { sleep } from './helpers/cluster';
 import { engine, settled } from './helpers/engine';
-import { CLUSTER_TOOL, whilePartitioned } from './helpers/faults';
+import { withFeatures } from './helpers/cluster-program';
+import { whilePartitioned } from './helpers/faults';
 import { Ledger, expectNoLoss } from './helpers/ledger';
 import { gaps, print, scenarioIf } from './helpers/scenario';
 import { findings } from './helpers/under-load';
@@ -12,7 +13,7 @@ const { identifiesWriter } = engine.clients;
 const { partition: pause } = engine.pauses;
 
 describe('network partition of the primary\'s node', () => {
-  scenarioIf(Boolean(CLUSTER_TOOL), 'CLUSTER_TOOL is not set', 'no acknowledged row is lost, and two members never commit at the same time', async () => {
+  scenarioIf(...withFeatures('partition'), 'no acknowledged row is lost, and two members never commit at the same time', async () => {
     const { primary } = await settled();
     const node = primary.spec.nodeName;
     const ledger = await Ledger.open({ notOnNode: node });

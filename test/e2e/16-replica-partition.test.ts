@@ -1,12 +1,12 @@
 // @engines main
 import { CATCHES_UP, PARTITION_SECONDS, UNREADY, NO_PAUSE } from './helpers/time-budgets';
 import { partitionReplica, expectNoPause } from './helpers/replica-partition';
-import { CLUSTER_TOOL } from './helpers/faults';
+import { withFeatures } from './helpers/cluster-program';
 import { rowSummary } from './helpers/ledger';
 import { gaps, print, scenarioIf } from './helpers/scenario';
 
 describe('network partition of a replica\'s node', () => {
-  scenarioIf(Boolean(CLUSTER_TOOL), 'CLUSTER_TOOL is not set', 'writes continue, and the replica catches up', async () => {
+  scenarioIf(...withFeatures('partition'), 'writes continue, and the replica catches up', async () => {
     const found = await partitionReplica('a replica partitioned');
     const { out, follows, gap, rows, before, after } = found;
     print(16, `a replica's node partitioned for ${PARTITION_SECONDS} s: writes through the Service ${gaps([gap.service], NO_PAUSE)}, by member names `

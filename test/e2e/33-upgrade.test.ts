@@ -1,11 +1,12 @@
 // @engines main postgresql-17
 // @needs(mysql-9.7) mysql-lenient
 import { apply, get, list, resetNamespaces, sleep } from './helpers/cluster';
+import { clusterHas } from './helpers/cluster-program';
 import { engine, memberPods, restore, rollout } from './helpers/engine';
 import { IS_DEFAULT_SERIES } from './engines/images';
 import { Ledger } from './helpers/ledger';
-import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './helpers/previous-version';
-import { gaps, print, scenario, scenarioWhere } from './helpers/scenario';
+import { PREVIOUS, namesIn, needsStandIn, persistentObjects, synthPrevious } from './helpers/previous-version';
+import { gaps, print, scenarioWhere } from './helpers/scenario';
 import { withOwnApp } from './helpers/shared-app';
 import { switchoverCount } from './helpers/switchovers';
 import { startManifests } from './helpers/start-app';
@@ -21,9 +22,12 @@ const RELEASES = PREVIOUS.filter((ref) => IS_DEFAULT_SERIES || !/^(d211080|447f5
 
 if (RELEASES.length > 0) withOwnApp();
 
+const upgradeFrom = (release: string) => (name: string, body: () => Promise<void>): void =>
+  scenarioWhere(!needsStandIn(release) || clusterHas('stand-ins'), 'this release never ran with the public image', name, body);
+
 describe('an upgrade of the library', () => {
   // afterwards the app has the current version
-  RELEASES.forEach((previous) => scenario(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
+  RELEASES.forEach((previous) => upgradeFrom(previous)(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
     const [before, now] = [synthPrevious(previous), engine.synth({})];
     expect(namesIn(now)).toEqual(expect.arrayContaining(namesIn(before)));
     await resetNamespaces();

@@ -1,5 +1,6 @@
 import { Faults } from '../../../lib/cli/prove/faults';
-import { KubeObject, OUTSIDE, exec, kubectl, run } from './cluster';
+import { KubeObject, OUTSIDE, exec, kubectl } from './cluster';
+import { tellCluster } from './cluster-program';
 import { IDLE, startPod, stopPod } from './load';
 
 const SIGNALLER = 'e2e-signaller';
@@ -22,21 +23,13 @@ export async function prepareSignal(pod: KubeObject, signal: 'SIGSTOP' | 'SIGKIL
 
 export const removeSignaller = (): Promise<string> => stopPod(SIGNALLER, OUTSIDE);
 
-/** The command for network partitions: `$CLUSTER_TOOL partition NODE`, and `$CLUSTER_TOOL heal NODE`. */
-export const CLUSTER_TOOL = process.env.CLUSTER_TOOL;
-
-async function tool(action: 'partition' | 'heal', node: string): Promise<void> {
-  const answer = await run(CLUSTER_TOOL!, [action, node]);
-  if (answer.code !== 0) throw new Error(`${CLUSTER_TOOL} ${action} ${node}: exit ${answer.code}: ${answer.stderr}`);
-}
-
 /** Runs `body` while the pods of a node are partitioned from all others. */
 export async function whilePartitioned(node: string, body: () => Promise<void>): Promise<void> {
-  await tool('partition', node);
+  await tellCluster('partition', node);
   try {
     await body();
   } finally {
-    await tool('heal', node);
+    await tellCluster('heal', node);
   }
 }
 

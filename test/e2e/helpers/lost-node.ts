@@ -1,14 +1,12 @@
-import { execSync } from 'node:child_process';
 import { KubeObject, get, isReady, waitFor } from './cluster';
-import { CLUSTER_TOOL, whilePartitioned } from './faults';
+import { tellCluster, withFeatures } from './cluster-program';
+import { whilePartitioned } from './faults';
 import type { Gap, Ledger } from './ledger';
 import { PodSignaller, STRIKE_MS } from './pod-signaller';
 import { SETTLED_SECONDS } from './time-budgets';
 
-const { E2E_KUBELET_STOP: STOP, E2E_KUBELET_START: START } = process.env;
-
 /** The first arguments of `scenarioIf`. */
-export const CAN_LOSE_NODE = [Boolean(CLUSTER_TOOL && STOP && START), 'CLUSTER_TOOL, E2E_KUBELET_STOP or E2E_KUBELET_START is not set'] as const;
+export const CAN_LOSE_NODE = withFeatures('partition', 'kubelet');
 
 const nodeIs = (node: string, ready: boolean): Promise<true> =>
   waitFor(`${node} to be ${ready ? 'Ready' : 'NotReady'}`, SETTLED_SECONDS, async () => isReady(await get(`node/${node}`)) === ready);
@@ -18,17 +16,16 @@ const nodeIs = (node: string, ready: boolean): Promise<true> =>
  * `frozen` ones can't step down. When the node returns, their processes start again, as after a reboot.
  */
 export async function withoutNode(node: string, frozen: KubeObject[], body: (since: number) => Promise<void>): Promise<void> {
-  const kubelet = (command: string): Buffer => execSync(command, { env: { ...process.env, NODE: node } });
   const signaller = await PodSignaller.prepare(frozen);
   // first, or the kernel of a frozen pod would still acknowledge what clients send
   await whilePartitioned(node, async () => {
     const since = Date.now();
     await signaller.send(frozen, { signal: 'SIGSTOP', later: -STRIKE_MS / 1000 });
-    kubelet(STOP!);
+    await tellCluster('stop-kubelet', node);
     try {
       await body(since);
     } finally {
-      kubelet(START!);
+      await tellCluster('start-kubelet', node);
       await signaller.send(frozen);
     }
   });

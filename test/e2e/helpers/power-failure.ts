@@ -1,15 +1,15 @@
 import { EXTRA_SECONDS, POWER_FAILURE } from './time-budgets';
-import { NAMESPACE, run } from './cluster';
+import { NAMESPACE } from './cluster';
+import { clusterHas, tellCluster } from './cluster-program';
 import { MEMBERS, settled } from './engine';
-import { CLUSTER_TOOL } from './faults';
 import { Ledger, Rows, expectNoLoss } from './ledger';
 
 /** The StorageClass whose volumes lose unsynced writes when the tool simulates a power failure. */
 export const POWER_CLASS = process.env.E2E_POWER_CLASS ?? 'power';
 
 /** Whether the tool and the StorageClass exist; the set-up checks this. */
-export const canFailPower = (): boolean => Boolean(CLUSTER_TOOL && process.env.E2E_CAN_CUT_POWER);
-export const NO_POWER_FAILURE = `CLUSTER_TOOL is not set, or there is no StorageClass ${POWER_CLASS}`;
+export const canFailPower = (): boolean => Boolean(clusterHas('power') && process.env.E2E_CAN_CUT_POWER);
+export const NO_POWER_FAILURE = `.ci/cluster lacks the feature power, or there is no StorageClass ${POWER_CLASS}`;
 
 const NO_ROWS: Rows = { acked: 0, lost: 0, unknown: 0, unknownPresent: 0, unexpected: 0, examples: [] };
 
@@ -25,11 +25,7 @@ export interface PowerFailure {
 
 /** Simulates a power failure of nodes for this namespace's pods and volumes; returns the number of lost bytes. */
 export async function failPower(nodes: string[] | 'all'): Promise<number> {
-  const outputs = await Promise.all((nodes === 'all' ? ['all'] : nodes).map(async (node) => {
-    const answer = await run(CLUSTER_TOOL!, ['power-cut', node, NAMESPACE]);
-    if (answer.code !== 0) throw new Error(`${CLUSTER_TOOL} power-cut ${node} ${NAMESPACE}: exit ${answer.code}: ${answer.stderr}`);
-    return answer.stdout + answer.stderr;
-  }));
+  const outputs = await Promise.all((nodes === 'all' ? ['all'] : nodes).map((node) => tellCluster('power-cut', node, NAMESPACE)));
   return outputs.flatMap((text) => [...text.matchAll(/lost (\d+) bytes/g)]).reduce((sum, match) => sum + Number(match[1]), 0);
 }
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { Netbox } from '../../../apps/real/netbox/netbox';
 import { Peer } from '../../../lib';
 import { NAMESPACE, OUTSIDE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { clusterHas } from '../helpers/cluster-program';
 import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
 import { LOAD_LABELS, CLIENT, IDLE, startPod, stopPod } from '../helpers/load';
 import { asSuperuser } from '../postgresql/superuser';
@@ -22,10 +23,17 @@ const TOKEN = '0123456789abcdef0123456789abcdef01234567';
 const PYTHON = ['/opt/netbox/venv/bin/python', '/opt/netbox/netbox/manage.py'];
 const WORKLOADS = ['netbox', 'worker', 'queue', 'database'];
 
-const applyNetbox = (settings?: string): Promise<string> => apply(manifests((app) => {
+/** The image of the sidecar is invented, and the default StorageClass may share a volume only on one node. */
+const runnable = (json: string): string => JSON.stringify(JSON.parse(json), (key, value) => {
+  if (key === 'accessModes') return ['ReadWriteOnce'];
+  if (key === 'topologySpreadConstraints' || key === 'podAntiAffinity') return undefined;
+  return ['initContainers', 'containers'].includes(key) ? value.filter(({ name }: any) => name !== 'logs') : value;
+});
+
+const applyNetbox = (settings?: string): Promise<string> => apply(runnable(manifests((app) => {
   const { server } = new Netbox(app, 'netbox', { namespace: NAMESPACE, settings });
   server.networkPolicy.allowFrom(Peer.pods(LOAD_LABELS), [8080]);
-}, { netbox: 1, worker: 1 }));
+}, { netbox: 1, worker: 1 })));
 
 /** Sends a request with an API token and the app's host name. */
 async function request(method: string, path: string, body?: object): Promise<{ status: number; body: any }> {
@@ -48,8 +56,8 @@ const since = (from: number): string => `${((Date.now() - from) / 1000).toFixed(
 /** Runs a line of Python in the server's container. */
 const inServer = async (line: string): Promise<string> => exec(await podOf('netbox'), [...PYTHON, 'shell', '-c', line], { container: 'netbox', seconds: DONE_SECONDS });
 
-// NetBox has no stand-in, and a cluster with CLUSTER_TOOL has only stand-ins
-const withPublicImage = process.env.CLUSTER_TOOL ? describe.skip : describe;
+// NetBox has no stand-in
+const withPublicImage = clusterHas('stand-ins') ? describe.skip : describe;
 
 withPublicImage('the public image of NetBox with a worker, a nightly job, a database, a queue and a shared volume', () => {
   beforeAll(async () => {

@@ -1,9 +1,10 @@
-import { execSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardNamespaces, list, resetNamespaces } from '../helpers/cluster';
-import { CLUSTER_TOOL, uncordon } from '../helpers/faults';
+import { clusterHas, tellCluster } from '../helpers/cluster-program';
+import { uncordon } from '../helpers/faults';
 import { readPauses } from '../helpers/pause-log';
 import { removePolicy } from '../helpers/policy';
 import { discardApp } from '../helpers/shared-app';
@@ -55,9 +56,10 @@ export class FrozenCopy {
     closeSync(log);
     const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
     this.app = !run.setUp && !outcome.failed.length ? run.target : undefined;
-    if (outcome.failed.length) await this.repairCluster(env);
+    if (outcome.failed.length) await this.repairCluster(run);
     const pauses = readPauses(E2E_PAUSE_LOG);
-    if (outcome.failed.length || outcome.skipped.length) return { ...outcome, pauses };
+    // the published pauses are those of the stand-ins and their network
+    if (outcome.failed.length || outcome.skipped.length || !clusterHas('stand-ins')) return { ...outcome, pauses };
     const published = publishedPauses(readFileSync(join(this.folder, MEASUREMENTS), 'utf8'));
     return { ...outcome, pauses, failed: contradictions(published, run, pauses) };
   }
@@ -68,11 +70,13 @@ export class FrozenCopy {
   }
 
   /** Undoes what a scenario that failed or was stopped can leave outside of its namespaces. */
-  private async repairCluster(env: NodeJS.ProcessEnv): Promise<void> {
-    if (env.E2E_API_START) execSync(`${env.E2E_API_START} || true`);
+  private async repairCluster({ needs }: Run): Promise<void> {
+    // a command may fail if there is nothing to undo
+    const undo: typeof tellCluster = (...command) => tellCluster(...command).catch(() => '');
+    if (needs.includes('api-server')) await undo('start-api-server');
     for (const node of this.nodes) {
-      if (env.E2E_KUBELET_START) execSync(`${env.E2E_KUBELET_START} || true`, { env: { ...env, NODE: node } });
-      if (CLUSTER_TOOL) spawnSync(CLUSTER_TOOL, ['heal', node]);
+      if (needs.includes('kubelet')) await undo('start-kubelet', node);
+      await undo('heal', node);
       await uncordon(node);
     }
     await removePolicy();

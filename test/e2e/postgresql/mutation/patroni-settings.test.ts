@@ -4,7 +4,7 @@ import { NO_API_STOP, canStopApiServer } from '../../helpers/api-server';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { partitionReplica, expectNoPause } from '../../helpers/replica-partition';
 import { restore, settled } from '../../helpers/engine';
-import { CLUSTER_TOOL } from '../../helpers/faults';
+import { withFeatures } from '../../helpers/cluster-program';
 import { scenarioIf } from '../../helpers/scenario';
 import { expectNoDisruption, withoutApiServer } from '../../helpers/without-api-server';
 import { withoutController } from '../controller';
@@ -21,7 +21,7 @@ async function set(settings: object): Promise<void> {
 describe('mutation of scenarios 16 and 18: Patroni\'s settings', () => {
   afterEach(restore);
 
-  scenarioIf(Boolean(CLUSTER_TOOL), 'CLUSTER_TOOL is not set', 'detects a primary that waits for all standbys', async () => {
+  scenarioIf(...withFeatures('partition'), 'detects a primary that waits for all standbys', async () => {
     const one = await partitionReplica('a replica partitioned');
     await expectPasses('one synchronous standby', () => expectNoPause(one));
     await set({ synchronous_node_count: 2 });

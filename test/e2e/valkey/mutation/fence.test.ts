@@ -1,7 +1,8 @@
 // @engines valkey-9.1
 import { sleep } from '../../helpers/cluster';
 import { settled } from '../../helpers/engine';
-import { CLUSTER_TOOL, whilePartitioned } from '../../helpers/faults';
+import { withFeatures } from '../../helpers/cluster-program';
+import { whilePartitioned } from '../../helpers/faults';
 import { expectDetected } from '../../helpers/mutation';
 import { scenarioIf } from '../../helpers/scenario';
 import { withOwnApp } from '../../helpers/shared-app';
@@ -20,7 +21,7 @@ const withoutFence = ({ data }: any): void => {
 withOwnApp();
 
 describe('mutation of scenario 05: partition of the primary', () => {
-  scenarioIf(Boolean(CLUSTER_TOOL), 'CLUSTER_TOOL is not set', 'detects a primary without a fence', async () => {
+  scenarioIf(...withFeatures('partition'), 'detects a primary without a fence', async () => {
     await restartApp({ change: withoutFence });
     const node = (await settled()).primary.spec.nodeName;
     const watchers = await Watchers.around(node);

@@ -1,0 +1,49 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { ROOT } from '../e2e/runner/plan';
+import { inFolder } from '../output';
+
+/** Runs a script of .ci with programs that only log their calls. */
+const withMocks = (line: string, variables = {}) => inFolder((folder) => {
+  const log = join(folder, 'log');
+  const mock = (name: string, body: string) => writeFileSync(join(folder, name), `#!/bin/sh\n${body}`, { mode: 0o755 });
+  for (const name of ['docker', 'kind', 'tool', 'npm']) mock(name, `echo ${name} "$@" >> '${log}'`);
+  mock('kubectl', 'if [ "$1" = config ]; then echo "$CONTEXT"; else echo PODS; fi');
+  writeFileSync(log, '');
+  const env = { PATH: folder + delimiter + process.env.PATH, HOME: folder, CONTEXT: 'kind-kind', ...variables };
+  const { status, stdout } = spawnSync(`.ci/${line}`, { cwd: ROOT, env, shell: true, encoding: 'utf8' });
+  return { status, stdout, calls: readFileSync(log, 'utf8').split('\n').slice(0, -1) };
+});
+
+describe('the program for kind', () => {
+  test.each([
+    ['partition worker', 'heal worker', 3],
+    ['stop-kubelet worker', 'start-kubelet worker', 1],
+    ['stop-api-server', 'start-api-server', 2],
+  ])('undoes "%s" by "%s"', (fault, repair, count) => {
+    const { calls } = withMocks(`cluster ${fault}`);
+
+    expect(calls).toHaveLength(count);
+    expect(withMocks(`cluster ${repair}`))
+      .toMatchObject({ status: 0, calls: calls.map((call) => call.replace(' -I ', ' -D ').replace('STOP', 'CONT')) });
+  });
+
+  test('has no features and causes no fault in another context', () => {
+    expect(withMocks('cluster features', { CONTEXT: 'other' })).toEqual({ status: 0, stdout: '', calls: [] });
+    expect(withMocks('cluster stop-api-server', { CONTEXT: 'other' })).toMatchObject({ status: 1, calls: [] });
+  });
+});
+
+describe('the images of a series', () => {
+  test('are only the example apps on kind', () => {
+    expect(withMocks('images mysql-8.4').calls.filter((call) => !call.startsWith('docker build'))).toEqual(
+      ['shop-api:1.0.0', 'shop-api:1.0.1', 'blog:1.0.0']
+        .map((name) => `kind load docker-image ghcr.io/cdk8s-patterns/${name}`));
+  });
+
+  test('include the stand-ins with a tool', () => {
+    expect(withMocks('images mysql-9.7', { CLUSTER_TOOL: 'tool' }).calls.filter((call) => call.startsWith('tool')))
+      .toEqual(['mysql', 'apps/shop/shop-api.image', 'apps/blog/blog.image'].map((name) => `tool images ${name}`));
+  });
+});

@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync } from 'fs';
+import { readFileSync, readdirSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import * as cdk8s from 'cdk8s';
 import * as ts from 'typescript';
@@ -54,7 +54,22 @@ describe('the first app of the README', () => {
     expect(open.sort()).toEqual(roles.flatMap((name) => [`${name} 443`, `${name} 6443`]).sort());
   });
 
-  test('has the permissions that the quickstart lists', () => {
+  test('has no right that the table of the quickstart omits', () => {
+    const verbs: any = { 'get': 'read', 'watch': 'list', 'patch': 'change', 'patch status': 'annotate', 'patch scale': 'scale', 'create eviction': 'evict' };
+    const rows = read('docs/tutorial/quickstart.md').toLowerCase().split('\n').filter((line) => line.startsWith('|'));
+    const isListed = (role: string, verb: string, resource: string) => {
+      const [kind, part] = resource.split('/');
+      const action = part ? `${verb} ${part}` : verb;
+      const clauses = rows.find((row) => new RegExp(`\`${role}(-0)?\``).test(row))!.split('. ')[0].split(';');
+      return clauses.some((clause) => clause.includes(verbs[action] ?? action) && clause.includes(kind.replace(/^persistentvolume|s$/g, '')));
+    };
+    const rights: [string, string, string][] = objects.filter(({ kind }) => kind === 'Role').flatMap(({ metadata, rules }) =>
+      rules.flatMap((rule: any) => rule.verbs.flatMap((verb: string) => rule.resources.map((resource: string) => [metadata.name, verb, resource]))));
+
+    expect(rights.filter((right) => !isListed(...right))).toEqual([]);
+  });
+
+  test('has only these rights for objects of any name', () => {
     const unnamed = objects.filter(({ kind }) => kind === 'Role').flatMap(({ metadata, rules }) => rules
       .filter(({ resourceNames }: any) => resourceNames === undefined).map(({ resources, verbs }: any) => `${metadata.name}: ${verbs} ${resources}`));
 
@@ -63,6 +78,17 @@ describe('the first app of the README', () => {
       'feeds: create,list,watch configmaps', 'feeds: list,watch pods',
     ]);
   });
+});
+
+test('the README begins with lines of the first app, and their picture', () => {
+  const [, excerpt] = /^```typescript\n(.*?)^```/ms.exec(readme)!;
+  const known = { ...library, Size: cdk8s.Size, news: new cdk8s.Chart(new cdk8s.App(), 'news', { namespace: 'news' }) };
+  new Function('known', `const { ${Object.keys(known).filter((name) => excerpt.includes(name))} } = known; ${excerpt}`)(known);
+  const [picture, file] = [library.Picture.of(known.news).toSvg(), 'docs/tutorial/app-with-database.svg'];
+  if (process.argv.includes('-u')) writeFileSync(join(ROOT, file), picture);
+
+  expect(blocksOf('README.md', 'Your first app', 'ts')[0].split('\n')).toEqual(expect.arrayContaining(excerpt.split('\n')));
+  expect(read(file)).toBe(picture);
 });
 
 test('the README quotes a real error message', () => {

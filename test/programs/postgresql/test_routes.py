@@ -177,3 +177,23 @@ class Errors(unittest.TestCase):
                              ('HTTP request failed with 404', 'bucket'),
                              ('unable to get address for \'x\'', 'endpoint'), ('unable to verify certificate', ' ca ')):
             self.assertRegex(store_errors.with_advice(text, 'backup'), ': check.*%s.*backup.store' % advice)
+
+    def test_of_a_wrong_credential_name_it_and_are_no_damage(self):
+        dump = ('HTTP request failed with %s:\n*** Path/Query ***:\nGET /?%s=secret\n*** Response Content ***:\n'
+                '<Error><Code>%s</Code></Error>')
+        sts = 'Action=AssumeRoleWithWebIdentity&WebIdentityToken'
+        with mock.patch.object(repository, 'config', lambda: {'backup': {'location': {'path': 'orders'}}}):
+            path = repository.Repository('backup')
+        path.info_problem = lambda: None
+        for code, output, expected in (
+                (39, dump % (400, sts, 'InvalidIdentityToken'), 'InvalidIdentityToken from STS: check the role'),
+                (39, dump % (403, sts, 'AccessDenied'), 'AccessDenied from STS: check the role'),
+                (29, "unable to find child 'AssumeRoleWithWebIdentityResult':0 in node", 'check the role'),
+                (39, 'unable to get authentication token: [invalid_grant] Invalid JWT Signature.', 'check the keys'),
+                (39, dump % (403, 'prefix', 'SignatureDoesNotMatch'), '403: SignatureDoesNotMatch: check the keys')):
+            path.query = mock.Mock(return_value=[{'repo': [{'status': {'code': 99, 'message': output}}]}])
+            self.assertRaisesRegex(OSError, expected, path.describe)
+            error = path.error(subprocess.CompletedProcess([], code, '', output))
+            self.assertIs(OSError, type(error))
+            self.assertIn(expected, str(error))
+            self.assertNotIn('secret', str(error))

@@ -73,6 +73,11 @@ def require(since: tuple[int, int], feature: str) -> None:
                       % (feature, *since, *version()))
 
 
+def is_damage(done: subprocess.CompletedProcess) -> bool:
+    """Whether a call has failed because of a file in the store."""
+    return done.returncode in DAMAGE_CODES and store_errors.NO_SESSION not in str(done.stderr)
+
+
 def is_flagged(backup: dict) -> bool:
     """Whether a backup has pages with invalid checksums, also in a file that it shares with an earlier backup."""
     return bool(backup.get('error'))
@@ -136,7 +141,7 @@ class Repository:
         """Returns a decrypted file. It is incomplete if the file is damaged."""
         done = subprocess.run(['pgbackrest', '--config=/dev/null', 'repo-get', file], env=self.environment(),
                               capture_output=True)
-        if done.returncode not in (0, *DAMAGE_CODES):
+        if done.returncode != 0 and not is_damage(done):
             raise OSError('can\'t read ' + file)
         return re.sub(rb'\A(.*P00 +WARN: environment .*\n)+', b'', done.stdout)
 
@@ -145,7 +150,7 @@ class Repository:
         message = 'unable to load info file' in done.stderr and self.info_problem()
         if message:
             return OSError(message)
-        kind = Damaged if done.returncode in DAMAGE_CODES else Unavailable if store_errors.is_outage(done.stderr) else OSError
+        kind = Damaged if is_damage(done) else Unavailable if store_errors.is_outage(done.stderr) else OSError
         return kind(store_errors.with_advice(store_errors.message(done), self.prop))
 
     def info_problem(self) -> Optional[str]:
@@ -158,7 +163,7 @@ class Repository:
                 return None
             if stored.returncode == 0:
                 read = self.call('repo-get', PROBE, file)
-                if read.returncode not in (0, *DAMAGE_CODES):
+                if read.returncode != 0 and not is_damage(read):
                     return None
                 files[name] = store_errors.InfoFile(without_warnings(stored.stdout), without_warnings(read.stdout))
         return store_errors.info_problem(self.prop, self.location, files)
@@ -236,8 +241,8 @@ class Repository:
             status = {'code': None, 'message': 'pgBackRest can\'t read its info files'}
         if status['code'] not in INFO_READABLE:
             kind = Unavailable if store_errors.is_outage(status['message']) else OSError
-            raise kind(self.info_problem() or 'the path %s can\'t be read: %s'
-                       % (self.location['path'], store_errors.printable(status['message'])))
+            reason = store_errors.with_advice(store_errors.printable(status['message']), self.prop)
+            raise kind(self.info_problem() or 'the path %s can\'t be read: %s' % (self.location['path'], reason))
         return info
 
     def info(self) -> dict:

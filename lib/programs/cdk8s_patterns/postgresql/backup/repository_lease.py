@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ...backup.path_lease import FILE
-from .repository import DAMAGE_CODES, PROBE, Repository, without_warnings
+from .repository import PROBE, Repository, is_damage, without_warnings
 
 # The exit code of `repo-get --ignore-missing` for a missing file.
 MISSING = 1
@@ -33,7 +33,7 @@ class RepositoryLease:
                 continue
             with contextlib.suppress(ValueError):
                 return json.loads(without_warnings(done.stdout))
-            if done.returncode not in (0, *DAMAGE_CODES):
+            if done.returncode != 0 and not is_damage(done):
                 raise self.repository.error(done)
             self.repository.describe()  # raises if the cause is the passphrase
             break

@@ -10,7 +10,12 @@ PLAIN = '[backrest]'
 # Starts the dump of a request, which may repeat the ID of the key, the times of retries, which would make each failure
 # a new report, a hint about pgBackRest's options, or the content of an unreadable file.
 DETAILS = r'\*\*\*|\[RETRY|\[\w+\] on (?:\d+ )?retr|HINT:| at line \d+|[^\s -~]'
+# pgBackRest before 2.59 reports any error of STS like this, with the exit code of a damaged file.
+NO_SESSION = 'AssumeRoleWithWebIdentityResult'
 ADVICE = {
+    r'failed with 40[013].* from STS|' + NO_SESSION:
+        'check the role of %s.store.account, and that it trusts the ServiceAccount of this pod',
+    r'unable to get authentication token': 'check the keys or the identity of %s.store',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
     r'failed with 404': 'check the bucket of %s.store',
     r'failed with (30[17]|400)': 'check the region and the endpoint of %s.store',
@@ -40,7 +45,10 @@ def is_outage(output: str) -> bool:
 
 
 def printable(text: str) -> str:
-    return ' '.join(re.split(DETAILS, text)[0].split())
+    """Of the dump of a request, it keeps the error code, and whether STS has answered instead of the store."""
+    code = re.findall(r'<Code>([A-Za-z]+)</Code>', text)[:1]
+    origin = ['from STS'] if 'Action=AssumeRoleWithWebIdentity' in text else []
+    return ' '.join([*re.split(DETAILS, text)[0].split(), *code, *origin])
 
 
 def with_advice(text: str, prop: str) -> str:

@@ -82,7 +82,8 @@ export interface StatefulAppProps extends ProgramProps {
   readonly backup?: SnapshotBackup;
 
   /**
-   * Restores the volumes of a new app from a backup with the same volume names, and at least as many members. Remove the prop after the restore.
+   * Restores the volumes of a new app from a backup with the same volume names, and at least as many members. Remove the prop after the restore:
+   * while it is set, a member whose volumes have no files doesn't start.
    *
    * @default - the volumes start empty
    */

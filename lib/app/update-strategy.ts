@@ -23,6 +23,7 @@ export interface RollingUpdateOptions {
   /**
    * Whether a small controller deletes the pod of a failed rollout when you apply the previous or a corrected version (forced rollback). Only for
    * `podManagementPolicy: OrderedReady`, with which Kubernetes waits indefinitely for this pod to become ready.
+   * The controller can't read claims: if the pod's claim is `Terminating`, the claim is deleted with the pod.
    *
    * @default false
    * @see https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback

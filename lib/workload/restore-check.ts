@@ -11,8 +11,8 @@ def is_empty(folder):
     for entry in os.scandir(folder))
 folders = sys.argv[1:]
 if folders and all(map(is_empty, folders)):
-  sys.exit('error: restoreFrom is set, but the volume %s has no files. If the claims lack a dataSource, delete them '
-    'and the StatefulSet, and apply the claims first. If the snapshot is empty, remove restoreFrom'
+  sys.exit('error: restoreFrom is set, but the volume %s has no files. If the claims have a dataSource, they are '
+    'restored: remove restoreFrom. Otherwise delete them and the StatefulSet, and apply the claims first'
     % os.path.basename(folders[0]))
 `;
 

@@ -40,7 +40,8 @@ describe('a StatefulApp', () => {
     await apply(synth(RESTORE));
     await waitFor('the refusal', ROLLOUT_SECONDS, async () =>
       (await get('pod/queue-0')).status.initContainerStatuses[0].restartCount > 0);
-    expect(await runDocumented([`${CLI} status --name queue || true`])).toContain('the volume data has no files');
+    expect(await runDocumented([`${CLI} status --name queue || true`]))
+      .toMatch(/the volume data has no files[^]*remove restoreFrom[^]*claims first/);
 
     await rollOut();
     await exec('queue-0', ['touch', '/data/note']);

@@ -5,6 +5,7 @@ import { AppSecret, BackupStore, Peer } from '../../../lib';
 import { NAMESPACE, apply, get, kubectl, waitFor } from './cluster';
 import { engine } from './engine';
 import { print, scenarioIf } from './scenario';
+import { ROLLED_SECONDS } from './time-budgets';
 
 /** The namespace with the Service `s3` and the Secret `s3-credentials`. The cluster's CA signs the certificate of the store. */
 const STORE_NAMESPACE = 'object-store';
@@ -50,8 +51,12 @@ export async function installStoreSecret(): Promise<void> {
   await apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: SECRET }, stringData }));
 }
 
+/** Waits for the backup that the controller starts by itself. */
+export const firstBackup = (): Promise<string> => waitFor('the first backup', ROLLED_SECONDS, async () =>
+  (await get(`configmap/${engine.cluster}-backup-status`)).data?.['backup.success']);
+
 /** Runs the CronJob `backup` or `drill` until its first pod ends, and prints and returns the last line of the log. */
-export async function runBackupJob(point: number, task: string): Promise<string> {
+export async function runBackupJob(point: number | 'operations', task: string): Promise<string> {
   const [name, started] = [`${task}-${Date.now()}`, Date.now()];
   await kubectl(['create', 'job', name, `--from=cronjob/${engine.cluster}-${task}`]);
   await waitFor(name, 400, async () => {
@@ -106,11 +111,24 @@ export const getObject = (key: string): Promise<Buffer> => send('GET', key);
 export const putObject = (key: string, body: Buffer): Promise<Buffer> => send('PUT', key, '', body);
 export const deleteObject = (key: string): Promise<Buffer> => send('DELETE', key);
 
+/** Leaves a multipart upload with one part, as a killed backup does. */
+export async function beginUpload(key: string): Promise<void> {
+  const [, id] = /<UploadId>(.*?)</.exec(String(await send('POST', key, 'uploads=')))!;
+  await send('PUT', key, `partNumber=1&uploadId=${encode(id)}`, Buffer.from('part'));
+}
+
+/** Lists the unfinished multipart uploads under a prefix. */
+export async function listUploads(prefix: string): Promise<{ key: string; id: string }[]> {
+  const items = String(await send('GET', '', `prefix=${encode(prefix)}&uploads=`)).split('<Upload>').slice(1);
+  return items.map((item) => ({ key: /<Key>(.*?)</.exec(item)![1], id: /<UploadId>(.*?)</.exec(item)![1] }));
+}
+
 /** Returns the size of all objects under a prefix. */
 export const storedBytes = async (prefix: string): Promise<number> => (await listObjects(prefix)).reduce((sum, { size }) => sum + size, 0);
 
-/** Deletes the objects under a prefix of `newPrefix`. */
+/** Deletes the objects and uploads under a prefix of `newPrefix`. */
 export async function deleteObjects(prefix: string): Promise<void> {
   if (!prefix.startsWith(`${NAMESPACE}/`)) throw new Error(`the prefix '${prefix}' doesn't belong to the namespace ${NAMESPACE}`);
   for (const { key } of await listObjects(prefix)) await deleteObject(key);
+  for (const { key, id } of await listUploads(prefix)) await send('DELETE', key, `uploadId=${encode(id)}`);
 }

@@ -2,12 +2,12 @@
 // @needs s3
 // @needs(postgresql-18) readme postgresql-17
 // @set-up real/set-up.ts
-import { NAMESPACE, OUTSIDE, apply, exec, get, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
+import { apply, exec, get, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
+import { IN_COPY, applyAsCopy, backupKeys, copyObjects, leaseIn } from '../helpers/cluster-copy';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { engine, memberName } from '../helpers/engine';
 import {
-  HAS_STORE, backupStore, deleteObjects, getObject, installStoreSecret, listObjects, newPrefix, runBackupJob,
-  scenarioWithStore,
+  HAS_STORE, backupStore, deleteObjects, firstBackup, installStoreSecret, newPrefix, runBackupJob, scenarioWithStore,
 } from '../helpers/object-store';
 import { print } from '../helpers/scenario';
 import { ROLLED_SECONDS } from '../helpers/time-budgets';
@@ -15,7 +15,6 @@ import { ROLLED_SECONDS } from '../helpers/time-budgets';
 const PREFIX = newPrefix();
 const MEMBER = memberName(0);
 const PRODUCT = engine.clients.driver;
-const IN_COPY = ['-n', OUTSIDE];
 
 const inMember = (command: string): Promise<string> => exec(MEMBER, command.split(' '), { container: PRODUCT });
 const sql = (statement: string): Promise<unknown> => engine.lifecycle!.asSuperuser(MEMBER, statement);
@@ -32,21 +31,7 @@ const manifests = (hibernate = false): string => synthCluster({
   backup: { store: backupStore(PREFIX), path: 'own', autoRecover: true, retention: { count: 1 } },
 });
 const status = () => get(`configmap/${engine.cluster}-backup-status`);
-const firstBackup = () => waitFor('a backup', ROLLED_SECONDS, async () => (await status()).data?.['backup.success']);
-const keys = async (): Promise<string[]> => (await listObjects(PREFIX)).map(({ key }) => key);
-/** Without the log that the original goes on archiving. */
-const backups = async () => (await keys()).filter((key) => !/\/binlogs\/|\/00000001\w{8}\//.test(key));
-const lease = async () =>
-  JSON.parse(String(await getObject((await keys()).find((key) => key.endsWith('lease.json'))!)));
-
-/** Another namespace stands for another Kubernetes cluster: the host names differ, and the path doesn't. */
-async function startCopy(): Promise<void> {
-  const { data } = await get('secret/object-store');
-  const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'object-store' }, data };
-  await apply(JSON.stringify(secret), ...IN_COPY);
-  const namespace = new RegExp(`(?<=namespace"?: "?|\\.)${NAMESPACE}\\b`, 'g');
-  await apply(manifests().replace(namespace, OUTSIDE), ...IN_COPY);
-}
+const [backups, lease] = [() => backupKeys(PREFIX), () => leaseIn(PREFIX)];
 
 describe('a backup path', () => {
   beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
@@ -60,7 +45,8 @@ describe('a backup path', () => {
     await apply(manifests());
     await firstBackup();
     expect(await kubectl(['logs', MEMBER, '--all-containers'])).not.toContain('Traceback');
-    await startCopy();
+    await copyObjects('Secret', [await get('secret/object-store')]);
+    await applyAsCopy(manifests());
     await write();
     expect(await runBackupJob(82, 'backup')).toContain('backup succeeded');
     const before = await backups();

@@ -6,7 +6,7 @@ import { BackupStore, FolderBackup, Health, Metrics, PersistentFolder, SnapshotB
 import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 import { LOAD_IMAGE } from '../helpers/load';
 import { print } from '../helpers/scenario';
-import { SNAPSHOT_CLASS, backUp, backupsOf, runJob, runSection, scenarioWithSnapshots } from './jobs';
+import { SNAPSHOT_CLASS, applyClaimsLast, backUp, backupsOf, runJob, runSection, scenarioWithSnapshots } from './jobs';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
 const MEMBERS = ['queue-0', 'queue-1'];
@@ -34,30 +34,37 @@ const inMembers = (line: string): Promise<string[]> => Promise.all(MEMBERS.map((
 const rolledOut = (): Promise<string> => kubectl(['rollout', 'status', 'statefulset/queue', `--timeout=${ROLLOUT_SECONDS}s`]);
 const instance = (name: string): string => `app.kubernetes.io/instance=${name}`;
 
-/** Applies a chart, and returns the names of the pods of `name` when `count` are ready. */
-async function deploy(name: string, count: number, build: (chart: Chart) => unknown): Promise<string[]> {
+type Build = (chart: Chart) => unknown;
+
+function objectsOf(build: Build): any[] {
   const chart = new Chart(new App(), 'snapshots', { namespace: NAMESPACE });
   build(chart);
   // the test scrapes the metrics itself, and needs no Prometheus Operator
-  const items = chart.toJson().filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.'));
-  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  return chart.toJson().filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.'));
+}
+
+/** Applies a chart, and returns the names of the pods of `name` when `count` are ready. */
+async function deploy(name: string, count: number, build: Build): Promise<string[]> {
+  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objectsOf(build) }));
   return waitFor(`the pods of ${name}`, ROLLOUT_SECONDS, async () => {
     const ready = (await list('pods', `${instance(name)},app.kubernetes.io/component in (stateful,worker)`)).filter(isReady);
     return ready.length === count && ready.map(({ metadata }) => metadata.name);
   });
 }
 
-async function deployQueue(node: number, backup?: string): Promise<void> {
+async function queueOn(node: number, backup?: string): Promise<Build> {
   const nodeSelector = { [HOSTNAME]: (await list('nodes')).at(node)!.metadata.labels![HOSTNAME] };
-  await deploy('queue', MEMBERS.length, (chart) => new StatefulApp(chart, 'queue', {
+  return (chart) => new StatefulApp(chart, 'queue', {
     ...PROGRAM,
     members: MEMBERS.length,
     volumes: { '/data': Volume.perPod(size, { storageClass }) },
     scheduling: { nodeSelector },
     backup: { ...BACKUP, metrics: Metrics.prometheus(), drill: { command: ['grep', 'queue-', '/restore/data/note'], storageClass } },
     restoreFrom: backup === undefined ? undefined : { backup },
-  }));
+  });
 }
+
+const deployQueue = async (node: number, backup?: string) => deploy('queue', MEMBERS.length, await queueOn(node, backup));
 
 const deployFolder = (name: string, backup?: string): Promise<string[]> => deploy(name, 1, (chart) => {
   const folder = new PersistentFolder(chart, 'folder', { name, size, storageClass, restoreFrom: backup === undefined ? undefined : { backup } });
@@ -107,6 +114,16 @@ describe('volume snapshots', () => {
     await expect(deployQueue(-1, backup)).rejects.toThrow(/\(Invalid\)[^]*PersistentVolumeClaim/);
     await rolledOut();
     expect(await inMembers('cat /data/note')).toEqual(['later', 'later']);
+  });
+
+  scenarioWithSnapshots('no member starts if the restored claims are applied after the StatefulSet', async () => {
+    await runSection('Restore');
+    await applyClaimsLast(objectsOf(await queueOn(-1, backup)));
+    for (const pod of MEMBERS) {
+      await waitFor(`the refusal of ${pod}`, ROLLOUT_SECONDS, async () =>
+        (await get(`pod/${pod}`)).status.initContainerStatuses[0].lastState.terminated.message.includes('has no files'));
+      expect((await get(`pod/${pod}`)).status.phase).toBe('Pending');
+    }
   });
 
   scenarioWithSnapshots('each member is restored on another node, and the source doesn\'t expire', async () => {

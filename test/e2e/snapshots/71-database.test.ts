@@ -4,11 +4,11 @@
 // @set-up real/set-up.ts
 import { App, Chart, Size } from 'cdk8s';
 import { BackupStore, DatabaseEngine, Engine, HostSpread, ReplicatedDatabase, StorageClass } from '../../../lib';
-import { NAMESPACE, apply, kubectl, list, waitFor } from '../helpers/cluster';
-import { MEMBERS, engine, memberPods, settled, switchOver } from '../helpers/engine';
+import { NAMESPACE, apply, get, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { MEMBERS, SELECTOR, engine, memberPods, settled, switchOver } from '../helpers/engine';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
 import { print, scenarioIf } from '../helpers/scenario';
-import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, backUp, runSection } from './jobs';
+import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, applyClaimsLast, backUp, runSection } from './jobs';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
 const ENGINES: Record<string, Engine | undefined> = {
@@ -18,9 +18,11 @@ const ENGINES: Record<string, Engine | undefined> = {
 const databaseEngine = ENGINES[engine.clients.driver];
 const isPossible = HAS_SNAPSHOTS && databaseEngine !== undefined;
 const HOSTNAME = 'kubernetes.io/hostname';
+/** Longer than a bootstrap takes. */
+const REFUSED_SECONDS = 30;
 const store = BackupStore.snapshots({ snapshotClass: SNAPSHOT_CLASS });
 
-function synth(node: string, path?: string): string {
+function chartOn(node: string, path?: string): Chart {
   const chart = new Chart(new App(), 'snapshots', { namespace: NAMESPACE });
   new ReplicatedDatabase(chart, engine.cluster, {
     engine: databaseEngine!,
@@ -30,8 +32,10 @@ function synth(node: string, path?: string): string {
     backup: { store },
     restoreFrom: path === undefined ? undefined : { store, path },
   });
-  return App.of(chart).synthYaml();
+  return chart;
 }
+
+const synth = (node: string, path?: string): string => App.of(chartOn(node, path)).synthYaml();
 
 async function write(sql: string): Promise<void> {
   const { primary } = await settled(MEMBERS, ROLLED_SECONDS);
@@ -41,7 +45,7 @@ async function write(sql: string): Promise<void> {
 const rowsOn = async (member: string): Promise<string> => (await engine.lifecycle!.asSuperuser(member, 'select id from e2e.marks order by id')).join();
 
 describe('a database with volume snapshots', () => {
-  scenarioIf(isPossible, 'it needs a database and a VolumeSnapshotClass', 'is restored on another node, also after a later switchover', async () => {
+  scenarioIf(isPossible, 'it needs a database and a VolumeSnapshotClass', 'is restored on another node, also after a switchover and an apply in the wrong order', async () => {
     const [first, second] = (await list('nodes')).slice(-2).map(({ metadata }) => metadata.labels![HOSTNAME]);
     await apply(synth(first));
     await write('create schema e2e; create table e2e.marks (id int primary key); insert into e2e.marks values (1)');
@@ -53,6 +57,17 @@ describe('a database with volume snapshots', () => {
     await write('insert into e2e.marks values (2)');
 
     await runSection('Databases', engine.cluster);
+    await applyClaimsLast(chartOn(second, backup).toJson());
+    await waitFor('the refusal of the empty claims', ROLLED_SECONDS, async () => {
+      const why = (await get(`statefulset/${engine.cluster}`)).metadata.annotations?.['cdk8s-patterns/why'];
+      if (!why?.includes('no empty database starts')) throw new Error(`the annotation is: ${why}`);
+      return true;
+    });
+    await sleep(REFUSED_SECONDS);
+    expect((await memberPods()).filter(isReady)).toEqual([]);
+
+    // only what the message names
+    await kubectl(['delete', 'statefulset,pvc', '-l', SELECTOR], { seconds: SETTLED_SECONDS });
     const started = Date.now();
     await apply(synth(second, backup));
     await write('insert into e2e.marks values (3)');

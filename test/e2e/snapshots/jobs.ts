@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { KubeObject, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { KubeObject, apply, get, kubectl, list, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { scenarioIf } from '../helpers/scenario';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
@@ -18,6 +18,16 @@ export function runSection(heading: string, name = ''): Promise<string> {
   const blocks = documentedCommands('how-to/volume-snapshots.md', heading);
   expect(blocks).not.toEqual([]);
   return runDocumented(blocks.map((block) => block.replace(/queue-20261124-060000|stock/g, name)));
+}
+
+/** Applies the claims of a restore after the StatefulSet has created its own, as can happen with Flux. */
+export async function applyClaimsLast(objects: any[]): Promise<void> {
+  const applyAll = (items: any[]) => apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  const claims = objects.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+  await applyAll(objects.filter((object) => !claims.includes(object)));
+  await waitFor('empty claims', ROLLOUT_SECONDS, () =>
+    Promise.all(claims.map((one) => get(`pvc/${one.metadata.name}`))));
+  await expect(applyAll(claims)).rejects.toThrow('spec is immutable');
 }
 
 /** Runs the backup or the drill until its first attempt has ended, and returns its log. */

@@ -1,7 +1,7 @@
 // @engines postgresql-18 mysql-9.7
 // @needs s3
 // @set-up real/set-up.ts
-import { apply, exec, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
+import { apply, exec, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { engine, memberName, settled } from '../helpers/engine';
 import {
@@ -65,6 +65,9 @@ describe('a member that is killed before its data folder is complete', () => {
 
     await installStoreSecret();
     await apply(synthCluster({ members: 1, restoreFrom: LOCATION }));
+    // MySQL restarts its container for the restore, and a command in the old one can hang for longer than that takes
+    await waitFor('the container that restores', ROLLED_SECONDS, async () =>
+      !IS_MYSQL || (await get(`pod/${MEMBER}`)).status.containerStatuses.some((one: any) => one.restartCount > 0));
     await interruptIn(RESTORING);
     await expectCleanStart(RESTORING);
     expect(await sql('select id from e2e.marks')).toBe('7');

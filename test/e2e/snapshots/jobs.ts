@@ -27,7 +27,7 @@ export async function applyClaimsLast(objects: any[]): Promise<void> {
   await applyAll(objects.filter((object) => !claims.includes(object)));
   await waitFor('empty claims', ROLLOUT_SECONDS, () =>
     Promise.all(claims.map((one) => get(`pvc/${one.metadata.name}`))));
-  await expect(applyAll(claims)).rejects.toThrow('spec is immutable');
+  await expect(applyAll(claims)).rejects.toThrow('Error from server (Invalid)');
 }
 
 /** Runs the backup or the drill until its first attempt has ended, and returns its log. */

@@ -121,7 +121,7 @@ describe('volume snapshots', () => {
     await applyClaimsLast(objectsOf(await queueOn(-1, backup)));
     for (const pod of MEMBERS) {
       await waitFor(`the refusal of ${pod}`, ROLLOUT_SECONDS, async () =>
-        (await get(`pod/${pod}`)).status.initContainerStatuses[0].lastState.terminated.message.includes('has no files'));
+        (await kubectl(['logs', pod, '-c', 'check-restored-claims'])).includes('has no files'));
       expect((await get(`pod/${pod}`)).status.phase).toBe('Pending');
     }
   });

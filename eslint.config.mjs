@@ -26,7 +26,7 @@ export default tseslint.config(
       '@stylistic/operator-linebreak': ['error', 'before', { overrides: { '=': 'after' } }],
       '@stylistic/quotes': ['error', 'single', { avoidEscape: true, allowTemplateLiterals: 'avoidEscape' }],
       'jsdoc/check-alignment': 'error',
-      'jsdoc/check-tag-names': ['error', { definedTags: ['jest-environment'] }],
+      'jsdoc/check-tag-names': 'error',
       'jsdoc/empty-tags': 'error',
       'jsdoc/no-types': 'error',
     },

@@ -21,7 +21,7 @@ jobs:
           grep -F "## [${GITHUB_REF_NAME#v}] - 20" CHANGELOG.md
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install -y pgbackrest
-      - run: .ci/run --no-cluster
+      - run: .ci/run --no-cluster --release
       - run: npm run test:outdated
       - run: test/consumers/registries
       - run: npx jsii-pacmak --target java go

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { Size } from 'cdk8s';
 import { Account, DatabaseEngine, MysqlVersion, ReplicatedDatabaseProps } from '../../lib';
 import { selects } from '../../lib/analysis/objects';

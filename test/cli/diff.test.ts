@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { execFileSync, spawnSync } from 'child_process';
 import { writeFileSync } from 'fs';
 import { join } from 'path';

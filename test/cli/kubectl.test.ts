@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { chmodSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import fc from 'fast-check';

@@ -1,6 +1,6 @@
 /**
  * Checks objects for the most frequent findings of kube-score and checkov, and for the restricted Pod Security Standard. This is fast enough for
- * all combinations of props. `.ci/run` runs the linters themselves.
+ * all combinations of props. `.ci/run --release` runs the linters themselves.
  */
 export function findings(objects: any[]): string[] {
   return objects.filter((object) => podOf(object) !== undefined).flatMap((object) => {

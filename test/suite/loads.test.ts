@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { execFileSync } from 'child_process';
 import { checkHistory } from '../../lib/cli/prove/ledger/check-history';
 import { LoadRecord } from '../../lib/cli/prove/ledger/load-record';

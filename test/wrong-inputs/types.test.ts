@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { App, Chart, Size } from 'cdk8s';
 import {
   Connection, Credentials, DatabaseEngine, Health, NetworkPolicy, Peer, PostgresImage, PostgresVersion, Probe, ReplicatedDatabase,

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { readFileSync as read } from 'fs';
 import * as fc from 'fast-check';
 import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';

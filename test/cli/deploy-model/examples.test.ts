@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { execFileSync } from 'child_process';
 import { rmSync, writeFileSync } from 'fs';
 import { join } from 'path';

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { runs } from '../../sweep';
 import { folderWith } from '../invoke';
 import { play } from './play';

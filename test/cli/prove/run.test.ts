@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { aChart, aDatabase, aKeyValueStore, objectsOf } from '../../given';
 import { folderWith, invoke } from '../invoke';
 import { SimulatedCluster } from './simulated-cluster';

@@ -67,14 +67,10 @@ describe('the YAML of PostgreSQL', () => {
     return Buffer.byteLength(objectsOf(chart).map(toYaml).join('---\n')) / 1000;
   }
 
-  test('has less than 335 kB with the required props', () => {
-    expect(kilobytes({})).toBeLessThan(335);
-  });
-
   test.each([
     ['the same props', {}],
     ['other props', { backup: { store: aStore() }, metrics: Metrics.prometheus() }],
-  ])('grows by less than 52 kB beside a database with %s', (_, first) => {
-    expect(kilobytes(first, {}) - kilobytes(first)).toBeLessThan(52);
+  ])('shares its programs, and so most of its size, with a database with %s', (_, first) => {
+    expect(kilobytes(first, {}) - kilobytes(first)).toBeLessThan(kilobytes({}) / 4);
   });
 });

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { ApiObject, Chart } from 'cdk8s';
 import * as fc from 'fast-check';
 import { load } from 'js-yaml';

@@ -1,4 +1,3 @@
-/** @jest-environment node */
 import { readFileSync } from 'fs';
 import { IS_FULL } from '../../../sweep';
 import { TABLE, UNKNOWN, allProps, effectOf } from './effects';

@@ -7,6 +7,7 @@ export const WARNING_IDS = [
   'annotation-ignored',
   'api-server-unknown',
   'argo-order-deadlock',
+  'argo-sync-waits',
   'auto-recover-needs-backup',
   'autoscaling-without-cpu-request',
   'backend-protocol',
@@ -131,6 +132,7 @@ export const SHARED_CAUSE_IDS: WarningId[] = ['service-name-not-resolved'];
 
 /** Printed, but no errors with `strict`: their input can work, and strict programs of a release have it. */
 export const ADVISORY_IDS: WarningId[] = [
+  'argo-sync-waits',
   'backup-deadline-too-short',
   'blocked-address',
   'default-memory-limit',

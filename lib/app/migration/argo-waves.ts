@@ -1,11 +1,11 @@
 import { ApiObject, Lazy } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { podTemplateOf, selects } from '../../analysis/objects';
-import { atSynthesis, warnNow } from '../../core';
+import { atSynthesis, warn, warnNow } from '../../core';
 import { annotateLate, fieldsOf, isInTree } from '../../core/manifest';
 import { PersistentFolder } from '../../pod/storage';
 import type { JobWorkload } from '../../workload';
-import { OneOffJob } from '..';
+import { BootstrapJob, OneOffJob } from '..';
 import { OrderedMigration, OrderingStrategy, objectsOf } from './ordering-strategy';
 import { RolloutOrder } from './rollout-order';
 
@@ -30,12 +30,16 @@ export class ArgoWaves implements OrderingStrategy {
     const ordered = [{ object: job, construct }, ...before, ...after];
     for (const workload of ordered) {
       const autoscalers = objectsOf(workload.construct).filter(({ kind }) => AUTOSCALERS.includes(kind));
-      const wave = () => workload.object.kind === 'CronJob' ? lastWave(construct.node.root) : RolloutOrder.of(construct).level(workload.construct);
+      const wave = () => mayStayUnhealthy(workload.object) ? lastWave(construct.node.root) : RolloutOrder.of(construct).level(workload.construct);
       [workload.object, ...autoscalers].forEach((object) => setWave(object, wave));
     }
     const isOrdered = (user: IConstruct) => ordered.some((workload) => user.node.scopes.includes(workload.construct));
     construct.node.root.node.findAll().filter((node): node is PersistentFolder => node instanceof PersistentFolder && node._users.some(isOrdered))
       .forEach((folder) => setWave(folder.claim, () => waveOfClaim(folder)));
+    warn(construct, 'argo-sync-waits',
+      'with Ordering.argoCd(), a sync waits without a limit for a database or a migration that can\'t start, and '
+      + 'Argo CD never applies the correction: leave ordering out with your next version, or set '
+      + 'controller.sync.timeout.seconds in Argo CD (docs/how-to/argo-cd.md)');
     atSynthesis(construct, () => warnOfEarlyJobs(this.migration));
     annotateLate(construct, (object, manifest) => {
       const wave = manifest.metadata?.annotations?.[WAVE] === undefined ? lateWave(object, manifest) : undefined;
@@ -77,12 +81,16 @@ function waveOfLoadBalancer(service: ApiObject, matchLabels: object): number {
   return Math.min(lastWave(service.node.root), ...backends.map((one) => RolloutOrder.of(service).levelOfOwner(one)));
 }
 
-/** Whether an object is a CronJob, which can be suspended or have a failed run, or a claim that no pod mounts yet. */
+/**
+ * Whether an object is a CronJob, which can be suspended or have a failed run, the launcher of a `BootstrapJob`, which
+ * waits for such a CronJob, or a claim that no pod mounts yet.
+ */
 function mayStayUnhealthy(object: ApiObject): boolean {
+  const isLauncher = object.node.scopes.some((scope) => scope instanceof BootstrapJob && scope.launcher === object);
   const folder = object.node.scope;
   return folder instanceof PersistentFolder && folder.claim === object
     ? !folder._users.some(startsPods)
-    : object.kind === 'CronJob';
+    : object.kind === 'CronJob' || isLauncher;
 }
 
 function waveOfClaim(folder: PersistentFolder): number {
@@ -93,9 +101,9 @@ function lastWave(root: IConstruct): number {
   return root.node.findAll().reduce((last, node) => Math.max(last, RolloutOrder.of(root).level(node)), 0);
 }
 
-/** Whether a workload has pods as soon as it is applied. */
+/** Whether a workload has pods as soon as its own wave is applied. */
 function startsPods(workload: IConstruct): boolean {
-  return objectsOf(workload).some((object) => ['Deployment', 'StatefulSet', 'Job'].includes(object.kind) && object.toJson().spec.replicas !== 0);
+  return !(workload instanceof BootstrapJob) && objectsOf(workload).some((object) => ['Deployment', 'StatefulSet', 'Job'].includes(object.kind) && object.toJson().spec.replicas !== 0);
 }
 
 /** `wave` is called at synthesis, when the order is complete. */

@@ -17,7 +17,8 @@ export class Ordering {
   }
 
   /**
-   * Argo CD sync waves. A failed Job ends the sync before the next wave.
+   * Argo CD sync waves. A failed Job ends the sync before the next wave. Prefer `gate()`: while a sync waits for a wave,
+   * Argo CD applies no correcting commit.
    *
    * @see https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves/
    */

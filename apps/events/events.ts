@@ -38,7 +38,7 @@ export class Events extends Chart {
     this.worker = new Worker(this, 'worker', {
       image: workerImage,
       command: ['node', '/program/worker.js'],
-      files: { '/program': FileSource.localFolder(join(__dirname, 'worker')) },
+      files: { '/program': FileSource.localFolder(join(__dirname, 'worker'), { fluxSubstitution: false }) },
       env: { COPIES: members === 1 ? '1' : '3' },
       replicas: workers,
     });

@@ -2,7 +2,7 @@ import { Duration } from 'cdk8s';
 import type { ApiObject, ApiObjectMetadata } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Kube, emit, isPatched } from '../core/manifest';
+import { IGNORE_HEALTH, Kube, emit, isPatched } from '../core/manifest';
 import { patchedExemptions } from './exemptions';
 
 /** So long that the CronJob doesn't run by itself. With `@every`, a run is due one interval after the last one. */
@@ -13,8 +13,6 @@ const SCHEDULE = {
   // Kubernetes ignores a last run that is older than this deadline
   startingDeadlineSeconds: 2 * ON_DEMAND_INTERVAL.toSeconds(),
 };
-/** Otherwise Argo CD would report a failed run until the next request, which may never come. */
-const IGNORE_HEALTH = { 'argocd.argoproj.io/ignore-healthcheck': 'true' };
 
 /** Returns the name of the CronJob that runs the Job of another CronJob on request. */
 export function onDemandName(cronJob: string): string {
@@ -30,6 +28,7 @@ export function onDemandName(cronJob: string): string {
 export function emitOnDemand(scope: Construct, original: ApiObject, metadata: ApiObjectMetadata,
   spec: () => k8s.CronJobSpec): ApiObject {
   const name = onDemandName(original.name);
+  // Argo CD would report a failed run until the next request, which may never come
   const identified = (other: ApiObjectMetadata) => ({ ...other, name, annotations: { ...other.annotations, ...IGNORE_HEALTH } });
   const copy: ApiObject = emit(scope, 'OnDemand', Kube.CronJob, {
     metadata: identified(metadata),

@@ -57,7 +57,7 @@ export class StatelessWorkload extends Construct {
     }
     this.connector = new Connector(scope, this, this.pod, props);
     this.networkPolicy = this.connector.networkPolicy;
-    setOrdered(scope, { object: this.deployment, pod: this.pod, rollout: this.rollout });
+    setOrdered(scope, { object: this.deployment, pod: this.pod, rollout: this.rollout, hasPods: props.replicas !== 0 });
   }
 
   /** Allows traffic to a target and mounts its binding. */

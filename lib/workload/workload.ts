@@ -18,6 +18,8 @@ export interface OrderedWorkload {
   readonly pod: GatedPod;
   /** The strategy, if the workload is a Deployment of the library. */
   readonly rollout?: ResolvedRollout;
+  /** Whether it is such a Deployment, and `replicas` isn't 0. */
+  readonly hasPods?: boolean;
 }
 
 /** A pod template whose start can be delayed. */

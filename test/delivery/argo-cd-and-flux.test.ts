@@ -1,9 +1,10 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { App, Chart, Duration, Size } from 'cdk8s';
+import { Events } from '../../apps/events/events';
 import {
-  AppConfig, AppSecret, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Metrics, Ordering, PatternDefaults, PersistentFolder,
-  ProgramProps, RandomSecret, Variable, Volume,
+  AppConfig, AppSecret, BootstrapJob, Connection, Expose, Exposure, FileSource, GatewayController, IWorkload, Metrics, Ordering, PatternDefaults,
+  PersistentFolder, ProgramProps, RandomSecret, Variable, Volume,
 } from '../../lib';
 import { analyzeUpdate } from '../../lib/analysis/updates';
 import { everything } from '../everything';
@@ -81,11 +82,31 @@ describe('the first sync of Argo CD', () => {
     'has for a Job that calls the app (%s) and is ordered (%s) %d warnings', (calls, isOrdered, count) => {
       const chart = aChart();
       const [api, other, job] = [aWebApp(chart), aWebApp(chart, {}, 'other'), aOneOffJob(chart)];
+      PatternDefaults.of(chart).acknowledge('argo-sync-waits', 'syncs have a timeout');
       job.connectTo(calls ? api : other);
       aMigration(chart, { before: isOrdered ? [api, job] : [api], ordering: Ordering.argoCd() }).connectTo(other);
       objectsOf(chart);
       expect(jest.mocked(console.warn).mock.calls).toEqual(Array(count).fill([expect.stringContaining('argo-order-deadlock')]));
     });
+
+  test.each([[false, false], [true, false], [true, true], [false, true]])(
+    'has in the last wave all that a BootstrapJob waits for (ordered: %s, later migration: %s)', (isOrdered, hasAfter) => {
+      const [chart, ordering] = [aChart(), Ordering.argoCd()];
+      const [api, orders] = [aWebApp(chart), aDatabase(chart)];
+      const seed = new BootstrapJob(chart, 'seed', { image: 'ghcr.io/acme/api:1.4.2', ...aFolder(chart) });
+      aMigration(chart, { before: isOrdered ? [api, seed] : [api], ordering }).connectTo(orders);
+      if (hasAfter) aMigration(chart, { after: [api], ordering }, 'contract').connectTo(orders);
+
+      expect(wavesOf(objectsOf(chart)).pop()!.map(idOf)).toEqual(expect.arrayContaining(
+        ['CronJob/seed', expect.stringMatching(/^Job\/seed-launch-/), 'PersistentVolumeClaim/files']));
+    });
+
+  test('has a warning that it can hold back a correction, which is no error with strict', () => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ strict: true });
+    App.of(migrated((one) => aWebApp(one), chart)).synthYaml();
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('argo-sync-waits'));
+  });
 
   test('would stop if only workloads had waves', () => {
     const objects = objectsOf(migrated(WORKLOADS[0][1]))
@@ -123,6 +144,20 @@ describe('the first installation by Flux, with charts for the database, the migr
   });
 });
 
+test.each<[string, boolean, (chart: Chart) => object]>([
+  ['a web app waits', true, (chart) => ({ before: [aScheduledJob(chart), aWebApp(chart)] })],
+  ['only a nightly job waits', false, (chart) => ({ before: [aScheduledJob(chart)] })],
+  ['only a worker without pods waits', false, (chart) => ({ before: [aWorker(chart, { replicas: 0 })] })],
+  ['only a worker that scales by its queue waits', false, (chart) => ({ before: [WORKLOADS[3][1](chart)] })],
+  ['only an app of another chart waits', false, (chart) => ({ before: [aWebApp(aChart('apps', App.of(chart)))] })],
+  ['nothing waits', false, (chart) => ({ after: [aWebApp(chart)] })],
+])('Argo CD ignores the health of a migration for which %s: %s', (_, isIgnored, order) => {
+  const chart = aChart();
+  const { annotations } = aMigration(chart, order(chart)).job.toJson().metadata;
+
+  expect('argocd.argoproj.io/ignore-healthcheck' in annotations).toBe(isIgnored);
+});
+
 describe('a Job with keepFor', () => {
   test.each([['argoCd', 2], ['flux', 2], ['gate', 0]] as const)('has with the ordering %s %d warnings that it runs again', (ordering, count) => {
     const [app, keepFor] = [new App(), Duration.hours(1)];
@@ -153,6 +188,10 @@ describe('the substitution of Flux', () => {
 
   test('changes nothing that the library writes', () => {
     expect(changed(allPatterns(aChart()))).toEqual([]);
+  });
+
+  test('changes nothing in the example with scripts', () => {
+    expect(changed(new Events(new App(), 'events'))).toEqual([]);
   });
 
   test.each<Partial<ProgramProps>>([{ env: { PRICE: 'a$$b' } }, { args: ['a$$b'] }, { args: ['$$(HOME)'] }])('keeps the dollars of %j', (props) => {

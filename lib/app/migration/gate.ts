@@ -1,11 +1,11 @@
 import { Chart, Lazy, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import { emitFiles, entryPoints, withImports } from '../../pod/config';
-import { Check, quote } from '../../core';
-import { Names } from '../../core/manifest';
+import { Check, quote, tidy } from '../../core';
+import { IGNORE_HEALTH, Names, changeLate } from '../../core/manifest';
 import { ContainerKind, ContainerOptions, HelperOptions, resolveResources } from '../../pod';
 import { JobWorkload, NO_PRUNING, Permission, ProgramPodProps, TOKEN_PATH, tokenSources } from '../../workload';
-import type { OrderedMigration, OrderingStrategy } from './ordering-strategy';
+import { OrderedMigration, OrderingStrategy, RelatedWorkload, objectsOf } from './ordering-strategy';
 
 const TOOLS_PATH = '/etc/migration';
 const TOOL: ContainerKind = { kind: 'tools', cpu: '20m', cpuLimit: '500m', memory: Size.mebibytes(64) };
@@ -58,6 +58,13 @@ export class Gate implements OrderingStrategy {
       other.pod.addGate(name, (): k8s.EnvVar => ({ name, valueFrom: { configMapKeyRef: { name: configMap, key: jobName() } } }));
     }
     after.forEach(({ object }) => object.metadata.addAnnotation(followedBy(job.name), Lazy.any({ produce: jobName })));
+    // A failed Job isn't pruned, so it would keep its Application degraded after the correction.
+    if (before.some((other) => other.object.chart === job.chart && showsWait(other))) {
+      changeLate(job, (manifest) => {
+        const annotations = { ...IGNORE_HEALTH, ...manifest.metadata?.annotations };
+        manifest.metadata = tidy({ ...manifest.metadata, annotations }, true);
+      });
+    }
   }
 
   private tool(name: string, role: HelperOptions['role']): HelperOptions {
@@ -96,6 +103,11 @@ export class Gate implements OrderingStrategy {
       }),
     };
   }
+}
+
+/** Whether a workload always has a pod that waits for the migration. KEDA can scale to zero. */
+function showsWait({ construct, hasPods = false }: RelatedWorkload): boolean {
+  return hasPods && !objectsOf(construct).some(({ kind }) => kind === 'ScaledObject');
 }
 
 /** With `before`, the main container runs as an init container, for which Kubernetes allows no lifecycle hooks. */

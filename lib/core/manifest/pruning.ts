@@ -18,6 +18,9 @@ export const NOT_PRUNED = {
 /** Like `NOT_PRUNED`, for data: the object also outlives its Application in Argo CD. */
 export const NOT_DELETED = { ...NOT_PRUNED, [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
 
+/** Leaves an object out of the health of its Application in Argo CD. */
+export const IGNORE_HEALTH = { 'argocd.argoproj.io/ignore-healthcheck': 'true' };
+
 /** Adds `NOT_PRUNED` to annotations. The user's other sync options remain, and so does a decision about pruning. */
 export function notPruned(given: { [key: string]: string } = {}): { [key: string]: string } {
   const options = [.../Prune=/.test(given[SYNC_OPTIONS]) ? [] : [NOT_PRUNED[SYNC_OPTIONS]], given[SYNC_OPTIONS]];

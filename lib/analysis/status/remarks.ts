@@ -1,8 +1,8 @@
 // What a user should know of a workload, although it changes no state.
-import { KubeObject, podTemplateOf, selects } from '../objects';
+import { KubeObject, formerName, podTemplateOf, selects } from '../objects';
 import { listenerIn } from './checks/listeners';
 import type { ClusterView } from './cluster-view';
-import type { Diagnosis } from './diagnosis';
+import { Diagnosis, stateOf } from './diagnosis';
 import { isBug, isError } from './logs/log-lines';
 import { readingOf } from './logs/read-log';
 import { containersIn, isReady } from './pods/pod-state';
@@ -35,6 +35,17 @@ export function terminatingClaims(view: ClusterView, workload: KubeObject): Diag
         code: `kubectl patch pv ${volumeName} -p '${RETAIN}'`,
       }],
     }));
+}
+
+/** Reports another name or namespace than that of the synthesis, with the state of the workload's other diagnoses. */
+export function rewritten(workload: KubeObject, others: Diagnosis[]): Diagnosis[] {
+  const former = formerName(workload);
+  return former === undefined ? [] : [{
+    state: stateOf(others),
+    cause: 'rewritten',
+    message: `it was synthesised as ${former}, and its host names and permissions are still for that name`,
+    solutions: [{ advice: 'set the name and the namespace in the cdk8s program (docs/how-to/kustomize.md)' }],
+  }];
 }
 
 /** Says so if an app is done without having answered a request, and shows the errors of its log. */

@@ -8,7 +8,7 @@ import { gatedBy, newestOf } from './jobs';
 import { RULES, WORKLOADS } from './kinds';
 import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
-import { terminatingClaims } from './remarks';
+import { rewritten, terminatingClaims } from './remarks';
 
 const ORDER: State[] = ['failed', 'waiting', 'done'];
 const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
@@ -125,7 +125,8 @@ function diagnose(view: ClusterView, object: KubeObject): Diagnosis[] {
     return [waiting('not-applied', `${what} differs from its manifest in ${field}`), ...terminatingClaims(view, live)];
   }
   const remarks: Diagnosis[] = live.metadata.annotations?.[HIBERNATED] ? [{ state: 'done', cause: 'hibernated', message: 'hibernated' }] : [];
-  return [...terminatingClaims(view, live), ...RULES.get(typeOf(live))?.(view, live) ?? [], ...remarks];
+  const found = RULES.get(typeOf(live))?.(view, live) ?? [];
+  return [...terminatingClaims(view, live), ...found, ...rewritten(live, found), ...remarks];
 }
 
 function podsOf(view: ClusterView, workload: KubeObject): Pick<ConstructStatus, 'pods' | 'primary'> {

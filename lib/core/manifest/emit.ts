@@ -2,6 +2,7 @@ import { ApiObject, App, Lazy } from 'cdk8s';
 import type { ApiObjectMetadata, ApiObjectProps, GroupVersionKind, JsonPatch } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Exemption, addExemptions, tidy } from '..';
+import { withOrigin } from '../../analysis/objects';
 import { lateAnnotationsOf } from './late-annotations';
 import { applyLateChanges } from './late-changes';
 import { PatchList } from './patch-list';
@@ -104,7 +105,7 @@ class EmittedObject extends ApiObject {
     applyLateChanges(this, patched);
     const written = withLiteralDollars(this.options.afterPatches?.(patched) ?? patched);
     checkManifest(this, written);
-    return written;
+    return withOrigin(written);
   }
 
   private unpatched(): any {

@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, podTemplateOf } from '../../objects';
+import { KubeObject, containersOf, isGate, podTemplateOf } from '../../objects';
 import { differences } from '../differences';
 import { Finding, finding } from '../finding';
 import { idFor, namespaceOf } from '../object-set';
@@ -30,8 +30,7 @@ export function* openGates(update: Update): Iterable<Finding> {
 /** Returns the names of the Jobs that the pods of a workload wait for. */
 function gatesOf(workload: KubeObject): string[] {
   const variables = containersOf(podTemplateOf(workload)?.spec).flatMap(({ env = [] }) => env);
-  const keys = variables.filter(({ name }) => /^AFTER_/.test(name)).map(({ valueFrom }) => valueFrom?.configMapKeyRef);
-  return [...new Set(keys.filter((key) => /-done$/.test(key?.name)).map(({ key }) => key))];
+  return [...new Set<string>(variables.filter(isGate).map(({ valueFrom }) => valueFrom.configMapKeyRef.key))];
 }
 
 function valuesOf(job: KubeObject, field: string): unknown[] {

@@ -23,21 +23,28 @@ export const needsStandIn = (ref: string): boolean =>
 /** The git refs to upgrade from. */
 export const PREVIOUS = process.env.E2E_BEFORE?.split(',') ?? RELEASES.filter((release) => !WITHOUT_ENGINE.includes(release));
 
-/** Renders the app under test with a previous version of the library, and today's packages. */
-export function synthPrevious(ref: string): string {
+/** Calls a function with a temporary checkout of a release, which has today's packages. */
+export function inRelease<T>(ref: string, body: (tree: string) => T): T {
   const tree = mkdtempSync(join(tmpdir(), 'e2e-before-'));
   try {
     execFileSync('tar', ['-x', '-C', tree], { input: execFileSync('git', ['archive', ref], { cwd: ROOT, maxBuffer: MOST_BYTES }) });
     symlinkSync(join(ROOT, 'node_modules'), join(tree, 'node_modules'));
+    return body(tree);
+  } finally {
+    rmSync(tree, { recursive: true, force: true });
+  }
+}
+
+/** Renders the app under test with a previous version of the library. */
+export function synthPrevious(ref: string): string {
+  return inRelease(ref, (tree) => {
     const file = APP_MODULES.find((path) => existsSync(join(tree, path)));
     const synth = ['-r', 'ts-node/register', '-e', `const app = require('./${file}'); process.stdout.write((app.engine ?? app).synth({}))`];
     const env = { ...process.env, ...WITH_LENIENT_MYSQL.test(ref) && { E2E_MYSQL_IMAGE: MYSQL_IMAGE } };
     // the first release knows no other namespace
     return execFileSync('node', synth, { cwd: tree, env, encoding: 'utf8', maxBuffer: MOST_BYTES })
       .replace(/namespace: shop$/gm, `namespace: ${NAMESPACE}`).replace(/\.shop\.svc/g, `.${NAMESPACE}.svc`);
-  } finally {
-    rmSync(tree, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Kinds of objects whose names must not change, unlike names with a hash of the content. */

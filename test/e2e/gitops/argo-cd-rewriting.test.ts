@@ -1,0 +1,8 @@
+// @engines postgresql-18
+// @needs argo-cd readme postgresql-17
+// @set-up deploy/set-up.ts
+import { argoCd } from './argo-cd';
+import { Delivery } from './delivery';
+import { describeRewriting } from './rewriting';
+
+describeRewriting(new Delivery(argoCd()));

@@ -1,0 +1,62 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+import { blocksOf } from '../../markdown';
+import { NAMESPACE, OUTSIDE, get, kubectl, list } from '../helpers/cluster';
+import { scenario } from '../helpers/scenario';
+import type { Delivery } from './delivery';
+import { APP_IMAGES, Shop, synthShop } from './shop';
+import { expectRuns } from './shop-data';
+import { create } from './tool';
+
+export const webContainer = async (): Promise<any> => (await get('deployment/web')).spec.template.spec.containers[0];
+
+/** The manual's policy, for the namespaces of this run. */
+function policy(): object[] {
+  const [text] = blocksOf('docs/how-to/kustomize.md', 'Reject rewritten workloads', 'yaml');
+  const [rules, binding] = parseAllDocuments(text.replace(/(?<=ame: )cdk8s-patterns/g, NAMESPACE))
+    .map((document) => document.toJS());
+  const matchExpressions = [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: [NAMESPACE, OUTSIDE] }];
+  binding.spec.matchResources = { namespaceSelector: { matchExpressions } };
+  return [rules, binding];
+}
+
+/** Commits the app with a kustomization.yaml. */
+export const commitWith = (delivery: Delivery, fields: object, shop: Partial<Shop> = {}): Promise<void> =>
+  delivery.commit((dist) => {
+    synthShop(dist, { version: 1, ...shop });
+    writeFileSync(join(dist, 'kustomization.yaml'), JSON.stringify({ resources: ['shop.k8s.yaml'], ...fields }));
+  });
+
+/** The rows of the manual's table that apply to both tools. */
+export function describeRewriting(delivery: Delivery): void {
+  beforeAll(() => create(policy()));
+  afterAll(() => kubectl(['delete', 'validatingadmissionpolicies,validatingadmissionpolicybindings', NAMESPACE]));
+
+  for (const fields of [{ namespace: OUTSIDE }, { namePrefix: 'staging-' }]) {
+    scenario(`another ${Object.keys(fields)} is rejected before a pod starts`, async () => {
+      await commitWith(delivery, fields);
+
+      await delivery.expectMessage(/it was synthesised as \S+: set its name and namespace/);
+      expect([...await list('pods'), ...await list('pods', '', '-n', OUTSIDE)]).toEqual([]);
+    });
+  }
+
+  const [name, newTag] = APP_IMAGES[0].split(':');
+  const moved = { namespace: NAMESPACE, images: [{ name: 'registry.invalid/shop', newName: name, newTag }] };
+
+  scenario('a chart without a namespace runs in that of Kustomize, with its first images', async () => {
+    await commitWith(delivery, moved, { lacksNamespace: true, isImageMissing: true });
+
+    await delivery.expectHealthy([]);
+    await expectRuns([1]);
+  });
+
+  scenario('a later image does not start without its migration', async () => {
+    const images = [{ ...moved.images[0], newTag: APP_IMAGES[1].split(':')[1] }];
+    await commitWith(delivery, { ...moved, images }, { lacksNamespace: true, isImageMissing: true });
+
+    await delivery.expectMessage(/without its migration|field is immutable/);
+    expect([(await webContainer()).image, delivery.wasHealthy]).toEqual([APP_IMAGES[0], false]);
+  });
+}

@@ -190,6 +190,8 @@ class Errors(unittest.TestCase):
                 (39, dump % (403, sts, 'AccessDenied'), 'AccessDenied from STS: check the role'),
                 (29, "unable to find child 'AssumeRoleWithWebIdentityResult':0 in node", 'check the role'),
                 (39, 'unable to get authentication token: [invalid_grant] Invalid JWT Signature.', 'check the keys'),
+                (39, 'HTTP request failed with 400:\n*** Response Content ***:\n{"error":"invalid_grant"}',
+                 '400: invalid_grant: check the keys'),
                 (39, dump % (403, 'prefix', 'SignatureDoesNotMatch'), '403: SignatureDoesNotMatch: check the keys')):
             path.query = mock.Mock(return_value=[{'repo': [{'status': {'code': 99, 'message': output}}]}])
             self.assertRaisesRegex(OSError, expected, path.describe)

@@ -15,7 +15,7 @@ NO_SESSION = 'AssumeRoleWithWebIdentityResult'
 ADVICE = {
     r'failed with 40[013].* from STS|' + NO_SESSION:
         'check the role of %s.store.account, and that it trusts the ServiceAccount of this pod',
-    r'unable to get authentication token': 'check the keys or the identity of %s.store',
+    r'unable to get authentication token|invalid_(grant|client)': 'check the keys or the identity of %s.store',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
     r'failed with 404': 'check the bucket of %s.store',
     r'failed with (30[17]|400)': 'check the region and the endpoint of %s.store',
@@ -46,7 +46,7 @@ def is_outage(output: str) -> bool:
 
 def printable(text: str) -> str:
     """Of the dump of a request, it keeps the error code, and whether STS has answered instead of the store."""
-    code = re.findall(r'<Code>([A-Za-z]+)</Code>', text)[:1]
+    code = re.findall(r'(?:<Code>|"error": ?")([A-Za-z_]+)[<"]', text)[:1]
     origin = ['from STS'] if 'Action=AssumeRoleWithWebIdentity' in text else []
     return ' '.join([*re.split(DETAILS, text)[0].split(), *code, *origin])
 

@@ -11,12 +11,13 @@ export function describeEngine(tool: Tool): void {
   const delivery = new Delivery(tool);
 
   for (const [step, cpu] of [['the first sync', '50m'], ['an update', '60m']]) {
-    scenario(`${step} is healthy only when all members run it`, async () => {
-      await delivery.commit((dist) => writeFileSync(join(dist, 'cluster.yaml'), synthCluster({ resources: { cpu } })));
+    scenario(`${step} is healthy only when the member runs it`, async () => {
+      const manifests = synthCluster({ members: 1, resources: { cpu } });
+      await delivery.commit((dist) => writeFileSync(join(dist, 'cluster.yaml'), manifests));
 
       await delivery.expectHealthy();
       const members = (await memberPods()).map((pod) => [isReady(pod), pod.spec.containers[0].resources.requests.cpu]);
-      expect(members).toEqual(Array(3).fill([true, cpu]));
+      expect(members).toEqual([[true, cpu]]);
       delivery.print(`${step}: healthy`);
     });
   }

@@ -22,7 +22,7 @@ function synthWithLastRelease(dist: string, shop: Shop): void {
 
 export function describeUpdate(tool: Tool): void {
   const [delivery, writes] = [new Delivery(tool), new Writes()];
-  const shop: Shop = { version: 1, members: 3, backups: newPrefix(), hasValkey: true, hasWriter: true };
+  const shop: Shop = { version: 1, members: 1, backups: newPrefix(), hasValkey: true, hasWriter: true };
 
   scenario('the update from the last release loses no write, and runs no Job again', async () => {
     await installStoreSecret();

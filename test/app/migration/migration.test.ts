@@ -1,5 +1,5 @@
 import { ApiObject, App, Chart, JsonPatch, Size } from 'cdk8s';
-import { Account, IWorkload, Migration, MigrationProps, Ordering, PersistentFolder, Rollout, StatelessWebApp, Volume } from '../../../lib';
+import { Account, IWorkload, Migration, MigrationProps, Ordering, PatternDefaults, PersistentFolder, Rollout, StatelessWebApp, Volume } from '../../../lib';
 import { aChart, aDatabase, aMigration, aScheduledJob, aStatefulApp, aWebApp, aWorker, objectOf, objectsOf } from '../../given';
 import { brokenReferences } from '../../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../../schemas/kubernetes-schema';
@@ -186,6 +186,7 @@ describe('Migration with an ordering of a deployment tool', () => {
   test('sets sync waves for Argo CD', () => {
     const { chart, worker } = site((api, one) => ({ before: [api], after: [one], ordering: Ordering.argoCd() }));
     aMigration(chart, { after: [worker], ordering: Ordering.argoCd() }, 'contract').connectTo(aDatabase(chart, {}, 'stock'));
+    PatternDefaults.of(chart).acknowledge('argo-sync-waits', 'syncs have a timeout');
     const waves = [
       annotationsOf(chart)('Deployment', 'mailer'), jobOf(chart).metadata.annotations, annotationsOf(chart)('Deployment', 'api'),
       objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('contract')).metadata.annotations,
@@ -201,6 +202,7 @@ describe('Migration with an ordering of a deployment tool', () => {
       autoscaling: { maxReplicas: 5 }, resources: { cpu: '1' }, volumes: { '/srv/uploads': Volume.claim(uploads), '/srv/shared': Volume.claim(shared) },
     });
     aMigration(chart, { before: [api], ordering: Ordering.argoCd() }).connectTo(aDatabase(chart));
+    PatternDefaults.of(chart).acknowledge('argo-sync-waits', 'syncs have a timeout');
     aWorker(chart, { volumes: { '/srv/shared': Volume.claim(shared) } });
     const waveOf = (kind: string, name: string) => annotationsOf(chart)(kind, name)['argocd.argoproj.io/sync-wave'];
     expect([waveOf('HorizontalPodAutoscaler', 'api'), waveOf('PersistentVolumeClaim', 'uploads')]).toEqual(['2', '2']);

@@ -107,6 +107,7 @@ describe.each(sampleOf([PatternApp, App], 2))('a synthesis with %p', (AppClass) 
   test('leaves no sync wave on a claim that is mounted afterwards', () => {
     const chart = aChart('shop', new AppClass());
     aMigration(chart, { before: [aWebApp(chart)], ordering: Ordering.argoCd() }).connectTo(aDatabase(chart));
+    PatternDefaults.of(chart).acknowledge('argo-sync-waits', 'syncs have a timeout');
     const uploads = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(1), shared: true });
     const wave = () =>
       objectOf(chart, 'PersistentVolumeClaim', 'uploads').metadata.annotations['argocd.argoproj.io/sync-wave'];

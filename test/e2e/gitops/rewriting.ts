@@ -52,11 +52,14 @@ export function describeRewriting(delivery: Delivery): void {
     await expectRuns([1]);
   });
 
-  scenario('a later image does not start without its migration', async () => {
+  scenario('a later image does not start without its migration, and its revert is healthy', async () => {
     const images = [{ ...moved.images[0], newTag: APP_IMAGES[1].split(':')[1] }];
     await commitWith(delivery, { ...moved, images }, { lacksNamespace: true, isImageMissing: true });
 
     await delivery.expectMessage(/without its migration|field is immutable/);
     expect([(await webContainer()).image, delivery.wasHealthy]).toEqual([APP_IMAGES[0], false]);
+
+    await commitWith(delivery, moved, { lacksNamespace: true, isImageMissing: true });
+    await delivery.expectHealthy([]);
   });
 }

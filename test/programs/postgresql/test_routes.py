@@ -178,6 +178,11 @@ class Errors(unittest.TestCase):
                              ('unable to get address for \'x\'', 'endpoint'), ('unable to verify certificate', ' ca ')):
             self.assertRegex(store_errors.with_advice(text, 'backup'), ': check.*%s.*backup.store' % advice)
 
+    def test_of_an_idle_upload_are_an_outage(self):
+        text = 'HTTP request failed with 400 (Bad Request): RequestTimeout'
+        self.assertTrue(store_errors.is_outage(text))
+        self.assertEqual(text, store_errors.with_advice(text, 'backup'))
+
     def test_of_a_wrong_credential_name_it_and_are_no_damage(self):
         dump = ('HTTP request failed with %s:\n*** Path/Query ***:\nGET /?%s=secret\n*** Response Content ***:\n'
                 '<Error><Code>%s</Code></Error>')
@@ -192,6 +197,7 @@ class Errors(unittest.TestCase):
                 (39, 'unable to get authentication token: [invalid_grant] Invalid JWT Signature.', 'check the keys'),
                 (39, 'HTTP request failed with 400:\n*** Response Content ***:\n{"error":"invalid_grant"}',
                  '400: invalid_grant: check the keys'),
+                (39, dump % (400, 'prefix', 'ExpiredToken'), 'ExpiredToken: check the keys'),
                 (39, dump % (403, 'prefix', 'SignatureDoesNotMatch'), '403: SignatureDoesNotMatch: check the keys')):
             path.query = mock.Mock(return_value=[{'repo': [{'status': {'code': 99, 'message': output}}]}])
             self.assertRaisesRegex(OSError, expected, path.describe)

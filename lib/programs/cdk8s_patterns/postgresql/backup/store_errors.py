@@ -15,17 +15,17 @@ NO_SESSION = 'AssumeRoleWithWebIdentityResult'
 ADVICE = {
     r'failed with 40[013].* from STS|' + NO_SESSION:
         'check the role of %s.store.account, and that it trusts the ServiceAccount of this pod',
-    r'unable to get authentication token|invalid_(grant|client)': 'check the keys or the identity of %s.store',
+    r'unable to get authentication token|invalid_(grant|client)|ExpiredToken': 'check the keys or the identity of %s.store',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
     r'failed with 404': 'check the bucket of %s.store',
-    r'failed with (30[17]|400)': 'check the region and the endpoint of %s.store',
+    r'failed with (30[17]|400)(?!.*RequestTimeout)': 'check the region and the endpoint of %s.store',
     r'unable to verify certificate|unable to find hostname': 'check the endpoint and the ca of %s.store',
     r'unable to get address|unable to connect|timeout (connecting|after)':
         'check the endpoint of %s.store, and that NetworkPolicies allow it',
 }
 # The failures of a store that is overloaded or unreachable.
 OUTAGE = (r'\[(5\d\d|408|429)\] |failed with (5\d\d|408|429)|unable to (get address|connect to \')|timeout (connecting|after)|'
-          r'unexpected (eof while reading line|EOF reading HTTP)|TLS (syscall )?error')
+          r'unexpected (eof while reading line|EOF reading HTTP)|TLS (syscall )?error|RequestTimeout')
 # Those of the connection to a member look alike, and have its port or its protocol.
 OF_MEMBER = r':8432\b|remote-\d|unable to find (primary|standby)'
 

@@ -22,7 +22,8 @@ describe('linter exemptions of an app', () => {
   const annotationsOf = (props: Parameters<typeof aWebApp>[1]) => objectOf(aWebApp(aChart(), props), 'Deployment', 'api').metadata.annotations;
 
   test('an image with a digest and pull policy Always needs no exemption', () => {
-    expect(annotationsOf({ image: `ghcr.io/acme/api:1.4.2@sha256:${'a'.repeat(64)}`, pull: { policy: ImagePullPolicy.ALWAYS } })).toBeUndefined();
+    expect(annotationsOf({ image: `ghcr.io/acme/api:1.4.2@sha256:${'a'.repeat(64)}`, pull: { policy: ImagePullPolicy.ALWAYS } }))
+      .toEqual({ 'cdk8s-patterns/synthesized-as': 'shop/api' });
   });
 
   test.each([

@@ -1,17 +1,22 @@
 import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
-import { LAST_APPLIED, lastApplied } from '../updates';
+import { LAST_APPLIED, lastApplied, remnantsOf } from '../updates';
 
 /** GKE Autopilot changes the resources of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
+/** Flux leaves no copy of the manifest, but owns and enforces all its fields. */
+const FLUX = /^kustomize-controller$/;
 
 /** Returns the path of a field in which an object in the cluster differs from its manifest. Defaults and additions of the cluster don't count. */
 export function unappliedField(declared: KubeObject, live: KubeObject): string | undefined {
   const ignored = live.metadata.annotations?.[ADJUSTED] ? ['resources'] : [];
   const wanted = contentOf(declared);
   const recorded = live.metadata.annotations?.[LAST_APPLIED] && contentOf(lastApplied(live));
+  const isOfFlux = !recorded && live.metadata.managedFields?.some(({ manager }: any) => FLUX.test(manager));
+  const kinds = ['Service', 'NetworkPolicy', 'Ingress', ...isOfFlux ? ['ConfigMap', 'PersistentVolumeClaim'] : []];
   // other objects have fields that their controllers rewrite
-  const isComparable = podTemplateOf(declared) || ['Service', 'NetworkPolicy', 'Ingress'].includes(declared.kind);
+  const isComparable = podTemplateOf(declared) || kinds.includes(declared.kind);
   return (isComparable ? missingField(wanted, live, '', ignored) : undefined)
+    ?? (isOfFlux ? remnantsOf(declared, live, FLUX)[0] : undefined)
     ?? (recorded ? missingField(wanted, recorded, '', []) ?? missingField(recorded, wanted, '', []) : undefined);
 }
 

@@ -1,0 +1,22 @@
+import { unappliedField } from '../../../lib/analysis/status';
+import { MAIN, claim, configMap, deployment } from '../updates/cases/objects';
+
+const A = { name: 'A', value: '1' };
+const SIZE = 'spec.resources.requests.storage';
+
+function appliedBy(manager: string, object: any): any {
+  const managedFields = [{ manager, operation: 'Apply', fieldsV1: { 'f:spec': {}, 'f:data': {} } }];
+  return { ...object, metadata: { ...object.metadata, uid: '1', managedFields } };
+}
+
+test.each([
+  ['a smaller claim', claim({ [SIZE]: '2Gi' }), claim({ [SIZE]: '1Gi' }), SIZE],
+  ['a changed file', configMap({ data: { a: '1' } }), configMap({ data: { a: '2' } }), 'data.a'],
+  ['a removed file', configMap({ data: { a: '1', b: '1' } }), configMap({ data: { a: '1' } }), 'data.b'],
+  ['a removed variable', deployment({ [`${MAIN}.env`]: [A] }), deployment(), 'env[A]'],
+  ['removed arguments', deployment({ [`${MAIN}.args`]: ['a'] }), deployment(), 'args'],
+])('%s that Flux has not applied is a difference', (_, applied, declared, field) => {
+  expect(unappliedField(declared, appliedBy('kustomize-controller', applied))).toContain(field);
+  expect(unappliedField(applied, appliedBy('kustomize-controller', applied))).toBeUndefined();
+  expect(unappliedField(declared, appliedBy('an-operator', applied))).toBeUndefined();
+});

@@ -75,8 +75,7 @@ export class Delivery {
 
   /** Deletes the Application or the Kustomizations, as their removal from a parent does. */
   public async remove(): Promise<void> {
-    const own = this.objects().filter(({ kind }) => kind !== 'Namespace');
-    const names = own.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+    const names = this.objects().map(({ kind, metadata }) => `${kind}/${metadata.name}`);
     await kubectl(['-n', this.tool.namespace, 'delete', '--ignore-not-found', ...names], { seconds: SECONDS });
     this.exists = false;
   }
@@ -85,8 +84,10 @@ export class Delivery {
     process.stdout.write(`e2e ${this.tool.name}: ${what}, ${this.secondsSinceCommit} s after the commit\n`);
   }
 
+  /** The namespace is that of the set-up, whose labels an apply would remove. */
   private objects(): any[] {
-    return this.adapt(documented(this.tool, this.tool.heading, this.repository.url));
+    const all = documented(this.tool, this.tool.heading, this.repository.url);
+    return this.adapt(all.filter(({ kind }) => kind !== 'Namespace'));
   }
 
   private async expectReport(what: string, isThere: () => boolean): Promise<void> {

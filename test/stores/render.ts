@@ -1,6 +1,6 @@
 import { App, Chart, Size } from 'cdk8s';
 import {
-  Account, AppSecret, BackupStore, BrokerEngine, DatabaseEngine, KeyValueEngine, KeyValueStore, MessageBroker,
+  Account, AppSecret, BackupStore, BrokerEngine, DatabaseEngine, Engine, KeyValueEngine, KeyValueStore, MessageBroker,
   MysqlVersion, PostgresVersion, RabbitmqVersion, RecoveryTarget, ReplicatedDatabase, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
 
@@ -25,7 +25,7 @@ function render({ engine, store: { type, props, keys, role }, path, time }: Requ
       ? { restoreFrom: { ...location, target: RecoveryTarget.time(time) } }
       : { backup: { ...location, retention: { count: 2 }, autoRecover: true } }),
   };
-  const database = (of: DatabaseEngine) => new ReplicatedDatabase(chart, 'orders', { ...common, engine: of });
+  const database = (of: Engine) => new ReplicatedDatabase(chart, 'orders', { ...common, engine: of });
   const create = {
     postgresql: () => database(DatabaseEngine.postgresql({ version: PostgresVersion.V18 })),
     mysql: () => database(DatabaseEngine.mysql({ version: MysqlVersion.V9_7 })),

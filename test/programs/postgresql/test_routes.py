@@ -198,6 +198,7 @@ class Errors(unittest.TestCase):
                 (39, 'HTTP request failed with 400:\n*** Response Content ***:\n{"error":"invalid_grant"}',
                  '400: invalid_grant: check the keys'),
                 (39, dump % (400, 'prefix', 'ExpiredToken'), 'ExpiredToken: check the keys'),
+                (39, dump % (403, 'prefix', 'InvalidObjectState'), 'such as Glacier'),
                 (39, dump % (403, 'prefix', 'SignatureDoesNotMatch'), '403: SignatureDoesNotMatch: check the keys')):
             path.query = mock.Mock(return_value=[{'repo': [{'status': {'code': 99, 'message': output}}]}])
             self.assertRaisesRegex(OSError, expected, path.describe)

@@ -16,6 +16,7 @@ ADVICE = {
     r'failed with 40[013].* from STS|' + NO_SESSION:
         'check the role of %s.store.account, and that it trusts the ServiceAccount of this pod',
     r'unable to get authentication token|invalid_(grant|client)|ExpiredToken': 'check the keys or the identity of %s.store',
+    r'InvalidObjectState': 'restore the objects of %s.store from their archive storage class, such as Glacier',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
     r'failed with 404': 'check the bucket of %s.store',
     r'failed with (30[17]|400)(?!.*RequestTimeout)': 'check the region and the endpoint of %s.store',

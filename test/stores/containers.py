@@ -45,7 +45,7 @@ def prepare():
 
 
 def eventually(condition):
-    """Asks about once a second, because a question can start a container."""
+    """Checks about once a second, because a check can start a container."""
     return local_servers.eventually(lambda: time.sleep(1) or condition(), TIMEOUT_SECONDS)
 
 

@@ -66,7 +66,7 @@ class FakeApi:
         return 200, self.put(resource, merged(found, body)) if body else found
 
     def watch(self, resource, name, selector, version):
-        """Ends after ten seconds, and the client then asks again."""
+        """Ends after ten seconds, and the client then watches again."""
         yield b''
         until = time.monotonic() + 10
         while time.monotonic() < until:

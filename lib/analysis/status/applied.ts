@@ -1,5 +1,5 @@
-import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
-import { LAST_APPLIED, lastApplied, remnantsOf } from '../updates';
+import { KubeObject, containersOf, isMap, parseQuantity, podTemplateOf } from '../objects';
+import { LAST_APPLIED, isCreatedOnly, lastApplied, remnantsOf } from '../updates';
 
 /** GKE Autopilot changes the resources of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
@@ -11,13 +11,24 @@ export function unappliedField(declared: KubeObject, live: KubeObject): string |
   const ignored = live.metadata.annotations?.[ADJUSTED] ? ['resources'] : [];
   const wanted = contentOf(declared);
   const recorded = live.metadata.annotations?.[LAST_APPLIED] && contentOf(lastApplied(live));
-  const isOfFlux = !recorded && live.metadata.managedFields?.some(({ manager }: any) => FLUX.test(manager));
+  const isOfFlux = !recorded && !isCreatedOnly(declared)
+    && live.metadata.managedFields?.some(({ manager }: any) => FLUX.test(manager));
   const kinds = ['Service', 'NetworkPolicy', 'Ingress', ...isOfFlux ? ['ConfigMap', 'PersistentVolumeClaim'] : []];
   // other objects have fields that their controllers rewrite
   const isComparable = podTemplateOf(declared) || kinds.includes(declared.kind);
   return (isComparable ? missingField(wanted, live, '', ignored) : undefined)
-    ?? (isOfFlux ? remnantsOf(declared, live, FLUX)[0] : undefined)
+    ?? (isOfFlux ? remnantsOf(declared, live, FLUX)[0] ?? shortenedList(declared, live) : undefined)
     ?? (recorded ? missingField(wanted, recorded, '', []) ?? missingField(recorded, wanted, '', []) : undefined);
+}
+
+/** Returns a list that has surplus items in the cluster, of those that an apply replaces as a whole. */
+function shortenedList(declared: KubeObject, live: KubeObject): string | undefined {
+  const [wanted, actual] = [declared, live].map((object) => new Map<string, unknown[] | undefined>([
+    ...containersOf(podTemplateOf(object)?.spec).flatMap((container) => ['command', 'args']
+      .map((field) => [`containers[${container.name}].${field}`, container[field]] as const)),
+    ...['ingress', 'egress', 'rules'].map((field) => [`spec.${field}`, object.spec?.[field]] as const),
+  ]));
+  return [...wanted].find(([path, items]) => (actual.get(path)?.length ?? 0) > (items?.length ?? 0))?.[0];
 }
 
 function contentOf({ metadata, spec, data }: KubeObject): object {

@@ -18,6 +18,7 @@ export * from './object-set';
 export * from './products';
 export * from './references';
 export { controllerConfigOf } from './rules/irreversible';
+export { isCreatedOnly } from './rules/rejections';
 export { isKept } from './rules/removals';
 export { hasUpgradeRecord } from './rules/upgrade-in-place';
 export * from './update';

@@ -15,8 +15,16 @@ test.each([
   ['a removed file', configMap({ data: { a: '1', b: '1' } }), configMap({ data: { a: '1' } }), 'data.b'],
   ['a removed variable', deployment({ [`${MAIN}.env`]: [A] }), deployment(), 'env[A]'],
   ['removed arguments', deployment({ [`${MAIN}.args`]: ['a'] }), deployment(), 'args'],
+  ['one argument less', deployment({ [`${MAIN}.args`]: ['a', 'b'] }), deployment({ [`${MAIN}.args`]: ['a'] }), 'args'],
 ])('%s that Flux has not applied is a difference', (_, applied, declared, field) => {
   expect(unappliedField(declared, appliedBy('kustomize-controller', applied))).toContain(field);
   expect(unappliedField(applied, appliedBy('kustomize-controller', applied))).toBeUndefined();
   expect(unappliedField(declared, appliedBy('an-operator', applied))).toBeUndefined();
+});
+
+test('an object that Flux only creates may change afterwards', () => {
+  const once = { 'metadata.annotations': { 'kustomize.toolkit.fluxcd.io/ssa': 'IfNotPresent' } };
+  const [declared, changed] = ['1', '2'].map((a) => configMap({ ...once, data: { a } }));
+
+  expect(unappliedField(declared, appliedBy('kustomize-controller', changed))).toBeUndefined();
 });

@@ -19,7 +19,7 @@ export interface Outcome {
 export interface Result extends Outcome, Origin {
   readonly seconds: number;
   readonly digest: string;
-  /** The failures of this and of earlier runs whose cause nobody has named, each with its commit. */
+  /** The failures of this and of earlier runs whose cause isn't named, each with its commit. */
   readonly unexplained?: string[];
   /** The named causes of earlier failures. */
   readonly causes?: string[];

@@ -53,7 +53,7 @@ export function isRejected(change: Change, update: Update): boolean {
   return rejectedFields(change).length > 0 || [...rejections(change, update)].some(({ severity }) => severity === 'error');
 }
 
-function isCreatedOnly({ metadata: { annotations = {} } }: KubeObject): boolean {
+export function isCreatedOnly({ metadata: { annotations = {} } }: KubeObject): boolean {
   return /^(IfNotPresent|Ignore)$/i.test(annotations['kustomize.toolkit.fluxcd.io/ssa'])
     || annotations['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' || annotations['kapp.k14s.io/update-strategy'] === 'skip';
 }

@@ -28,7 +28,10 @@ const APPS: [string, (app: App) => unknown][] = [
   ['the examples', (app) => [Shop, Events, Blog, Pipeline, Jobs]
     .map((Example) => new Example(app, Example.name.toLowerCase()))],
   ['all options', (app) => everything(aChart('shop', app))],
-  ['waves of Argo CD', ordered(Ordering.argoCd())],
+  ['waves of Argo CD', (app) => {
+    PatternDefaults.of(app).acknowledge('argo-sync-waits', 'syncs have a timeout');
+    ordered(Ordering.argoCd())(app);
+  }],
   ['hooks of Helm', ordered(Ordering.helmHooks())],
   ['Kustomizations of Flux', ordered(Ordering.flux())],
   ['separate programs', (app) => {

@@ -41,7 +41,7 @@ class EmptyMember(unittest.TestCase):
         with mock.patch.object(other_volumes.Store, 'bootstrap_marker', return_value=marker), \
                 mock.patch.object(other_volumes, 'find', find), mock.patch.dict(os.environ, HOSTNAME='db-0'), \
                 mock.patch.object(other_volumes.peers, 'pods', return_value={'db-0': pod(own)}), \
-                mock.patch.object(other_volumes.peers, 'find_statefulset', return_value=None), \
+                mock.patch.object(other_volumes.peers, 'find_statefulset', return_value={'metadata': {}}), \
                 mock.patch('cdk8s_patterns.common.kube_api.read'), mock.patch('cdk8s_patterns.common.kube_api.call') as call, \
                 contextlib.redirect_stdout(io.StringIO()):
             starts = other_volumes.may_start('ns', 'db-0')

@@ -12,6 +12,9 @@ ANNOTATION = 'cdk8s-patterns/restores-snapshots'
 
 def reason_to_wait(me: str) -> Optional[str]:
     """Raises OSError."""
-    backup = (peers.find_statefulset(me) or {}).get('metadata', {}).get('annotations', {}).get(ANNOTATION)
+    statefulset = peers.find_statefulset(me)
+    if statefulset is None:  # its pods outlive it, for a moment or as orphans
+        return 'no empty database starts while its StatefulSet is missing: apply it again'
+    backup = statefulset.get('metadata', {}).get('annotations', {}).get(ANNOTATION)
     return backup and ('no empty database starts while restoreFrom names %s: if the claims lack a dataSource, delete '
                        'them and the StatefulSet, and apply the claims first' % backup)

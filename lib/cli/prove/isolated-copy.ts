@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, podTemplateOf } from '../../analysis/objects';
+import { KubeObject, containersOf, podTemplateOf, withOrigin } from '../../analysis/objects';
 import { InputError } from '../command';
 import { Instance, labelOf, productOf, referencesOf } from './instance';
 import { WANT, editFile } from './products';
@@ -49,7 +49,7 @@ export function isolatedCopy(all: KubeObject[], members: KubeObject, options: Co
 export function moved(object: KubeObject, namespace: string): KubeObject {
   const { name, labels, annotations = {}, namespace: source } = object.metadata;
   const own = Object.fromEntries(Object.entries(annotations).filter(([key]) => key.startsWith('cdk8s-patterns/')));
-  const copy = { ...object, metadata: { name, namespace, labels, annotations: own }, status: undefined };
+  const copy = withOrigin({ ...object, metadata: { name, namespace, labels, annotations: own }, status: undefined });
   return JSON.parse(JSON.stringify(copy).split(`.${source}.svc`).join(`.${namespace}.svc`));
 }
 

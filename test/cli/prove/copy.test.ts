@@ -4,7 +4,7 @@ import {
   Account, BackupStore, AppSecret, BrokerEngine, Credentials, DatabaseEngine, MessageBroker, Metrics, MysqlVersion,
   PostgresVersion, RabbitmqVersion, ReplicatedDatabase, ServerTls, ValkeyPurpose,
 } from '../../../lib';
-import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
+import { containersOf, formerName, podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
 import {
   aBroker, aChart, aDatabase, aKeyValueStore, aWebApp, objectsOf, postgresql, rabbitmq, valkey,
@@ -55,6 +55,7 @@ describe.each(sampleOf<[string, (chart: Chart, props: object) => unknown]>([
     expect(containers(copy)).toEqual(containers(plain));
     expect(textOf(copy).match(/precious|s3-keys|\.shop\.svc|"namespace":"shop"|CronJob|PrometheusRule|acme\/api|\/restore\.py|_push\.py %p|backupStatus|usesBackups/g)).toBeNull();
     expect(new Set(copy.map(({ metadata }) => metadata.namespace))).toEqual(new Set(['test']));
+    expect(copy.filter(formerName)).toEqual([]);
   });
 });
 

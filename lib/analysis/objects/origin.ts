@@ -16,14 +16,15 @@ export const isGate = (variable: any): boolean =>
 
 /** Adds the annotations by which `status` and the policy in docs/how-to/kustomize.md recognise a rewritten workload. */
 export function withOrigin(manifest: KubeObject): KubeObject {
-  const main = podTemplateOf(manifest)?.spec?.containers?.[0];
-  if (!main || !manifest.metadata?.name) {
+  const containers = podTemplateOf(manifest)?.spec?.containers;
+  if (!Array.isArray(containers) || !manifest.metadata?.name) {
     return manifest;
   }
+  const gated = containers.find((container) => Array.isArray(container?.env) && container.env.some(isGate));
   const annotations = {
     ...manifest.metadata.annotations,
     [SYNTHESIZED_AS]: qualifiedName(manifest),
-    ...Array.isArray(main.env) && main.env.some(isGate) && { [SYNTHESIZED_IMAGE]: main.image },
+    ...gated && { [SYNTHESIZED_IMAGE]: gated.image },
   };
   return { ...manifest, metadata: { ...manifest.metadata, annotations } };
 }

@@ -1,4 +1,4 @@
-import { KubeObject, containersOf } from '../../objects';
+import { KubeObject, containersOf, isGate } from '../../objects';
 import { componentOf, isOfMembers, namespaceOf, targetsOfPod } from '../../updates';
 import { conditionOf } from '../cluster-view';
 import { Diagnosis, Solution, failedIf, waiting } from '../diagnosis';
@@ -19,8 +19,7 @@ interface Missing {
 
 /** Returns the keys by which the pods of a `spec` wait for migrations. Each is the name of a Job. */
 export function gatesOf(spec: any): { readonly name: string; readonly key: string }[] {
-  return containersOf(spec).flatMap(({ env }) => env ?? [])
-    .filter(({ name, valueFrom }) => name.startsWith('AFTER_') && valueFrom?.configMapKeyRef?.name.endsWith('-done'))
+  return containersOf(spec).flatMap(({ env }) => env ?? []).filter(isGate)
     .map(({ valueFrom }) => valueFrom.configMapKeyRef);
 }
 

@@ -1,7 +1,8 @@
 import { ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { IMAGES } from '../engines/images';
-import { OUTSIDE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { installDefinitions } from '../gitops/tool';
+import { OUTSIDE, apply, exec, get, list, waitFor } from '../helpers/cluster';
 
 /** The folder with the External Secrets Operator and its definitions, from `.ci/provide external-secrets`. */
 export const OPERATOR = process.env.E2E_EXTERNAL_SECRETS;
@@ -27,8 +28,7 @@ export async function startManagedServer(): Promise<string> {
 
 /** Runs the operator on this machine, without a port. */
 export async function startOperator(): Promise<ChildProcess> {
-  await kubectl(['apply', '--server-side', '-f', join(OPERATOR!, 'definitions')]);
-  await kubectl(['wait', '--for=condition=established', '-f', join(OPERATOR!, 'definitions')]);
+  await installDefinitions(OPERATOR!);
   const unused = ['cluster-external-secret', 'cluster-push-secret', 'push-secret'];
   const args = ['--metrics-addr=0', '--loglevel=error', ...unused.map((kind) => `--enable-${kind}-reconciler=false`)];
   return spawn(join(OPERATOR!, 'external-secrets'), args, { stdio: 'inherit' });

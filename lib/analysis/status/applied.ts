@@ -1,56 +1,95 @@
-import { KubeObject, containersOf, isMap, parseQuantity, podTemplateOf } from '../objects';
-import { LAST_APPLIED, isCreatedOnly, lastApplied, remnantsOf } from '../updates';
+import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
+import { LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, stored } from '../updates';
 
-/** GKE Autopilot changes the resources of a workload, and notes that in this annotation. */
+/** GKE Autopilot changes the resources and tolerations of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
-/** Flux leaves no copy of the manifest, but owns and enforces all its fields. */
-const FLUX = /^kustomize-controller$/;
+/** The labels that Helm and Argo CD overwrite. */
+const TOOL_LABEL = /^app\.kubernetes\.io\/(managed-by|instance)$/;
+const WITH_KNOWN_DEFAULTS = /^(v1$|(apps|batch|policy|(networking|rbac\.authorization)\.k8s\.io)\/)/;
+const QUANTITY = /resources|sizeLimit|divisor|^spec\.(hard|limits|metrics)/;
 
-/** Returns the path of a field in which an object in the cluster differs from its manifest. Defaults and additions of the cluster don't count. */
+/** Whether a value may differ from the one in the other object, which is `undefined` if that lacks the field. */
+type Tolerance = (path: string, value: unknown, other: unknown) => boolean;
+
+/**
+ * Returns the path of a field in which an object in the cluster differs from its manifest.
+ * Defaults and additions of the cluster don't count.
+ */
 export function unappliedField(declared: KubeObject, live: KubeObject): string | undefined {
-  const ignored = live.metadata.annotations?.[ADJUSTED] ? ['resources'] : [];
-  const wanted = contentOf(declared);
-  const recorded = live.metadata.annotations?.[LAST_APPLIED] && contentOf(lastApplied(live));
-  const isOfFlux = !recorded && !isCreatedOnly(declared)
-    && live.metadata.managedFields?.some(({ manager }: any) => FLUX.test(manager));
-  const kinds = ['Service', 'NetworkPolicy', 'Ingress', ...isOfFlux ? ['ConfigMap', 'PersistentVolumeClaim'] : []];
+  const isAdjusted: Tolerance = (path) =>
+    live.metadata.annotations?.[ADJUSTED] !== undefined && /\.(resources|tolerations)$/.test(path);
+  // the API server omits empty values, or replaces them with defaults
+  const isOmitted: Tolerance = (path, value, other) =>
+    (other === undefined && (!value || JSON.stringify(value) === '{}')) || isAdjusted(path, value, other);
   // other objects have fields that their controllers rewrite
-  const isComparable = podTemplateOf(declared) || kinds.includes(declared.kind);
-  return (isComparable ? missingField(wanted, live, '', ignored) : undefined)
-    ?? (isOfFlux ? remnantsOf(declared, live, FLUX)[0] ?? shortenedList(declared, live) : undefined)
-    ?? (recorded ? missingField(wanted, recorded, '', []) ?? missingField(recorded, wanted, '', []) : undefined);
+  const isComparable = podTemplateOf(declared) || ['Service', 'NetworkPolicy', 'Ingress'].includes(declared.kind);
+  return (isComparable ? missingField(contentOf(declared), live, isOmitted) : undefined)
+    ?? (live.metadata.annotations?.[LAST_APPLIED]
+      ? sinceClientSideApply(declared, lastApplied(live))
+      : sinceServerSideApply(declared, live, isAdjusted));
 }
 
-/** Returns a list that has surplus items in the cluster, of those that an apply replaces as a whole. */
-function shortenedList(declared: KubeObject, live: KubeObject): string | undefined {
-  const [wanted, actual] = [declared, live].map((object) => new Map<string, unknown[] | undefined>([
-    ...containersOf(podTemplateOf(object)?.spec).flatMap((container) => ['command', 'args']
-      .map((field) => [`containers[${container.name}].${field}`, container[field]] as const)),
-    ...['ingress', 'egress', 'rules'].map((field) => [`spec.${field}`, object.spec?.[field]] as const),
-  ]));
-  return [...wanted].find(([path, items]) => (actual.get(path)?.length ?? 0) > (items?.length ?? 0))?.[0];
+function sinceClientSideApply(declared: KubeObject, applied: KubeObject): string | undefined {
+  return missingField(compact(withMetadata(declared)), applied) ?? missingField(compact(contentOf(applied)), declared);
 }
 
-function contentOf({ metadata, spec, data }: KubeObject): object {
+/** This apply leaves no copy of the manifest, but its field manager owns exactly the fields that the manifest had. */
+function sinceServerSideApply(declared: KubeObject, live: KubeObject, isAdjusted: Tolerance): string | undefined {
+  const { applied, foreign } = appliedServerSide(live) ?? {};
+  if (applied === undefined || isCreatedOnly(declared)) {
+    return undefined;
+  }
+  const rewritten = new Set(pathsIn(foreign));
+  const isRewritten: Tolerance = (path, ...values) => rewritten.has(path) || isAdjusted(path, ...values);
+  // a list can be owned as a whole, including the defaults in its items
+  const isDefault: Tolerance = (path, value, other) =>
+    (!WITH_KNOWN_DEFAULTS.test(live.apiVersion) && path.includes('].') && other === undefined)
+    || /^spec\.volumeClaimTemplates\[\d+\]\.(apiVersion|kind|status)$/.test(path) || isAdjusted(path, value, other);
+  return missingField(compact(withMetadata(declared)), live, isRewritten)
+    ?? missingField(compact(contentOf(applied)), stored(declared), isDefault);
+}
+
+/** Returns an object without the labels and annotations that tools can add. */
+function contentOf({ apiVersion: _, status: __, metadata, ...fields }: KubeObject): object {
   const annotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => key.startsWith('cdk8s-patterns/'));
-  return { spec, data, metadata: { annotations: Object.fromEntries(annotations) } };
+  return { ...fields, metadata: { annotations: Object.fromEntries(annotations) } };
 }
 
-function missingField(wanted: any, actual: any, path: string, ignored: string[]): string | undefined {
+function withMetadata(object: KubeObject): object {
+  const labels = Object.entries(object.metadata.labels ?? {}).filter(([key]) => !TOOL_LABEL.test(key));
+  const annotations = { ...object.metadata.annotations, [LAST_APPLIED]: undefined };
+  return { ...contentOf(object), metadata: { annotations, labels: Object.fromEntries(labels) } };
+}
+
+const fieldPath = (path: string, key: string): string => path ? `${path}.${key}` : key;
+const itemPath = (path: string, item: any, index: number): string => `${path}[${item?.name ?? index}]`;
+
+function pathsIn(value: any, path = ''): string[] {
+  if (Array.isArray(value)) {
+    return value.flatMap((item, i) => pathsIn(item, itemPath(path, item, i)));
+  }
+  return isMap(value) ? Object.keys(value).flatMap((key) => pathsIn(value[key], fieldPath(path, key))) : [path];
+}
+
+function missingField(wanted: any, actual: any, isTolerated?: Tolerance, path = ''): string | undefined {
+  if (wanted === undefined || wanted === null || isTolerated?.(path, wanted, actual)) {
+    return undefined;
+  }
   if (isMap(wanted)) {
-    return Object.keys(wanted).filter((key) => !ignored.includes(key))
-      .map((key) => missingField(wanted[key], actual?.[key], path ? `${path}.${key}` : key, ignored)).find(Boolean);
+    const keys = Object.keys(wanted);
+    // an empty selector selects everything
+    return keys.length === 0 && actual === undefined && path.endsWith('Selector') ? path
+      : keys.map((key) => missingField(wanted[key], actual?.[key], isTolerated, fieldPath(path, key))).find(Boolean);
   }
   if (Array.isArray(wanted)) {
     const items = Array.isArray(actual) ? actual : [];
     return wanted.map((item, i) => {
-      const field = missingField(item, items[i], `${path}[${item?.name ?? i}]`, ignored);
-      const hasMoved = field && isMap(item) && items.some((other) => !missingField(item, other, path, ignored));
-      return hasMoved ? undefined : field;
-    }).find(Boolean);
+      const missingIn = (other: unknown): string | undefined =>
+        missingField(item, other, isTolerated, itemPath(path, item, i));
+      const field = missingIn(items[i]);
+      return field && isMap(item) && items.some((other) => !missingIn(other)) ? undefined : field;
+    }).find(Boolean) ?? (wanted.length > items.length && !wanted.every((item) => item?.name) ? path : undefined);
   }
-  // the API server omits empty values, or replaces them with defaults
-  const isUnset = wanted === undefined || wanted === null || (!wanted && actual === undefined);
-  const isSameQuantity = /resources|sizeLimit|divisor/.test(path) && parseQuantity(wanted) !== undefined && parseQuantity(wanted) === parseQuantity(actual);
-  return isUnset || wanted === actual || isSameQuantity ? undefined : path;
+  const quantity = QUANTITY.test(path) ? parseQuantity(wanted) : undefined;
+  return wanted === actual || (quantity !== undefined && quantity === parseQuantity(actual)) ? undefined : path;
 }

@@ -3,6 +3,7 @@ export * from './analyze';
 export * from './apply/last-applied';
 export * from './apply/recall';
 export * from './apply/remnants';
+export * from './apply/stored';
 export * from './catalog';
 export { dataMounts, membersOf } from './claims';
 export * from './clients/calls';

@@ -34,6 +34,19 @@ export function writtenBy(object: KubeObject, managers: RegExp): KubeObject | un
   return sets.length === 0 ? undefined : { apiVersion, kind, metadata: {}, ...owned(object, sets, true) };
 }
 
+/** Returns the fields that a deployment tool has applied server-side, if one has, and those that controllers have set. */
+export function appliedServerSide(object: KubeObject): { applied: KubeObject; foreign: KubeObject } | undefined {
+  const { apiVersion, kind, metadata: { managedFields = [] } } = object;
+  const entries: any[] = managedFields.filter(({ fieldsV1 }: any) => Object.keys(fieldsV1 ?? {}).length > 0);
+  const applies = entries.filter(({ manager, operation }) => operation === 'Apply' && DEPLOYMENT_TOOL.test(manager));
+  // Flux takes each field back
+  const others = applies.some(({ manager }) => manager === 'kustomize-controller') ? []
+    : entries.filter(({ manager }) => !DEPLOYMENT_TOOL.test(manager) && !/^kubectl/.test(manager));
+  const [applied, foreign] = [applies, others]
+    .map((some) => ({ apiVersion, kind, metadata: {}, ...owned(object, some.map(({ fieldsV1 }) => fieldsV1), true) }));
+  return applies.length === 0 ? undefined : { applied, foreign };
+}
+
 function recorded({ metadata }: KubeObject): object | undefined {
   try {
     return { ...JSON.parse(metadata.annotations[LAST_APPLIED]) };

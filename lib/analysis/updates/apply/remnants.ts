@@ -6,8 +6,8 @@ import { stored } from './stored';
 const OTHER_WRITER = /^(helm|kustomize|argocd|kapp|pulumi|terraform|kubectl-(create|edit|patch|replace|set))/i;
 
 /** Returns the settings of a live object that its manifest lacks, and that the apply leaves in place. */
-export function remnantsOf(manifest: KubeObject, live: KubeObject, managers = OTHER_WRITER): string[] {
-  const foreign = writtenBy(live, managers);
+export function remnantsOf(manifest: KubeObject, live: KubeObject): string[] {
+  const foreign = writtenBy(live, OTHER_WRITER);
   if (foreign === undefined) {
     return [];
   }

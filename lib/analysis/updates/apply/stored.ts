@@ -8,7 +8,7 @@ const STRING_MAPS = new Set(['annotations', 'binaryData', 'data', 'labels', 'mat
 const WITHOUT_ZERO_VALUE = new Set([
   ...STRING_MAPS, 'limits', 'metadata', 'requests', 'resources', 'hostIPC', 'hostNetwork', 'hostPID', 'paused', 'publishNotReadyAddresses', 'readOnly',
   'stdin', 'stdinOnce', 'tty', 'failureThreshold', 'hostPort', 'initialDelaySeconds', 'minReadySeconds', 'nodePort', 'periodSeconds',
-  'successThreshold', 'timeoutSeconds',
+  'successThreshold', 'timeoutSeconds', 'globalDefault',
 ]);
 const RBAC = 'rbac.authorization.k8s.io';
 
@@ -64,7 +64,8 @@ export function stored({ status: _, ...object }: KubeObject): KubeObject {
   return result;
 }
 
-function compact(value: any, field: string): any {
+/** Returns a copy without the empty values that mean the same as no value. */
+export function compact(value: any, field = ''): any {
   if (!isMap(value)) {
     return Array.isArray(value) ? value.filter((item) => item !== null).map((item) => compact(item, '')) : value;
   }

@@ -1,5 +1,5 @@
 import { unappliedField } from '../../../lib/analysis/status';
-import { MAIN, claim, configMap, deployment } from '../updates/cases/objects';
+import { MAIN, POD, claim, configMap, cronJob, deployment, policy } from '../updates/cases/objects';
 
 const A = { name: 'A', value: '1' };
 const SIZE = 'spec.resources.requests.storage';
@@ -16,6 +16,10 @@ test.each([
   ['a removed variable', deployment({ [`${MAIN}.env`]: [A] }), deployment(), 'env[A]'],
   ['removed arguments', deployment({ [`${MAIN}.args`]: ['a'] }), deployment(), 'args'],
   ['one argument less', deployment({ [`${MAIN}.args`]: ['a', 'b'] }), deployment({ [`${MAIN}.args`]: ['a'] }), 'args'],
+  ['a removed toleration', deployment({ [`${POD}.tolerations`]: [{ key: 'a' }] }), deployment(), 'tolerations'],
+  ['a new false', deployment(), deployment({ [`${POD}.enableServiceLinks`]: false }), 'enableServiceLinks'],
+  ['a resumed CronJob', cronJob({ 'spec.suspend': true }), cronJob(), 'suspend'],
+  ['a removed rule that allows all', policy({ 'spec.ingress.1': {} }), policy(), 'ingress'],
 ])('%s that Flux has not applied is a difference', (_, applied, declared, field) => {
   expect(unappliedField(declared, appliedBy('kustomize-controller', applied))).toContain(field);
   expect(unappliedField(applied, appliedBy('kustomize-controller', applied))).toBeUndefined();
@@ -28,3 +32,16 @@ test('an object that Flux only creates may change afterwards', () => {
 
   expect(unappliedField(declared, appliedBy('kustomize-controller', changed))).toBeUndefined();
 });
+
+test.each([['kubectl', undefined], ['kustomize-controller', 'data.a']])(
+  'after %s, a value that an operator has taken over differs in %s', (manager, field) => {
+    const live = configMap({
+      'data': { a: '2', b: '1' },
+      'metadata.managedFields': [
+        { manager, operation: 'Apply', fieldsV1: { 'f:data': { 'f:b': {} } } },
+        { manager: 'an-operator', operation: 'Update', fieldsV1: { 'f:data': { 'f:a': {} } } },
+      ],
+    });
+
+    expect(unappliedField(configMap({ data: { a: '1', b: '1' } }), live)).toBe(field);
+  });

@@ -61,7 +61,7 @@ export function rollbackOf(now: Aftermath): Rollback {
       .map((object) => `${displayName(object)} existed before it joined the source`),
     ...changedByOthers(previous, now).map((object) => `${displayName(object)} was changed or deleted during this deploy`),
     ...[...started, ...gone].flatMap((job) => obstacleOf(job, manifests) ?? []),
-    ...unsafeChanges(update, live),
+    ...unsafeChanges(update, live, before.live),
     ...unrestored(update, previous, before.live),
     ...analyzeUpdate(manifests, rolledBack, { others: deletedClaims }).findings.filter(({ effect }) => HARMFUL.includes(effect))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),

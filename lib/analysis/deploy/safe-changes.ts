@@ -24,7 +24,7 @@ const SETTINGS = [
 ];
 
 /** Returns the changes of an update that aren't on the list of those that an apply of the previous manifests takes back. */
-export function unsafeChanges(update: Update, live: ObjectSet): string[] {
+export function unsafeChanges(update: Update, live: ObjectSet, beforeApply: ObjectSet): string[] {
   const added = update.added.filter((object) => !isDisposable(object) && !/Secret$/.test(object.kind));
   return [
     ...added.map((object) => `${displayName(object)} is new, and may hold data`),
@@ -32,9 +32,9 @@ export function unsafeChanges(update: Update, live: ObjectSet): string[] {
       const unknown = [...change.fields.filter((field) => !isSafe(field, change)), ...unsafeSettings(change, update)];
       return [
         ...unknown.length > 0 ? [`changes in ${listed(unknown)}, which isn't known to be reversible`] : [],
-        ...convertingImages(change, live).map((image) => `may have converted its data with ${image}`),
+        ...convertingImages(change, live, beforeApply).map((image) => `may have converted its data with ${image}`),
         ...leavesVolume(change) ? ['was stopped, and another workload may have converted its data'] : [],
-        ...changesServer(change, live) ? ['connects to another server, which may have new data'] : [],
+        ...changesServer(change, update, live) ? ['connects to another server, which may have new data'] : [],
       ].map((problem) => `${displayName(change.after)} ${problem}`);
     }),
   ];
@@ -86,10 +86,12 @@ function leavesVolume({ type, before, after }: Change): boolean {
 }
 
 /** A version that has a volume for itself may convert it. */
-function convertingImages({ type, before, after }: Change, live: ObjectSet): string[] {
+function convertingImages({ type, before, after }: Change, live: ObjectSet, beforeApply: ObjectSet): string[] {
   const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
   const [old, next] = [before, after].map(imagesOf);
-  const isIdle = type === 'CronJob' && !live.ofType('Job').some((job) =>
+  // a history limit or a time to live may have deleted the Job of a run
+  const [earlierRun, lastRun] = [beforeApply, live].map((side) => side.get(idOf(after))?.status?.lastScheduleTime);
+  const isIdle = type === 'CronJob' && lastRun === earlierRun && !live.ofType('Job').some((job) =>
     job.metadata.ownerReferences?.[0]?.name === after.metadata.name && imagesOf(job).join() === next.join());
   if (dataMounts(after).length === 0 || isIdle || (overlaps(after) && !isReplaced(live.get(idOf(after))))) {
     return [];

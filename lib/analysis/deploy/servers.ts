@@ -1,18 +1,37 @@
-import { KubeObject, containersOf, podTemplateOf } from '../objects';
-import { Change, ObjectSet, dataMounts, idOf } from '../updates';
+import { KubeObject, podTemplateOf } from '../objects';
+import { grouped } from '../status';
+import { Change, ObjectSet, Update, dataMounts, idOf } from '../updates';
 import { selectsPodsOf } from './leftovers';
+import { Lookup, settingsOf } from './settings';
 
 /** The URL of a database, a broker or a store. The group leaves out its credentials and options. */
 const SERVER_URL =
-  /\b(?:amqp|mariadb|mongodb|mysql|postgres|redis|sqlserver|valkey)[\w+]*:\/\/(?:[^\s@/]*@)?([^\s?;"']+)/g;
+  /\b(?:amqp|mariadb|mongodb|mysql|postgres|redis|sqlite|sqlserver|valkey)[\w+]*:\/\/(?:[^\s@/]*@)?([^\s?;"']+)/g;
+
+/** A server, and the setting that names it. */
+interface Connection {
+  readonly setting: string;
+  readonly server: string;
+}
 
 /** Whether a change sends writes to another place: it replaces a server, and doesn't only add or remove one. */
-export function changesServer({ type, before, after, fields }: Change, live: ObjectSet): boolean {
+export function changesServer({ type, before, after, fields }: Change, update: Update, live: ObjectSet): boolean {
   if (type === 'ConfigMap' && after.metadata.name.includes('-binding-')) {
     return fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));
   }
-  const [old, next] = [before, after].map((object) =>
-    type === 'Service' ? serversBehind(object, live) : serversIn(object));
+  if (type === 'Service') {
+    return replaces(serversBehind(before, live), serversBehind(after, live));
+  }
+  const old = connectionsOf(before, (id) => update.before.get(id) ?? live.get(id));
+  const next = connectionsOf(after, (id) => update.after.get(id) ?? live.get(id));
+  // a setting can be renamed with its change, and the previous server can remain in another
+  return replaces(serversOf(old), serversOf(next)) || [...grouped(old, ({ setting }) => setting)]
+    .some(([name, some]) => replaces(serversOf(some), serversOf(next.filter(({ setting }) => setting === name))));
+}
+
+const serversOf = (connections: Connection[]): string[] => connections.map(({ server }) => server);
+
+function replaces(old: string[], next: string[]): boolean {
   return old.some((server) => !next.includes(server)) && next.some((server) => !old.includes(server));
 }
 
@@ -21,12 +40,13 @@ function serversBehind(service: KubeObject, live: ObjectSet): string[] {
     : live.workloads.filter((one) => selectsPodsOf(service, one) && dataMounts(one).length > 0).map(idOf);
 }
 
-function serversIn(object: KubeObject): string[] {
-  const pod = podTemplateOf(object)?.spec;
-  const volumes: string[] = (pod?.volumes ?? []).map(({ name }: any) => name);
-  const settings = containersOf(pod).flatMap(({ command, args, env }) =>
-    [command, args, env?.map(({ value }: any) => value)].flat());
-  const text = [...settings, ...Object.values(object.data ?? {})].join('\n');
-  const urls = [...text.matchAll(SERVER_URL)].map(([, server]) => server);
-  return [...volumes.filter((name) => name.startsWith('binding-')), ...urls];
+/** In a file or a command line, the word before a URL distinguishes it from the others. */
+function connectionsOf(object: KubeObject, find: Lookup): Connection[] {
+  const volumes: string[] = (podTemplateOf(object)?.spec?.volumes ?? []).map(({ name }: any) => name);
+  const bindings = volumes.filter((name) => name.startsWith('binding-')).map((server) => ({ setting: '', server }));
+  const urls = settingsOf(object, find).flatMap(([name, text]) => [...String(text).matchAll(SERVER_URL)].map((url) => {
+    const word = String(text).slice(0, url.index).replace(/jdbc:$/, '').match(/[\w.-]+/g)?.pop() ?? '';
+    return { setting: `${name} ${word}`, server: url[1] };
+  }));
+  return [...bindings, ...urls];
 }

@@ -270,6 +270,7 @@ test.each([['Secret', keys(1)[0]], ['claim', app('data', { type: 'volume' })[0]]
 test.each([['Job', '0 to delete'], ['Pod', '1 to delete']])('the owner of a %s with a claim: %s', async (kind, plan) => {
   await deploy(shop(app('api'), settings(1)));
   const [claim, { spec: { template } }] = app('data', { type: 'volume' });
+    template.spec.restartPolicy = 'Never';
   const ownedBy = (id: string) => ({ ...claim.metadata, ownerReferences: [{ uid: live(id).metadata.uid }] });
   const child = kind === 'Job' ? { apiVersion: 'batch/v1', spec: { template } } : { apiVersion: 'v1', spec: template.spec };
   await mockWorld.kubectl('create', [{ ...child, kind, metadata: ownedBy('ConfigMap/one/settings') }]);
@@ -405,6 +406,52 @@ test.each<[string, string, (name: string) => object[]]>([
   await deploy(shop(app('api'), servers, pointingAt('a')));
 
   await deploy(shop(app('api', { fault: 'crash' }), servers, pointingAt('b')), 1, message);
+});
+
+describe('a failure after a worker has got other settings', () => {
+  const url = (host: string) => `postgres://${host}/shop`;
+  const other = (host: string) => url(host === 'a' ? 'b' : 'a');
+  const env = (values: object) => ({ env: Object.entries(values).map(([name, value]) => ({ name, value })) });
+  const sources = ['a', 'b'].flatMap((name) => [
+    { ...app(name, { type: 'ConfigMap' })[0], data: { URL: url(name) } },
+    { ...app(name, { type: 'Secret' })[0], data: { URL: btoa(url(name)) } },
+  ]);
+
+  test.each<[string, string, (name: string) => object]>([
+    ['a ConfigMap', 'another server', (name) => ({ envFrom: [{ configMapRef: { name } }] })],
+    ['a Secret', 'another server', (name) => ({ env: [{ name: 'A', valueFrom: { secretKeyRef: { name, key: 'URL' } } }] })],
+    ['a file', 'another server', () => ({ volumeMounts: [{ name: 'files', mountPath: '/files' }] })],
+    ['swapped variables', 'another server', (name) => env({ URL: url(name), OLD: other(name) })],
+    ['swapped arguments', 'another server', (name) => ({ args: ['--to', url(name), `--from=${other(name)}`] })],
+    ['a renamed variable', 'another server', (name) => env({ [name]: url(name) })],
+    ['a server for a file', 'another server', (name) => env({ URL: name === 'a' ? 'sqlite:///db' : url(name) })],
+    ['an overridden key', 'and rolled back', (name) => ({ envFrom: [{ secretRef: { name } }], ...env({ URL: url('a') }) })],
+    ['a second server', 'and rolled back', (name) => env({ a: url('a'), [name]: url(name) })],
+  ])('%s: %s', async (_, message, fieldsFor) => {
+    const [first, second] = ['a', 'b'].map((name) => {
+      const [worker] = app('worker');
+      worker.spec.template.spec.volumes = [{ name: 'files', configMap: { name } }];
+      Object.assign(worker.spec.template.spec.containers[0], fieldsFor(name));
+      return [worker, ...sources];
+    });
+    await deploy(shop(app('api'), first));
+
+    await deploy(shop(app('api', { fault: 'crash' }), second), 1, message);
+  });
+});
+
+test.each([[1, 'and rolled back'], [2, 'may have converted']])('a CronJob without Jobs, last run on day %i: %s', async (day, message) => {
+  const [first, second] = [false, true].map((converts) => {
+    const [claim, { spec: { template } }] = app('data', { type: 'volume', converts });
+    template.spec.restartPolicy = 'Never';
+    return [claim, ...plain('batch/v1', 'CronJob', { spec: { schedule: '@daily', jobTemplate: { spec: { template } } } })];
+  });
+  const ranOn = (one: number) => Object.assign(live('CronJob/one/plain'), { status: { lastScheduleTime: `2001-09-0${one}T00:00:00Z` } });
+  await deploy(shop(app('api'), first));
+  ranOn(1);
+  mockWorld.meanwhile = (call) => call === 'apply 1' && ranOn(day);
+
+  await deploy(shop(app('api', { fault: 'crash' }), second), 1, message);
 });
 
 test('the Secret of an operator is taken once', async () => {

@@ -7,7 +7,7 @@ const RESOURCES = [
   'namespaces v1 false Namespace', 'pods v1 true Pod', 'events v1 true Event', 'secrets v1 true Secret',
   'configmaps v1 true ConfigMap', 'persistentvolumeclaims v1 true PersistentVolumeClaim',
   'deployments apps/v1 true Deployment', 'replicasets apps/v1 true ReplicaSet', 'jobs batch/v1 true Job',
-  'statefulsets apps/v1 true StatefulSet', 'services v1 true Service',
+  'statefulsets apps/v1 true StatefulSet', 'services v1 true Service', 'cronjobs batch/v1 true CronJob',
   'networkpolicies networking.k8s.io/v1 true NetworkPolicy', 'serviceaccounts v1 true ServiceAccount',
   'roles rbac.authorization.k8s.io/v1 true Role', 'rolebindings rbac.authorization.k8s.io/v1 true RoleBinding',
   'issuers cert-manager.io/v1 true Issuer', 'certificates cert-manager.io/v1 true Certificate',

@@ -4,7 +4,7 @@ import {
   Change, ObjectSet, Update, componentOf, dataMounts, differences, idFor, idOf, isOfMembers, listed, namespaceOf, targetsOfPod,
 } from '../updates';
 import { isDisposable } from './disposable';
-import { changesServer } from './servers';
+import { changesServer, switchesServer } from './servers';
 import { isNeverPulled } from './started';
 
 const METADATA = /^metadata\.(labels|annotations\.(?!cdk8s-patterns\/(expansion|hibernated|when-scaled)|cnpg\.io\/))/;
@@ -28,6 +28,7 @@ export function unsafeChanges(update: Update, live: ObjectSet, beforeApply: Obje
   const added = update.added.filter((object) => !isDisposable(object) && !/Secret$/.test(object.kind));
   return [
     ...added.map((object) => `${displayName(object)} is new, and may hold data`),
+    ...switchesServer(update.removed, update.added, update, live) ? ['a renamed object names another server, which may have new data'] : [],
     ...update.changes.flatMap((change) => {
       const unknown = [...change.fields.filter((field) => !isSafe(field, change)), ...unsafeSettings(change, update)];
       return [

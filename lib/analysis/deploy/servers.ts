@@ -22,8 +22,13 @@ export function changesServer({ type, before, after, fields }: Change, update: U
   if (type === 'Service') {
     return replaces(serversBehind(before, live), serversBehind(after, live));
   }
-  const old = connectionsOf(before, (id) => update.before.get(id) ?? live.get(id));
-  const next = connectionsOf(after, (id) => update.after.get(id) ?? live.get(id));
+  return switchesServer([before], [after], update, live);
+}
+
+/** Whether objects of the new version have another server in place of one that objects of the previous version have. */
+export function switchesServer(before: KubeObject[], after: KubeObject[], update: Update, live: ObjectSet): boolean {
+  const old = before.flatMap((object) => connectionsOf(object, (id) => update.before.get(id) ?? live.get(id)));
+  const next = after.flatMap((object) => connectionsOf(object, (id) => update.after.get(id) ?? live.get(id)));
   // a setting can be renamed with its change, and the previous server can remain in another
   return replaces(serversOf(old), serversOf(next)) || [...grouped(old, ({ setting }) => setting)]
     .some(([name, some]) => replaces(serversOf(some), serversOf(next.filter(({ setting }) => setting === name))));

@@ -270,7 +270,6 @@ test.each([['Secret', keys(1)[0]], ['claim', app('data', { type: 'volume' })[0]]
 test.each([['Job', '0 to delete'], ['Pod', '1 to delete']])('the owner of a %s with a claim: %s', async (kind, plan) => {
   await deploy(shop(app('api'), settings(1)));
   const [claim, { spec: { template } }] = app('data', { type: 'volume' });
-    template.spec.restartPolicy = 'Never';
   const ownedBy = (id: string) => ({ ...claim.metadata, ownerReferences: [{ uid: live(id).metadata.uid }] });
   const child = kind === 'Job' ? { apiVersion: 'batch/v1', spec: { template } } : { apiVersion: 'v1', spec: template.spec };
   await mockWorld.kubectl('create', [{ ...child, kind, metadata: ownedBy('ConfigMap/one/settings') }]);
@@ -434,6 +433,15 @@ describe('a failure after a worker has got other settings', () => {
       Object.assign(worker.spec.template.spec.containers[0], fieldsFor(name));
       return [worker, ...sources];
     });
+    await deploy(shop(app('api'), first));
+
+    await deploy(shop(app('api', { fault: 'crash' }), second), 1, message);
+  });
+
+  test.each([['a', 'and rolled back'], ['b', 'another server']])('another name, and the server %s: %s', async (host, message) => {
+    const [first, second] = [app('worker'), app('renamed')];
+    Object.assign(first[0].spec.template.spec.containers[0], env({ URL: url('a') }));
+    Object.assign(second[0].spec.template.spec.containers[0], env({ URL: url(host) }));
     await deploy(shop(app('api'), first));
 
     await deploy(shop(app('api', { fault: 'crash' }), second), 1, message);

@@ -8,6 +8,7 @@ import { isError, linesOf } from '../logs/log-lines';
 import { LogReading, readLastRun, readingOf } from '../logs/read-log';
 import { hasFailed } from '../progress';
 import { adviseProp, guesses, isApp, setProp } from '../solutions';
+import { mayHaveBeenKilled } from './liveness';
 import { ContainerContext, containerEvents, hasEnded, isOnProbation, isReady, secondsOfRun, statusesOf } from './pod-state';
 import { failedProbe } from './probes';
 import { isOwnFault, isWorthNote, mayEndAgain, wasLost } from './restarts';
@@ -69,7 +70,7 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     cause: 'crash',
     message: `the container ${name} exited with code ${run.exitCode}${isEarly ? ' before its connections were ready' : ''}`,
     evidence: [...new Set([...linesOf(hook?.message ?? run.message ?? ''), ...log.evidence])],
-    solutions: ofHook ?? (log.solutions.length > 0 ? log.solutions : byExitCode(context, run.exitCode, log)),
+    solutions: ofHook ?? (log.solutions.length > 0 ? log.solutions : byExitCode(context, run, log)),
   };
 }
 
@@ -149,7 +150,8 @@ function startError(context: ContainerContext, reported: string): Diagnosis {
 function missingProgram(context: ContainerContext, error: string): Solution[] {
   const ofMounts = readingOf(context, error, true).solutions.filter(({ prop = '' }) => /volumes|files/.test(prop));
   const { command, args } = context.container;
-  if (ofMounts.length > 0 || (command ?? args) === undefined) {
+  const isOfImage = command === undefined && !error.includes(`"${args?.[0]}"`);
+  if (ofMounts.length > 0 || isOfImage) {
     return ofMounts;
   }
   if (command?.[0].startsWith('-')) {
@@ -162,14 +164,15 @@ function setCommand(context: ContainerContext, advice: string): Solution[] {
   return isApp(context.workload) ? [setProp(context, 'command', '[\'<program>\', \'<argument>\']', advice)] : [];
 }
 
-function byExitCode(context: ContainerContext, code: number, { lines }: LogReading): Solution[] {
+function byExitCode(context: ContainerContext, run: any, { lines }: LogReading): Solution[] {
+  const code: number = run.exitCode;
   const rejected = /([\w./-]+): (?:command )?not found|(?:unknown|unrecognized|invalid|illegal|no such|not defined).*?[ '"](--?\w[\w-]*)/i;
   const word = lines.map((line) => rejected.exec(line)?.slice(1).find(Boolean)).filter(Boolean).pop();
   const prop = ['args', 'command'].find((one) => word && mentions(context.container[one]?.join(' ') ?? '', word));
   if (prop !== undefined) {
     return guesses([adviseProp(context, prop, `${prop} has ${word}, which the image doesn't know: correct it`)]);
   }
-  if (lines.some(isError)) {
+  if (lines.some(isError) || mayHaveBeenKilled(context, secondsOfRun(run))) {
     return [];
   }
   if (code === 0) {

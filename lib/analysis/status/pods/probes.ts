@@ -9,6 +9,7 @@ import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { excerptOf, isError, redacted } from '../logs/log-lines';
 import { LogReading, readLog, readingOf } from '../logs/read-log';
 import { guesses, isApp, isOfUser } from '../solutions';
+import { isLivenessUnproven } from './liveness';
 import { ContainerContext, containerEvents, isReady } from './pod-state';
 import { DEFAULT_PATHS, REFUSED, probeSolutions, rejectionIn } from './probe-solutions';
 
@@ -31,8 +32,7 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
     return undefined;
   }
   if (status.ready) {
-    const failing = container && failingProbeOfReady(context);
-    return failing && { ...failedProbe(context, readLog(context), failing), state: 'waiting' };
+    return container && problemOfReady(context);
   }
   const startedAt = timeOf(status.state.running.startedAt);
   if (view.secondsSince(startedAt) < START_SECONDS) {
@@ -55,6 +55,19 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
   const isRejected = rejectedFor >= REJECTED_SECONDS[mayBeLoading ? 'whileLoading' : 'usually'];
   const isOverdue = kind === 'readiness' && view.secondsSince(Math.max(since, readinessChangedAt(context))) > workload.spec.progressDeadlineSeconds;
   return { ...failedProbe(context, log, kind), state: failedIf(isRejected || isOverdue) };
+}
+
+function problemOfReady(context: ContainerContext): Diagnosis | undefined {
+  const failure = failureOf(context, 'liveness');
+  const hasFailed = failure !== undefined && lastSeen(failure) >= timeOf(context.status.state.running.startedAt);
+  const isUnproven = isLivenessUnproven(context, hasFailed);
+  const failing = failingProbeOfReady(context);
+  if (failing) {
+    return { ...failedProbe(context, readLog(context), failing), state: 'waiting' };
+  }
+  const message = `the container ${context.container.name} is ready, and must yet survive its liveness probe`;
+  const evidence = hasFailed ? [redacted(failure!.message.trim())] : [];
+  return isUnproven ? { ...waiting('starting', message), evidence } : undefined;
 }
 
 /** A container stays ready until a probe has failed several times, and during the grace period of a kill. */

@@ -44,3 +44,14 @@ test.each([
 
   expect(diagnosisOf(unready(APPS.usual, { ...CRASH, lastState })).solutions?.map(({ prop }) => prop)).toEqual(props);
 });
+
+test.each([
+  ['', ['args']],
+  ['Usage: server COMMAND', ['args']],
+  ['A default config has been generated. Edit it and restart.', []],
+])('a quick exit with 0 after the log %j blames %j', (log, props) => {
+  const lastState = { terminated: { ...CRASH.lastState.terminated, exitCode: 0 } };
+  const { solutions } = diagnosisOf(unready(APPS.usual, { ...CRASH, lastState }), { 'app/previous': log });
+
+  expect(solutions?.map(({ prop }) => prop)).toEqual(props);
+});

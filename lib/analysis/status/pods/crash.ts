@@ -175,7 +175,8 @@ function byExitCode(context: ContainerContext, run: any, { lines }: LogReading):
   if (lines.some(isError) || mayHaveBeenKilled(context, secondsOfRun(run))) {
     return [];
   }
-  if (code === 0) {
+  // after any other last words, such as a request to edit a file, the program may be the right one
+  if (code === 0 && (lines.length === 0 || lines.some((line) => /usage|--help|commands:|background|daemon/i.test(line)))) {
     const advice = 'run a program that stays in the foreground, or use a OneOffJob or ScheduledJob for one that ends';
     // `command` would replace the image's entry point, which often only lacks a subcommand
     return isApp(context.workload) && context.container.command === undefined

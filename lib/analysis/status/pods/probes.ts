@@ -60,7 +60,8 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
 function problemOfReady(context: ContainerContext): Diagnosis | undefined {
   const failure = failureOf(context, 'liveness');
   const hasFailed = failure !== undefined && lastSeen(failure) >= timeOf(context.status.state.running.startedAt);
-  const isUnproven = isLivenessUnproven(context, hasFailed);
+  const isOfLibrary = componentOf(context.workload) !== undefined && !isOfUser(context);
+  const isUnproven = !isOfLibrary && isLivenessUnproven(context, hasFailed);
   const failing = failingProbeOfReady(context);
   if (failing) {
     return { ...failedProbe(context, readLog(context), failing), state: 'waiting' };

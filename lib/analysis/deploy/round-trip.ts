@@ -1,7 +1,9 @@
 import { KubeObject, displayName } from '../objects';
 import { LAST_APPLIED, ObjectSet, Update, differences, idOf, listed, updateOf } from '../updates';
+import { releasedReplicas } from './order';
+import { touches } from './superseded';
 
-/** The fields whose defaults are known, so that a simulated apply predicts them. */
+/** The fields whose defaults are known, so that a simulated apply predicts them even if no manifest has them. */
 const PREDICTABLE = /^(data|binaryData|metadata|spec\.template|spec\.jobTemplate)\b/;
 
 /**
@@ -18,10 +20,13 @@ export function unrestored({ changes, removed }: Update, targets: ObjectSet, bef
     if (live === undefined || fields.length === 0) {
       return [];
     }
-    const [unchanged, returned] = [live, afterApply(live, manifest)].map((object) => afterApply(object, previous));
+    const updated = afterApply(live, manifest);
+    const [unchanged, returned] = [live, updated].map((object) => afterApply(object, previous));
+    const keepsReplicas = releasedReplicas([previous], new ObjectSet([updated])).length > 0;
+    const written = fields.filter((field) => !(field === 'spec.replicas' && keepsReplicas));
     const wasScaledUp = fields.includes('spec.replicas') && live.spec?.replicas > previous.spec?.replicas;
     const lost = [
-      ...differences(unchanged, returned).filter((field) => PREDICTABLE.test(field)),
+      ...differences(unchanged, returned).filter((field) => PREDICTABLE.test(field) || touches(written, field)),
       ...wasScaledUp ? ['spec.replicas'] : [],
     ];
     return lost.length > 0 ? `${displayName(manifest)} wouldn't be as before in ${listed(lost)}` : [];

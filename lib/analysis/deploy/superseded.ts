@@ -32,7 +32,8 @@ function hasOldValue(old: KubeObject, applied: KubeObject, actual: KubeObject): 
     .some((field) => touches(intended, field) && !touches(remaining, field));
 }
 
-function touches(paths: string[], field: string): boolean {
+/** Whether a field is one of the paths, or is inside or around one. */
+export function touches(paths: string[], field: string): boolean {
   const isWithin = (inner: string, outer: string): boolean =>
     inner === outer || inner.startsWith(`${outer}.`) || inner.startsWith(`${outer}[`);
   return paths.some((path) => isWithin(path, field) || isWithin(field, path));

@@ -29,6 +29,10 @@ export function unsafeChanges(update: Update, live: ObjectSet, beforeApply: Obje
   return [
     ...added.map((object) => `${displayName(object)} is new, and may hold data`),
     ...switchesServer(update.removed, update.added, update, live) ? ['a renamed object names another server, which may have new data'] : [],
+    // `rollbackOf` judges the Jobs
+    ...update.added.filter((object) => object.kind !== 'Job' && !added.includes(object)).flatMap((object) =>
+      mayHaveRun(newOnVolumes(object, update.before.workloads), object, live, beforeApply)
+        .map((image) => `${displayName(object)} may have converted its data with ${image}`)),
     ...update.changes.flatMap((change) => {
       const unknown = [...change.fields.filter((field) => !isSafe(field, change)), ...unsafeSettings(change, update)];
       return [
@@ -87,15 +91,32 @@ function leavesVolume({ type, before, after }: Change): boolean {
 }
 
 /** A version that has a volume for itself may convert it. */
-function convertingImages({ type, before, after }: Change, live: ObjectSet, beforeApply: ObjectSet): string[] {
-  const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
-  const [old, next] = [before, after].map(imagesOf);
-  // a history limit or a time to live may have deleted the Job of a run
-  const [earlierRun, lastRun] = [beforeApply, live].map((side) => side.get(idOf(after))?.status?.lastScheduleTime);
-  const isIdle = type === 'CronJob' && lastRun === earlierRun && !live.ofType('Job').some((job) =>
-    job.metadata.ownerReferences?.[0]?.name === after.metadata.name && imagesOf(job).join() === next.join());
-  if (dataMounts(after).length === 0 || isIdle || (overlaps(after) && !isReplaced(live.get(idOf(after))))) {
+function convertingImages({ before, after }: Change, live: ObjectSet, beforeApply: ObjectSet): string[] {
+  if (dataMounts(after).length === 0) {
     return [];
   }
-  return [...new Set(next)].filter((image) => !old.includes(image) && !isNeverPulled(image, after, live));
+  // old pods that still run show that the data is readable, but only on the volumes that they have
+  const isShared = overlaps(after) && !isReplaced(live.get(idOf(after)))
+    && dataMounts(after).every(({ source }) => dataMounts(before).some((old) => old.source === source));
+  const added = imagesOf(after).filter((image) => !imagesOf(before).includes(image));
+  return isShared ? [] : mayHaveRun([...added, ...newOnVolumes(after, [before])], after, live, beforeApply);
+}
+
+const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
+
+/** Returns the images that a workload runs on a volume on which none of the previous workloads ran them. */
+function newOnVolumes(workload: KubeObject, previous: KubeObject[]): string[] {
+  const known = previous.filter((one) => namespaceOf(one) === namespaceOf(workload)).flatMap(dataMounts);
+  return dataMounts(workload).flatMap(({ source, container: { image } }) =>
+    known.some((old) => old.source === source && old.container.image === image) ? [] : [image]);
+}
+
+/** Returns those of the images that a workload may have started since the apply. */
+function mayHaveRun(images: string[], workload: KubeObject, live: ObjectSet, beforeApply: ObjectSet): string[] {
+  // a history limit or a time to live may have deleted the Job of a run
+  const [earlierRun, lastRun] = [beforeApply, live].map((side) => side.get(idOf(workload))?.status?.lastScheduleTime);
+  const isIdle = workload.kind === 'CronJob' && lastRun === earlierRun && !live.ofType('Job')
+    .filter((job) => job.metadata.ownerReferences?.[0]?.name === workload.metadata.name)
+    .some((job) => imagesOf(job).join() === imagesOf(workload).join());
+  return isIdle ? [] : [...new Set(images)].filter((image) => !isNeverPulled(image, workload, live));
 }

@@ -52,15 +52,29 @@ export class Owners {
   /** Returns their names. A mark counts also if its record is deleted, or can't be read. */
   public of(live: KubeObject): string[] {
     const holders = this.entries.get(idOf(live))?.filter(({ record, entry }) => holds(record, entry, live)) ?? [];
-    const isOwn = (): boolean => this.inventory.own.some(({ entries }) => entries.some(({ uid }) => uid === live.metadata.uid));
     const adopter = adopterOf(live);
     return [
-      ...adopter && !isOwn() ? [adopter] : [],
-      ...holders.map(({ record }) => `${isPlain(record) ? '' : 'the chart '}${record.name} in the namespace ${record.namespace}`),
+      ...adopter && !this.isOwn(live) ? [adopter] : [],
+      ...holders.map(({ record }) => nameOf(record)),
       ...marksOn(live).filter(([mark]) => !this.known.has(mark)).map(([, namespace]) => `another chart in the namespace ${namespace}`),
       ...this.inventory.elsewhere.get(idOf(live)) ?? [],
     ];
   }
+
+  /** Adds the sources that have removed the object without pruning it: their data may be in it, or depend on it. */
+  public withFormer(live: KubeObject): string[] {
+    const former = this.inventory.others.filter((record) =>
+      record.entries.some((entry) => entry.isLeft && entry.uid === live.metadata.uid && holds(record, entry, live)));
+    return [...this.of(live), ...this.isOwn(live) ? [] : former.map(nameOf)];
+  }
+
+  private isOwn({ metadata }: KubeObject): boolean {
+    return this.inventory.own.some(({ entries }) => entries.some(({ uid }) => uid === metadata.uid));
+  }
+}
+
+function nameOf(record: ChartRecord): string {
+  return `${isPlain(record) ? '' : 'the chart '}${record.name} in the namespace ${record.namespace}`;
 }
 
 /** Returns why the charts may be of another app than their records, whose objects they would prune or overwrite. */

@@ -63,7 +63,8 @@ export function foreignNamespaces(manifests: KubeObject[], { namespace }: Option
 
 function byOwner(objects: KubeObject[], inventory: Inventory): [owner: string, objects: KubeObject[]][] {
   const owners = new Owners(inventory);
-  return [...grouped(existing(objects, inventory), (object) => listed(owners.of(object)))].filter(([owner]) => owner);
+  return [...grouped(existing(objects, inventory), (object) => listed(owners.withFormer(object)))]
+    .filter(([owner]) => owner);
 }
 
 function existing(objects: KubeObject[], { live }: Inventory): KubeObject[] {

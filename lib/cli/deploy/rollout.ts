@@ -48,7 +48,9 @@ export class Rollout {
     const { manifests, live } = before;
     const { servers, clients } = startOrder(manifests, live);
     this.startClock();
-    await this.mark(this.site.charts, live);
+    // a mark would outdate the `resourceVersion` of an exported manifest
+    const exported = new ObjectSet(manifests.filter(({ metadata }) => metadata.resourceVersion));
+    await this.mark(this.site.charts, new ObjectSet(live.all.filter((object) => !exported.get(idOf(object)))));
     await this.delete(plan.prune.filter(isAutoscaler), live);
     if (!await this.apply(manifests.filter((object) => !clients.includes(object)), live)) {
       return 'failed';

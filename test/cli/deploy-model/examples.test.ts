@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { gunzipSync, gzipSync } from 'zlib';
 import { folderWith } from '../invoke';
-import { Item, objectsOf } from './items';
+import { IMAGES, Item, objectsOf } from './items';
 import { RECORD } from './play';
 import { SimulatedWorld } from './simulated-world';
 
@@ -460,6 +460,60 @@ test.each([[1, 'and rolled back'], [2, 'may have converted']])('a CronJob withou
   mockWorld.meanwhile = (call) => call === 'apply 1' && ranOn(day);
 
   await deploy(shop(app('api', { fault: 'crash' }), second), 1, message);
+});
+
+describe('a failed version that sets', () => {
+  const [{ spec: { replicas: _, ...spec } }] = app('plain');
+  const jobTemplate = { spec: { template: { spec: { ...spec.template.spec, restartPolicy: 'Never' } } } };
+
+  test.each<[object, string, string, object]>([
+    [{ sessionAffinity: 'ClientIP' }, 'Service', 'v1', { ports: [{ port: 1 }] }],
+    [{ suspend: true }, 'CronJob', 'batch/v1', { schedule: '@daily', jobTemplate }],
+    [{ replicas: 5 }, 'Deployment', 'apps/v1', spec],
+  ])('%j of a %s is rolled back, unless that was set manually before', async (fields, kind, apiVersion, first) => {
+    await deploy(shop(app('api'), plain(apiVersion, kind, { spec: first })));
+    const next = shop(app('api', { fault: 'crash' }), plain(apiVersion, kind, { spec: { ...first, ...fields } }));
+    await deploy(next, 1, 'and rolled back');
+    Object.assign(live(`${kind}/one/plain`).spec, fields);
+
+    await deploy(next, 1, `as before in spec.${Object.keys(fields)}`);
+  });
+});
+
+describe('a failure after an image has reached a claim', () => {
+  test.each([[false, 'and rolled back'], [true, 'may have converted']])(
+    'in a renamed workload, as a new one (%s): %s', async (converts, message) => {
+      const [claim, workload] = app('db', { type: 'volume', converts });
+      const renamed = { ...workload, metadata: app('next')[0].metadata };
+      await deploy(shop(app('api'), app('db', { type: 'volume' })));
+
+      await deploy(shop(app('api', { fault: 'crash' }), [claim, renamed]), 1, message);
+    });
+
+  test('from a sidecar is not rolled back', async () => {
+    const [first, second] = [false, true].map((converts) => app('db', { type: 'volume', converts }));
+    [first, second].forEach(([, { spec }]) => spec.template.spec.containers.push({ name: 'side', image: IMAGES[1] }));
+    await deploy(shop(app('api'), first));
+
+    await deploy(shop(app('api', { fault: 'crash' }), second), 1, 'may have converted');
+  });
+});
+
+test('a Secret that has left its chart is taken once', async () => {
+  const blog = (version: number) => folderWith({ 'blog.k8s.yaml': [...app('blog'), ...keys(version)] });
+  await deploy(shop(app('api'), keys(1)));
+  await deploy(shop(app('api')));
+
+  await deploy(blog(2), 2, 'was deployed with the chart shop');
+  await deploy(blog(2), 0, 'is taken from', '--take-over');
+  await deploy(blog(3));
+});
+
+test('an exported object is marked only after its apply, which checks its resourceVersion', async () => {
+  await mockWorld.kubectl('create', settings(1));
+  await deploy(shop([{ ...settings(2)[0], metadata: live('ConfigMap/one/settings').metadata }]));
+
+  expect(mockWorld.calls.filter((verb) => ['apply', 'label'].includes(verb))).toEqual(['apply', 'label']);
 });
 
 test('the Secret of an operator is taken once', async () => {

@@ -1,12 +1,12 @@
 import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
-import { LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, stored } from '../updates';
+import { LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored } from '../updates';
 
 /** GKE Autopilot changes the resources and tolerations of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
 /** The labels that Helm and Argo CD overwrite. */
 const TOOL_LABEL = /^app\.kubernetes\.io\/(managed-by|instance)$/;
 const WITH_KNOWN_DEFAULTS = /^(v1$|(apps|batch|policy|(networking|rbac\.authorization)\.k8s\.io)\/)/;
-const QUANTITY = /resources|sizeLimit|divisor|^spec\.(hard|limits|metrics)/;
+const QUANTITY = /^spec\.(hard|limits|metrics|(.*\.)?(resources\.(limits|requests)\.|(sizeLimit|divisor)$))/;
 
 /** Whether a value may differ from the one in the other object, which is `undefined` if that lacks the field. */
 type Tolerance = (path: string, value: unknown, other: unknown) => boolean;
@@ -26,7 +26,8 @@ export function unappliedField(declared: KubeObject, live: KubeObject): string |
   return (isComparable ? missingField(contentOf(declared), live, isOmitted) : undefined)
     ?? (live.metadata.annotations?.[LAST_APPLIED]
       ? sinceClientSideApply(declared, lastApplied(live))
-      : sinceServerSideApply(declared, live, isAdjusted));
+      : sinceServerSideApply(declared, live, isAdjusted))
+    ?? (isCreatedOnly(declared) ? undefined : remnantsOfHandover(declared, live)[0]);
 }
 
 function sinceClientSideApply(declared: KubeObject, applied: KubeObject): string | undefined {

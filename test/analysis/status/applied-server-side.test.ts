@@ -45,3 +45,32 @@ test.each([['kubectl', undefined], ['kustomize-controller', 'data.a']])(
 
     expect(unappliedField(configMap({ data: { a: '1', b: '1' } }), live)).toBe(field);
   });
+
+test.each([
+  ['argocd-controller', 'kustomize-controller', 'data.b'],
+  ['argocd-controller', 'argocd-controller', 'data.b'],
+  ['helm', 'argocd-controller', 'data.b'],
+  ['kubectl', 'argocd-controller', 'data.b'],
+  ['kustomize-controller', 'kubectl-client-side-apply', 'data.b'],
+  ['an-operator', 'argocd-controller', undefined],
+  ['kubectl-patch', 'argocd-controller', undefined],
+  ['helm', 'kubectl', undefined],
+])('a key of %s that an apply by %s has left differs in %s', (earlier, later, field) => {
+  const data = { a: '1', b: '1' };
+  const managedFields = [[earlier, 'f:b'], [later, 'f:a']]
+    .map(([manager, key]) => ({ manager, operation: 'Update', fieldsV1: { 'f:data': { [key]: {} } } }));
+  const live = configMap({ data, 'metadata.managedFields': managedFields });
+
+  expect(unappliedField(configMap({ data: { a: '1' } }), live)).toBe(field);
+  expect(unappliedField(configMap({ data }), live)).toBeUndefined();
+});
+
+test.each([
+  ['a variable', true, (value) => deployment({ [`${MAIN}.env`]: [{ name: 'resources', value }] })],
+  ['an argument', true, (value) => deployment({ [`${MAIN}.name`]: 'human-resources', [`${MAIN}.args`]: [value] })],
+  ['a file', true, (value) => configMap({ data: { 'resources.limits.cpu': value } })],
+  ['a limit', false, (cpu) => deployment({ [`${MAIN}.resources`]: { limits: { cpu } } })],
+  ['a claim', false, (value) => claim({ [SIZE]: value })],
+] as [string, boolean, (value: string) => any][])('in %s, 1.10 differs from 1.1: %s', (_, differs, withValue) => {
+  expect(unappliedField(withValue('1.10'), appliedBy('kubectl', withValue('1.1'))) !== undefined).toBe(differs);
+});

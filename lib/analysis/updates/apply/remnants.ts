@@ -4,10 +4,21 @@ import { stored } from './stored';
 
 /** The field managers of other deployment tools and of manual changes. An apply removes none of their fields. */
 const OTHER_WRITER = /^(helm|kustomize|argocd|kapp|pulumi|terraform|kubectl-(create|edit|patch|replace|set))/i;
+const GITOPS_TOOL = /^(kustomize|argocd)-controller$/;
+const MANIFEST_WRITER = /^((kustomize|argocd|helm)-controller|helm|kapp|kubectl(-client-side-apply)?)$/;
+
+/** Returns the settings of earlier manifests that have survived a handover from or to Argo CD or Flux. */
+export function remnantsOfHandover(manifest: KubeObject, live: KubeObject): string[] {
+  // a tool has one entry for its client-side applies, and one for its server-side applies
+  const tools: string[] = (live.metadata.managedFields ?? []).map(({ manager }: any) => manager)
+    .filter((manager: string) => MANIFEST_WRITER.test(manager));
+  const wasHandedOver = tools.length > 1 && tools.some((tool) => GITOPS_TOOL.test(tool));
+  return wasHandedOver ? remnantsOf(manifest, live, MANIFEST_WRITER) : [];
+}
 
 /** Returns the settings of a live object that its manifest lacks, and that the apply leaves in place. */
-export function remnantsOf(manifest: KubeObject, live: KubeObject): string[] {
-  const foreign = writtenBy(live, OTHER_WRITER);
+export function remnantsOf(manifest: KubeObject, live: KubeObject, writers: RegExp = OTHER_WRITER): string[] {
+  const foreign = writtenBy(live, writers);
   if (foreign === undefined) {
     return [];
   }

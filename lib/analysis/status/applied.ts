@@ -1,5 +1,7 @@
 import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
-import { LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored } from '../updates';
+import {
+  LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored,
+} from '../updates';
 
 /** GKE Autopilot changes the resources and tolerations of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';

@@ -199,6 +199,9 @@ class Errors(unittest.TestCase):
                  '400: invalid_grant: check the keys'),
                 (39, dump % (400, 'prefix', 'ExpiredToken'), 'ExpiredToken: check the keys'),
                 (39, dump % (403, 'prefix', 'InvalidObjectState'), 'such as Glacier'),
+                (39, dump % (403, 'prefix', 'AccessDenied') + ' perform: kms:Decrypt', 'kms:Decrypt: allow this'),
+                (39, dump % (403, 'prefix', 'AuthorizationFailure'), 'firewall'),
+                (39, 'failed with 403:\n*** {"reason": "retentionPolicyNotMet"}', 'no retention policy'),
                 (39, dump % (403, 'prefix', 'SignatureDoesNotMatch'), '403: SignatureDoesNotMatch: check the keys')):
             path.query = mock.Mock(return_value=[{'repo': [{'status': {'code': 99, 'message': output}}]}])
             self.assertRaisesRegex(OSError, expected, path.describe)

@@ -17,7 +17,9 @@ ADVICE = {
         'check the role of %s.store.account, and that it trusts the ServiceAccount of this pod',
     r'unable to get authentication token|invalid_(grant|client)|ExpiredToken': 'check the keys or the identity of %s.store',
     r'InvalidObjectState': 'restore the objects of %s.store from their archive storage class, such as Glacier',
-    r'failed with 40[13]': 'check the keys or the identity of %s.store, and their permissions',
+    r' kms:[A-Z]': 'allow this action for the keys or the identity of %s.store, on the KMS key of the bucket',
+    r'retentionPolicyNotMet': 'pgBackRest overwrites files, so the bucket of %s.store must have no retention policy',
+    r'failed with 40[13]': 'check the keys or the identity of %s.store, their permissions, and the firewall of the store',
     r'failed with 404': 'check the bucket of %s.store',
     r'failed with (30[17]|400)(?!.*RequestTimeout)': 'check the region and the endpoint of %s.store',
     r'unable to verify certificate|unable to find hostname': 'check the endpoint and the ca of %s.store',
@@ -46,10 +48,11 @@ def is_outage(output: str) -> bool:
 
 
 def printable(text: str) -> str:
-    """Of the dump of a request, it keeps the error code, and whether STS has answered instead of the store."""
-    code = re.findall(r'(?:<Code>|"error": ?")([A-Za-z_]+)[<"]', text)[:1]
+    """Of the dump of a request, it keeps the error code, a denied action of KMS, and whether STS has answered instead of the store."""
+    code = re.findall(r'(?:<Code>|"(?:error|reason)": ?")([A-Za-z_]+)[<"]', text)[:1]
+    action = re.findall(r'\bkms:[A-Z]\w+', text)[:1]
     origin = ['from STS'] if 'Action=AssumeRoleWithWebIdentity' in text else []
-    return ' '.join([*re.split(DETAILS, text)[0].split(), *code, *origin])
+    return ' '.join([*re.split(DETAILS, text)[0].split(), *code, *action, *origin])
 
 
 def with_advice(text: str, prop: str) -> str:

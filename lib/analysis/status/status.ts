@@ -9,6 +9,7 @@ import { RULES, WORKLOADS } from './kinds';
 import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
 import { rewritten, terminatingClaims } from './remarks';
+import { unpruned } from './unpruned';
 
 const ORDER: State[] = ['failed', 'waiting', 'done'];
 const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
@@ -56,7 +57,8 @@ export function statusOf(snapshot: Snapshot): Status {
     state: stateOf(constructs),
     constructs,
     notChecked: objects.filter((object) => !RULES.has(typeOf(object)) || !isCheckable(view, object))
-      .map(({ kind, metadata }) => `${kind} ${metadata.name ?? metadata.generateName}`),
+      .map(({ kind, metadata }) => `${kind} ${metadata.name ?? metadata.generateName}`)
+      .concat(snapshot.names ? [] : unpruned(view).map(({ kind, metadata }) => `${kind} ${metadata.name} (not in the source)`)),
     missing: { logs: logsToRead(view, stateOf(constructs)), namespaces: [...view.missingNamespaces] },
   };
 }

@@ -1,4 +1,4 @@
-import { unappliedField } from '../../../lib/analysis/status';
+import { statusOf, unappliedField } from '../../../lib/analysis/status';
 import { MAIN, POD, claim, configMap, cronJob, deployment, policy } from '../updates/cases/objects';
 
 const A = { name: 'A', value: '1' };
@@ -73,4 +73,16 @@ test.each([
   ['a claim', false, (value) => claim({ [SIZE]: value })],
 ] as [string, boolean, (value: string) => any][])('in %s, 1.10 differs from 1.1: %s', (_, differs, withValue) => {
   expect(unappliedField(withValue('1.10'), appliedBy('kubectl', withValue('1.1'))) !== undefined).toBe(differs);
+});
+
+test.each([
+  ['metadata.labels', 'kustomize.toolkit.fluxcd.io/name', ''],
+  ['metadata.annotations', 'argocd.argoproj.io/tracking-id', ':batch/CronJob'],
+])('what the tool has yet to prune is named, by %s', (field, key, rest) => {
+  const live = [['kept', 'shop'], ['removed', 'shop'], ['other', 'blog']].map(([name, delivery]) =>
+    cronJob({ 'metadata.name': name, [field]: { [key]: delivery + rest } }));
+
+  const { notChecked } = statusOf({ now: 0, namespaces: [], declared: [live[0]], live, unread: [], logs: {} });
+
+  expect(notChecked).toEqual(['CronJob removed (not in the source)']);
 });

@@ -10,6 +10,7 @@ export * from './ownership';
 export * from './probe-watch';
 export { isPlain, isWorkload } from './recognition';
 export * from './record';
+export * from './restrictions';
 export * from './rollback';
 export * from './source';
 export * from './superseded';

@@ -1,6 +1,6 @@
 import {
   OldFailures, ProbeWatch, Rollback, SourceChart, isAutoscaler, isSameChart, leftoversOf, recordAfter, recordApplied, recordReported, reportedIn,
-  rollbackOf, startOrder, superseded, unwellIn, withExpiredJobs,
+  restricts, rollbackOf, startOrder, superseded, unwellIn, withExpiredJobs,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { State, constructName, isRunningJob, unappliedField } from '../../analysis/status';
@@ -83,8 +83,9 @@ export class Rollout {
     warn('rolling back to the last successful deploy');
     const manifests = objectsOf(charts);
     const added = new ObjectSet(this.site.manifests.filter((object) => !this.approved.before.live.get(idOf(object))));
-    const autoscalers = leftoversOf({ ...survey, manifests }, false).prune.filter((object) => isAutoscaler(object) && added.get(idOf(object)));
-    await this.delete([...unstarted, ...autoscalers], survey.live);
+    const restrictions = leftoversOf({ ...survey, manifests }, false).prune
+      .filter((object) => added.get(idOf(object)) && restricts(object, this.approved.before.live));
+    await this.delete([...unstarted, ...restrictions], survey.live);
     // a Job that is gone would run again
     const previous = manifests.filter(({ kind }) => kind !== 'Job');
     if (!await this.apply(previous, survey.live, charts) || this.report(await this.wait(previous, survey)) !== 'done') {

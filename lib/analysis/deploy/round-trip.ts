@@ -12,8 +12,8 @@ const PREDICTABLE = /^(data|binaryData|metadata|spec\.template|spec\.jobTemplate
  */
 export function unrestored({ changes, removed }: Update, targets: ObjectSet, before: ObjectSet): string[] {
   // only the manifest shows whether an autoscaler sets the replicas
-  const scaledUp = removed.flatMap((object) => targets.get(idOf(object)) ?? [])
-    .filter((object) => before.get(idOf(object))?.spec?.replicas > object.spec?.replicas)
+  const scaled = removed.flatMap((object) => targets.get(idOf(object)) ?? [])
+    .filter((object) => isScaled(object, before.get(idOf(object))))
     .map((object) => `${displayName(object)} wouldn't be as before in spec.replicas`);
   const changed = changes.flatMap(({ applied: previous, manifest, fields }) => {
     const live = before.get(idOf(manifest));
@@ -24,14 +24,19 @@ export function unrestored({ changes, removed }: Update, targets: ObjectSet, bef
     const [unchanged, returned] = [live, updated].map((object) => afterApply(object, previous));
     const keepsReplicas = releasedReplicas([previous], new ObjectSet([updated])).length > 0;
     const written = fields.filter((field) => !(field === 'spec.replicas' && keepsReplicas));
-    const wasScaledUp = fields.includes('spec.replicas') && live.spec?.replicas > previous.spec?.replicas;
+    const wasScaled = fields.includes('spec.replicas') && isScaled(previous, live);
     const lost = [
       ...differences(unchanged, returned).filter((field) => PREDICTABLE.test(field) || touches(written, field)),
-      ...wasScaledUp ? ['spec.replicas'] : [],
+      ...wasScaled ? ['spec.replicas'] : [],
     ];
     return lost.length > 0 ? `${displayName(manifest)} wouldn't be as before in ${listed(lost)}` : [];
   });
-  return [...scaledUp, ...changed];
+  return [...scaled, ...changed];
+}
+
+function isScaled(manifest: KubeObject, live?: KubeObject): boolean {
+  const [declared, actual] = [manifest, live].map((object) => object?.spec?.replicas);
+  return actual > declared || actual < declared;
 }
 
 function afterApply(live: KubeObject, manifest: KubeObject): KubeObject {

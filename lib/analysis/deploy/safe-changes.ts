@@ -86,18 +86,26 @@ function isReplaced(deployment?: KubeObject): boolean {
   return deployment?.status?.updatedReplicas >= deployment?.status?.replicas;
 }
 
+/** Includes the mounts of init containers, in which migrations often run. */
+function mountsOf(workload: KubeObject): ReturnType<typeof dataMounts> {
+  const copy: KubeObject = JSON.parse(JSON.stringify(workload));
+  const pod = podTemplateOf(copy)?.spec ?? {};
+  Object.assign(pod, { containers: containersOf(pod), initContainers: [] });
+  return dataMounts(copy);
+}
+
 function leavesVolume({ type, before, after }: Change): boolean {
-  return type === 'Deployment' && after.spec.replicas === 0 && before.spec.replicas !== 0 && dataMounts(before).length > 0;
+  return type === 'Deployment' && after.spec.replicas === 0 && before.spec.replicas !== 0 && mountsOf(before).length > 0;
 }
 
 /** A version that has a volume for itself may convert it. */
 function convertingImages({ before, after }: Change, live: ObjectSet, beforeApply: ObjectSet): string[] {
-  if (dataMounts(after).length === 0) {
+  if (mountsOf(after).length === 0) {
     return [];
   }
   // old pods that still run show that the data is readable, but only on the volumes that they have
   const isShared = overlaps(after) && !isReplaced(live.get(idOf(after)))
-    && dataMounts(after).every(({ source }) => dataMounts(before).some((old) => old.source === source));
+    && mountsOf(after).every(({ source }) => mountsOf(before).some((old) => old.source === source));
   const added = imagesOf(after).filter((image) => !imagesOf(before).includes(image));
   return isShared ? [] : mayHaveRun([...added, ...newOnVolumes(after, [before])], after, live, beforeApply);
 }
@@ -106,8 +114,8 @@ const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(ob
 
 /** Returns the images that a workload runs on a volume on which none of the previous workloads ran them. */
 function newOnVolumes(workload: KubeObject, previous: KubeObject[]): string[] {
-  const known = previous.filter((one) => namespaceOf(one) === namespaceOf(workload)).flatMap(dataMounts);
-  return dataMounts(workload).flatMap(({ source, container: { image } }) =>
+  const known = previous.filter((one) => namespaceOf(one) === namespaceOf(workload)).flatMap(mountsOf);
+  return mountsOf(workload).flatMap(({ source, container: { image } }) =>
     known.some((old) => old.source === source && old.container.image === image) ? [] : [image]);
 }
 

@@ -4,9 +4,11 @@ import { Change, ObjectSet, Update, dataMounts, idOf } from '../updates';
 import { selectsPodsOf } from './leftovers';
 import { Lookup, settingsOf } from './settings';
 
-/** The URL of a database, a broker or a store. The group leaves out its credentials and options. */
+/** Any URL may be that of a database, a broker or a store, except for those of the web and of code. */
 const SERVER_URL =
-  /\b(?:amqp|mariadb|mongodb|mysql|postgres|redis|sqlite|sqlserver|valkey)[\w+]*:\/\/(?:[^\s@/]*@)?([^\s?;"']+)/g;
+  /\b[a-z][\w+]{1,40}(?<!https?|wss?|grpcs?|file|git|ssh|oci|docker):\/\/(?:[^\s@/]*@)?([^\s?;"']*)/g;
+/** The options of a URL that select its server or its database. */
+const PLACE_OPTION = /(?<=[?&;])(host(addr)?|port|(db|database|server)(name)?|\w*socket|\w*instance(name)?)=[^&;]*/gi;
 
 /** A server, and the setting that names it. */
 interface Connection {
@@ -51,7 +53,8 @@ function connectionsOf(object: KubeObject, find: Lookup): Connection[] {
   const bindings = volumes.filter((name) => name.startsWith('binding-')).map((server) => ({ setting: '', server }));
   const urls = settingsOf(object, find).flatMap(([name, text]) => [...String(text).matchAll(SERVER_URL)].map((url) => {
     const word = String(text).slice(0, url.index).replace(/jdbc:$/, '').match(/[\w.-]+/g)?.pop() ?? '';
-    return { setting: `${name} ${word}`, server: url[1] };
+    const [options] = String(text).slice(url.index! + url[0].length).split(/[\s"']/, 1);
+    return { setting: `${name} ${word}`, server: [url[1], ...options.match(PLACE_OPTION)?.sort() ?? []].join() };
   }));
   return [...bindings, ...urls];
 }

@@ -124,6 +124,13 @@ describe('a failed deploy is not rolled back', () => {
     expect(rollbackOf(inventory).obstacles).toHaveLength(count);
   });
 
+  test('if it would undo a manual scale-down that the failed version has adopted', () => {
+    const inventory = deployed(web({ replicas: 5 }), web({ replicas: 3 }));
+    inventory.before.live.ofType('Deployment')[0].spec.replicas = 3;
+
+    expect(rollbackOf(inventory).obstacles).toEqual([expect.stringContaining('as before in spec.replicas')]);
+  });
+
   test('after kubectl set image, while an autoscaler is no obstacle', () => {
     const autoscaling = { maxReplicas: 9 };
     const inventory = deployed(web({ autoscaling }), web({ autoscaling, ...NEWER }));

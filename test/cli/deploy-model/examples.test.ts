@@ -424,6 +424,11 @@ describe('a failure after a worker has got other settings', () => {
     ['swapped arguments', 'another server', (name) => ({ args: ['--to', url(name), `--from=${other(name)}`] })],
     ['a renamed variable', 'another server', (name) => env({ [name]: url(name) })],
     ['a server for a file', 'another server', (name) => env({ URL: name === 'a' ? 'sqlite:///db' : url(name) })],
+    ['any scheme', 'another server', (name) => env({ URL: `clickhouse://${name}/shop` })],
+    ['a host as an option', 'another server', (name) => env({ URL: `postgresql:///shop?ssl=1&host=/run/${name}` })],
+    ['a database as an option', 'another server', (name) => env({ URL: `jdbc:sqlserver://db;databaseName=${name}` })],
+    ['another option', 'and rolled back', (name) => env({ URL: `${url('a')}?application_name=${name}` })],
+    ['a website', 'and rolled back', (name) => env({ URL: `https://${name}` })],
     ['an overridden key', 'and rolled back', (name) => ({ envFrom: [{ secretRef: { name } }], ...env({ URL: url('a') }) })],
     ['a second server', 'and rolled back', (name) => env({ a: url('a'), [name]: url(name) })],
   ])('%s: %s', async (_, message, fieldsFor) => {
@@ -497,6 +502,39 @@ describe('a failure after an image has reached a claim', () => {
 
     await deploy(shop(app('api', { fault: 'crash' }), second), 1, 'may have converted');
   });
+});
+
+describe('a rollback deletes a new', () => {
+  const policy = (name: string, direction: string, matchLabels = {}) => plain('networking.k8s.io/v1', 'NetworkPolicy',
+    { metadata: { name, namespace: 'one' }, spec: { podSelector: { matchLabels }, policyTypes: [direction] } });
+
+  test.each([
+    ['quota', 'first', plain('v1', 'ResourceQuota', { spec: { hard: { pods: '9' } } })],
+    ['LimitRange', 'first', plain('v1', 'LimitRange', { spec: { limits: [] } })],
+    ['policy that isolates an app', 'first', policy('new', 'Egress')],
+    ['policy that isolates no further', 'last', policy('new', 'Ingress')],
+    ['policy of a new app', 'last', policy('new', 'Egress', { name: 'new' })],
+  ])('%s %s', async (_, when, added) => {
+    await deploy(shop(app('api'), policy('old', 'Ingress')));
+    const next = shop(app('api'), policy('old', 'Ingress'), app('new', { fault: 'crash' }), added);
+
+    await deploy(next, 1, 'and rolled back', '--allow=traffic-denied');
+    expect(mockWorld.calls.indexOf('delete') < mockWorld.calls.lastIndexOf('apply')).toBe(when === 'first');
+    expect(await running()).toBe('api,old');
+  });
+});
+
+test('an init container may convert a claim that no other container mounts', async () => {
+  const [first, second] = IMAGES.map((image) => {
+    const objects = app('db', { type: 'volume' });
+    const pod = objects[1].spec.template.spec;
+    pod.initContainers = [{ ...pod.containers[0], name: 'migrate', image }];
+    delete pod.containers[0].volumeMounts;
+    return objects;
+  });
+  await deploy(shop(app('api'), first));
+
+  await deploy(shop(app('api', { fault: 'crash' }), second), 1, 'may have converted');
 });
 
 test('a Secret that has left its chart is taken once', async () => {

@@ -11,6 +11,7 @@ const RESOURCES = [
   'networkpolicies networking.k8s.io/v1 true NetworkPolicy', 'serviceaccounts v1 true ServiceAccount',
   'roles rbac.authorization.k8s.io/v1 true Role', 'rolebindings rbac.authorization.k8s.io/v1 true RoleBinding',
   'issuers cert-manager.io/v1 true Issuer', 'certificates cert-manager.io/v1 true Certificate',
+  'resourcequotas v1 true ResourceQuota', 'limitranges v1 true LimitRange',
   'apiservices apiregistration.k8s.io/v1 false APIService',
   'validatingwebhookconfigurations admissionregistration.k8s.io/v1 false ValidatingWebhookConfiguration',
 ].join('\n');

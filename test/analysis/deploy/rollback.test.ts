@@ -156,12 +156,12 @@ describe('with plain objects', () => {
   const nodeSelector = { disk: 'ssd' };
 
   test.each([
-    ['DaemonSet', undefined, true], ['Deployment', 2, true], ['Deployment', '100%', true], ['Deployment', 1, false], ['Deployment', '25%', false],
-  ])('a %s with two pods and maxUnavailable %s may have converted its claim: %s', (kind, maxUnavailable, expected) => {
+    ['DaemonSet', undefined], ['Deployment', '100%'], ['Deployment', 1],
+  ])('a %s with two pods and maxUnavailable %s may have converted its claim', (kind, maxUnavailable) => {
     const spec = maxUnavailable ? { replicas: 2, strategy: { rollingUpdate: { maxUnavailable } } } : {};
     const versions = ['a:1', 'a:2'].map((image) => raw('apps/v1', kind, { spec: { ...spec, template: templateOf(image) } }));
 
-    expect(obstaclesOf(deployed(...versions)).includes('may have converted')).toBe(expected);
+    expect(obstaclesOf(deployed(...versions))).toContain('may have converted');
   });
 
   test.each([['a:1', false], ['a:2', true]])('a CronJob with a run of %s may have converted its claim: %s', (ran, expected) => {

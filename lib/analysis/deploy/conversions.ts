@@ -1,0 +1,56 @@
+// An image that has run on a volume may have converted its data, which the previous image then mustn't open.
+import { KubeObject, containersOf, displayName, podTemplateOf } from '../objects';
+import { Change, ObjectSet, Update, dataMounts, idOf, namespaceOf } from '../updates';
+import { isDisposable } from './disposable';
+import { isNeverPulled } from './started';
+
+/** Returns the workloads whose data an update may have converted, as reasons against its rollback. */
+export function conversions({ added, changes, before: previous }: Update, live: ObjectSet, old: ObjectSet): string[] {
+  const ofWorkload = (workload: KubeObject, predecessors: KubeObject[]): string[] =>
+    newImages(workload, predecessors)
+      .filter((image) => !isIdle(workload, live, old) && !isNeverPulled(image, workload, live))
+      .map((image) => `${displayName(workload)} may have converted its data with ${image}`);
+  return [
+    // other rules judge new Jobs, and new objects with data
+    ...added.filter((one) => one.kind !== 'Job' && isDisposable(one))
+      .flatMap((one) => ofWorkload(one, previous.workloads.filter((other) => namespaceOf(other) === namespaceOf(one)))),
+    ...changes.flatMap(({ before, after }) => ofWorkload(after, [before])),
+    ...changes.filter(leavesVolume)
+      .map(({ after }) => `${displayName(after)} was stopped, and another workload may have converted its data`),
+  ];
+}
+
+const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
+
+/** Includes the mounts of init containers, in which migrations often run. */
+function mountsOf(workload: KubeObject): ReturnType<typeof dataMounts> {
+  const copy: KubeObject = JSON.parse(JSON.stringify(workload));
+  const pod = podTemplateOf(copy)?.spec ?? {};
+  Object.assign(pod, { containers: containersOf(pod), initContainers: [] });
+  return dataMounts(copy);
+}
+
+/** Returns the images of a workload with a volume that its predecessors lacked, or didn't run on that volume. */
+function newImages(workload: KubeObject, predecessors: KubeObject[]): string[] {
+  const mounts = mountsOf(workload);
+  if (mounts.length === 0) {
+    return [];
+  }
+  const [knownImages, knownMounts] = [predecessors.flatMap(imagesOf), predecessors.flatMap(mountsOf)];
+  const moved = mounts.flatMap(({ source, container: { image } }) =>
+    knownMounts.some((known) => known.source === source && known.container.image === image) ? [] : [image]);
+  return [...new Set([...imagesOf(workload).filter((image) => !knownImages.includes(image)), ...moved])];
+}
+
+/** Whether a workload is a CronJob without a run since the apply. The Job of a run may already be deleted. */
+function isIdle(workload: KubeObject, live: ObjectSet, old: ObjectSet): boolean {
+  const [earlierRun, lastRun] = [old, live].map((side) => side.get(idOf(workload))?.status?.lastScheduleTime);
+  return workload.kind === 'CronJob' && lastRun === earlierRun && !live.ofType('Job')
+    .filter((job) => job.metadata.ownerReferences?.[0]?.name === workload.metadata.name)
+    .some((job) => imagesOf(job).join() === imagesOf(workload).join());
+}
+
+function leavesVolume({ type, before, after }: Change): boolean {
+  const isStopped = type === 'Deployment' && after.spec.replicas === 0 && before.spec.replicas !== 0;
+  return isStopped && mountsOf(before).length > 0;
+}

@@ -7,7 +7,8 @@ import { isNeverPulled } from './started';
 /** Returns the workloads whose data an update may have converted, as reasons against its rollback. */
 export function conversions({ added, changes, before: previous }: Update, live: ObjectSet, old: ObjectSet): string[] {
   const ofWorkload = (workload: KubeObject, predecessors: KubeObject[]): string[] =>
-    newImages(workload, predecessors)
+    // the manifest of a stopped workload doesn't show that its image has ever run
+    newImages(workload, predecessors.filter((one) => !isStopped(one) || isStopped(workload)))
       .filter((image) => !isIdle(workload, live, old) && !isNeverPulled(image, workload, live))
       .map((image) => `${displayName(workload)} may have converted its data with ${image}`);
   return [
@@ -20,13 +21,19 @@ export function conversions({ added, changes, before: previous }: Update, live: 
   ];
 }
 
+const isStopped = ({ spec }: KubeObject): boolean => spec?.replicas === 0 || spec?.suspend === true;
+
 const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
 
-/** Includes the mounts of init containers, in which migrations often run. */
+/** Includes the mounts of init containers, in which migrations often run, and block devices. */
 function mountsOf(workload: KubeObject): ReturnType<typeof dataMounts> {
   const copy: KubeObject = JSON.parse(JSON.stringify(workload));
   const pod = podTemplateOf(copy)?.spec ?? {};
-  Object.assign(pod, { containers: containersOf(pod), initContainers: [] });
+  const containers = containersOf(pod).map((container) => {
+    const devices = (container.volumeDevices ?? []).map(({ name, devicePath }: any) => ({ name, mountPath: devicePath }));
+    return { ...container, volumeMounts: [...container.volumeMounts ?? [], ...devices] };
+  });
+  Object.assign(pod, { containers, initContainers: [] });
   return dataMounts(copy);
 }
 
@@ -51,6 +58,5 @@ function isIdle(workload: KubeObject, live: ObjectSet, old: ObjectSet): boolean 
 }
 
 function leavesVolume({ type, before, after }: Change): boolean {
-  const isStopped = type === 'Deployment' && after.spec.replicas === 0 && before.spec.replicas !== 0;
-  return isStopped && mountsOf(before).length > 0;
+  return type === 'Deployment' && isStopped(after) && !isStopped(before) && mountsOf(before).length > 0;
 }

@@ -8,7 +8,7 @@ import { isDisposable } from './disposable';
 import type { Inventory } from './inventory';
 import { constructOf } from './order';
 import { Owners, adopterOf, holds, managerOf } from './ownership';
-import { applicationOf, isRecorded } from './record';
+import { applicationOf, currentEntries, isRecorded } from './record';
 import { hasStarted } from './started';
 
 /** The types that may name a ConfigMap, and that a user may be unable to list. */
@@ -27,12 +27,12 @@ export interface Leftovers {
 export function leftoversOf(inventory: Inventory, isRolledOut: boolean): Leftovers {
   const { live, unread } = inventory;
   const removed = removedObjects(inventory);
-  const withData = removed.filter((object) => ['Cluster', 'StatefulSet'].includes(object.kind) && reasonToKeep(object, live)).map(constructOf);
+  const withData = removed.filter((object) => ['Cluster', 'StatefulSet'].includes(object.kind) && reasonToKeep(object, inventory)).map(constructOf);
   const called = calledByApiServer(removed, inventory);
   const whole = [...withData, ...[...called.keys()].filter(podTemplateOf).map(constructOf)];
   const keep = new Map<KubeObject, string | undefined>();
   for (const object of removed.filter((one) => !isVersioned(one))) {
-    const reason = reasonToKeep(object, live) ?? called.get(object);
+    const reason = reasonToKeep(object, inventory) ?? called.get(object);
     const isBusy = object.kind === 'Job' && isRunningJob(object) && hasStarted(object, live);
     if (reason || isBusy || whole.includes(constructOf(object))) {
       keep.set(object, reason);
@@ -65,13 +65,18 @@ export function isOwnedBy({ metadata }: KubeObject, owner: KubeObject): boolean 
   return metadata.ownerReferences?.some(({ uid }: any) => uid === owner.metadata.uid) ?? false;
 }
 
-/** Returns the data that Kubernetes would delete with an object. The claims that a pod owns are scratch space. */
-function dataOwnedBy(owner: KubeObject, live: ObjectSet): KubeObject | undefined {
+/**
+ * Returns data, or an object of any source, that Kubernetes would delete with an object. The claims that a pod owns are
+ * scratch space. A mark proves nothing here, because controllers copy labels to their dependents.
+ */
+function neededDependent(owner: KubeObject, { manifests, others, elsewhere, live }: Inventory): KubeObject | undefined {
   const family = new Set([owner]);
   for (const member of family) {
     live.all.filter((one) => one.kind !== 'Pod' && isOwnedBy(one, member)).forEach((one) => family.add(one));
   }
-  return live.ofType(...WITH_DATA).find((one) => one !== owner && family.has(one));
+  const recorded = others.flatMap(currentEntries).map(({ object }) => object);
+  const needed = new Set([...[...live.ofType(...WITH_DATA), ...manifests, ...recorded].map(idOf), ...elsewhere.keys()]);
+  return [...family].find((one) => one !== owner && needed.has(idOf(one)));
 }
 
 /** Webhooks and APIs are never pruned, and fail requests without their servers. Returns these, each with the reason. */
@@ -159,7 +164,7 @@ export function hasRunningJob({ kind, metadata: { uid } }: KubeObject, live: Obj
 
 const runsOnce = (object: KubeObject): boolean => object.kind === 'Job' && componentOf(object) === 'job';
 
-function reasonToKeep(object: KubeObject, live: ObjectSet): string | undefined {
+function reasonToKeep(object: KubeObject, inventory: Inventory): string | undefined {
   if (object.metadata.namespace === undefined) {
     return 'it is cluster-wide';
   }
@@ -169,7 +174,7 @@ function reasonToKeep(object: KubeObject, live: ObjectSet): string | undefined {
   if (adopterOf(object)) {
     return `${adopterOf(object)} has it too`;
   }
-  const dependent = dataOwnedBy(object, live);
+  const dependent = neededDependent(object, inventory);
   if (dependent) {
     return `${displayName(dependent)} would be deleted with it`;
   }

@@ -586,3 +586,54 @@ test('two forms of an object are an error that can be accepted', async () => {
   await deploy(folder, 1, /differs between \S+0000-shop.k8s.yaml:1, \S+shop.k8s.yaml:1/);
   await deploy(folder, 0, 'Deployed', '--allow=duplicate-object');
 });
+
+test.each([['shop', 0], ['blog', 0], ['no source', 1]])('the owner of an object of %s: %i to delete', async (chart, count) => {
+  const child = plain('v1', 'ConfigMap', {});
+  const rest = [...app('api'), ...chart === 'shop' ? child : []];
+  await mockWorld.kubectl('create', child);
+  await deploy(folderWith({ 'blog.k8s.yaml': [...app('blog'), ...chart === 'blog' ? child : []] }));
+  await deploy(shop(rest, app('owner')));
+  const { uid, labels } = live('Deployment/one/owner').metadata;
+  const { metadata } = live('ConfigMap/one/plain');
+  Object.assign(metadata, { labels: { ...metadata.labels, ...labels }, ownerReferences: [{ kind: 'Deployment', uid }] });
+
+  await deploy(shop(rest), 0, `${count} to delete`, '--dry-run');
+});
+
+describe('an image is new to its claim', () => {
+  test('on a block device', async () => {
+    const [first, second] = [false, true].map((converts) => app('db', { type: 'volume', converts }));
+    const device = { volumeMounts: undefined, volumeDevices: [{ name: 'data', devicePath: '/dev/data' }] };
+    [first, second].forEach(([, { spec }]) => Object.assign(spec.template.spec.containers[0], device));
+    await deploy(shop(app('api'), first));
+
+    await deploy(shop(app('api', { fault: 'crash' }), second), 1, /not rolled back.*may have converted/s);
+  });
+
+  test.each([[false, 'may have converted'], [true, 'and rolled back']])('after a pause, unless that lasts: %s', async (lasts, message) => {
+    const [claim, { spec: { template } }] = app('db', { type: 'volume' });
+    template.spec.restartPolicy = 'Never';
+    const cron = (suspend: boolean) =>
+      plain('batch/v1', 'CronJob', { spec: { suspend, schedule: '* * * * *', jobTemplate: { spec: { template } } } });
+    await deploy(shop(app('api'), [claim], cron(true)));
+    mockWorld.meanwhile = (call) =>
+      call === 'apply 1' && Object.assign(live('CronJob/one/plain'), { status: { lastScheduleTime: '2001-09-09T01:46:00Z' } });
+
+    await deploy(shop(app('api', { fault: 'crash' }), [claim], cron(lasts)), 1, message);
+  });
+});
+
+test.each([[2, 2], [1, 0]])('a third value in a key of version %i gives %i', async (version, code) => {
+  await deploy(shop(app('api'), settings(1)));
+  mockWorld.meanwhile = (call) => call === 'apply 1' && Object.assign(live('ConfigMap/one/settings'), { data: { version: '3' } });
+
+  await deploy(shop(app('api', { version: 2 }), settings(version)), code);
+});
+
+test('empty blocks of labels and annotations are accepted', async () => {
+  const objects = [...app('api'), ...settings(1)];
+  objects.forEach(({ metadata }) => Object.assign(metadata, { labels: null, annotations: null }));
+
+  await deploy(shop(objects), 0, 'Deployed');
+  await deploy(shop(objects), 0, 'Up to date');
+});

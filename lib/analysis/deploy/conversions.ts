@@ -30,7 +30,8 @@ function mountsOf(workload: KubeObject): ReturnType<typeof dataMounts> {
   const copy: KubeObject = JSON.parse(JSON.stringify(workload));
   const pod = podTemplateOf(copy)?.spec ?? {};
   const containers = containersOf(pod).map((container) => {
-    const devices = (container.volumeDevices ?? []).map(({ name, devicePath }: any) => ({ name, mountPath: devicePath }));
+    const devices = (container.volumeDevices ?? [])
+      .map(({ name, devicePath }: any) => ({ name, mountPath: devicePath }));
     return { ...container, volumeMounts: [...container.volumeMounts ?? [], ...devices] };
   });
   Object.assign(pod, { containers, initContainers: [] });

@@ -36,8 +36,10 @@ function hasOldValue(old: KubeObject, applied: KubeObject, actual: KubeObject): 
 
 /** A new or empty key may be a placeholder that a program fills. */
 function hasOtherData(old: KubeObject, applied: KubeObject, actual: KubeObject): boolean {
-  const [previous, wanted] = [old, applied].map(lastApplied).map(({ data, stringData }) => ({ ...data, ...stringData }));
-  return Object.keys(wanted).filter((key) => previous[key] && wanted[key] && !isDeepStrictEqual(previous[key], wanted[key]))
+  const [previous, wanted] = [old, applied].map(lastApplied)
+    .map(({ data, stringData }) => ({ ...data, ...stringData }));
+  return Object.keys(wanted)
+    .filter((key) => previous[key] && wanted[key] && !isDeepStrictEqual(previous[key], wanted[key]))
     .some((key) => !isDeepStrictEqual(applied.data?.[key], actual.data?.[key]));
 }
 

@@ -54,13 +54,7 @@ function definitionsIn(source: string, warn: Invocation['warn']): Definition[] {
   // no folder includes a pipe
   const root = isPipe ? `pipe:${location}/standard input` : location;
   return [...origins].map(([object, { file, line }]) =>
-    ({ object: withoutEmptyBlocks(object), place: `${file}:${line}`, root, account, file: isPipe ? root : within(root, path, file) }));
-}
-
-/** Templates often render `labels:` or `annotations:` without entries, which YAML reads as null. */
-function withoutEmptyBlocks(object: KubeObject): KubeObject {
-  const fields = Object.entries(object.metadata).filter(([key, value]) => value !== null || !['labels', 'annotations'].includes(key));
-  return { ...object, metadata: Object.fromEntries(fields) };
+    ({ object, place: `${file}:${line}`, root, account, file: isPipe ? root : within(root, path, file) }));
 }
 
 /** Gives each object its namespace, and rejects kinds that the cluster won't have. */

@@ -86,6 +86,8 @@ function checked(value: any, place: string, warn: (line: string) => void): KubeO
   if (problem) {
     throw new InputError(`${place} is not a valid ${value.kind}: ${problem}`);
   }
+  // templates often render these without entries, which YAML reads as null
+  ['labels', 'annotations'].filter((key) => value.metadata[key] === null).forEach((key) => delete value.metadata[key]);
   return value;
 }
 

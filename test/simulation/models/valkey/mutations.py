@@ -9,6 +9,10 @@ SWITCHOVER = '''local.server.call('CONFIG', 'SET', 'bind', '127.0.0.1')
 
 SEEDS = 60
 MUTATIONS = [
+    Mutation('a promotion that no replica has followed makes the data newer', 'upkeep.py', ' and not self.is_unconfirmed(me)', '',
+             script='promotion_unknown_to_the_others', invariant='wipe'),
+    Mutation('a member that is cut off at its promotion returns as the primary', 'upkeep.py', 'if self.is_stranded(status):', 'if False:',
+             script='promotion_unknown_to_the_others', invariant='wipe'),
     Mutation('a remaining member cannot be promoted in a hibernation', 'upkeep.py', ' and not self.local.awaits_scale_down', '',
              script='hibernation_while_the_primary_is_removed', invariant='manual step'),
     Mutation('a primary starts at once, also if it is empty', 'start_rule.py',

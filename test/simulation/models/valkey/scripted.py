@@ -80,6 +80,17 @@ def promotion_before_the_rewrite(stage: Stage) -> Waits:
         stage.stop(ordinal, 0)
 
 
+def promotion_unknown_to_the_others(stage: Stage) -> Waits:
+    """The Sentinel that promotes its own member is cut off before its announcement, and the old primary resumes."""
+    yield 15
+    stage.stop(0, 12)
+    yield lambda: any(server(stage, one).upstream is None for one in (1, 2))
+    promoted = 1 if server(stage, 1).upstream is None else 2
+    stage.cut(stage.member(promoted), stage.member(0), stage.member(3 - promoted), 'api')
+    stage.stop(3 - promoted, 0)
+    yield 120
+
+
 def damaged_last_primary(stage: Stage) -> Waits:
     yield 15
     for ordinal in range(3):
@@ -234,6 +245,7 @@ def hibernation_while_the_primary_is_removed(stage: Stage) -> Waits:
 
 
 SCRIPTS = [
+    Script(promotion_unknown_to_the_others),
     Script(hibernation_while_the_primary_is_removed),
     Script(link_ends_before_the_rewrite, allowances=(LAST_COPY.name,)),
     Script(keys_without_a_record),

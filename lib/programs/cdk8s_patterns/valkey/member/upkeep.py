@@ -80,6 +80,9 @@ class Upkeep:
         if state and state.epoch > view['epoch'] and not desired.name_of(state.primary) and status['state'] == PRIMARY:
             # the Service of its successor is new to this member, and Sentinel ignores the priority of a primary
             self.server.call('REPLICAOF', state.primary, SERVER_PORT)
+        if self.is_stranded(status):
+            self.server.restart('it was promoted, but reaches no majority, which may continue without it')
+            return None
         is_serving = status['state'] in (PRIMARY, REPLICA)
         why = self.keep_role(status, info) if is_serving else None
         self.settings.apply(is_serving)
@@ -266,8 +269,23 @@ class Upkeep:
         else:
             self.server.restart('it is a replica, but Sentinel takes it for the primary')
 
+    def is_unconfirmed(self, me: Status) -> bool:
+        """Whether it is a primary that has had no replica in its epoch, and so has accepted no write.
+
+        The others may not know of its promotion, and continue with the old primary. Its position mustn't outrank theirs.
+        """
+        is_new = me['position'] is not None and 0 < me['position']['epoch'] < me['view']['epoch']
+        return is_new and me['state'] == PRIMARY and not me['replicas'] and self.server.confirmations(me['members']) > 0
+
+    def is_stranded(self, me: Status) -> bool:
+        """Whether it is unconfirmed and cut off. On its return, Sentinel would make the others copy its old data."""
+        if (self.lasts('unconfirmed', self.is_unconfirmed(me)) or 0) < SILENT_SECONDS or self.record.unstored:
+            return False
+        group = self.local.group()
+        return not group.is_majority(len(group.responding))
+
     def lead(self, me: Status, info: dict[str, str]) -> None:
-        if self.local.persistent:
+        if self.local.persistent and not self.is_unconfirmed(me):
             position = Position(epoch=me['view']['epoch'], beat=(me['position'] or UNKNOWN)['beat'] + 1,
                                 history=info['master_replid'], offset=int(info['master_repl_offset']), detached=False)
             # a later rewrite leaves the files complete

@@ -7,8 +7,7 @@ import { isNeverPulled } from './started';
 /** Returns the workloads whose data an update may have converted, as reasons against its rollback. */
 export function conversions({ added, changes, before: previous }: Update, live: ObjectSet, old: ObjectSet): string[] {
   const ofWorkload = (workload: KubeObject, predecessors: KubeObject[]): string[] =>
-    // the manifest of a stopped workload doesn't show that its image has ever run
-    newImages(workload, predecessors.filter((one) => !isStopped(one) || isStopped(workload)))
+    newImages(workload, predecessors.filter((one) => isPrecedent(one, workload)))
       .filter((image) => !isIdle(workload, live, old) && !isNeverPulled(image, workload, live))
       .map((image) => `${displayName(workload)} may have converted its data with ${image}`);
   return [
@@ -23,16 +22,24 @@ export function conversions({ added, changes, before: previous }: Update, live: 
 
 const isStopped = ({ spec }: KubeObject): boolean => spec?.replicas === 0 || spec?.suspend === true;
 
+/** The image of a stopped workload or of a CronJob may never have run, so each counts only for its like. */
+function isPrecedent(earlier: KubeObject, workload: KubeObject): boolean {
+  return (!isStopped(earlier) || isStopped(workload)) && (earlier.kind !== 'CronJob' || workload.kind === 'CronJob');
+}
+
 const imagesOf = (object: KubeObject): string[] => containersOf(podTemplateOf(object)?.spec).map(({ image }) => image);
 
 /** Includes the mounts of init containers, in which migrations often run, and block devices. */
-function mountsOf(workload: KubeObject): ReturnType<typeof dataMounts> {
+function mountsOf(workload: KubeObject, onlyWritable = false): ReturnType<typeof dataMounts> {
   const copy: KubeObject = JSON.parse(JSON.stringify(workload));
   const pod = podTemplateOf(copy)?.spec ?? {};
+  const isWritable = ({ name, readOnly }: any): boolean =>
+    !readOnly && !pod.volumes?.find((volume: any) => volume.name === name)?.persistentVolumeClaim?.readOnly;
   const containers = containersOf(pod).map((container) => {
     const devices = (container.volumeDevices ?? [])
       .map(({ name, devicePath }: any) => ({ name, mountPath: devicePath }));
-    return { ...container, volumeMounts: [...container.volumeMounts ?? [], ...devices] };
+    const mounts = [...container.volumeMounts ?? [], ...devices];
+    return { ...container, volumeMounts: onlyWritable ? mounts.filter(isWritable) : mounts };
   });
   Object.assign(pod, { containers, initContainers: [] });
   return dataMounts(copy);
@@ -40,13 +47,16 @@ function mountsOf(workload: KubeObject): ReturnType<typeof dataMounts> {
 
 /** Returns the images of a workload with a volume that its predecessors lacked, or didn't run on that volume. */
 function newImages(workload: KubeObject, predecessors: KubeObject[]): string[] {
-  const mounts = mountsOf(workload);
-  if (mounts.length === 0) {
+  if (mountsOf(workload).length === 0) {
     return [];
   }
-  const [knownImages, knownMounts] = [predecessors.flatMap(imagesOf), predecessors.flatMap(mountsOf)];
-  const moved = mounts.flatMap(({ source, container: { image } }) =>
-    knownMounts.some((known) => known.source === source && known.container.image === image) ? [] : [image]);
+  const knownImages = predecessors.flatMap(imagesOf);
+  // an image that has only read a volume is new to it as a writer
+  const moved = [false, true].flatMap((onlyWritable) => {
+    const knownMounts = predecessors.flatMap((one) => mountsOf(one, onlyWritable));
+    return mountsOf(workload, onlyWritable).flatMap(({ source, container: { image } }) =>
+      knownMounts.some((known) => known.source === source && known.container.image === image) ? [] : [image]);
+  });
   return [...new Set([...imagesOf(workload).filter((image) => !knownImages.includes(image)), ...moved])];
 }
 

@@ -4,9 +4,12 @@ import { Change, ObjectSet, Update, dataMounts, idOf } from '../updates';
 import { selectsPodsOf } from './leftovers';
 import { Lookup, settingsOf } from './settings';
 
-/** Any URL may be that of a database, a broker or a store, except for those of the web and of code. */
+/**
+ * Any URL may be that of a database, a broker or a store, except for those of the web and of code. An `@` after a
+ * separator may be in an option instead of ending the credentials, so the text on both of its sides counts.
+ */
 const SERVER_URL =
-  /\b[a-z][\w+]{1,40}(?<!https?|wss?|grpcs?|file|git|ssh|oci|docker):\/\/(?:[^\s@/]*@)?([^\s?;"']*)/g;
+  /\b[a-z][\w+]{1,40}(?<!https?|wss?|grpcs?|file|git|ssh|oci|docker):\/\/(?:[^\s@/?;,"']*@)?((?:[^\s/]*@)?[^\s?;"']*)/g;
 /** The options of a URL that select its server or its database. */
 const PLACE_OPTION = /(?<=[?&;])(host(addr)?|port|(db|database|server)(name)?|\w*socket|\w*instance(name)?)=[^&;]*/gi;
 
@@ -22,7 +25,7 @@ export function changesServer({ type, before, after, fields }: Change, update: U
     return fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));
   }
   if (type === 'Service') {
-    return replaces(serversBehind(before, live), serversBehind(after, live));
+    return replaces(serversBehind(before, update.before, live), serversBehind(after, update.after, live));
   }
   return switchesServer([before], [after], update, live);
 }
@@ -42,9 +45,14 @@ function replaces(old: string[], next: string[]): boolean {
   return old.some((server) => !next.includes(server)) && next.some((server) => !old.includes(server));
 }
 
-function serversBehind(service: KubeObject, live: ObjectSet): string[] {
-  return service.spec?.externalName ? [service.spec.externalName]
-    : live.workloads.filter((one) => selectsPodsOf(service, one) && dataMounts(one).length > 0).map(idOf);
+/** Without a workload with a volume, a Service may still lead to data, through a proxy or manual endpoints. */
+function serversBehind(service: KubeObject, version: ObjectSet, live: ObjectSet): string[] {
+  if (service.spec?.externalName) {
+    return [service.spec.externalName];
+  }
+  const servers = live.workloads
+    .filter((one) => selectsPodsOf(service, version.get(idOf(one)) ?? one) && dataMounts(one).length > 0);
+  return servers.length > 0 ? servers.map(idOf) : ['an unknown server'];
 }
 
 /** In a file or a command line, the word before a URL distinguishes it from the others. */

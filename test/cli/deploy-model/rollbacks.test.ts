@@ -37,6 +37,9 @@ describe('a failure after a worker has got other settings', () => {
     ['any scheme', 'another server', (name) => env({ URL: `clickhouse://${name}/shop` })],
     ['a host as an option', 'another server', (name) => env({ URL: `postgresql:///shop?ssl=1&host=/run/${name}` })],
     ['a database as an option', 'another server', (name) => env({ URL: `jdbc:sqlserver://db;databaseName=${name}` })],
+    ['an @ in an option', 'another server', (name) => env({ URL: `jdbc:sqlserver://${name};password=a@b` })],
+    ['an @ in the next value', 'another server', (name) => env({ URL: `["redis://${name}","a@b"]` })],
+    ['an @ in a password', 'another server', (name) => env({ URL: url(`me:a@b;c=d@${name}`) })],
     ['another option', 'and rolled back', (name) => env({ URL: `${url('a')}?application_name=${name}` })],
     ['a website', 'and rolled back', (name) => env({ URL: `https://${name}` })],
     ['an overridden key', 'and rolled back', (name) =>
@@ -178,4 +181,35 @@ describe('an image is new to its claim', () => {
 
     await deploy(shop(app('api', { fault: 'crash' }), [claim], cron(lasts)), 1, message);
   });
+});
+
+describe('a Service switches its server', () => {
+  const service = (selector?: object) => plain('v1', 'Service', { spec: { selector, ports: [{ port: 1 }] } });
+  const servers = (active: string) => ['a', 'b'].flatMap((name) => {
+    const objects = app(name, { type: 'volume' });
+    objects[1].spec.template.metadata.labels.active = `${name === active}`;
+    return objects;
+  });
+
+  test.each([
+    ['from manual endpoints', undefined, { name: 'a' }, 'a'],
+    ['to a proxy', { name: 'a' }, { name: 'api' }, 'a'],
+    ['by the labels of pods', { active: 'true' }, { active: 'true' }, 'b'],
+  ])('%s', async (_, before, after, active) => {
+    await deploy(shop(app('api'), servers('a'), service(before)));
+
+    await deploy(shop(app('api', { fault: 'crash' }), servers(active), service(after)), 1, 'another server');
+  });
+});
+
+test.each(['mount', 'volume', 'schedule'])('an image that its %s kept from writing may convert', async (obstacle) => {
+  const [[claim, writer], [, reader]] = [1, 2].map(() => app('db', { type: 'volume' }));
+  const { template, template: { spec: pod } } = reader.spec;
+  pod.containers[0].volumeMounts[0].readOnly = obstacle === 'mount';
+  pod.volumes[0].persistentVolumeClaim.readOnly = obstacle === 'volume';
+  const jobTemplate = { spec: { template: { ...template, spec: { ...pod, restartPolicy: 'Never' } } } };
+  const cron = plain('batch/v1', 'CronJob', { spec: { schedule: '0 0 1 1 *', jobTemplate } });
+  await deploy(shop(app('api'), [claim], obstacle === 'schedule' ? cron : [reader]));
+
+  await deploy(shop(app('api', { fault: 'crash' }), [claim, writer]), 1, /not rolled back.*may have converted/s);
 });

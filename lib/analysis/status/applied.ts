@@ -1,12 +1,14 @@
 import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
 import {
-  LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored,
+  LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored, writtenBy,
 } from '../updates';
 
 /** GKE Autopilot changes the resources and tolerations of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
 /** The labels that Helm and Argo CD overwrite. */
 const TOOL_LABEL = /^app\.kubernetes\.io\/(managed-by|instance)$/;
+const BY_HAND = /^kubectl-(edit|patch|replace|set)$/;
+const ASSIGNED = ['clusterIP', 'nodePort'];
 const WITH_KNOWN_DEFAULTS = /^(v1$|(apps|batch|policy|(networking|rbac\.authorization)\.k8s\.io)\/)/;
 const QUANTITY = /^spec\.(hard|limits|metrics|(.*\.)?(resources\.(limits|requests)\.|(sizeLimit|divisor)$))/;
 
@@ -25,11 +27,36 @@ export function unappliedField(declared: KubeObject, live: KubeObject): string |
     (other === undefined && (!value || JSON.stringify(value) === '{}')) || isAdjusted(path, value, other);
   // other objects have fields that their controllers rewrite
   const isComparable = podTemplateOf(declared) || ['Service', 'NetworkPolicy', 'Ingress'].includes(declared.kind);
-  return (isComparable ? missingField(contentOf(declared), live, isOmitted) : undefined)
+  const meant = isComparable ? withBlanksFilled(declared, stored(declared), live) : declared;
+  return (isComparable ? missingField(contentOf(meant), live, isOmitted) : changedByHand(declared, live))
     ?? (live.metadata.annotations?.[LAST_APPLIED]
       ? sinceClientSideApply(declared, lastApplied(live))
-      : sinceServerSideApply(declared, live, isAdjusted))
-    ?? (isCreatedOnly(declared) ? undefined : remnantsOfHandover(declared, live)[0]);
+      : sinceServerSideApply(meant, live, isAdjusted))
+    ?? (isCreatedOnly(declared) ? undefined : remnantsOfHandover(declared, live)[0] ?? keptAccount(declared, live));
+}
+
+/** Replaces each `''` and 0 that stands for a default, or for a value that the API server assigns. */
+function withBlanksFilled(value: any, defaults: any, live: any): any {
+  if (Array.isArray(value)) {
+    return value.map((item, i) => withBlanksFilled(item, defaults?.[i], live?.[i]));
+  }
+  if (isMap(value)) {
+    return Object.fromEntries(Object.entries(value).map(([key, item]) =>
+      [key, withBlanksFilled(item, (ASSIGNED.includes(key) ? live : defaults)?.[key], live?.[key])]));
+  }
+  return value === '' || value === 0 ? defaults ?? value : value;
+}
+
+function changedByHand(declared: KubeObject, live: KubeObject): string | undefined {
+  const edited = isCreatedOnly(declared) ? [] : pathsIn(writtenBy(live, BY_HAND) ?? {});
+  return missingField(compact(contentOf(declared)), live, (path) => !edited.some((one) => one.startsWith(path)));
+}
+
+/** The API server restores a removed `serviceAccountName` from its deprecated alias. */
+function keptAccount(declared: KubeObject, live: KubeObject): string | undefined {
+  const [wanted, actual] = [declared, live].map((object) => podTemplateOf(object)?.spec)
+    .map((pod) => pod?.serviceAccountName || pod?.serviceAccount || 'default');
+  return wanted === actual ? undefined : 'serviceAccountName';
 }
 
 function sinceClientSideApply(declared: KubeObject, applied: KubeObject): string | undefined {

@@ -1,10 +1,10 @@
 import { KubeObject, typeOf } from '../objects';
-import { idOf } from '../updates';
+import { ROUTES, idOf } from '../updates';
 import type { ClusterView } from './cluster-view';
 
 /** Jobs, claims and ConfigMaps are left out, because the library has them kept. */
 const PRUNED = [
-  'CronJob', 'DaemonSet', 'Deployment', 'HTTPRoute', 'Ingress', 'NetworkPolicy', 'Service', 'StatefulSet',
+  'CronJob', 'DaemonSet', 'Deployment', 'Ingress', 'NetworkPolicy', 'Service', 'StatefulSet', ...ROUTES,
 ];
 
 /**
@@ -18,7 +18,8 @@ export function unpruned({ live, snapshot: { declared = [] } }: ClusterView): Ku
     .filter((object) => !applied.has(object) && deliveries.has(deliveryOf(object)!));
 }
 
-/** Returns the name of an object's Application or Kustomization. */
+/** Returns what identifies an object's Application or Kustomization. */
 function deliveryOf({ metadata: { annotations, labels } }: KubeObject): string | undefined {
-  return labels?.['kustomize.toolkit.fluxcd.io/name'] ?? annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0];
+  const [namespace, name] = ['namespace', 'name'].map((key) => labels?.[`kustomize.toolkit.fluxcd.io/${key}`]);
+  return name ? `${namespace}/${name}` : annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0];
 }

@@ -52,6 +52,9 @@ test.each([
   ['helm', 'argocd-controller', 'data.b'],
   ['kubectl', 'argocd-controller', 'data.b'],
   ['kustomize-controller', 'kubectl-client-side-apply', 'data.b'],
+  ['Terraform', 'argocd-controller', 'data.b'],
+  ['pulumi-kubernetes-1a', 'kustomize-controller', 'data.b'],
+  ['kubectl-create', 'argocd-controller', 'data.b'],
   ['an-operator', 'argocd-controller', undefined],
   ['kubectl-patch', 'argocd-controller', undefined],
   ['helm', 'kubectl', undefined],
@@ -85,4 +88,39 @@ test.each([
   const { notChecked } = statusOf({ now: 0, namespaces: [], declared: [live[0]], live, unread: [], logs: {} });
 
   expect(notChecked).toEqual(['CronJob removed (not in the source)']);
+});
+
+test('a route to prune is named, unless its Kustomization is in another namespace', () => {
+  const live = [['kept', 'a'], ['removed', 'a'], ['other', 'b']].map(([name, namespace]) => {
+    const labels = { 'kustomize.toolkit.fluxcd.io/name': 'apps', 'kustomize.toolkit.fluxcd.io/namespace': namespace };
+    return { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'GRPCRoute', metadata: { name, labels } };
+  });
+
+  const { notChecked } = statusOf({ now: 0, namespaces: [], declared: [live[0]], live, unread: [], logs: {} });
+
+  expect(notChecked).toEqual(['GRPCRoute removed (not in the source)']);
+});
+
+test.each([['admin', 'serviceAccountName'], ['default', undefined]])('the kept account %s differs in %s', (name, field) => {
+  expect(unappliedField(deployment(), deployment({ [`${POD}.serviceAccountName`]: name }))).toBe(field);
+});
+
+test.each([['kubectl-edit', 'data.a'], ['an-operator', undefined]])('a value from %s differs in %s', (manager, field) => {
+  const managedFields = [{ manager, operation: 'Update', fieldsV1: { 'f:data': { 'f:a': {}, 'f:b': {} } } }];
+  const live = configMap({ 'data': { a: '2', b: '1' }, 'metadata.managedFields': managedFields });
+
+  expect(unappliedField(configMap({ data: { a: '1' } }), live)).toBe(field);
+  expect(unappliedField(configMap({ data: { a: '2' } }), live)).toBeUndefined();
+});
+
+test.each([
+  [`${POD}.dnsPolicy`, '', 'ClusterFirst', false],
+  [`${POD}.dnsPolicy`, '', 'None', true],
+  [`${MAIN}.readinessProbe`, { timeoutSeconds: 0 }, { timeoutSeconds: 1 }, false],
+  [`${MAIN}.env`, [{ ...A, value: '' }], [A], true],
+  ['spec.replicas', 0, 1, true],
+])('in %s, %j differs from %j: %s', (path, blank, actual, differs) => {
+  const live = appliedBy('kustomize-controller', deployment({ [path]: actual }));
+
+  expect(unappliedField(deployment({ [path]: blank }), live) !== undefined).toBe(differs);
 });

@@ -4,7 +4,7 @@ import { KubeObject, isMap } from '../../objects';
 export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** The field managers of tools that deploy manifests. Controllers use server-side apply too, but their fields remain. */
-const DEPLOYMENT_TOOL = /^(kubectl|helm|helm-controller|kustomize-controller|argocd-.*|kapp|pulumi-kubernetes.*|terraform.*)$/i;
+export const DEPLOYMENT_TOOL = /^(kubectl|helm|helm-controller|kustomize-controller|argocd-.*|kapp|pulumi-kubernetes.*|terraform.*)$/i;
 /** Keys that the cluster and `kubectl rollout restart` add to templates. */
 const ASSIGNED_KEY = /^((batch\.kubernetes\.io\/)?(controller-uid|job-name)|kubectl\.kubernetes\.io\/restartedAt)$/;
 const ASSIGNED_FIELDS = new Map([['Job', ['selector']], ['PersistentVolumeClaim', ['volumeName', 'storageClassName']], ['Service', ['nodePort']]]);

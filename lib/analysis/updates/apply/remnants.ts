@@ -1,11 +1,11 @@
 import { KubeObject, isMap, podTemplateOf, typeOf } from '../../objects';
-import { LAST_APPLIED, lastApplied, writtenBy } from './last-applied';
+import { DEPLOYMENT_TOOL, LAST_APPLIED, lastApplied, writtenBy } from './last-applied';
 import { stored } from './stored';
 
 /** The field managers of other deployment tools and of manual changes. An apply removes none of their fields. */
 const OTHER_WRITER = /^(helm|kustomize|argocd|kapp|pulumi|terraform|kubectl-(create|edit|patch|replace|set))/i;
 const GITOPS_TOOL = /^(kustomize|argocd)-controller$/;
-const MANIFEST_WRITER = /^((kustomize|argocd|helm)-controller|helm|kapp|kubectl(-client-side-apply)?)$/;
+const MANIFEST_WRITER = new RegExp(`${DEPLOYMENT_TOOL.source}|^kubectl-(client-side-apply|create|replace)$`, 'i');
 
 /** Returns the settings of earlier manifests that have survived a handover from or to Argo CD or Flux. */
 export function remnantsOfHandover(manifest: KubeObject, live: KubeObject): string[] {

@@ -201,6 +201,8 @@ class Errors(unittest.TestCase):
                 (39, dump % (403, 'prefix', 'InvalidObjectState'), 'such as Glacier'),
                 (39, dump % (403, 'prefix', 'AccessDenied') + ' perform: kms:Decrypt', 'kms:Decrypt: allow this'),
                 (39, dump % (403, 'prefix', 'AuthorizationFailure'), 'firewall'),
+                (39, dump % (403, 'prefix', 'RequestTimeTooSkewed'), 'the clock'),
+                (39, dump % (403, 'prefix', 'QuotaExceeded'), 'raise the quota'),
                 (39, 'failed with 403:\n*** {"reason": "retentionPolicyNotMet"}', 'no retention policy'),
                 (39, dump % (403, 'prefix', 'SignatureDoesNotMatch'), '403: SignatureDoesNotMatch: check the keys')):
             path.query = mock.Mock(return_value=[{'repo': [{'status': {'code': 99, 'message': output}}]}])

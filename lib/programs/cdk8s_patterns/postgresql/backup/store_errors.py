@@ -19,6 +19,8 @@ ADVICE = {
     r'InvalidObjectState': 'restore the objects of %s.store from their archive storage class, such as Glacier',
     r' kms:[A-Z]': 'allow this action for the keys or the identity of %s.store, on the KMS key of the bucket',
     r'retentionPolicyNotMet': 'pgBackRest overwrites files, so the bucket of %s.store must have no retention policy',
+    r'RequestTimeTooSkewed': 'correct the clock of this node, or that of %s.store',
+    r'[Qq]uotaExceeded': 'raise the quota of %s.store',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, their permissions, and the firewall of the store',
     r'failed with 404': 'check the bucket of %s.store',
     r'failed with (30[17]|400)(?!.*RequestTimeout)': 'check the region and the endpoint of %s.store',

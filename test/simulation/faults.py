@@ -17,6 +17,7 @@ SECONDS = (6, 15, 30, 60, 1000, 1000)
 # Only the volumes of removed members may have the last writes then, so the controller has to start them again.
 EARLY_HIBERNATION = 'model hibernation in a scale-down without a remaining member'
 EARLY_SCALE_DOWN = 'model scale-down before a majority is ready'
+HASTY_SCALING = 'model change of members during a scale-down'
 
 
 class Faults:
@@ -221,6 +222,8 @@ class Faults:
         members = len(self.world.want['members'])
         if props.get('members', members) < members and len(self.cluster.ready_members()) * 2 <= members:
             self.world.count(EARLY_SCALE_DOWN)
+        if props.get('members', members) != members and len(self.cluster.pods) > members:
+            self.world.count(HASTY_SCALING)
         self.cluster.apply(self.world.variants.with_props(props))
         self.replace_controller_at = self.world.now + self.random.choice((0, 3, 9))
 

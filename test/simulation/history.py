@@ -110,7 +110,7 @@ class History:
         world = self.world
         if not (world.script or world.is_ordinary()):
             return
-        expected = world.script.manual if world.script else ('confirmation', *world.model.DECISIONS)
+        expected = world.script.manual if world.script else ('confirmation', *world.model.DECISIONS, *world.model.documented_steps(why))
         steps = [step for step in world.section('manual') or ['uncounted'] if step not in expected]
         if steps:
             world.violate('manual step', '%s; why: %s' % (steps[0], why))

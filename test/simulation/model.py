@@ -87,6 +87,10 @@ class Model:
         """Whether the docs allow this change of a prop."""
         return True
 
+    def documented_steps(self, why: str) -> tuple[str, ...]:
+        """The manual steps that an ordinary history may need, because it has ignored a warning of the docs."""
+        return ()
+
     def before_step(self, step: str, argument: Any) -> None:
         """Called before each step of the controller, for invariants on the step itself."""
 

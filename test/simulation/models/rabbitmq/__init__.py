@@ -16,6 +16,7 @@ from cdk8s_patterns.rabbitmq.controller import bootstrap_permit, empty_port, hib
 from cdk8s_patterns.rabbitmq.controller.engine import Engine
 from simulation import model, seams
 from simulation.api_server import NAMESPACE
+from simulation.faults import HASTY_SCALING
 from simulation.models.rabbitmq import allowances
 from simulation.models.rabbitmq.broker import CLASSIC, QUORUM, Broker
 from simulation.models.rabbitmq.clients import Clients
@@ -278,6 +279,9 @@ class Model(model.Model):
             return False
         self.clients.finish()
         return self.manually('consume the messages')
+
+    def documented_steps(self, why: str) -> tuple[str, ...]:
+        return ('scale up',) if HASTY_SCALING in self.world.counted and "hasn't removed its replica" in why else ()
 
     def scale_up(self, why: str) -> bool:
         if 'scale up again' not in why or (FORGET.search(why) and not self.world.is_ordinary() and self.world.chance(0.5)):

@@ -138,6 +138,11 @@ def donor(statuses: Statuses) -> str:
     return min((status['role'] == 'PRIMARY', name) for name, status in online_members(statuses).items())[1]
 
 
+def group_name(statuses: Statuses) -> str:
+    """Returns the name that the members with data know. A member that has cloned the data learns it only when it joins."""
+    return max((status['name'] for status in statuses.values() if status and not empty(status)), default='')
+
+
 def join_step(me: str, mine: Status, online: Mapping[str, Status]) -> Step:
     """Returns the step of a member outside of a group that has a quorum."""
     groups = {(status['name'], status['view'].partition(':')[0]) for status in online.values()}

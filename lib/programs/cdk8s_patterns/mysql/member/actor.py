@@ -234,7 +234,8 @@ class Actor:
                 group.bootstrap(marker['name'], hosts.values())
         elif step.what == 'restart' and self.gate.may_restart(healing.transactions(mine)):
             if self.marker.claim(self.me, group.declared()):
-                group.bootstrap(mine['name'] or (self.marker.read() or {})['name'], hosts.values())
+                name = mine['name'] or healing.group_name(statuses) or (self.marker.read() or {})['name']
+                group.bootstrap(name, hosts.values())
         elif step.what == 'kill':
             shutdown.request_restart()
 

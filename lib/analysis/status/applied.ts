@@ -1,4 +1,4 @@
-import { KubeObject, isMap, parseQuantity, podTemplateOf } from '../objects';
+import { KubeObject, isMap, parseQuantity, podTemplateOf, typeOf } from '../objects';
 import {
   LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored, writtenBy,
 } from '../updates';
@@ -7,7 +7,9 @@ import {
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
 /** The labels that Helm and Argo CD overwrite. */
 const TOOL_LABEL = /^app\.kubernetes\.io\/(managed-by|instance)$/;
-const BY_HAND = /^kubectl-(edit|patch|replace|set)$/;
+const BY_HAND = /^(kubectl-(edit|patch|replace|set)|argocd-server)$/;
+/** The kinds of which the API server keeps each declared field. */
+const STORED_WHOLE = ['ConfigMap', 'Role', 'RoleBinding'];
 const ASSIGNED = ['clusterIP', 'nodePort'];
 const WITH_KNOWN_DEFAULTS = /^(v1$|(apps|batch|policy|(networking|rbac\.authorization)\.k8s\.io)\/)/;
 const QUANTITY = /^spec\.(hard|limits|metrics|(.*\.)?(resources\.(limits|requests)\.|(sizeLimit|divisor)$))/;
@@ -29,6 +31,7 @@ export function unappliedField(declared: KubeObject, live: KubeObject): string |
   const isComparable = podTemplateOf(declared) || ['Service', 'NetworkPolicy', 'Ingress'].includes(declared.kind);
   const meant = isComparable ? withBlanksFilled(declared, stored(declared), live) : declared;
   return (isComparable ? missingField(contentOf(meant), live, isOmitted) : changedByHand(declared, live))
+    ?? appendedByHand(declared, live)
     ?? (live.metadata.annotations?.[LAST_APPLIED]
       ? sinceClientSideApply(declared, lastApplied(live))
       : sinceServerSideApply(meant, live, isAdjusted))
@@ -48,8 +51,24 @@ function withBlanksFilled(value: any, defaults: any, live: any): any {
 }
 
 function changedByHand(declared: KubeObject, live: KubeObject): string | undefined {
-  const edited = isCreatedOnly(declared) ? [] : pathsIn(writtenBy(live, BY_HAND) ?? {});
-  return missingField(compact(contentOf(declared)), live, (path) => !edited.some((one) => one.startsWith(path)));
+  if (isCreatedOnly(declared)) {
+    return undefined;
+  }
+  const content = compact(contentOf(declared));
+  const edited = pathsIn(writtenBy(live, BY_HAND) ?? {});
+  // a removal leaves no field manager, so any field may have been edited
+  const managers: string[] = (live.metadata.managedFields ?? []).map(({ manager }: any) => manager);
+  const isArgoCdOnly = managers.includes('argocd-controller') && managers.every((one) => /^(argocd|kubectl)/.test(one));
+  return isArgoCdOnly && STORED_WHOLE.includes(typeOf(declared))
+    ? missingField(content, live)
+    : missingField(content, live, (path) => !edited.some((one) => one.startsWith(path)));
+}
+
+/** A further argument changes a declared command line, and isn't an added field. */
+function appendedByHand(declared: KubeObject, live: KubeObject): string | undefined {
+  const [wanted, edited] = [declared, writtenBy(live, BY_HAND) ?? {}]
+    .map((object) => pathsIn(object).filter((path) => /\.(command|args)\[\d+\]$/.test(path)));
+  return edited.find((path) => !wanted.includes(path) && wanted.includes(path.replace(/\d+\]$/, '0]')));
 }
 
 /** The API server restores a removed `serviceAccountName` from its deprecated alias. */
@@ -74,6 +93,8 @@ function sinceServerSideApply(declared: KubeObject, live: KubeObject, isAdjusted
   // a list can be owned as a whole, including the defaults in its items
   const isDefault: Tolerance = (path, value, other) =>
     (!WITH_KNOWN_DEFAULTS.test(live.apiVersion) && path.includes('].') && other === undefined)
+    // Flux owns an omitted strategy as a whole, and only some clusters have this default
+    || (path === 'spec.updateStrategy.rollingUpdate.maxUnavailable' && value === 1 && other === undefined)
     || /^spec\.volumeClaimTemplates\[\d+\]\.(apiVersion|kind|status)$/.test(path) || isAdjusted(path, value, other);
   return missingField(compact(withMetadata(declared)), live, isRewritten)
     ?? missingField(compact(contentOf(applied)), stored(declared), isDefault);

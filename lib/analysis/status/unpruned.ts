@@ -13,13 +13,14 @@ const PRUNED = [
  */
 export function unpruned({ live, snapshot: { declared = [] } }: ClusterView): KubeObject[] {
   const applied = new Set(declared.flatMap((object) => live.get(idOf(object)) ?? []));
-  const deliveries = new Set([...applied].flatMap((object) => deliveryOf(object) ?? []));
+  const deliveries = new Set([...applied].flatMap(deliveriesOf));
   return live.all.filter((object) => PRUNED.includes(typeOf(object)) && !object.metadata.ownerReferences)
-    .filter((object) => !applied.has(object) && deliveries.has(deliveryOf(object)!));
+    .filter((object) => !applied.has(object) && deliveriesOf(object).some((one) => deliveries.has(one)));
 }
 
-/** Returns what identifies an object's Application or Kustomization. */
-function deliveryOf({ metadata: { annotations, labels } }: KubeObject): string | undefined {
+/** Returns what identifies an object's Application and Kustomization. After a handover, it has both. */
+function deliveriesOf({ metadata: { annotations, labels } }: KubeObject): string[] {
   const [namespace, name] = ['namespace', 'name'].map((key) => labels?.[`kustomize.toolkit.fluxcd.io/${key}`]);
-  return name ? `${namespace}/${name}` : annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0];
+  return [name && `${namespace}/${name}`, annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0]]
+    .flatMap((one) => one || []);
 }

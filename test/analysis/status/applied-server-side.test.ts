@@ -124,3 +124,40 @@ test.each([
 
   expect(unappliedField(deployment({ [path]: blank }), live) !== undefined).toBe(differs);
 });
+
+test.each([
+  ['argocd-controller', { a: '1' }, 'data.b'],
+  ['argocd-controller', undefined, 'data.a'],
+  ['argocd-server', { a: '2', b: '1' }, 'data.a'],
+  ['kubectl-edit', { a: '1', b: '1', c: '1' }, undefined],
+  ['an-operator', { a: '2' }, undefined],
+])('after Argo CD and %s, the data %j differs in %s', (last, data, field) => {
+  const managedFields = ['argocd-controller', last].map((manager) => ({ manager, fieldsV1: { 'f:data': {} } }));
+  const live = { ...configMap({ 'metadata.managedFields': managedFields }), data };
+
+  expect(unappliedField(configMap({ data: { a: '1', b: '1' } }), live)).toBe(field);
+});
+
+test.each(['command', 'args'])('an item that was appended to %s by hand is a difference', (field) => {
+  const [declared, live] = [['a'], ['a', '--dry-run']].map((items) => deployment({ [`${MAIN}.${field}`]: items }));
+
+  expect(unappliedField(declared, appliedBy('kubectl-edit', live))).toContain(field);
+  expect(unappliedField(deployment(), appliedBy('kubectl-edit', live))).toBeUndefined();
+});
+
+test.each([[1, false], [2, true]])('an undeclared maxUnavailable of %d differs: %s', (maxUnavailable, differs) => {
+  const [declared, live] = [{}, { 'spec.updateStrategy': { rollingUpdate: { maxUnavailable } } }]
+    .map((fields) => deployment({ kind: 'StatefulSet', ...fields }));
+
+  expect(unappliedField(declared, appliedBy('kustomize-controller', live)) !== undefined).toBe(differs);
+});
+
+test('labels that Flux has left hide nothing that Argo CD has yet to prune', () => {
+  const tracked = { 'metadata.annotations': { 'argocd.argoproj.io/tracking-id': 'shop:batch/CronJob' } };
+  const kept = cronJob({ ...tracked, 'metadata.labels': { 'kustomize.toolkit.fluxcd.io/name': 'old' } });
+  const live = [kept, cronJob({ ...tracked, 'metadata.name': 'removed' })];
+
+  const { notChecked } = statusOf({ now: 0, namespaces: [], declared: [kept], live, unread: [], logs: {} });
+
+  expect(notChecked).toEqual(['CronJob removed (not in the source)']);
+});

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../objects';
+import { componentOf } from '../updates';
 import { ClusterView, conditionOf, timeOf } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';
@@ -53,7 +54,10 @@ function failure(view: ClusterView, job: KubeObject, ofPod: Diagnosis | undefine
   const longer = `Duration.seconds(${4 * job.spec.activeDeadlineSeconds})`;
   const more = 'unless it hangs, give the Job more time';
   const known = (ofPod?.solutions ?? []).filter(({ prop }) => reason !== 'DeadlineExceeded' || prop !== 'resources.memory');
-  const again = `to run it again unchanged, run "kubectl -n ${job.metadata.namespace} delete job ${job.metadata.name}", and apply`;
+  // the launcher of a BootstrapJob doesn't replace a failed Job of its own version
+  const launched = componentOf(job) === 'launcher' ? view.find('Job', constructName(job), job) : undefined;
+  const names = [job, ...launched && conditionOf(launched, 'Failed') ? [launched] : []].map(({ metadata }) => metadata.name);
+  const again = `to run it again unchanged, run "kubectl -n ${job.metadata.namespace} delete job ${names.join(' ')}", and apply`;
   return {
     state: 'failed',
     cause: 'job-failed',

@@ -12,6 +12,7 @@ import { Names } from './names';
 import { withAnnotations } from './object-annotations';
 import { CHANGES, isPatched } from './patch';
 import { suggestProps } from './prop-hint';
+import { withProtection } from './sync-options';
 
 /** A kind and the type of its props: one of `Kube`, or a class that cdk8s generated for a custom resource. */
 export interface EmittedKind<P> {
@@ -105,7 +106,7 @@ class EmittedObject extends ApiObject {
     applyLateChanges(this, patched);
     const written = withLiteralDollars(this.options.afterPatches?.(patched) ?? patched);
     checkManifest(this, written);
-    return withOrigin(written);
+    return withOrigin(withProtection(written, this.options.metadata));
   }
 
   private unpatched(): any {

@@ -4,8 +4,7 @@ import type { Construct } from 'constructs';
 import { isInTree } from './emit-shared';
 import { annotateLate } from './late-annotations';
 import { isClusterWide } from './manifest-check';
-
-const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
+import { PROTECTION, SYNC_OPTIONS } from './sync-options';
 
 /** Keeps Argo CD, Flux and Helm from pruning an object, and Argo CD from reporting it as OutOfSync from then on. */
 export const NOT_PRUNED = {
@@ -16,7 +15,7 @@ export const NOT_PRUNED = {
 };
 
 /** Like `NOT_PRUNED`, for data: the object also outlives its Application in Argo CD. */
-export const NOT_DELETED = { ...NOT_PRUNED, [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
+export const NOT_DELETED = { ...NOT_PRUNED, [SYNC_OPTIONS]: PROTECTION };
 
 /** Leaves an object out of the health of its Application in Argo CD. */
 export const IGNORE_HEALTH = { 'argocd.argoproj.io/ignore-healthcheck': 'true' };

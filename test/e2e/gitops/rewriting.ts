@@ -52,6 +52,17 @@ export function describeRewriting(delivery: Delivery): void {
     await expectRuns([1]);
   });
 
+  scenario('an overlay does not lift the protection from pruning', async () => {
+    const [path, value] = ['/metadata/annotations/argocd.argoproj.io~1sync-options', 'Validate=false'];
+    const patch = JSON.stringify([{ op: 'add', path, value }]);
+    const overlay = { ...moved, patches: [{ target: { kind: 'Job' }, patch }] };
+    await commitWith(delivery, overlay, { lacksNamespace: true, isImageMissing: true });
+
+    await delivery.expectMessage(/its sync-options lack Prune=false/);
+    await expect(kubectl(['annotate', 'pvc/data-orders-0', 'kustomize.toolkit.fluxcd.io/prune=disabled',
+      `argocd.argoproj.io/sync-options=${value}`])).rejects.toThrow('lack Prune=false');
+  });
+
   scenario('a later image does not start without its migration, and its revert is healthy', async () => {
     const images = [{ ...moved.images[0], newTag: APP_IMAGES[1].split(':')[1] }];
     await commitWith(delivery, { ...moved, images }, { lacksNamespace: true, isImageMissing: true });

@@ -101,11 +101,15 @@ test('a route to prune is named, unless its Kustomization is in another namespac
   expect(notChecked).toEqual(['GRPCRoute removed (not in the source)']);
 });
 
-test.each([['admin', 'serviceAccountName'], ['default', undefined]])('the kept account %s differs in %s', (name, field) => {
+test.each([
+  ['admin', 'serviceAccountName'], ['default', undefined],
+])('the kept account %s differs in %s', (name, field) => {
   expect(unappliedField(deployment(), deployment({ [`${POD}.serviceAccountName`]: name }))).toBe(field);
 });
 
-test.each([['kubectl-edit', 'data.a'], ['an-operator', undefined]])('a value from %s differs in %s', (manager, field) => {
+test.each([
+  ['kubectl-edit', 'data.a'], ['an-operator', undefined],
+])('a value from %s differs in %s', (manager, field) => {
   const managedFields = [{ manager, operation: 'Update', fieldsV1: { 'f:data': { 'f:a': {}, 'f:b': {} } } }];
   const live = configMap({ 'data': { a: '2', b: '1' }, 'metadata.managedFields': managedFields });
 

@@ -66,7 +66,11 @@ function changedByHand(declared: KubeObject, live: KubeObject): string | undefin
 
 /** A further argument changes a declared command line, and isn't an added field. */
 function appendedByHand(declared: KubeObject, live: KubeObject): string | undefined {
-  const [wanted, edited] = [declared, writtenBy(live, BY_HAND) ?? {}]
+  const written = writtenBy(live, BY_HAND);
+  if (written === undefined) {
+    return undefined;
+  }
+  const [wanted, edited] = [declared, written]
     .map((object) => pathsIn(object).filter((path) => /\.(command|args)\[\d+\]$/.test(path)));
   return edited.find((path) => !wanted.includes(path) && wanted.includes(path.replace(/\d+\]$/, '0]')));
 }

@@ -183,6 +183,12 @@ class Errors(unittest.TestCase):
         self.assertTrue(store_errors.is_outage(text))
         self.assertEqual(text, store_errors.with_advice(text, 'backup'))
 
+    def test_of_a_bad_request_blame_the_region_only_without_another_code(self):
+        for code, is_region in (('', True), ('AuthorizationHeaderMalformed', True), ('IllegalLocationConstraintException', True),
+                                ('InvalidBlockList', False), ('EntityTooSmall', False), ('InvalidPart', False)):
+            text = store_errors.with_advice('HTTP request failed with 400 (Bad Request): ' + code, 'backup')
+            self.assertEqual(is_region, 'check the region' in text, code)
+
     def test_of_a_wrong_credential_name_it_and_are_no_damage(self):
         dump = ('HTTP request failed with %s:\n*** Path/Query ***:\nGET /?%s=secret\n*** Response Content ***:\n'
                 '<Error><Code>%s</Code></Error>')

@@ -23,7 +23,8 @@ ADVICE = {
     r'[Qq]uotaExceeded': 'raise the quota of %s.store',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, their permissions, and the firewall of the store',
     r'failed with 404': 'check the bucket of %s.store',
-    r'failed with (30[17]|400)(?!.*RequestTimeout)': 'check the region and the endpoint of %s.store',
+    r'failed with (30[17]|400(?!.* [A-Z][a-z]+[A-Z]))|AuthorizationHeaderMalformed|LocationConstraint|Invalid(Region|Uri)':
+        'check the region and the endpoint of %s.store',
     r'unable to verify certificate|unable to find hostname': 'check the endpoint and the ca of %s.store',
     r'unable to get address|unable to connect|timeout (connecting|after)':
         'check the endpoint of %s.store, and that NetworkPolicies allow it',

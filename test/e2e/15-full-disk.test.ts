@@ -5,12 +5,13 @@ import { list, resetNamespaces, sleep, waitFor } from './helpers/cluster';
 import { SELECTOR, engine, settled } from './helpers/engine';
 import { Settled } from './helpers/engine-under-test';
 import { Ledger, expectNoLoss, rowSummary } from './helpers/ledger';
-import { gaps, print, scenariosWith } from './helpers/scenario';
+import { gaps, print, scenarioWhere, scenariosWith } from './helpers/scenario';
 import { withOwnApp } from './helpers/shared-app';
 import { SMALL_CLASS, SmallDisks } from './helpers/small-disks';
 
 const { smallDisk, primaryLabel } = engine;
 const scenario = scenariosWith(smallDisk, 'smallDisk');
+const unlessBlocked = smallDisk?.blocksAll ? scenarioWhere.bind(undefined, false, 'one full disk blocks all writes') : scenario;
 
 /** The longest time without an acknowledged row, in seconds, and the rest of the result as text. */
 interface Found {
@@ -75,7 +76,7 @@ describe('full disks', () => {
     };
   }
 
-  scenario('writes continue while the disk of a replica is full, and the replica catches up once there is space', async () => {
+  unlessBlocked('writes continue while the disk of a replica is full, and the replica catches up once there is space', async () => {
     let victim = '';
     const { pause, text } = await full('a replica full', ({ members, primary }) => [victim = members.find((m) => m !== primary.metadata.name)!], () =>
       waitFor(`${victim} to fail with a full disk`, DETECTED_SECONDS, async () => !(await smallDisk!.follows(victim).catch(() => false))));
@@ -83,7 +84,7 @@ describe('full disks', () => {
     expect(pause).toBeLessThanOrEqual(NO_PAUSE.budget);
   });
 
-  scenario('fails over when the disk of the primary is full, without losing a row', async () => {
+  unlessBlocked('fails over when the disk of the primary is full, without losing a row', async () => {
     const { pause, text } = await full('the primary full', ({ primary }) => [primary.metadata.name], (before) =>
       waitFor('another primary', DETECTED_SECONDS, async () => {
         const name = await labelled();
@@ -92,6 +93,11 @@ describe('full disks', () => {
       }));
     print(15, `a full disk on the primary: writes ${gaps([pause], smallDisk!.pause)}; ${text}`);
     expect(pause).toBeLessThanOrEqual(smallDisk!.pause.budget);
+  });
+
+  scenarioWhere(smallDisk?.blocksAll === true, 'it fails over', 'is writable again once the primary has space, without losing a row', async () => {
+    const { pause, text } = await full('the primary full', ({ primary }) => [primary.metadata.name], () => sleep(ALL_FULL_SECONDS));
+    print(15, `a full disk on the primary for ${ALL_FULL_SECONDS} s: no writes for ${pause.toFixed(1)} s; ${text}`);
   });
 
   // data grows on all members alike

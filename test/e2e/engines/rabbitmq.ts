@@ -65,6 +65,9 @@ async function killServer(pod: KubeObject): Promise<void> {
   await signaller.remove();
 }
 
+const hasSpace = async (member: string): Promise<boolean> =>
+  (await nodes(member)).some((node) => node.name === member && node.running && !node.disk_free_alarm);
+
 const at = (ports: number[], pods: KubeObject[]): Endpoints => Object.fromEntries(
   pods.flatMap((pod) => ports.map((port) => [`${nameOf(pod)}:${port}`, `${pod.status.podIP}:${port}`])));
 
@@ -99,4 +102,5 @@ export const rabbitmq: EngineUnderTest = {
     };
   },
   reachMember: (from, host) => exec(from, ['bash', '-c', `for port in ${EPMD} ${DISTRIBUTION}; do exec 3<>/dev/tcp/$0/$port || exit 1; done`, host], { container: 'rabbitmq' }),
+  smallDisk: { mebibytes: 1024, options: {}, pause: FORCED, blocksAll: true, follows: hasSpace },
 };

@@ -44,3 +44,22 @@ export async function ownerAccount(password?: string): Promise<Account> {
   const { username: user, pathname } = new URL(decoded(uri));
   return { user, database: pathname.slice(1), password: password ?? present };
 }
+
+/** Each client library parses the URI itself. */
+const CONNECT_BY_URI: Record<string, string> = {
+  postgresql: 'new (require("pg").Client)({ connectionString: uri }).connect()',
+  mysql: 'require("mysql2/promise").createConnection({ uri, ssl: { rejectUnauthorized: false } })',
+  rabbitmq: 'require("amqplib").connect(uri)',
+  valkey: 'new (require("ioredis").Redis)(uri, { retryStrategy: null }).ping()',
+};
+
+export const uriOf = async (secret: string): Promise<string> => decoded((await entries(secret)).uri);
+
+/** Whether a new connection by this URI is accepted. */
+export async function canLogIn(uri: string): Promise<boolean> {
+  const program = `const uri = process.argv[1]; ${CONNECT_BY_URI[engine.clients.driver]}.then(() => process.exit(0))`;
+  return (await tryKubectl(['exec', CLIENT, '--', 'node', '-e', program, uri])).code === 0;
+}
+
+/** The URI of the load's account, with other parts. */
+export const uriWith = async (parts: Partial<URL>): Promise<string> => Object.assign(new URL(await uriOf(OWNER_SECRET)), parts).href;

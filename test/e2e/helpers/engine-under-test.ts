@@ -104,6 +104,8 @@ export interface SmallDisk {
   readonly write?: (primary: string) => Promise<unknown>;
   /** How long writes may pause when the disk of the primary is full. */
   readonly pause: TimeBudget;
+  /** Whether one full disk blocks the writes of all members, as a resource alarm of RabbitMQ does. */
+  readonly blocksAll?: boolean;
   /** How long a server waits before it repeats a write to a full disk, if that is noticeable. */
   readonly retrySeconds?: number;
   /** Whether a member replicates from the primary. */

@@ -1,39 +1,25 @@
 // @engines main
 // @needs(postgresql-18) readme postgresql-17
 import { randomBytes } from 'node:crypto';
-import { Credentials, DatabasePrivileges } from '../../../lib';
-import { OWNER_SECRET, SYSTEM_SECRET, decoded, encoded, entries, patch, remountSecrets } from '../helpers/accounts';
-import { apply, exec, find, kubectl, tryKubectl, waitFor } from '../helpers/cluster';
+import { OWNER_SECRET, SYSTEM_SECRET, canLogIn, encoded, entries, patch, remountSecrets, uriOf } from '../helpers/accounts';
+import { apply, exec, find, kubectl, waitFor } from '../helpers/cluster';
 import { engine, memberPods, replaced, restore, rollout, settled } from '../helpers/engine';
 import { deleteGracefully } from '../helpers/faults';
 import { CLIENT } from '../helpers/load';
 import { runOperation } from '../helpers/operation';
-import { scenarioWhere, scenariosWith } from '../helpers/scenario';
+import { scenario } from '../helpers/scenario';
 import { NO_PAUSE } from '../helpers/time-budgets';
 import { underLoad } from '../helpers/under-load';
 import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
+import { GENERATED_SECRET, OWN_SECRET, createOwnSecret, ownUri, withMoreLogins } from './more-logins';
 
-const { clients, lifecycle } = engine;
 /** The kubelet updates a mounted Secret within a minute and a half. */
 const APPLIED_SECONDS = 240;
 /** Characters that need quoting in URIs, SQL, YAML, pgpass or the shell. */
 const SPECIAL = '@:/ #%\'"\\$&';
-/** Each client library parses the URI itself. */
-const CONNECT_BY_URI: Record<string, string> = {
-  postgresql: 'new (require("pg").Client)({ connectionString: uri }).connect()',
-  mysql: 'require("mysql2/promise").createConnection({ uri, ssl: { rejectUnauthorized: false } })',
-  rabbitmq: 'require("amqplib").connect(uri)',
-  valkey: 'new (require("ioredis").Redis)(uri, { retryStrategy: null }).ping()',
-};
 
 const newPassword = (special = SPECIAL): string => `${randomBytes(4).toString('hex')}${special}${randomBytes(4).toString('hex')}`;
 const secondsSince = (start: number): string => `${((Date.now() - start) / 1000).toFixed(0)} s`;
-const uriOf = async (secret: string): Promise<string> => decoded((await entries(secret)).uri);
-
-async function canLogIn(uri: string): Promise<boolean> {
-  const program = `const uri = process.argv[1]; ${CONNECT_BY_URI[clients.driver]}.then(() => process.exit(0))`;
-  return (await tryKubectl(['exec', CLIENT, '--', 'node', '-e', program, uri])).code === 0;
-}
 
 /** Changes only the password in a client's Secret, and waits until its `uri` works again. */
 async function rotateClient(secret: string, password = newPassword()): Promise<string> {
@@ -67,12 +53,10 @@ const containerIds = async (): Promise<string[]> =>
   (await memberPods()).flatMap((pod) => pod.status.containerStatuses.map((status: { containerID: string }) => status.containerID));
 
 describe('password rotation under constant writes', () => {
-  const isSupported = clients.driver in CONNECT_BY_URI;
-  const ledger = isSupported ? underLoad({ after: restore }) : undefined;
-  const scenario = (name: string, body: () => Promise<void>): void => scenarioWhere(isSupported, 'the engine has no controller', name, body);
+  const ledger = underLoad({ after: restore });
 
   scenario('all passwords are rotated without a restart, and clients log in by the uri', () =>
-    runOperation(ledger!(), 'all passwords rotated', NO_PAUSE, async () => {
+    runOperation(ledger(), 'all passwords rotated', NO_PAUSE, async () => {
       const before = await containerIds();
       const system = await rotateSystem();
       // the controller needs its new system password for this
@@ -87,7 +71,7 @@ describe('password rotation under constant writes', () => {
     }));
 
   scenario('after a rotation the primary switches over, and its new pod joins the members that weren\'t restarted', () =>
-    runOperation(ledger!(), 'the primary replaced after a rotation', engine.pauses.graceful, async () => {
+    runOperation(ledger(), 'the primary replaced after a rotation', engine.pauses.graceful, async () => {
       const { primary } = await settled();
       const system = await rotateSystem();
       await deleteGracefully(primary.metadata.name);
@@ -97,19 +81,18 @@ describe('password rotation under constant writes', () => {
       return system;
     }));
 
-  scenariosWith(lifecycle, 'lifecycle')('the uri of an additional user and the uri in a user\'s own Secret follow their passwords', () =>
-    runOperation(ledger!(), 'passwords of further Secrets rotated', NO_PAUSE, async () => {
-      const [own, generated] = ['secret/audit-vault', `secret/${engine.cluster}-user-auditor`];
-      const uri = Object.assign(new URL(await uriOf(OWNER_SECRET)), { username: 'audit', password: newPassword(''), pathname: '/audit' });
+  scenario('the uri of an additional user and the uri in a user\'s own Secret follow their passwords', () =>
+    runOperation(ledger(), 'passwords of further Secrets rotated', NO_PAUSE, async () => {
+      const [own, generated] = [`secret/${OWN_SECRET}`, GENERATED_SECRET];
+      const uri = await ownUri(newPassword(''));
       await kubectl(['delete', own, '--ignore-not-found']);
-      await kubectl(['create', 'secret', 'generic', 'audit-vault', '--from-literal=username=audit', `--from-literal=password=${uri.password}`, `--from-literal=uri=${uri}`]);
-      const users = [{ name: 'auditor', privileges: DatabasePrivileges.READ_ONLY }];
-      await apply(lifecycle!.withDatabases([{ name: 'audit', credentials: Credentials.fromSecret('audit-vault'), users }]));
-      await waitFor('both users', APPLIED_SECONDS, async () => await find(generated) && await canLogIn(uri.href) && canLogIn(await uriOf(generated)));
+      await createOwnSecret(uri);
+      await apply(withMoreLogins());
+      await waitFor('both users', APPLIED_SECONDS, async () => await find(generated) && await canLogIn(uri) && canLogIn(await uriOf(generated)));
       const results = await Promise.all([rotateClient(own), rotateClient(generated)]);
 
       // as a tool would that has the first uri in its source
-      await patch(own, { uri: encoded(uri.href) });
+      await patch(own, { uri: encoded(uri) });
       const reason = await waitForReason('the uri in the Secret audit-vault', 'remove the key');
       await patch(own, { uri: null });
       await waitForNoReason();

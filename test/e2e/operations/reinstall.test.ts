@@ -1,4 +1,4 @@
-// @engines main
+// @engines postgresql-18 mysql-9.7
 // @needs(postgresql-18) readme postgresql-17
 import { OWNER_SECRET, SYSTEM_SECRET, canQuery, entries, ownerAccount } from '../helpers/accounts';
 import { UP } from '../helpers/time-budgets';
@@ -7,7 +7,7 @@ import { MEMBERS, SELECTOR, engine, memberName, memberPods, noPods, restore, set
 import type { AppOptions } from '../helpers/engine-under-test';
 import { deleteByForce } from '../helpers/faults';
 import { ENFORCED_SECONDS, removePolicy, rejectPods } from '../helpers/policy';
-import { print, scenariosWith } from '../helpers/scenario';
+import { print, scenario } from '../helpers/scenario';
 import { waitForReason, waitForNoReason } from '../helpers/wait-reason';
 
 const { lifecycle, primaryLabel } = engine;
@@ -53,9 +53,7 @@ const hasMarker = async (): Promise<boolean> => {
 };
 
 describe('deletion and second apply of a database', () => {
-  if (lifecycle) afterAll(restore);
-
-  const scenario = scenariosWith(lifecycle, 'lifecycle');
+  afterAll(restore);
 
   /** Deletes the database and more objects, and applies it again. */
   async function again(name: string, deleteMore: () => Promise<unknown>, keepsData: boolean): Promise<void> {

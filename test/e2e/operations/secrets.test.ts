@@ -1,17 +1,17 @@
 // @engines main
 // @needs(postgresql-18) readme postgresql-17
-import { Credentials, Database } from '../../../lib';
-import { OWNER_SECRET, SYSTEM_SECRET, canQuery, encoded, entries, ownerAccount, patch, remountSecrets } from '../helpers/accounts';
+import { OWNER_SECRET, SYSTEM_SECRET, canLogIn, canQuery, decoded, encoded, entries, patch, remountSecrets, uriWith } from '../helpers/accounts';
 import { NO_PAUSE } from '../helpers/time-budgets';
-import { apply, exec, find, get, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
+import { apply, exec, find, get, kubectl, list, waitFor } from '../helpers/cluster';
 import { engine, restore, rolled, rollout, settled } from '../helpers/engine';
 import { deleteGracefully } from '../helpers/faults';
 import { CLIENT } from '../helpers/load';
 import { runOperation } from '../helpers/operation';
-import { scenariosWith } from '../helpers/scenario';
+import { scenario, scenarioWhere } from '../helpers/scenario';
 import { restoreSystemSecret } from '../helpers/system-secret';
 import { underLoad } from '../helpers/under-load';
 import { waitForReason, waitForNoReason } from '../helpers/wait-reason';
+import { OWN_SECRET, createOwnSecret, ownUri, withMoreLogins } from './more-logins';
 
 const { lifecycle, cluster, clients } = engine;
 const CONTROLLER = `app.kubernetes.io/instance=${cluster},app.kubernetes.io/component=controller`;
@@ -21,21 +21,18 @@ const RESTORED_SECONDS = 60;
 const PROPAGATED_SECONDS = 240;
 const LOGIN_SECONDS = 20;
 
-const withDatabases = (databases: Database[]): Promise<string> => apply(lifecycle!.withDatabases(databases));
-const opens = async (password: string): Promise<boolean> => canQuery(await ownerAccount(password), 'select 1');
+const opens = async (password: string): Promise<boolean> => canLogIn(await uriWith({ password: encodeURIComponent(decoded(password)) }));
 /** Retries the login, because a connection may time out on a busy machine. */
 const waitForLogin = (password: string): Promise<true> => waitFor('the app to be able to log in', LOGIN_SECONDS, () => opens(password));
 
 const waitForSecret = (name: string): Promise<true> =>
   waitFor(`${name} to be recreated`, RESTORED_SECONDS, async () => await find(name) !== undefined);
 
-describe('deletion and changes of a database\'s Secrets under constant writes', () => {
-  const ledger = lifecycle && underLoad({ after: restore });
-
-  const scenario = scenariosWith(lifecycle, 'lifecycle');
+describe('deletion and changes of a cluster\'s Secrets under constant writes', () => {
+  const ledger = underLoad({ after: restore });
 
   /** Changes Secrets, and waits until the controller has no reason to wait. Writes must not pause. */
-  const withoutPause = (name: string, body: () => Promise<string>): Promise<void> => runOperation(ledger!(), name, NO_PAUSE, async () => {
+  const withoutPause = (name: string, body: () => Promise<string>): Promise<void> => runOperation(ledger(), name, NO_PAUSE, async () => {
     const found = await body();
     // the load needs the current password to read its rows back
     await remountSecrets();
@@ -109,29 +106,31 @@ describe('deletion and changes of a database\'s Secrets under constant writes', 
         await patch(OWNER_SECRET, { username: encoded('mallory') });
         const message = await waitForReason(clients.account, 'mallory');
         await waitForLogin(password);
-        expect(await canQuery({ ...await ownerAccount(password), user: 'mallory' }, 'select 1')).toBe(false);
+        expect(await canLogIn(await uriWith({ username: 'mallory' }))).toBe(false);
         return `"${message}"`;
       } finally {
         await patch(OWNER_SECRET, { username });
       }
     }));
 
-  scenario('a database waits for its Secret, and the missing Secret is reported', () =>
-    withoutPause('a Secret created after its database', async () => {
-      await withDatabases([{ name: 'reports', credentials: Credentials.fromSecret('reports-vault') }]);
-      const message = await waitForReason('reports-vault', 'doesn\'t exist');
+  scenario('a login waits for its Secret, and the missing Secret is reported', () =>
+    withoutPause('a Secret created after its login', async () => {
+      await kubectl(['delete', 'secret', OWN_SECRET, '--ignore-not-found']);
+      await apply(withMoreLogins());
+      const message = await waitForReason(OWN_SECRET, 'doesn\'t exist');
       await rolled();
-      const canLogIn = (): Promise<boolean> => canQuery({ user: 'reports', database: 'reports', password: encoded('from-the-vault-1') }, 'select 1');
-      expect(await canLogIn()).toBe(false);
+      const uri = await ownUri('from-the-vault-1');
+      expect(await canLogIn(uri)).toBe(false);
       const began = Date.now();
-      await kubectl(['create', 'secret', 'generic', 'reports-vault', '--from-literal=username=reports', '--from-literal=password=from-the-vault-1']);
-      await waitFor('the database reports', PROPAGATED_SECONDS, canLogIn);
-      return `"${message}"; the database exists ${((Date.now() - began) / 1000).toFixed(0)} s after the Secret`;
+      await createOwnSecret(uri);
+      await waitFor('the login', PROPAGATED_SECONDS, () => canLogIn(uri));
+      return `"${message}"; the login exists ${((Date.now() - began) / 1000).toFixed(0)} s after the Secret`;
     }));
 
-  scenario('a new owner gets the tables of the previous owner, whose login continues to work', () => withoutPause('another owner', async () => {
+  const withTables = scenarioWhere.bind(undefined, lifecycle !== undefined, 'the engine has no tables');
+  withTables('a new owner gets the tables of the previous owner, whose login continues to work', () => withoutPause('another owner', async () => {
     const REPORTS = `secret/${cluster}-db-reports`;
-    const owned = (name: string): Promise<string> => withDatabases([{ name: 'reports', owner: name }]);
+    const owned = (name: string): Promise<string> => apply(lifecycle!.withDatabases([{ name: 'reports', owner: name }]));
     await owned('alice');
     await waitForSecret(REPORTS);
     const { password } = await entries(REPORTS);
@@ -156,7 +155,7 @@ describe('deletion and changes of a database\'s Secrets under constant writes', 
       await waitFor('server and clients to have the password', PROPAGATED_SECONDS, async () => {
         const started = Date.now();
         const mounted = (await exec(CLIENT, ['cat', '/credentials/password'])).trim();
-        const works = (await tryKubectl(['exec', CLIENT, '--', 'node', '/load/query.js', clients.service, 'select 1'])).code === 0;
+        const works = await opens(encoded(mounted));
         if (!works) lockedOut += (Date.now() - started) / 1000;
         if (!applied && await opens(rotated)) applied = (Date.now() - began) / 1000;
         return applied > 0 && works && encoded(mounted) === rotated;

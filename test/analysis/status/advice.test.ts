@@ -234,6 +234,11 @@ test.each<[App, string, string, RegExp]>([
   ['plain', 'connection refused', 'admin listening on :9000\nERROR no licence', /^$/],
   ['plain', 'connection refused', 'listening on 127.0.0.1:8080\nERROR no licence', /^env/],
   ['plain', 'statuscode: 400', '"GET / HTTP/1.1" 400', /unless the port 8080 expects TLS/],
+  ['plain', 'Get "http://10.1.0.1:8080/": EOF', 'Server running at https://0.0.0.0:8080', /expects TLS/],
+  ['plain', 'Get "http://10.1.0.1:8080/": reset by peer', 'Now listening on: https://[::]:8080', /expects TLS/],
+  ['plain', 'Get "http://10.1.0.1:8080/": EOF', 'Server running at https://0.0.0.0:8443', /^$/],
+  ['plain', 'Get "http://10.1.0.1:8080/": EOF', 'Listening on :8080 for https://shop.example.com', /^$/],
+  ['plain', 'Get "http://10.1.0.1:8080/": connection refused', 'Server running at https://0.0.0.0:8080', /^$/],
   ['plain', 'statuscode: 403', 'ALLOWED_HOSTS = *', /<path>/],
   ['plain', 'statuscode: 503', 'ERROR upstream: plain HTTP request was sent to HTTPS port', /^$/],
 ])('the log of the app %s explains the result %s only if %j is about the probe', (app, result, log, solution) => {

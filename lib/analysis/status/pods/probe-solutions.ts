@@ -2,7 +2,7 @@
 import { componentOf } from '../../updates';
 import { addedContainer } from '../added-containers';
 import { deadAddress } from '../checks/addresses';
-import { configuredPort } from '../checks/listeners';
+import { configuredPort, listenerIn } from '../checks/listeners';
 import { hiddenBy } from '../checks/paths';
 import { WEB_ROOT } from '../checks/read-only';
 import { mountsIn, settingsIn } from '../checks/settings';
@@ -57,7 +57,16 @@ export function probeSolutions(context: ContainerContext, result: ProbeResult): 
 
 /** Returns the line in which an app says why it has rejected a probe, if that reason fits the probe's result. */
 export function rejectionIn(lines: string[], reported: string): string | undefined {
-  return tlsRejectionIn(lines, reported) ?? hostRejectionIn(lines, reported);
+  return tlsRejectionIn(lines, reported) ?? tlsListenerIn(lines, reported) ?? hostRejectionIn(lines, reported);
+}
+
+/** Some servers with TLS close a plain connection without a message, but have announced HTTPS on its port. */
+function tlsListenerIn(lines: string[], reported: string): string | undefined {
+  const port = /Get "http:\/\/[^/]+:(\d+)\/.*(EOF|reset by peer)/.exec(reported)?.[1];
+  return port && lines.find((line) => {
+    const listener = listenerIn(line);
+    return listener?.port === Number(port) && line.includes(`https://${listener.host}:${port}`);
+  });
 }
 
 /** A port that expects TLS responds to plain HTTP with 400, or with no status. */
@@ -81,9 +90,13 @@ function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution
   if (isPlain && /Get "https:/.test(reported)) {
     return [withHeader(context, result, 'X-Forwarded-Proto', 'https', 'avoid the redirect to HTTPS')];
   }
+  const declareTls = [{ prop: ofPort, advice: `the port ${port} expects TLS: declare it as HTTPS in ${ofPort}` }];
   if (isPlain && (tlsRejectionIn([reported, ...log.lines], reported) !== undefined
     || (/443$/.test(String(port)) && /statuscode: 400|EOF|reset by peer/.test(reported)))) {
-    return [{ prop: ofPort, advice: `the port ${port} expects TLS: declare it as HTTPS in ${ofPort}` }];
+    return declareTls;
+  }
+  if (isPlain && tlsListenerIn(log.lines, reported) !== undefined) {
+    return guesses(declareTls);
   }
   if (/HTTP response to HTTPS|not look like a TLS/.test(reported)) {
     return [{ prop: ofPort, advice: `the port ${port} is declared as HTTPS, but has no TLS: correct ${ofPort}` }];

@@ -350,3 +350,12 @@ test('a path and an address are found in any quotes', () => {
     expect(addressesIn(`12:00:00 a.go:12 dial ${q}${host}:${port}${q}: refused`)).toEqual([{ host, port }]);
   }), { seed: 1 });
 });
+
+test.each([
+  ['initdb: error: could not change permissions of directory "/var/www/html"', true],
+  ['chmod: /var/www/html', true],
+  ['chmod: /var/www/html/a', false],
+])('after %j, a folder below the mount is advised: %s', (line, isAdvised) => {
+  const { solutions } = crashed(running(claimAt('/var/www/html')), `${line}: Operation not permitted`);
+  expect(solutions![0].advice.includes('a folder below it')).toBe(isAdvised);
+});

@@ -63,7 +63,12 @@ function root(context: ContainerContext, line: string): Solution[] {
     return [];
   }
   if (isRestricted(context)) {
-    return [asBuilt(context, 'it changes owners or its user at the start')];
+    const solution = asBuilt(context, 'it changes owners or its user at the start');
+    // the image's own user may not be root, and then doesn't own the mounted folder either
+    const mount = mountsIn(context).find(({ path }) => path === pathIn(line, /not permitted/i));
+    const advice = `${mount?.path} is mounted, and belongs to root: let the app use a folder below it. `
+      + `Or, if the image starts as root, ${solution.advice}`;
+    return [mount ? { ...solution, advice } : solution];
   }
   const advice = `the image expects root, but runs as the user ${userOf(context)}: leave user out`;
   return userOf(context) ? [adviseProp(context, 'security.user', advice)] : [];

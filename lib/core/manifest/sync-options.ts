@@ -6,14 +6,16 @@ export const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 export const PROTECTION = 'Prune=false,Delete=false';
 
 /**
- * Restores the protection of data that a user has overwritten by setting an unrelated option.
- * A value with `Prune=` or `Delete=`, or none at all, is a decision, and remains.
+ * Restores the protection that a user has overwritten by setting another option.
+ * A value with `Prune=`, or none at all, is a decision, and remains.
  */
 export function withProtection(manifest: any, original?: ApiObjectMetadata): any {
   const given = manifest.metadata?.annotations?.[SYNC_OPTIONS];
-  if (!original?.annotations?.[SYNC_OPTIONS]?.includes(PROTECTION) || !given || /\b(Prune|Delete)=/.test(given)) {
+  const declared = original?.annotations?.[SYNC_OPTIONS];
+  if (!declared?.includes('Prune=false') || !given || /\bPrune=/.test(given)) {
     return manifest;
   }
-  const annotations = { ...manifest.metadata.annotations, [SYNC_OPTIONS]: `${PROTECTION},${given}` };
+  const lost = declared.includes(PROTECTION) && !/\bDelete=/.test(given) ? PROTECTION : 'Prune=false';
+  const annotations = { ...manifest.metadata.annotations, [SYNC_OPTIONS]: `${lost},${given}` };
   return { ...manifest, metadata: { ...manifest.metadata, annotations } };
 }

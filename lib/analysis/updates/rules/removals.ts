@@ -16,8 +16,13 @@ const KEEP = { 'helm.sh/resource-policy': 'keep', 'argocd.argoproj.io/sync-optio
 const INSTALLER = /^(HelmRelease|Kustomization)\..*fluxcd\.io$|^Application(Set)?\.argoproj\.io$|^HelmChart\.helm\.cattle\.io$|^Release\.helm\./;
 
 /** Whether an annotation keeps Helm, Argo CD or Flux from pruning an object. */
-export function isKept({ metadata }: KubeObject): boolean {
-  return Object.entries(KEEP).some(([key, value]) => String(metadata.annotations?.[key]).includes(value));
+export function isKept(object: KubeObject): boolean {
+  return protectionsOf(object).length > 0;
+}
+
+function protectionsOf({ metadata }: KubeObject): string[] {
+  return Object.entries(KEEP).filter(([key, value]) => String(metadata.annotations?.[key]).includes(value))
+    .map(([key]) => key);
 }
 
 /** Objects that leave the manifests, or get another name. */
@@ -69,10 +74,11 @@ export function* hooksWithData(update: Update): Iterable<Finding> {
   }
 }
 
-/** Objects with data that lose the annotations that keep them from being pruned. */
+/** Objects with data that lose an annotation that keeps them from being pruned. Each tool has its own. */
 export function* pruningProtection({ before, after }: Change, update: Update): Iterable<Finding> {
-  if (isKept(before) && !isKept(after) && lossOf(after, update)) {
-    yield finding('retention-weakened', after, 'no annotation excludes it from pruning any more',
+  const lost = protectionsOf(before).filter((key) => !protectionsOf(after).includes(key));
+  if (lost.length > 0 && lossOf(after, update)) {
+    yield finding('retention-weakened', after, `it is no longer excluded from pruning by ${listed(lost)}`,
       { field: 'metadata.annotations', solution: 'keep the annotation, unless the data has a backup or can be rebuilt' });
   }
 }

@@ -1,7 +1,9 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { NAMESPACE, OUTSIDE, kubectl } from '../helpers/cluster';
+import { kubeconfigOf } from './account';
 import { freePort, startProgram } from './processes';
+import type { Repository } from './repository';
 import { Tool, create, documented, installDefinitions } from './tool';
 
 /** The folder of `.ci/provide argo-cd`. Without it, the cluster has Argo CD. */
@@ -13,7 +15,7 @@ const named = (name: string) => ({ name, namespace, labels: { 'app.kubernetes.io
 const configure = (name: string, data: object) =>
   kubectl(['-n', namespace, 'patch', 'configmap', name, '--type=merge', '-p', JSON.stringify({ data })]);
 
-async function startOnThisMachine(folder: string, scratch: string, syncTimeout: string): Promise<void> {
+async function startOnThisMachine(folder: string, repository: Repository, syncTimeout: string): Promise<void> {
   const everything = {
     sourceRepos: ['*'],
     destinations: [{ server: '*', namespace: '*' }],
@@ -28,10 +30,12 @@ async function startOnThisMachine(folder: string, scratch: string, syncTimeout: 
     { apiVersion: 'v1', kind: 'Secret', metadata: named('argocd-secret'), stringData: { 'server.secretkey': 'test' } },
     { apiVersion: 'argoproj.io/v1alpha1', kind: 'AppProject', metadata: named('default'), spec: everything },
   ]);
+  const scratch = join(repository.folder, '.git/argo-cd');
   mkdirSync(scratch);
   const [program, cache, repositories] = [join(folder, 'argo-cd'), await freePort(), await freePort()];
   const env = {
     PATH: `${folder}/tools/bin:${process.env.PATH}`,
+    KUBECONFIG: await kubeconfigOf('argocd-application-controller', repository),
     TMPDIR: scratch,
     GOGC: '400',
     REDIS_SERVER: `127.0.0.1:${cache}`,
@@ -65,9 +69,9 @@ export const argoCd = ({ forWaves = false } = {}): Tool => ({
   fieldManager: 'argocd-controller',
   pollSeconds: 180,
   heading: 'The Application',
-  async start({ folder }) {
+  async start(repository) {
     const timeout = forWaves ? documented(this, 'Sync waves')[0].data[TIMEOUT] : '0';
-    await (FOLDER ? startOnThisMachine(FOLDER, join(folder, '.git/argo-cd'), timeout) : restartInCluster(timeout));
+    await (FOLDER ? startOnThisMachine(FOLDER, repository, timeout) : restartInCluster(timeout));
     await configure('argocd-cm', documented(this, 'Health of databases and brokers')[0].data);
   },
   async notify() {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { NAMESPACE, OUTSIDE, kubectl } from '../helpers/cluster';
+import { kubeconfigOf } from './account';
 import { startProgram } from './processes';
 import type { Repository } from './repository';
 import { Tool, create, installDefinitions } from './tool';
@@ -37,12 +38,13 @@ export const flux: Tool = {
   fieldManager: 'kustomize-controller',
   pollSeconds: 60,
   heading: 'The Kustomization',
-  async start() {
+  async start(repository) {
     if (!FOLDER) return;
     await create(Object.entries(SOURCES).map(minimalDefinition));
     await installDefinitions(FOLDER);
     const args = ['--metrics-addr=0', '--health-addr=0', '--watch-all-namespaces=false'];
-    startProgram('flux', [join(FOLDER, 'kustomize-controller'), ...args], { RUNTIME_NAMESPACE: namespace });
+    const env = { RUNTIME_NAMESPACE: namespace, KUBECONFIG: await kubeconfigOf('kustomize-controller', repository) };
+    startProgram('flux', [join(FOLDER, 'kustomize-controller'), ...args], env);
   },
   async notify(repository) {
     const patch = FOLDER

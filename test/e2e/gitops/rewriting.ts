@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseAllDocuments } from 'yaml';
+import { parseAllDocuments, stringify } from 'yaml';
 import { blocksOf } from '../../markdown';
 import { NAMESPACE, OUTSIDE, get, kubectl, list } from '../helpers/cluster';
 import { scenario } from '../helpers/scenario';
@@ -9,11 +9,20 @@ import { APP_IMAGES, Shop, synthShop } from './shop';
 import { expectRuns } from './shop-data';
 import { create } from './tool';
 
+const POLICIES = 'validatingadmissionpolicies,validatingadmissionpolicybindings';
+const DATA = `${NAMESPACE}-data`;
+const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Gi' }];
+/** Without any protection. They are bound at once, and no pod mounts them. */
+const VOLUME_AND_CLAIM = [
+  { kind: 'PersistentVolume', spec: { accessModes, capacity: size, hostPath: { path: `/tmp/${DATA}` } } },
+  { kind: 'PersistentVolumeClaim', spec: { accessModes, resources: { requests: size }, storageClassName: '' } },
+].map((object) => stringify({ apiVersion: 'v1', metadata: { name: DATA }, ...object })).join('---\n');
+
 export const webContainer = async (): Promise<any> => (await get('deployment/web')).spec.template.spec.containers[0];
 
-/** The manual's policy, for the namespaces of this run. */
-function policy(): object[] {
-  const [text] = blocksOf('docs/how-to/kustomize.md', 'Reject rewritten workloads', 'yaml');
+/** A policy of the manual, for the namespaces of this run. */
+function policy(heading: string): object[] {
+  const [text] = blocksOf('docs/how-to/kustomize.md', heading, 'yaml');
   const [rules, binding] = parseAllDocuments(text.replace(/(?<=ame: )cdk8s-patterns/g, NAMESPACE))
     .map((document) => document.toJS());
   const matchExpressions = [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: [NAMESPACE, OUTSIDE] }];
@@ -25,13 +34,14 @@ function policy(): object[] {
 export const commitWith = (delivery: Delivery, fields: object, shop: Partial<Shop> = {}): Promise<void> =>
   delivery.commit((dist) => {
     synthShop(dist, { version: 1, ...shop });
+    writeFileSync(join(dist, 'claim.yaml'), VOLUME_AND_CLAIM);
     writeFileSync(join(dist, 'kustomization.yaml'), JSON.stringify({ resources: ['shop.k8s.yaml'], ...fields }));
   });
 
 /** The rows of the manual's table that apply to both tools. */
 export function describeRewriting(delivery: Delivery): void {
-  beforeAll(() => create(policy()));
-  afterAll(() => kubectl(['delete', 'validatingadmissionpolicies,validatingadmissionpolicybindings', NAMESPACE]));
+  beforeAll(() => create(['Reject rewritten workloads', 'Keep the tools from deleting data'].flatMap(policy)));
+  afterAll(() => kubectl(['delete', POLICIES, NAMESPACE, DATA]));
 
   for (const fields of [{ namespace: OUTSIDE }, { namePrefix: 'staging-' }]) {
     scenario(`another ${Object.keys(fields)} is rejected before a pod starts`, async () => {
@@ -61,6 +71,20 @@ export function describeRewriting(delivery: Delivery): void {
     await delivery.expectMessage(/its sync-options lack Prune=false/);
     await expect(kubectl(['annotate', 'pvc/data-orders-0', 'kustomize.toolkit.fluxcd.io/prune=disabled',
       `argocd.argoproj.io/sync-options=${value}`])).rejects.toThrow('lack Prune=false');
+  });
+
+  scenario('a claim without annotations remains until it is deleted by hand', async () => {
+    const shop = { lacksNamespace: true, isImageMissing: true };
+    await commitWith(delivery, { ...moved, resources: ['shop.k8s.yaml', 'claim.yaml'] }, shop);
+    await delivery.expectHealthy([]);
+    await commitWith(delivery, moved, shop);
+
+    await delivery.expectMessage(/it may hold data/);
+    for (const name of [`pvc/${DATA}`, `pv/${DATA}`]) {
+      expect((await get(name)).metadata.deletionTimestamp).toBeUndefined();
+      await kubectl(['delete', name]);
+    }
+    await delivery.expectHealthy([]);
   });
 
   scenario('a later image does not start without its migration, and its revert is healthy', async () => {

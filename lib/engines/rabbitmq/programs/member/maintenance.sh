@@ -2,7 +2,7 @@
 # Background loop for tasks that neither the server nor the controller can do.
 #
 # It backs up the feature flags file: the server writes it without fsync, and doesn't start if it is empty. It also runs the controller's commands
-# that need a CLI tool: forgetting a node, and adding stream replicas.
+# that need a CLI tool: forgetting a node, and adding stream replicas. And it ends a server that a full disk has left without Raft.
 set -u
 # shellcheck source=lib/engines/rabbitmq/programs/member/broker.sh
 . /etc/member/broker.sh
@@ -12,6 +12,9 @@ set -u
 . /etc/member/oversized.sh
 
 PAUSE_SECONDS=5
+# A rotation of the password also fails logins, and each CLI call starts an Erlang VM.
+RAFT_PAUSE_SECONDS=20
+next_raft_check=0
 flags=$1
 
 # Adds a replica of each stream to a member that has none. "rabbitmq-streams grow" does the same from RabbitMQ 4.2.3 on.
@@ -44,6 +47,19 @@ run_command() {
   esac
 }
 
+# After repeated write errors, the supervisors of Raft give up (rabbitmq/ra#585). The server then keeps its ports open,
+# and rejects all logins until it restarts.
+end_without_raft() {
+  [[ SECONDS -ge next_raft_check && $(api_get 127.0.0.1 whoami) = HTTP/???' 401 '* ]] || return 0
+  timeout 60 rabbitmqctl eval '
+    HasRaft = is_pid(whereis(ra_systems_sup)) andalso supervisor:which_children(ra_systems_sup) =/= [],
+    HasRaft orelse not rabbit:is_running() orelse begin
+      io:put_chars(standard_error, "Raft has stopped, as after a full disk: ending the server\n"),
+      erlang:halt(1)
+    end.' > /dev/null 2>&1
+  next_raft_check=$((SECONDS + RAFT_PAUSE_SECONDS))
+}
+
 booted=false
 while sleep $PAUSE_SECONDS; do
   back_up_flags
@@ -53,4 +69,5 @@ while sleep $PAUSE_SECONDS; do
   fi
   run_command
   close_oversized
+  end_without_raft
 done

@@ -225,6 +225,19 @@ class OnThreeServers(unittest.TestCase):
         hook.wait(TIMEOUT_SECONDS)
         self.assertIn(self.third.node, self.running())
 
+    def test_a_server_that_rejects_logins_ends_only_without_raft(self) -> None:
+        check = 'eval "$(sed "/^booted=/,\\$d; /^flags=/d" maintenance.sh)"; PASSWORDS=%s end_without_raft; echo $next_raft_check'
+        (self.third.home / 'administrator').write_text('a wrong password')
+        self.assertNotEqual('0', self.third.shell(check % self.third.home))
+        self.assertIsNone(self.third.server.poll())
+
+        self.third.evaluate('sys:terminate(ra_sup, shutdown)')
+        for step in (self.third.await_service, self.third.start, lambda: kill(self.third.server)):
+            self.addCleanup(step)
+        self.background(self.third, 'bash maintenance.sh none')
+        self.third.server.wait(TIMEOUT_SECONDS)
+        self.assertIn('Raft has stopped', (self.third.folder / 'output').read_text())
+
     def test_the_checks_of_the_controller_succeed(self) -> None:
         def is_sound() -> bool:
             leaders, lag = engine.Leaders(), engine.ReplicaLag()

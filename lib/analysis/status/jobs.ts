@@ -6,7 +6,7 @@ import { diagnosePod } from './pods/diagnose-pod';
 import { evictionProblem } from './pods/eviction';
 import { hasEnded } from './pods/pod-state';
 import { gatesOf } from './pods/references';
-import { constructName, hasFailed, isRunningJob } from './progress';
+import { constructName, hasFailed, isRunningJob, progressOf } from './progress';
 import { rejectionProblem } from './rejections';
 import { setProp } from './solutions';
 
@@ -50,7 +50,8 @@ export function diagnoseCronJob(view: ClusterView, cronJob: KubeObject): Diagnos
 
 function failure(view: ClusterView, job: KubeObject, ofPod: Diagnosis | undefined): Diagnosis {
   const { reason, message } = conditionOf(job, 'Failed') ?? conditionOf(job, 'FailureTarget');
-  const blocked = gatedBy(view, job).map(constructName);
+  // an earlier success of the same Job has let its apps start
+  const blocked = gatedBy(view, job).filter((app) => progressOf(view, app).pending).map(constructName);
   const longer = `Duration.seconds(${4 * job.spec.activeDeadlineSeconds})`;
   const more = 'unless it hangs, give the Job more time';
   const known = (ofPod?.solutions ?? []).filter(({ prop }) => reason !== 'DeadlineExceeded' || prop !== 'resources.memory');

@@ -118,6 +118,14 @@ test('a failed migration names the apps that wait for it, and its log', () => {
     .toMatchObject({ message: expect.stringContaining('blocks web'), evidence: expect.arrayContaining([expect.stringContaining('shop.log')]) });
 });
 
+test('a failed migration blocks no app that is complete', () => {
+  const snapshot = last('migration');
+  const web = one(snapshot.live, 'Deployment', 'web');
+  Object.assign(web, { spec: { ...web.spec, replicas: 0 }, status: { observedGeneration: web.metadata.generation } });
+
+  expect(appOf(snapshot).diagnoses[0].message).toMatch(/has failed$/);
+});
+
 test('a kind without a rule, and a Secret, are named as not checked', () => {
   const snapshot = last('no-key');
   const widget = { apiVersion: 'acme.io/v1', kind: 'Widget', metadata: { name: 'a', namespace: snapshot.namespaces[0] } };

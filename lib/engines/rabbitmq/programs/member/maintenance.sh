@@ -50,7 +50,7 @@ run_command() {
 # After repeated write errors, the supervisors of Raft give up (rabbitmq/ra#585). The server then keeps its ports open,
 # and rejects all logins until it restarts.
 end_without_raft() {
-  [[ SECONDS -ge next_raft_check && $(api_get 127.0.0.1 whoami) = HTTP/???' 401 '* ]] || return 0
+  [[ $SECONDS -ge $next_raft_check && $(api_get 127.0.0.1 whoami) = HTTP/???' 401 '* ]] || return 0
   timeout 60 rabbitmqctl eval '
     HasRaft = is_pid(whereis(ra_systems_sup)) andalso supervisor:which_children(ra_systems_sup) =/= [],
     HasRaft orelse not rabbit:is_running() orelse begin

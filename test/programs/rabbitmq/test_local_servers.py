@@ -231,7 +231,8 @@ class OnThreeServers(unittest.TestCase):
         self.assertNotEqual('0', self.third.shell(check % self.third.home))
         self.assertIsNone(self.third.server.poll())
 
-        self.third.evaluate('sys:terminate(ra_sup, shutdown)')
+        # as when this supervisor gives up: it is started again, without the Raft systems
+        self.third.evaluate('sys:terminate(ra_systems_sup, shutdown)')
         for step in (self.third.await_service, self.third.start, lambda: kill(self.third.server)):
             self.addCleanup(step)
         self.background(self.third, 'bash maintenance.sh none')

@@ -38,11 +38,11 @@ export async function canQuery({ password, ...who }: Account, sql: string): Prom
   return (await tryKubectl(['exec', CLIENT, '--', 'node', '-e', program, engine.clients.service, options, sql])).code === 0;
 }
 
-/** The account of the load with this password. The user is taken from the URL, because tests change the Secret's `username`. */
-export async function ownerAccount(password?: string): Promise<Account> {
-  const { uri, password: present } = await entries(OWNER_SECRET);
+/** The account of the load. The user is taken from the URL, because tests change the Secret's `username`. */
+export async function ownerAccount(): Promise<Account> {
+  const { uri, password } = await entries(OWNER_SECRET);
   const { username: user, pathname } = new URL(decoded(uri));
-  return { user, database: pathname.slice(1), password: password ?? present };
+  return { user, database: pathname.slice(1), password };
 }
 
 /** Each client library parses the URI itself. */

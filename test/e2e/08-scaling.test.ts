@@ -9,7 +9,7 @@ const FEW = 3;
 const MANY = 5;
 
 describe('scaling the members under constant writes', () => {
-  const ledger = underLoad({ members: MANY, after: restore });
+  const ledger = underLoad({ members: MANY, patient: true, after: restore });
 
   async function scale(members: number, name: string): Promise<void> {
     const found = await resize(ledger(), name, members);

@@ -35,7 +35,7 @@ describe('power failure of nodes, with the loss of all unsynced writes', () => {
     if (!canFailPower()) return;
     await restartApp({ storageClass: POWER_CLASS });
     await spreadMembers();
-    ledger = await Ledger.open({ perSecond: PER_SECOND, outside: true });
+    ledger = await Ledger.open({ perSecond: PER_SECOND, outside: true, patient: true });
   });
 
   afterAll(() => ledger?.close());

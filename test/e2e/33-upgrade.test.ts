@@ -33,7 +33,7 @@ describe('an upgrade of the library', () => {
     await resetNamespaces();
     await startManifests(before);
     const had = await persistentObjects();
-    const ledger = await Ledger.open();
+    const ledger = await Ledger.open({ patient: true });
     try {
       const found = await update(ledger, `from ${previous}`, now, async () => true);
       for (const name of engine.deployments) await rollout(name);

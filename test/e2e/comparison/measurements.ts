@@ -86,7 +86,7 @@ export const FAULTS: Record<string, (primary: KubeObject, database: Contender) =
 /** Causes the faults in turn, and returns the pauses of writes through the Service for each fault. */
 export async function pauses(database: Contender, runs: number): Promise<{ seconds: Record<string, number[]>; rows: Rows }> {
   const host = `${database.service}.${NAMESPACE}.svc`;
-  const ledger = await Ledger.open({ hosts: [host, host], credentials: database.account, perSecond: 50 });
+  const ledger = await Ledger.open({ hosts: [host, host], credentials: database.account, perSecond: 50, patient: true });
   const seconds = Object.fromEntries(Object.keys(FAULTS).map((name) => [name, [] as number[]]));
   try {
     let primary = await database.healthyPrimary();

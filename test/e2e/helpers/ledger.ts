@@ -28,6 +28,8 @@ const STEADY_SECONDS = 4;
 const BETWEEN_FAULTS_SECONDS = ONCE ? 1 : STEADY_SECONDS;
 /** Default rate of each of the two loads, in rows per second. */
 const PER_SECOND = 300;
+/** For a client that no timeout rescues: the defaults of drivers are ten seconds or more. */
+export const DEFAULT_TIMEOUTS = { CONNECT_MS: '30000', QUERY_MS: '30000', HEARTBEAT_SECONDS: '60' };
 /** Where histories are written. */
 const HISTORIES = process.env.E2E_HISTORIES ?? join('dist', 'e2e');
 
@@ -37,6 +39,8 @@ export interface LedgerOptions extends PodOptions {
   readonly members?: number;
   /** The hosts of the two loads, instead of the Service and the members of the engine under test. */
   readonly hosts?: [string, string];
+  /** The first load has `DEFAULT_TIMEOUTS`, as for the pauses that the manual publishes. */
+  readonly patient?: boolean;
   /** Options of only the second load. */
   readonly second?: PodOptions;
   /** Rows per second for each of the two loads. */
@@ -49,15 +53,18 @@ export interface LedgerOptions extends PodOptions {
  * Two constant write loads, and the result of each write: one connects through the Service, the other with the names of all members.
  */
 export class Ledger {
-  static async open({ outside, second, ...options }: LedgerOptions = {}): Promise<Ledger> {
+  static async open({ outside, patient, second, ...options }: LedgerOptions = {}): Promise<Ledger> {
     if (outside) await allowFromOutside();
     const namespace = outside ? OUTSIDE : undefined;
     const { service: name, mostPerSecond = Infinity } = engine.clients;
     const rate = process.env.E2E_PER_SECOND ?? String(Math.min(options.perSecond ?? PER_SECOND, mostPerSecond));
     const start = (load: string, slot: string, primary: string, own?: PodOptions): Promise<Load<WriteReport>> => Load.start<WriteReport>(load, 'write.js',
-      asClient({ namespace, ...options, ...own, env: { ...options.env, PRIMARY: primary, SLOT: slot, PER_SECOND: rate } }));
+      asClient({ namespace, ...options, ...own, env: { ...options.env, ...own?.env, PRIMARY: primary, SLOT: slot, PER_SECOND: rate } }));
     const { hosts = [`${name}.${NAMESPACE}.svc`, memberHosts(options.members).join(',')] } = options;
-    const [service, members] = await Promise.all([start('e2e-write-service', '1', hosts[0]), start('e2e-write-members', '2', hosts[1], second)]);
+    const [service, members] = await Promise.all([
+      start('e2e-write-service', '1', hosts[0], patient ? { env: DEFAULT_TIMEOUTS } : {}),
+      start('e2e-write-members', '2', hosts[1], second),
+    ]);
     const ledger = new Ledger(service, members, 2 * Number(rate));
     await ledger.waitForWrites();
     await sleep(STEADY_SECONDS);

@@ -6,7 +6,7 @@ import { KubeObject, get, waitFor } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { engine, replaced } from '../helpers/engine';
 import { deleteByForce, deleteGracefully } from '../helpers/faults';
-import { Gap, Ledger, rowSummary } from '../helpers/ledger';
+import { DEFAULT_TIMEOUTS, Gap, Ledger, rowSummary } from '../helpers/ledger';
 import { RESULTS_FOR_MEDIAN, expectShortPause, losePrimary } from '../helpers/lost-primary';
 import { logPause } from '../helpers/pause-log';
 import { print, scenario } from '../helpers/scenario';
@@ -14,8 +14,8 @@ import { startManifests } from '../helpers/start-app';
 import { SETTLED_SECONDS, TimeBudget } from '../helpers/time-budgets';
 
 const { service, port } = engine.clients;
-/** One connection, which no timeout rescues: the defaults of drivers are ten seconds or more. */
-const CLIENT = { WORKERS: '1', BACKOFF_MS: '20', CONNECT_MS: '30000', QUERY_MS: '30000', HEARTBEAT_SECONDS: '60' };
+/** With one connection, an attempt that hangs stops all writes. */
+const CLIENT = { WORKERS: '1', BACKOFF_MS: '20', ...DEFAULT_TIMEOUTS };
 const PER_SECOND = 25;
 /** Also in .ci/suite, because the manual publishes medians. */
 const REPEATS = Number(process.env.E2E_REPEATS ?? RESULTS_FOR_MEDIAN);

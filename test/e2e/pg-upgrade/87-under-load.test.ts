@@ -32,6 +32,7 @@ const KEPT = `select json_build_array(
 describe('an upgrade in place from PostgreSQL 17 to 18 under load', () => {
   const ledger = underLoad({
     perSecond: 30,
+    patient: true,
     before: async () => {
       await resetNamespaces();
       await startManifests(process.env.E2E_BEFORE ? synthPrevious(PREVIOUS[0]) : synthDatabase(OLD));

@@ -33,10 +33,13 @@ export class FrozenCopy {
 
   /** The target whose app is running. */
   private app?: string;
+  /** The last run, if it has failed. The repair can fail or take long, so it waits until the result is recorded. */
+  private unrepaired?: Run;
 
   private constructor(private readonly folder: string, private readonly nodes: string[], private readonly needs: Needs) {}
 
   async prepare(run: Run): Promise<boolean> {
+    await this.repairCluster();
     if (!this.needs.provide(run)) return false;
     if (run.setUp || this.app !== run.target) {
       this.app = undefined;
@@ -56,7 +59,7 @@ export class FrozenCopy {
     closeSync(log);
     const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
     this.app = !run.setUp && !outcome.failed.length ? run.target : undefined;
-    if (outcome.failed.length) await this.repairCluster(run);
+    if (outcome.failed.length) this.unrepaired = run;
     const pauses = readPauses(E2E_PAUSE_LOG);
     // the published pauses are those of the stand-ins and their network
     if (outcome.failed.length || outcome.skipped.length || !clusterHas('stand-ins')) return { ...outcome, pauses };
@@ -66,11 +69,15 @@ export class FrozenCopy {
 
   async close(): Promise<void> {
     rmSync(this.folder, { recursive: true });
+    await this.repairCluster();
     await discardNamespaces();
   }
 
   /** Undoes what a scenario that failed or was stopped can leave outside of its namespaces. */
-  private async repairCluster({ needs }: Run): Promise<void> {
+  private async repairCluster(): Promise<void> {
+    if (!this.unrepaired) return;
+    const { needs } = this.unrepaired;
+    this.unrepaired = undefined;
     // a command may fail if there is nothing to undo
     const undo: typeof tellCluster = (...command) => tellCluster(...command).catch(() => '');
     if (needs.includes('api-server')) await undo('start-api-server');

@@ -1,0 +1,27 @@
+import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { FrozenCopy, logOf } from '../e2e/runner/frozen-copy';
+import { Run } from '../e2e/runner/plan';
+
+jest.mock('node:child_process');
+jest.mock('../e2e/helpers/cluster', () => ({ list: async () => [], discardNamespaces: jest.fn() }));
+jest.mock('../e2e/helpers/faults', () => ({}));
+jest.mock('../e2e/helpers/shared-app', () => ({}));
+jest.mock('../e2e/helpers/policy', () => ({ removePolicy: () => Promise.reject(new Error('connection refused')) }));
+
+const RUN: Run = { name: 'unit test', target: 'nats-2.15', file: 'x.test.ts', needs: ['s3'], isSmoke: false };
+
+const exitWith = (status: number) => jest.mocked(spawnSync).mockReturnValue({ status, stdout: '' } as any);
+
+afterAll(() => rmSync(logOf(RUN), { force: true }));
+
+describe('a round on a cluster', () => {
+  test('gets the failure of a file although the cluster can\'t be repaired', async () => {
+    const copy = await FrozenCopy.of([]);
+    exitWith(1);
+
+    expect((await copy.execute(RUN, 1)).failed).toHaveLength(1);
+    await expect(copy.prepare(RUN)).rejects.toThrow('connection refused');
+    await copy.close();
+  });
+});

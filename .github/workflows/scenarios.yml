@@ -21,7 +21,9 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: ./.github/actions/kind
       - uses: mamba-org/setup-micromamba@v2
-      - run: echo '{}' > test/e2e/record.json && .ci/suite --minutes 300 --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: echo '{}' > test/e2e/record.json && .ci/suite --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+        # with --minutes, a shard would pass without the files that didn't fit
+        timeout-minutes: 300
       - uses: actions/upload-artifact@v4
         if: always()
         with:

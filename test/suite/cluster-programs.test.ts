@@ -47,3 +47,12 @@ describe('the images of a series', () => {
       .toEqual(['mysql', 'apps/shop/shop-api.image', 'apps/blog/blog.image'].map((name) => `tool images ${name}`));
   });
 });
+
+test.each([
+  ['power', {}, 3],
+  ['kubelet', { CONTEXT: 'other' }, 3],
+  ['rabbitmq-4.4', { CLUSTER_TOOL: 'tool' }, 3],
+  ['s3', { CLUSTER_TOOL: 'false' }, 1],
+])('.ci/provide %s with %j exits with %d', (need, variables, status) => {
+  expect(withMocks(`provide ${need}`, variables).status).toBe(status);
+});

@@ -24,4 +24,17 @@ describe('a round on a cluster', () => {
     await expect(copy.prepare(RUN)).rejects.toThrow('connection refused');
     await copy.close();
   });
+
+  test.each([
+    [1, 'has failed', ['s3']],
+    [3, 'isn\'t supported here', []],
+  ])('takes the exit code %d of .ci/provide for "%s"', async (status, reason, failed) => {
+    const [copy, log] = [await FrozenCopy.of([]), jest.spyOn(console, 'log').mockImplementation()];
+    exitWith(status);
+
+    expect([await copy.prepare(RUN), copy.needs.failed]).toEqual([false, failed]);
+    expect(log).toHaveBeenCalledWith(expect.stringContaining(reason));
+    log.mockRestore();
+    await copy.close();
+  });
 });

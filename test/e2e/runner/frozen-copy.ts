@@ -36,7 +36,7 @@ export class FrozenCopy {
   /** The last run, if it has failed. The repair can fail or take long, so it waits until the result is recorded. */
   private unrepaired?: Run;
 
-  private constructor(private readonly folder: string, private readonly nodes: string[], private readonly needs: Needs) {}
+  private constructor(private readonly folder: string, private readonly nodes: string[], readonly needs: Needs) {}
 
   async prepare(run: Run): Promise<boolean> {
     await this.repairCluster();

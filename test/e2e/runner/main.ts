@@ -46,7 +46,8 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
   }).finally(() => copy.close());
   const failures = obtained.filter(({ failed }) => failed.length).length;
   console.log(`${obtained.length} of ${runs.length} files have run, and ${failures} have failed`);
-  return failures === 0 && (obtained.length > 0 || runs.length === 0);
+  copy.needs.failed.forEach((need) => console.log(`".ci/provide ${need}" has failed`));
+  return failures + copy.needs.failed.length === 0 && (obtained.length > 0 || runs.length === 0);
 }
 
 async function main(): Promise<boolean> {

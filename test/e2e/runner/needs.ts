@@ -4,8 +4,14 @@ import { ROOT, Run } from './plan';
 
 type Variables = Record<string, string>;
 
+/** The exit code of .ci/provide for a need that this cluster can never have. */
+const UNSUPPORTED = 3;
+
 /** Calls .ci/provide, once for each need. */
 export class Needs {
+  /** The needs that the cluster supports, and whose installation has failed. */
+  readonly failed: string[] = [];
+
   /** The variables of each need, or undefined if it can't be provided. */
   private readonly provided = new Map<string, Variables | undefined>();
 
@@ -15,8 +21,10 @@ export class Needs {
   /** Returns whether the run has all that it needs, and prints why not. */
   provide({ name, needs }: Run): boolean {
     const missing = needs.find((need) => !this.once(need));
-    if (missing) console.log(`${name} is left out, because ".ci/provide ${missing}" has failed`);
-    return !missing;
+    if (!missing) return true;
+    const reason = this.failed.includes(missing) ? 'has failed' : 'isn\'t supported here';
+    console.log(`${name} is left out, because ".ci/provide ${missing}" ${reason}`);
+    return false;
   }
 
   /** Of the needs that have been provided. */
@@ -32,6 +40,7 @@ export class Needs {
         { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
       const variables = Object.fromEntries([...stdout.matchAll(/^(\w+)=(.*)$/gm)].map((match) => match.slice(1)));
       this.provided.set(need, status === 0 ? variables : undefined);
+      if (status !== 0 && status !== UNSUPPORTED) this.failed.push(need);
     }
     return this.provided.get(need);
   }

@@ -5,7 +5,7 @@ import { Inputs } from '../e2e/runner/inputs';
 import { originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
 import { ROOT, Run, plan } from '../e2e/runner/plan';
-import { Results, following, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
+import { Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
 import { due, round } from '../e2e/runner/round';
 import { inFolder } from '../output';
 
@@ -28,6 +28,14 @@ describe('the result of a file', () => {
     ['failed', undefined],
   ])('is "%s" for %j', (state, json) => {
     expect(stateOf({ ...PASSED, ...outcomeOf(json) })).toBe(state);
+  });
+
+  test.each([
+    [true, report(true, ['pending'])],
+    [false, report(true, ['pending'], ['passed'])],
+    [false, report(true, ['pending', 'x (not applicable: y)'])],
+  ])('is wholly skipped: %s for %j', (expected, json) => {
+    expect(isSkipped(outcomeOf(json))).toBe(expected);
   });
 
   test('stays flaky with other inputs too, until the cause is named', () => {

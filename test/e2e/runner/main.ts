@@ -7,7 +7,7 @@ import { listing } from './listing';
 import { isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
 import { Run, plan } from './plan';
-import { Results, STATES, readRecord, stateOf, withCause, writeRecord } from './record';
+import { Results, STATES, isSkipped, readRecord, stateOf, withCause, writeRecord } from './record';
 import { due, round } from './round';
 import { select, shardOf } from './select';
 
@@ -45,9 +45,10 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
     },
   }).finally(() => copy.close());
   const failures = obtained.filter(({ failed }) => failed.length).length;
-  console.log(`${obtained.length} of ${runs.length} files have run, and ${failures} have failed`);
+  const ran = obtained.filter((result) => !isSkipped(result)).length;
+  console.log(`${ran} of ${runs.length} files have run, and ${failures} have failed`);
   copy.needs.failed.forEach((need) => console.log(`".ci/provide ${need}" has failed`));
-  return failures + copy.needs.failed.length === 0 && (obtained.length > 0 || runs.length === 0);
+  return failures + copy.needs.failed.length === 0 && (ran > 0 || runs.length === 0);
 }
 
 async function main(): Promise<boolean> {

@@ -52,6 +52,10 @@ export function outcomeOf(report: any): Outcome {
   };
 }
 
+/** Whether each scenario that applies has lacked a requirement. */
+export const isSkipped = ({ passed, failed, skipped }: Outcome): boolean =>
+  passed + failed.length === 0 && skipped.length > 0;
+
 /** Returns the result that replaces `previous`. */
 export function following(previous: Result | undefined, result: Result): Result {
   const failures = result.failed.map((title) => `${result.commit}: ${title}`);

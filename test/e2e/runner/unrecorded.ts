@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Needs } from './needs';
 import { ROOT, Run, plan, variablesOf } from './plan';
+import { isSkipped, outcomeOf } from './record';
 import { select } from './select';
 
 /** The runs of each call of jest. Those that share an app have one. */
@@ -37,8 +38,14 @@ function main(folder: string): boolean {
     console.log(`running ${batch.map(({ name }) => name).join(', ')}`);
     const env = { ...needs.variablesOf(batch), ...process.env, ...variablesOf(batch) };
     const { status } = spawnSync('node_modules/.bin/jest', options, { cwd: ROOT, env, stdio: 'inherit' });
-    if (status === 0) passed += JSON.parse(readFileSync(report, 'utf8')).numPassedTests;
-    else isFine = false;
+    isFine &&= status === 0;
+    for (const file of status === 0 ? JSON.parse(readFileSync(report, 'utf8')).testResults : []) {
+      const outcome = outcomeOf({ success: true, testResults: [file] });
+      passed += outcome.passed;
+      if (values.testNamePattern || !isSkipped(outcome)) continue;
+      console.log(`nothing has run in ${file.name}: ${outcome.skipped.join('; ')}`);
+      isFine = false;
+    }
   }
   if (isFine && passed === 0) throw new Error('no scenario has run: each lacks a requirement, or has another title');
   return isFine;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { TARGETS, declarationOf } from '../e2e/runner/declaration';
 import { listing } from '../e2e/runner/listing';
-import { ROOT, plan } from '../e2e/runner/plan';
+import { ROOT, plan, variablesOf } from '../e2e/runner/plan';
 import { select, shardOf } from '../e2e/runner/select';
 
 const ALL = plan();
@@ -72,4 +72,8 @@ describe('the selector', () => {
       expect.stringMatching(/^ {4}writes continue/),
     ]);
   });
+});
+
+test.each(['0', '', 'ten'])('no scenario runs with E2E_REPEATS=%s', (repeats) => {
+  expect(() => variablesOf(ALL, repeats)).toThrow('E2E_REPEATS must be a positive integer');
 });

@@ -49,7 +49,9 @@ export function plan(): Run[] {
 }
 
 /** The variables by which ../jest.config.js runs these files, which have one target and one set-up. */
-export function variablesOf(runs: Run[]): Record<string, string> {
+export function variablesOf(runs: Run[], repeats = process.env.E2E_REPEATS ?? '1'): Record<string, string> {
+  // a scenario would pass without its fault
+  if (!/^[1-9]\d*$/.test(repeats)) throw new Error(`E2E_REPEATS must be a positive integer, got '${repeats}'`);
   const [E2E_ENGINE, E2E_SERIES] = runs[0].target.split('-');
   return { E2E_ENGINE, E2E_SERIES, E2E_FILES: runs.map(({ file }) => file).join(','), E2E_SET_UP: runs[0].setUp ?? '' };
 }

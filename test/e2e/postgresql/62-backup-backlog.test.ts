@@ -1,5 +1,5 @@
 // @engines postgresql-18
-// @needs s3 readme postgresql-17
+// @needs s3 prometheus readme postgresql-17
 import { apply, exec, get, waitFor } from '../helpers/cluster';
 import { STORE_SECRET, backupStore, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
 import { alertState } from '../helpers/prometheus';

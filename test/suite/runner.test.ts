@@ -94,11 +94,12 @@ describe('the digest of a run', () => {
     'test/e2e/04-lost-primary.test.ts': 'import { a } from \'./helpers/a\';',
     'test/e2e/helpers/a.ts': 'import \'../../given\'; documentedCommands(\'how-to/used.md\'); read(\'program.py\')',
   };
-  const run = ALL.find(({ name }) => name === 'mysql-8.4 04-lost-primary')!;
+  const run = { ...ALL.find(({ name }) => name === 'mysql-8.4 04-lost-primary')!, setUp: 'real/set-up.ts' };
   const digestWith = (name: string, text: string) => new Inputs(new Map(Object.entries({ ...files, [name]: text }))).digest(run);
 
   test.each([
     ...[...Object.keys(files), 'test/given.ts', 'test/e2e/helpers/program.py', 'docs/how-to/used.md', 'test/e2e/series/mysql-8.4.image',
+      'test/e2e/real/set-up.ts', 'test/e2e/helpers/before-each-file.ts', 'package-lock.json',
       'lib/engines/mysql/config.ts', 'lib/programs/cdk8s_patterns/common/x.py', 'apps/blog/blog.ts'].map((name) => [name, true] as const),
     ...['lib/engines/valkey/config.ts', 'lib/programs/cdk8s_patterns/postgresql/x.py', 'test/e2e/05-partition.test.ts', 'docs/how-to/other.md',
       'test/e2e/record.json'].map((name) => [name, false] as const),

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { ROOT, Run } from './plan';
 
 const ENGINE_FOLDER = /^lib\/(?:engines|programs\/cdk8s_patterns)\/(postgresql|mysql|rabbitmq|valkey)\//;
-/** What every run reads: the library with its default images, the example apps, and the suite's set-up and load. */
-const COMMON = /^(lib|apps|imports|test\/e2e\/load)\/|^test\/e2e\/helpers\/set-up/;
+/** What every run reads: the library with its default images and dependencies, the example apps, and the suite's set-up and load. */
+const COMMON = /^(lib|apps|imports|test\/e2e\/load)\/|^test\/e2e\/helpers\/(set-up|before-each-file|tear-down)|^package-lock/;
 
 /** The files of a checkout, as they were at one moment. */
 export class Inputs {
@@ -23,7 +23,7 @@ export class Inputs {
   constructor(readonly files: Map<string, string>) {}
 
   /** It changes with the files that the run reads, but not with other scenarios or with engines that it doesn't start. */
-  digest({ file, needs, target }: Run): string {
+  digest({ file, needs, target, setUp }: Run): string {
     // the example of RabbitMQ has a database
     const engines = [...needs.map((need) => need.split('-')[0]), ...target.startsWith('rabbitmq') ? ['postgresql'] : []];
     const isUsed = (name: string): boolean => engines.includes(ENGINE_FOLDER.exec(name)?.[1] ?? engines[0]);
@@ -31,6 +31,7 @@ export class Inputs {
     const isProvided = (name: string): boolean => needs.includes(name) || folders.some((folder) => name.startsWith(folder));
     const common = [...this.files.keys()].filter((name) => (COMMON.test(name) && isUsed(name)) || isProvided(name));
     const names = new Set([`test/e2e/${file}`, `test/e2e/series/${target}.image`, ...common]);
+    if (setUp) names.add(`test/e2e/${setUp}`);
     for (const name of names) {
       if (name.startsWith('test/')) this.namedBy(name).filter(isUsed).forEach((named) => names.add(named));
     }

@@ -61,7 +61,7 @@ describe('the selector', () => {
     expect(() => select(ALL, words)).toThrow(`nothing is selected by '${idle}':`);
   });
 
-  test.each(['0/2', '3/2', 'x', '2/9999'])('refuses the shard %s', (shard) => {
+  test.each(['0/2', '1/0', '3/2', 'x', '2/9999'])('refuses the shard %s', (shard) => {
     expect(() => shardOf(ALL, shard)).toThrow('--shard must be like 2/8');
   });
 

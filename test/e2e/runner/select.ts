@@ -28,6 +28,8 @@ export function select(runs: Run[], words: string[]): Run[] {
 export function shardOf(runs: Run[], shard = '1/1'): Run[] {
   const [number, shards] = shard.split('/').map(Number);
   const part = runs.filter((_, index) => Math.floor(index * shards / runs.length) === number - 1);
-  if (part.length === 0) throw new Error(`--shard must be like 2/8 and select a file, got '${shard}'`);
+  if (part.length === 0 || number > shards) {
+    throw new Error(`--shard must be like 2/8 and select a file, got '${shard}'`);
+  }
   return part;
 }

@@ -121,7 +121,7 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
   mkdirSync(join(folder, 'test/e2e'), { recursive: true });
   const [before, after] = ['record.json', 'new.ts'].map((name) => {
     writeFileSync(join(folder, 'test/e2e', name), '');
-    return originOf(folder);
+    return originOf(folder, {});
   });
 
   expect(after).toEqual({ version: '2.0.0', commit: `${before.commit}-dirty` });
@@ -156,4 +156,10 @@ describe('"What is tested"', () => {
       '| series | during the development of | passed | of these, with uncommitted changes |', '|---|---|---|---|', '| postgresql-16 | 1.0.0 | 1 | 0 |',
     ].join('\n'));
   });
+});
+
+(IS_CHECKOUT ? test : test.skip)('a result has the settings that change a scenario, and no others', () => {
+  const env = { E2E_PER_SECOND: '20', E2E_MYSQL_IMAGE: 'mysql:9', E2E_NAMESPACE: 'mine', E2E_CLUSTER: '/a/path' };
+
+  expect(originOf(ROOT, env).settings).toEqual(['E2E_MYSQL_IMAGE=mysql:9', 'E2E_PER_SECOND=20']);
 });

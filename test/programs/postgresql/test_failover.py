@@ -200,6 +200,14 @@ SCALED_DOWN = {
 
 
 class FailoverCandidate(unittest.TestCase):
+    def test_is_the_last_primary_behind_an_old_timeline_only_if_no_member_can_be_newer(self):
+        old = member(timeline=4, position=900)
+        for third, is_chosen in ((EMPTY, True), (STANDBY, True), (None, False), (STARTING, False),
+                                 (member(idle=False), False), (member(position=201), False), (member(timeline=6), False)):
+            with self.subTest(third):
+                found = without_leader(STANDBY, old, third, last_primary='orders-0')
+                self.assertEqual(is_chosen, failover.next_step(want(), found) == candidate(0))
+
     def test_removed_members_are_only_required_if_they_may_have_writes_that_others_lack(self):
         for title, (found, step) in SCALED_DOWN.items():
             with self.subTest(title):

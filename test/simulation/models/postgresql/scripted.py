@@ -122,6 +122,18 @@ def asynchronous_primary_returns_behind_an_old_timeline(stage: Stage) -> Waits:
     stage.cluster.stop(primary(stage).pod, clean=True, back_off=OUTAGE_SECONDS)
 
 
+def last_primary_returns_behind_an_old_timeline(stage: Stage) -> Waits:
+    """The old primary is still a voter, and the only other member with the new timeline loses its volume."""
+    yield from settle(stage, 0)
+    primary(stage).server.append(BULK_BYTES)
+    kill(stage, primary(stage), seconds=60)
+    yield lambda: stage.model.primary()
+    [other] = [replica for replica in replicas(stage) if replica.name != stage.member(0)]
+    commit(stage, other)
+    stage.fault('lost_claim', on=other.name)
+    stage.cluster.stop(primary(stage).pod, clean=True, back_off=OUTAGE_SECONDS)
+
+
 def primary_without_its_label(stage: Stage) -> Waits:
     yield from settle(stage, 0)
     stage.cut(stage.member(0), 'api')
@@ -283,6 +295,7 @@ SCRIPTS = [
     Script(asynchronous_primary_is_removed, {'durability': 'best-effort'}, manual=('scale up',)),
     Script(asynchronous_primary_returns_behind_an_old_timeline, {'durability': 'best-effort'},
            allowances=('a failover without synchronous replication',)),
+    Script(last_primary_returns_behind_an_old_timeline),
     Script(primary_without_its_label),
     Script(scale_down_to_a_member_that_cannot_follow),
     Script(reverted_scale_down_without_a_successor),

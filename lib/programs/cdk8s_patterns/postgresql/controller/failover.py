@@ -29,7 +29,7 @@ from .member_problem import describe
 
 def next_step(want: Want, seen: Seen) -> Step:
     """Returns the next step for a cluster without a primary. A pure function."""
-    elected = interrupted_promotion(seen) or blocked_last_primary(seen)
+    elected = interrupted_promotion(seen) or blocked_last_primary(want, seen)
     if elected and not any(rule(want, seen) for rule in (no_primary, lock_expired, not_paused)):
         return 'failover', elected
     for rule in RULES:
@@ -50,10 +50,14 @@ def interrupted_promotion(seen: Seen) -> Optional[str]:
     return elected if elected in names(seen, lambda member: member['idle']) else None
 
 
-def blocked_last_primary(seen: Seen) -> Optional[str]:
-    """Without a sync state, returns the last primary if Patroni won't elect it, because a member has more WAL on an older timeline."""
+def blocked_last_primary(want: Want, seen: Seen) -> Optional[str]:
+    """Returns the last primary if Patroni won't elect it, because a member has more WAL on an older timeline."""
     members, name = responding(seen['members']), seen['last_primary']
-    if seen['sync']['leader'] or name not in members or not members[name]['idle']:
+    if seen['sync']['leader'] not in (None, name) or name not in members or not members[name]['idle']:
+        return None
+    # if its volume is an old copy, a member whose position is unknown may have writes that it lacks
+    is_moving = names(seen, lambda member: not (member['idle'] or member['empty']))
+    if seen['sync']['leader'] and (is_moving or all_respond(want, seen) or receivers_respond(want, seen)):
         return None
     timeline, position = members[name]['timeline'] or 0, members[name]['position'] or 0
     has_newer = names(seen, lambda member: (member['timeline'] or 0, member['position'] or 0) > (timeline, position))

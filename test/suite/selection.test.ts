@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { TARGETS, declarationOf } from '../e2e/runner/declaration';
 import { listing } from '../e2e/runner/listing';
-import { ROOT, plan, variablesOf } from '../e2e/runner/plan';
+import { ROOT, plan, sourceOf, variablesOf } from '../e2e/runner/plan';
 import { select, shardOf } from '../e2e/runner/select';
 
 const ALL = plan();
@@ -29,6 +29,18 @@ describe('the declaration of a file', () => {
     ['// @engines main\n// @needs(mysql-8.4) s3', 'x has the unknown tag @needs(mysql-8.4):'],
   ])('is refused as %j', (source, message) => {
     expect(() => declarationOf('x', source)).toThrow(message);
+  });
+
+  test.each([
+    ['s3', /HAS_STORE|scenarioWithStore|installStoreSecret/],
+    ['prometheus', /HAS_PROMETHEUS|alertState/],
+    ['snapshots', /HAS_SNAPSHOTS|SHARED_CLASS/],
+    ['postgresql-18', /PostgresVersion\.V18/],
+  ])('has the need %s if the file uses it', (need, use) => {
+    const declaring = ALL.filter(({ needs }) => needs.includes(need)).map(({ file }) => file);
+
+    expect(ALL.map(({ file }) => file).filter((file) => !declaring.includes(file) && use.test(sourceOf(file))))
+      .toEqual([]);
   });
 
   test('names a set-up that exists', () => {

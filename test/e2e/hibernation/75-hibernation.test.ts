@@ -1,5 +1,6 @@
 // @engines main
-// @needs(postgresql-18) readme postgresql-17
+// @needs(postgresql-18) s3 readme postgresql-17
+// @needs(mysql-9.7) s3
 // @set-up real/set-up.ts
 import { Size } from 'cdk8s';
 import { ClaimRetention } from '../../../lib';

@@ -1,5 +1,5 @@
 // @engines postgresql-17
-// @needs snapshots cert-manager prometheus cloudnative-pg
+// @needs snapshots cert-manager prometheus cloudnative-pg postgresql-18
 // @set-up real/set-up.ts
 import { readFileSync } from 'node:fs';
 import { App, Chart, Duration, Size } from 'cdk8s';

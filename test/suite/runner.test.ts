@@ -70,6 +70,21 @@ describe('a round', () => {
     expect(due(runsOf(results), results, () => 'now').map(({ name }) => name)).toEqual(['failed', 'never', 'stale', 'partial']);
   });
 
+  test('records a scenario that has failed before the end of the time', async () => {
+    const [results, save] = [{ stopped: PASSED }, jest.fn()];
+    const origin = { version: '1.0.0', commit: 'd' };
+    let time = 0;
+    const execute = async (_: Run, seconds: number) => {
+      time += seconds;
+      return outcomeOf(undefined, '\n--- failed: 3 rows are lost\n');
+    };
+
+    await round(runsOf(results), results, 150,
+      { origin, digest: () => 'now', now: () => time, prepare: async () => true, execute, save });
+
+    expect(save.mock.calls.map(([, result]) => stateOf(result))).toEqual(['failed']);
+  });
+
   test('starts nothing that doesn\'t fit or lacks a need, and records nothing that its end has stopped', async () => {
     const results = { first: PASSED, long: { ...PASSED, seconds: 900 }, unprovided: PASSED, second: PASSED, stopped: PASSED, late: PASSED };
     const [started, save] = [[] as unknown[], jest.fn()];
@@ -77,7 +92,7 @@ describe('a round', () => {
     const execute = async ({ name }: Run, seconds: number) => {
       started.push([name, seconds]);
       time += Math.min(seconds, 200);
-      return FAILED;
+      return seconds < 200 ? outcomeOf(undefined) : FAILED;
     };
 
     await round(runsOf(results), results, 550,

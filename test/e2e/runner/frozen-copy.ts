@@ -57,7 +57,8 @@ export class FrozenCopy {
     spawnSync('node_modules/.bin/jest', ['--config=test/e2e/jest.config.js', '--forceExit', '--json', `--outputFile=${report}`],
       { cwd: this.folder, env, stdio: ['ignore', log, log], timeout: Math.ceil(Math.min(seconds, MAX_FILE_SECONDS)) * 1000 });
     closeSync(log);
-    const outcome = outcomeOf(existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined);
+    const json = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined;
+    const outcome = outcomeOf(json, readFileSync(logOf(run), 'utf8'));
     this.app = !run.setUp && !outcome.failed.length ? run.target : undefined;
     if (outcome.failed.length) this.unrepaired = run;
     const pauses = readPauses(E2E_PAUSE_LOG);

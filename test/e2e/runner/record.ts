@@ -40,14 +40,18 @@ export function stateOf(result: Result | undefined, digest?: string): State {
   return result.passed ? 'passed' : 'not applicable';
 }
 
-/** `report` is jest's JSON, which is missing if jest was stopped or its set-up has failed. */
-export function outcomeOf(report: any): Outcome {
+/** The failure of a file in which no scenario has failed. */
+export const UNFINISHED = 'its set-up or clean-up, or its time limit';
+
+/** `report` is jest's JSON, which is missing if jest was stopped or its set-up has failed. `log` is its output. */
+export function outcomeOf(report: any, log = ''): Outcome {
   const scenarios: { status: string; title: string }[] = report?.testResults.flatMap((file: any) => file.assertionResults) ?? [];
   const titles = (...statuses: string[]): string[] => scenarios.filter(({ status }) => statuses.includes(status)).map(({ title }) => title);
-  const failed = titles('failed');
+  // helpers/scenario.ts prints a failure at once
+  const failed = !report && /^--- failed: /m.test(log) ? ['a scenario, before the file was stopped'] : titles('failed');
   return {
     passed: titles('passed').length,
-    failed: failed.length || report?.success ? failed : ['its set-up or clean-up, or its time limit'],
+    failed: failed.length || report?.success ? failed : [UNFINISHED],
     skipped: titles('pending', 'skipped', 'todo').filter((title) => !title.includes('(not applicable: ')),
   };
 }

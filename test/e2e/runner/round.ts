@@ -1,6 +1,6 @@
 import { Origin } from './origin';
 import { Run } from './plan';
-import { Outcome, Result, Results, STATES, following, stateOf } from './record';
+import { Outcome, Result, Results, STATES, UNFINISHED, following, stateOf } from './record';
 
 /** Expected of a file that has no result yet. */
 const UNKNOWN_SECONDS = 240;
@@ -25,7 +25,10 @@ export function due(runs: Run[], results: Results, digest: (run: Run) => string)
     .sort((a, b) => isPartial(a) - isPartial(b) || a.rank - b.rank).map(({ run }) => run);
 }
 
-/** Runs those that fit into the time, and returns their results. A file that the end of the time stops keeps its previous result. */
+/**
+ * Runs those that fit into the time, and returns their results.
+ * A file that the end of the time stops keeps its previous result, unless a scenario has already failed.
+ */
 export async function round(runs: Run[], results: Results, seconds: number, outside: Surroundings): Promise<Result[]> {
   const [end, obtained] = [outside.now() + seconds, [] as Result[]];
   for (const run of runs) {
@@ -33,7 +36,7 @@ export async function round(runs: Run[], results: Results, seconds: number, outs
     if (!fits() || !await outside.prepare(run) || !fits()) continue;
     const began = outside.now();
     const outcome = await outside.execute(run, end - began);
-    if (outside.now() >= end) break;
+    if (outside.now() >= end && outcome.failed.includes(UNFINISHED)) break;
     const measured = { seconds: Math.round(outside.now() - began), ...outside.origin, digest: outside.digest(run) };
     const result = following(results[run.name], { ...outcome, ...measured });
     obtained.push(result);

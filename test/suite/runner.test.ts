@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { alertState } from '../e2e/helpers/prometheus';
 import { Inputs } from '../e2e/runner/inputs';
 import { originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
@@ -36,6 +37,12 @@ describe('the result of a file', () => {
     [false, report(true, ['pending', 'x (not applicable: y)'])],
   ])('is wholly skipped: %s for %j', (expected, json) => {
     expect(isSkipped(outcomeOf(json))).toBe(expected);
+  });
+
+  test('is no pass if a scenario has left out an alert', async () => {
+    const outcome = outcomeOf(report(true, ['passed']), `e2e 62: ${await alertState('Backlog', 'firing')}`);
+
+    expect(stateOf({ ...PASSED, ...outcome })).toBe('never run');
   });
 
   test('stays flaky with other inputs too, until the cause is named', () => {

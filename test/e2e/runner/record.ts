@@ -49,10 +49,13 @@ export function outcomeOf(report: any, log = ''): Outcome {
   const titles = (...statuses: string[]): string[] => scenarios.filter(({ status }) => statuses.includes(status)).map(({ title }) => title);
   // helpers/scenario.ts prints a failure at once
   const failed = !report && /^--- failed: /m.test(log) ? ['a scenario, before the file was stopped'] : titles('failed');
+  // helpers/prometheus.ts lets a scenario continue without its alert
+  const unchecked = log.match(/\w+ isn't checked without \w+/g) ?? [];
   return {
     passed: titles('passed').length,
     failed: failed.length || report?.success ? failed : [UNFINISHED],
-    skipped: titles('pending', 'skipped', 'todo').filter((title) => !title.includes('(not applicable: ')),
+    skipped: titles('pending', 'skipped', 'todo').filter((title) => !title.includes('(not applicable: '))
+      .concat(unchecked),
   };
 }
 

@@ -25,6 +25,16 @@ describe('a round on a cluster', () => {
     await copy.close();
   });
 
+  test('ignores E2E_KEEP', async () => {
+    const [copy, env] = [await FrozenCopy.of([]), jest.replaceProperty(process, 'env', { E2E_KEEP: '1' })];
+    exitWith(1);
+
+    await copy.execute(RUN, 1).finally(() => env.restore());
+
+    expect(jest.mocked(spawnSync).mock.lastCall![2]!.env).not.toHaveProperty('E2E_KEEP');
+    await expect(copy.close()).rejects.toThrow('connection refused');
+  });
+
   test.each([
     [1, 'has failed', ['s3']],
     [3, 'isn\'t supported here', []],

@@ -184,4 +184,5 @@ describe('"What is tested"', () => {
   const env = { E2E_PER_SECOND: '20', E2E_MYSQL_IMAGE: 'mysql:9', E2E_NAMESPACE: 'mine', E2E_CLUSTER: '/a/path' };
 
   expect(originOf(ROOT, env).settings).toEqual(['E2E_MYSQL_IMAGE=mysql:9', 'E2E_PER_SECOND=20']);
+  expect(originOf(ROOT, { E2E_CLI: 'old.js', E2E_MEMBERS: '1' }).settings).toHaveLength(2);
 });

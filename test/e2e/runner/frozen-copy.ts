@@ -51,7 +51,9 @@ export class FrozenCopy {
 
   async execute(run: Run, seconds: number): Promise<Outcome> {
     const E2E_PAUSE_LOG = join(this.folder, 'pauses.jsonl');
-    const env = { ...DEFAULTS, ...this.needs.variablesOf([run]), ...process.env, ...variablesOf([run]), E2E: 'suite', E2E_PAUSE_LOG };
+    // with a kept app, 01 would check no start, and a file would leave its changes to the next one
+    const { E2E_KEEP: _, ...inherited } = process.env;
+    const env = { ...DEFAULTS, ...this.needs.variablesOf([run]), ...inherited, ...variablesOf([run]), E2E: 'suite', E2E_PAUSE_LOG };
     const [report, log] = [join(this.folder, 'report.json'), openSync(logOf(run), 'w')];
     for (const file of [report, E2E_PAUSE_LOG]) rmSync(file, { force: true });
     spawnSync('node_modules/.bin/jest', ['--config=test/e2e/jest.config.js', '--forceExit', '--json', `--outputFile=${report}`],

@@ -7,7 +7,8 @@ import { ROOT } from './plan';
 const OUTPUTS = ['test/e2e/record.json', 'docs/reference/what-is-tested.md'];
 
 /** The variables that change what a scenario shows. */
-const SETTINGS = /^E2E_(REPEATS|PER_SECOND|MAX_REQUESTS|BUSY|STORE_OUTAGE_SECONDS|MEBIBYTES|BEFORE|\w+_IMAGE)$/;
+const SETTINGS =
+  /^E2E_(CLI|MEMBERS|REPEATS|PER_SECOND|MAX_REQUESTS|BUSY|STORE_OUTAGE_SECONDS|MEBIBYTES|BEFORE|\w+_IMAGE)$/;
 
 /** The code and the settings that a result is from. */
 export interface Origin {

@@ -52,6 +52,8 @@ test.each([
   ['power', {}, 3],
   ['kubelet', { CONTEXT: 'other' }, 3],
   ['rabbitmq-4.4', { CLUSTER_TOOL: 'tool' }, 3],
+  ['kubelet', { E2E_CLUSTER: 'false' }, 1],
+  ['readme', { E2E_CLUSTER: 'false' }, 1],
   ['s3', { CLUSTER_TOOL: 'false' }, 1],
 ])('.ci/provide %s with %j exits with %d', (need, variables, status) => {
   expect(withMocks(`provide ${need}`, variables).status).toBe(status);

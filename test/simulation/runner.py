@@ -115,6 +115,8 @@ def main() -> bool:
     parser.add_argument('--traces', action='store_true', help='the digest covers the traces too')
     parser.add_argument('--checks', action='store_true')
     options = parser.parse_args()
+    if options.seeds is not None and (not options.seeds or options.checks or not options.engine):
+        parser.error('--seeds needs an engine and a range with at least one seed, and excludes --checks')
     if options.checks or not options.engine:
         return checks.run([options.engine] if options.engine else checks.ENGINES)
     # with the default, a quarter of the time goes to collections

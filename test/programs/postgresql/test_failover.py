@@ -208,6 +208,14 @@ class FailoverCandidate(unittest.TestCase):
                 found = without_leader(STANDBY, old, third, last_primary='orders-0')
                 self.assertEqual(is_chosen, failover.next_step(want(), found) == candidate(0))
 
+    def test_is_not_the_last_primary_behind_an_old_timeline_while_writes_may_be_elsewhere(self):
+        removed = {'leader': 'orders-0', 'standbys': ['orders-1', 'orders-2', 'orders-3'], 'quorum': 1}
+        for third, changes in ((EMPTY, {'sync': removed}), (EMPTY, {'sync': ALONE, 'receivers': ['orders-3']}),
+                               (STANDBY, {'forked': ['orders-2']}), (member(system='8'), {})):
+            with self.subTest(changes):
+                found = without_leader(STANDBY, member(timeline=4, position=900), third, last_primary='orders-0', **changes)
+                self.assertEqual('wait', failover.next_step(want(), found)[0])
+
     def test_removed_members_are_only_required_if_they_may_have_writes_that_others_lack(self):
         for title, (found, step) in SCALED_DOWN.items():
             with self.subTest(title):

@@ -32,13 +32,12 @@ class Store(patroni_state.Store):
         self.versions.append(metadata['resourceVersion'])
 
 
-def promote(store, *of_voter, terminating=(), declared=3):
+def promote(store, *of_voter, declared=3):
     """orders-1 is at 200 on timeline 2. orders-2 gives these responses, and repeats the last."""
     responses = itertools.chain(of_voter, itertools.repeat(of_voter[-1] if of_voter else standby(200, 200)))
     status = {'localhost': lambda: standby(200, 200), 'ip-2': lambda: next(responses)}
-    pods = {'orders-%d' % i: {'metadata': {'deletionTimestamp': 'now'} if i in terminating else {}} for i in range(3)}
     with tempfile.TemporaryDirectory() as data, mock.patch.object(pre_promote.time, 'sleep') as sleep, \
-            mock.patch.multiple(pre_promote.peers, pods=lambda _: pods, declared_members=lambda _: declared), \
+            mock.patch.object(pre_promote.peers, 'declared_members', lambda _: declared), \
             mock.patch.multiple(pre_promote.neighbours, store=lambda _: store, status=lambda host: status[host]()), \
             mock.patch.object(pre_promote.peers, 'see', lambda _: mock.Mock(addresses={'orders-0': 'ip-0', 'orders-2': 'ip-2'})):
         Path(data, 'pg_wal').mkdir()
@@ -71,17 +70,15 @@ class Record(unittest.TestCase):
         self.assertRaisesRegex(pre_promote.Refusal, 'lost the leader lock', promote, store)
         self.assertEqual([], store.versions)
 
-    def test_is_not_written_while_all_members_stop(self):
-        for declared in (3, 0, None):
-            store = Store()
-            with self.assertRaisesRegex(pre_promote.Refusal, 'all members are stopping'):
-                promote(store, terminating=(0, 1, 2), declared=declared)
-            self.assertEqual([], store.versions)
+    def test_is_not_written_when_the_statefulset_is_scaled_to_zero(self):
+        store = Store()
+        self.assertRaisesRegex(pre_promote.Refusal, 'all members are stopping', promote, store, declared=0)
+        self.assertEqual([], store.versions)
 
-    def test_is_written_while_a_member_stays_or_is_removed(self):
-        for terminating, declared in (((0, 2), 3), ((0, 1), 3), ((), None), ((0, 1, 2), 2)):
+    def test_is_written_during_a_scale_down_and_without_a_statefulset(self):
+        for declared in (1, None):
             store = Store()
-            promote(store, terminating=terminating, declared=declared)
+            promote(store, declared=declared)
             self.assertEqual(['of sync', 'of config'], store.versions)
 
     def test_is_needed_for_the_hook_to_succeed(self):

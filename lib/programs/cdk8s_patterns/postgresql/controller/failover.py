@@ -55,13 +55,20 @@ def blocked_last_primary(want: Want, seen: Seen) -> Optional[str]:
     members, name = responding(seen['members']), seen['last_primary']
     if seen['sync']['leader'] not in (None, name) or name not in members or not members[name]['idle']:
         return None
-    # if its volume is an old copy, a member whose position is unknown may have writes that it lacks
-    is_moving = names(seen, lambda member: not (member['idle'] or member['empty']))
-    if seen['sync']['leader'] and (is_moving or all_respond(want, seen) or receivers_respond(want, seen)):
+    if seen['sync']['leader'] and not can_compare_all(want, seen):
         return None
     timeline, position = members[name]['timeline'] or 0, members[name]['position'] or 0
     has_newer = names(seen, lambda member: (member['timeline'] or 0, member['position'] or 0) > (timeline, position))
     return name if not has_newer and names(seen, lambda member: (member['position'] or 0) > position) else None
+
+
+def can_compare_all(want: Want, seen: Seen) -> bool:
+    """Whether the positions show every write that still exists. The last primary's volume may be an old copy."""
+    members = responding(seen['members'])
+    with_data = [member for member in members.values() if not member['empty']]
+    return (set(seen['sync']['standbys']) <= set(members)
+            and all(member['idle'] for member in with_data) and len({member['system'] for member in with_data}) == 1
+            and not any(rule(want, seen) for rule in (all_respond, receivers_respond, one_branch)))
 
 
 def no_primary(want: Want, seen: Seen) -> Optional[str]:

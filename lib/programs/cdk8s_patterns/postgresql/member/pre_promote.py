@@ -13,7 +13,6 @@ from pathlib import Path
 from ...common import logger
 from ...common.retries import retry
 from ...engine.member import peers
-from ...engine.scale_down import is_scaled_down
 from ..patroni_state import LAST_PRIMARY, PROMOTING, Store, Sync, parse_config, parse_history, parse_sync, positions
 from . import neighbours
 
@@ -44,7 +43,9 @@ def record(me: str, data: str) -> None:
         raise OSError('the configuration is missing')
     sync = store.metadata('sync')
     check_restarted_voters(me, parse_sync(sync.get('annotations', {})))
-    check_full_shutdown(me)
+    if peers.declared_members(me) == 0:
+        # it could stop between the record and the promotion, and Patroni would wait for a timeline that no member has
+        raise Refusal('all members are stopping')
     # after the other reads: the records of a later holder make the writes fail
     if store.annotations('leader').get('leader') != me:
         raise Refusal('it has lost the leader lock')
@@ -71,16 +72,6 @@ def record_timeline(store: Store, me: str, ending: int, metadata: dict) -> None:
     earlier = [line for line in parse_history(metadata['annotations']) if line[0] < ending]
     history = json.dumps([*earlier[-MAX_HISTORY_LINES:], [ending, 0, PROMOTING]], separators=(',', ':'))
     store.patch_config_map('config', {'history': history, LAST_PRIMARY: me}, resourceVersion=metadata['resourceVersion'])
-
-
-def check_full_shutdown(me: str) -> None:
-    """When all members stop, a replica can take the released lock, and stop between the record and its promotion.
-    Patroni would then wait for a timeline that no member has. Removed members still need a successor."""
-    pods = peers.pods(me)
-    if me in pods and all('deletionTimestamp' in pod['metadata'] for pod in pods.values()):
-        declared = peers.declared_members(me)
-        if not any(is_scaled_down(name, declared) for name in pods):
-            raise Refusal('all members are stopping')
 
 
 def check_restarted_voters(me: str, sync: Sync) -> None:

@@ -6,8 +6,8 @@ export async function expectDetected(guarantee: string, check: () => unknown): P
   try {
     await check();
   } catch (error) {
-    // an inconclusive run detects nothing
-    if ((error as Error).message.startsWith('inconclusive:')) throw error;
+    // an inconclusive run detects nothing, and neither does a check that couldn't run
+    if (error instanceof TypeError || /^(inconclusive:|kubectl )/.test((error as Error).message)) throw error;
     // eslint-disable-next-line no-control-regex -- jest colours its messages
     failure = (error as Error).message.replace(/\x1b\[\d+m/g, '').split('\n').filter((line) => line.trim()).join(' | ').slice(0, 300);
   }

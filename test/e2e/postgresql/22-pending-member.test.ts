@@ -18,7 +18,7 @@ describe('a member that can\'t be scheduled, because another one with a new volu
   beforeAll(async () => {
     await spreadMembers();
     await applyShop({ hostSpread: HostSpread.REQUIRED });
-    await settled();
+    await rolled();
     ledger = await Ledger.open();
   });
 

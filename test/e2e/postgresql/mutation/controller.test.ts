@@ -3,7 +3,7 @@
 import { HostSpread } from '../../../../lib';
 import { expectRecovery, killAll, standbysFirst } from '../../helpers/kill-all';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
-import { restore, settled } from '../../helpers/engine';
+import { restore, rolled, settled } from '../../helpers/engine';
 import { Ledger } from '../../helpers/ledger';
 import { scenario } from '../../helpers/scenario';
 import { applyShop } from '../../helpers/shop';
@@ -62,8 +62,9 @@ describe('mutation of scenarios 12, 13 and 22: no controller', () => {
   });
 
   scenario('detects a member that can\'t be scheduled', async () => {
+    await spreadMembers();
     await applyShop({ hostSpread: HostSpread.REQUIRED });
-    await settled();
+    await rolled();
     await expectPasses('with the controller: pending member', await pending(ledger));
     await withoutController();
     await expectDetected('no controller: pending member', await pending(ledger));

@@ -11,6 +11,10 @@ runs:
         sudo sysctl fs.inotify.max_user_watches=524288 fs.inotify.max_user_instances=512
         sudo apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true
         npm ci
+    # a runner promises 14 GB of disk, and each node keeps its own copy of each image
+    - if: runner.environment == 'github-hosted'
+      shell: bash
+      run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
     # up to 0.32, kindnet enforces NetworkPolicies within 100m of CPU, which stalls connections
     - uses: helm/kind-action@v1.14.0
       with: { version: v0.33.0, cluster_name: kind, config: .ci/kind.yaml }

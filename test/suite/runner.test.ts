@@ -175,8 +175,10 @@ describe('"What is tested"', () => {
     expect(withResults(page, runs, { [runs[0].name]: PASSED, [runs[1].name]: FAILED })).toContain([
       '| **all** | 1 | 0 | 1 | 1 | 0 |', '', '| result | series | files |', '|---|---|---|',
       '| failed | postgresql-16 | `04-lost-primary` (loses no row) |', '| never run | postgresql-16 | `09-isolation` |', '',
-      '| series | during the development of | passed | of these, with uncommitted changes |', '|---|---|---|---|', '| postgresql-16 | 1.0.0 | 1 | 0 |',
+      '| series | during the development of | passed | of these, with uncommitted changes | with public images |',
+      '|---|---|---|---|---|', '| postgresql-16 | 1.0.0 | 1 | 0 | 0 |',
     ].join('\n'));
+    expect(withResults(page, runs, { [runs[0].name]: { ...PASSED, publicImages: true } })).toContain('| 1.0.0 | 1 | 0 | 1 |');
   });
 });
 
@@ -184,5 +186,5 @@ describe('"What is tested"', () => {
   const env = { E2E_PER_SECOND: '20', E2E_MYSQL_IMAGE: 'mysql:9', E2E_NAMESPACE: 'mine', E2E_CLUSTER: '/a/path' };
 
   expect(originOf(ROOT, env).settings).toEqual(['E2E_MYSQL_IMAGE=mysql:9', 'E2E_PER_SECOND=20']);
-  expect(originOf(ROOT, { E2E_CLI: 'old.js', E2E_MEMBERS: '1' }).settings).toHaveLength(2);
+  expect(originOf(ROOT, { E2E_CLI: '/a/old.js', E2E_MEMBERS: '1' }).settings).toEqual(['E2E_CLI=old.js', 'E2E_MEMBERS=1']);
 });

@@ -65,7 +65,8 @@ export class FrozenCopy {
     if (outcome.failed.length) this.unrepaired = run;
     const pauses = readPauses(E2E_PAUSE_LOG);
     // the published pauses are those of the stand-ins and their network
-    if (outcome.failed.length || outcome.skipped.length || !clusterHas('stand-ins')) return { ...outcome, pauses };
+    if (!clusterHas('stand-ins')) return { ...outcome, pauses, publicImages: true };
+    if (outcome.failed.length || outcome.skipped.length) return { ...outcome, pauses };
     const published = publishedPauses(readFileSync(join(this.folder, MEASUREMENTS), 'utf8'));
     return { ...outcome, pauses, failed: contradictions(published, run, pauses) };
   }

@@ -8,6 +8,7 @@ import { isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
 import { Run, plan } from './plan';
 import { Results, STATES, isSkipped, readRecord, stateOf, withCause, writeRecord } from './record';
+import { obstacles } from './release';
 import { due, round } from './round';
 import { select, shardOf } from './select';
 
@@ -61,6 +62,7 @@ async function main(): Promise<boolean> {
       again: { type: 'boolean' },
       smoke: { type: 'boolean' },
       status: { type: 'boolean' },
+      release: { type: 'boolean' },
       list: { type: 'boolean' },
     },
   });
@@ -68,6 +70,11 @@ async function main(): Promise<boolean> {
   if (values.list) {
     await new Promise((resolve) => process.stdout.write(`${listing(runs)}\n`, resolve));
     return true;
+  }
+  if (values.release) {
+    const lines = obstacles(runs, readRecord(), originOf().version);
+    console.log([...lines, `${lines.length} of ${runs.length} results prevent the release`].join('\n'));
+    return lines.length === 0;
   }
   if (values.cause !== undefined) {
     publish(withCause(readRecord(), runs, values.cause));

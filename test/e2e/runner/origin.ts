@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { ROOT } from './plan';
 
 /** What the runner itself writes is no change of the tree. */
@@ -25,7 +25,8 @@ export const isUncommitted = ({ commit }: Origin): boolean => commit.endsWith('-
 export function originOf(checkout = ROOT, env = process.env): Origin {
   const git = (...words: string[]): string => execFileSync('git', words, { cwd: checkout, encoding: 'utf8' }).trim();
   const changes = git('status', '--porcelain', '--', '.', ...OUTPUTS.map((file) => `:!${file}`));
-  const settings = Object.keys(env).filter((name) => SETTINGS.test(name)).sort().map((name) => `${name}=${env[name]}`);
+  const settings = Object.keys(env).filter((name) => SETTINGS.test(name)).sort()
+    .map((name) => `${name}=${name === 'E2E_CLI' ? basename(env[name]!) : env[name]}`);
   return {
     version: /^## \[(.+?)\]/m.exec(readFileSync(join(checkout, 'CHANGELOG.md'), 'utf8'))![1],
     commit: `${git('rev-parse', '--short=8', 'HEAD')}${changes && '-dirty'}`,

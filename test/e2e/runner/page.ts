@@ -17,10 +17,12 @@ function origins(runs: Run[], results: Results): string[] {
       .filter((result) => stateOf(result) === 'passed');
     return [...new Set(all.map(({ version }) => version))].sort().map((version) => {
       const own = all.filter((result) => result.version === version);
-      return row(target, version, own.length, own.filter(isUncommitted).length);
+      const parts = [own.filter(isUncommitted), own.filter(({ publicImages }) => publicImages)];
+      return row(target, version, own.length, ...parts.map(({ length }) => length));
     });
   });
-  return [row('series', 'during the development of', 'passed', 'of these, with uncommitted changes'), '|---|---|---|---|', ...rows];
+  const parts = ['of these, with uncommitted changes', 'with public images'];
+  return [row('series', 'during the development of', 'passed', ...parts), '|---|---|---|---|---|', ...rows];
 }
 
 /** Returns the text of "What is tested" with these results. */

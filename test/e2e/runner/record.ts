@@ -13,6 +13,8 @@ export interface Outcome {
   /** Scenarios whose requirement was missing. */
   readonly skipped: string[];
   readonly pauses?: Pauses;
+  /** Absent if the cluster had stand-ins. */
+  readonly publicImages?: true;
 }
 
 /** The latest result of a run. */

@@ -1,0 +1,27 @@
+import { plan } from '../e2e/runner/plan';
+import { obstacles } from '../e2e/runner/release';
+
+const ALL = plan();
+const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c', digest: 'old' };
+const [ORDINARY, NETBOX] = ['mysql-9.7 01-up', 'postgresql-18 real/36-netbox'];
+
+test.each([
+  [ORDINARY, {}, []],
+  [ORDINARY, { passed: 0 }, []],
+  [ORDINARY, { failed: ['x'] }, ['failed']],
+  [ORDINARY, { unexplained: ['x'] }, ['flaky']],
+  [ORDINARY, { skipped: ['x'] }, ['never run']],
+  [ORDINARY, { version: '0.9.0' }, ['from 0.9.0']],
+  [ORDINARY, { commit: 'c-dirty' }, ['uncommitted']],
+  [NETBOX, { skipped: ['x'] }, []],
+  [NETBOX, { failed: ['x'] }, ['failed']],
+  [NETBOX, { skipped: ['x'], unexplained: ['x'] }, ['never run']],
+])('%s with %j prevents the release as %j', (name, change, reasons) => {
+  const lines = obstacles(ALL.filter((run) => run.name === name), { [name]: { ...PASSED, ...change } }, '1.0.0');
+
+  expect(lines.map((line) => line.replace(name, '').trim())).toEqual(reasons);
+});
+
+test('only the six files without stand-ins need no result', () => {
+  expect(obstacles(ALL, {}, '1.0.0')).toHaveLength(ALL.length - 6);
+});

@@ -51,7 +51,8 @@ def seen(pods, members, **changes):
         'receivers': sorted(members), 'streaming': sorted(name for name in members if name != leader),
         'slots': [name.replace('-', '_') for name in members if name != leader], 'unrecoverable': {}, 'failing': {}, 'forked': [],
         'uncompared': None, 'overridden': [], 'advanced': [], 'copied': None, 'archive_backlogs': {}, 'replay_age': 0,
-        'announced': None, 'last_primary': None, 'retained': None, 'query_errors': {}, 'upgrade': {'phase': ''}, 'major': 17,
+        'announced': None, 'last_primary': None, 'last_timeline': 1,
+        'retained': None, 'query_errors': {}, 'upgrade': {'phase': ''}, 'major': 17,
         'mark': None, 'claims': {}, 'gone': {}, 'refused': {}, 'sql_error': None, 'damaged': None,
         'databases': ['shop'], 'initdb': {}, 'missing_locale': False, 'wal_level': 'replica', 'logical': {}, 'slot_errors': {}, 'archive': None,
     }, **changes)

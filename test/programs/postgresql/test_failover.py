@@ -11,7 +11,7 @@ BEST_EFFORT = {**CONFIG, 'synchronous_mode': 'off'}
 ALONE = {'leader': 'orders-0', 'standbys': [], 'quorum': 0}
 DELETED = {**ALONE, 'leader': 'nobody'}
 FIVE = ['orders-1', 'orders-2', 'orders-3', 'orders-4']
-COMMON = {'announced': None, 'last_primary': None, 'statefulset': {'namespace': 'shop'}}
+COMMON = {'announced': None, 'last_primary': None, 'last_timeline': 1, 'statefulset': {'namespace': 'shop'}}
 
 
 def give_up(lost, survivor):
@@ -211,10 +211,19 @@ class FailoverCandidate(unittest.TestCase):
     def test_is_not_the_last_primary_behind_an_old_timeline_while_writes_may_be_elsewhere(self):
         removed = {'leader': 'orders-0', 'standbys': ['orders-1', 'orders-2', 'orders-3'], 'quorum': 1}
         for third, changes in ((EMPTY, {'sync': removed}), (EMPTY, {'sync': ALONE, 'receivers': ['orders-3']}),
+                               (EMPTY, {'sync': {**ALONE, 'standbys': ['orders-2']}, 'receivers': ['orders-3']}),
                                (STANDBY, {'forked': ['orders-2']}), (member(system='8'), {})):
             with self.subTest(changes):
                 found = without_leader(STANDBY, member(timeline=4, position=900), third, last_primary='orders-0', **changes)
                 self.assertEqual('wait', failover.next_step(want(), found)[0])
+
+    def test_is_not_a_last_primary_whose_volume_is_older_than_the_history(self):
+        for sync in (None, ALONE, {**ALONE, 'leader': None}):
+            for recorded, step in ((4, 'failover'), (5, 'failover'), (6, 'wait')):
+                with self.subTest(sync=sync, recorded=recorded):
+                    found = without_leader(member(timeline=5), member(timeline=4, position=900), EMPTY,
+                                           sync=sync, last_primary='orders-0', last_timeline=recorded)
+                    self.assertEqual(step, failover.next_step(want(), found)[0])
 
     def test_removed_members_are_only_required_if_they_may_have_writes_that_others_lack(self):
         for title, (found, step) in SCALED_DOWN.items():

@@ -59,6 +59,7 @@ class Database(TypedDict):
     announced: Optional[tuple[str, int]]
     # by the timeline history, which exists without a sync state too
     last_primary: Optional[str]
+    last_timeline: int
     # the bootstrap marker, and the creation time of each claim, if no member has data
     mark: Optional[state.Marker]
     claims: dict[str, str]

@@ -89,6 +89,7 @@ class Engine(Decisions):
             'members': self.members, 'leader': self.leader, 'config': config, 'paused': bool(config.get('pause')),
             'sync': sync, 'receivers': self.receivers(config, sync), 'upgrade': upgrade, 'major': primary.get('major'),
             'announced': patroni_state.announced(stored), 'last_primary': patroni_state.last_primary(stored), 'retained': primary.get('retained'),
+            'last_timeline': upgrade_record.timeline_of(stored),
             'sql_error': primary.get('sql_error'), 'damaged': self.lost_files(primary.get('sql_error') is not None),
             'slots': primary['slots'], 'streaming': primary['streaming'], 'databases': primary.get('databases', []),
             'unrecoverable': self.unrecoverable(), 'failing': self.failing(), 'forked': forked, 'uncompared': uncompared,

@@ -58,6 +58,9 @@ def blocked_last_primary(want: Want, seen: Seen) -> Optional[str]:
     if seen['sync']['leader'] and not can_compare_all(want, seen):
         return None
     timeline, position = members[name]['timeline'] or 0, members[name]['position'] or 0
+    if timeline < seen['last_timeline']:
+        # its volume is an old copy, and a requested failover skips Patroni's own check of the timeline
+        return None
     has_newer = names(seen, lambda member: (member['timeline'] or 0, member['position'] or 0) > (timeline, position))
     return name if not has_newer and names(seen, lambda member: (member['position'] or 0) > position) else None
 
@@ -66,7 +69,7 @@ def can_compare_all(want: Want, seen: Seen) -> bool:
     """Whether the positions show every write that still exists. The last primary's volume may be an old copy."""
     members = responding(seen['members'])
     with_data = [member for member in members.values() if not member['empty']]
-    return (set(seen['sync']['standbys']) <= set(members)
+    return ({*seen['sync']['standbys'], *seen['receivers']} <= set(members)
             and all(member['idle'] for member in with_data) and len({member['system'] for member in with_data}) == 1
             and not any(rule(want, seen) for rule in (all_respond, receivers_respond, one_branch)))
 

@@ -3,7 +3,8 @@ import { obstacles } from '../e2e/runner/release';
 
 const ALL = plan();
 const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c', digest: 'old' };
-const [ORDINARY, NETBOX] = ['mysql-9.7 01-up', 'postgresql-18 real/36-netbox'];
+const [ORDINARY, SMOKE, NETBOX] = ['mysql-9.7 06-outage', 'mysql-9.7 01-up', 'postgresql-18 real/36-netbox'];
+const CANDIDATE = { version: '1.0.0', digest: () => 'now', isUnchangedSince: (commit: string) => commit === 'c' };
 
 test.each([
   [ORDINARY, {}, []],
@@ -13,15 +14,21 @@ test.each([
   [ORDINARY, { skipped: ['x'] }, ['never run']],
   [ORDINARY, { version: '0.9.0' }, ['from 0.9.0']],
   [ORDINARY, { commit: 'c-dirty' }, ['uncommitted']],
+  [ORDINARY, { version: '0.9.0', digest: 'now' }, []],
+  [ORDINARY, { commit: 'b' }, ['stale']],
+  [ORDINARY, { settings: ['E2E_REPEATS=3'] }, []],
+  [ORDINARY, { settings: ['E2E_BEFORE=HEAD'], digest: 'now' }, ['other settings']],
+  [SMOKE, {}, ['stale']],
+  [SMOKE, { digest: 'now' }, []],
   [NETBOX, { skipped: ['x'] }, []],
   [NETBOX, { failed: ['x'] }, ['failed']],
   [NETBOX, { skipped: ['x'], unexplained: ['x'] }, ['never run']],
 ])('%s with %j prevents the release as %j', (name, change, reasons) => {
-  const lines = obstacles(ALL.filter((run) => run.name === name), { [name]: { ...PASSED, ...change } }, '1.0.0');
+  const lines = obstacles(ALL.filter((run) => run.name === name), { [name]: { ...PASSED, ...change } }, CANDIDATE);
 
   expect(lines.map((line) => line.replace(name, '').trim())).toEqual(reasons);
 });
 
 test('only the six files without stand-ins need no result', () => {
-  expect(obstacles(ALL, {}, '1.0.0')).toHaveLength(ALL.length - 6);
+  expect(obstacles(ALL, {}, CANDIDATE)).toHaveLength(ALL.length - 6);
 });

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { alertState } from '../e2e/helpers/prometheus';
 import { Inputs } from '../e2e/runner/inputs';
-import { originOf } from '../e2e/runner/origin';
+import { isUnchangedSince, originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
 import { ROOT, Run, plan } from '../e2e/runner/plan';
 import { Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
@@ -147,6 +147,10 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
   });
 
   expect(after).toEqual({ version: '2.0.0', commit: `${before.commit}-dirty` });
+
+  spawnSync('git', ['add', '.'], { cwd: folder });
+  expect([[before.commit, 'other.ts'], [before.commit, 'new.ts'], ['00000000', 'other.ts']]
+    .map(([commit, file]) => isUnchangedSince(commit, { ...ALL[0], file }, folder))).toEqual([true, false, false]);
 }));
 
 test('the images that the plan names have a description', () => {

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { FrozenCopy, logOf } from './frozen-copy';
 import { Inputs } from './inputs';
 import { listing } from './listing';
-import { isUncommitted, originOf } from './origin';
+import { isUnchangedSince, isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
 import { Run, plan } from './plan';
 import { Results, STATES, isSkipped, readRecord, stateOf, withCause, writeRecord } from './record';
@@ -26,6 +26,15 @@ function printStatus(runs: Run[], results: Results): boolean {
   runs.forEach(({ name }, index) => console.log(`${states[index].padEnd(15)}${name}`));
   console.log(STATES.map((state) => `${states.filter((one) => one === state).length} ${state}`).join(', '));
   return due(runs, results, digest).length === 0 && !states.includes('flaky');
+}
+
+/** Returns whether the results allow a release. */
+function printObstacles(runs: Run[], results: Results): boolean {
+  const lines = obstacles(runs, results, { version: originOf().version, digest, isUnchangedSince });
+  const stale = runs.filter((run) => stateOf(results[run.name], digest(run)) === 'stale');
+  lines.forEach((line) => console.log(line));
+  console.log(`of ${runs.length} results, ${stale.length} are stale, and ${lines.length} prevent the release`);
+  return lines.length === 0;
 }
 
 /** Returns whether something has run, if anything was due, and nothing has failed. */
@@ -71,11 +80,7 @@ async function main(): Promise<boolean> {
     await new Promise((resolve) => process.stdout.write(`${listing(runs)}\n`, resolve));
     return true;
   }
-  if (values.release) {
-    const lines = obstacles(runs, readRecord(), originOf().version);
-    console.log([...lines, `${lines.length} of ${runs.length} results prevent the release`].join('\n'));
-    return lines.length === 0;
-  }
+  if (values.release) return printObstacles(runs, readRecord());
   if (values.cause !== undefined) {
     publish(withCause(readRecord(), runs, values.cause));
     return true;

@@ -1,7 +1,7 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ROOT } from './plan';
+import { ROOT, Run } from './plan';
 
 /** What the runner itself writes is no change of the tree. */
 const OUTPUTS = ['test/e2e/record.json', 'docs/reference/what-is-tested.md'];
@@ -32,4 +32,10 @@ export function originOf(checkout = ROOT, env = process.env): Origin {
     commit: `${git('rev-parse', '--short=8', 'HEAD')}${changes && '-dirty'}`,
     ...settings.length > 0 && { settings },
   };
+}
+
+/** Whether the commit is in the history of the checkout, and has the same file of scenarios. */
+export function isUnchangedSince(commit: string, { file }: Run, checkout = ROOT): boolean {
+  const git = (...words: string[]): boolean => spawnSync('git', words, { cwd: checkout }).status === 0;
+  return git('merge-base', '--is-ancestor', commit, 'HEAD') && git('diff', '--quiet', commit, '--', `test/e2e/${file}`);
 }

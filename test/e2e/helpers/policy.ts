@@ -1,4 +1,4 @@
-import { NAMESPACE, apply, kubectl } from './cluster';
+import { NAMESPACE, apply, kubectl, sleep } from './cluster';
 
 const NAME = `e2e-${NAMESPACE}-policy`;
 /** How long the API server may take to enforce a new policy. */
@@ -28,3 +28,10 @@ export const rejectPods = (...names: string[]): Promise<void> => reject('pods', 
 
 export const removePolicy = (): Promise<string> =>
   kubectl(['delete', `validatingadmissionpolicybinding/${NAME}`, `validatingadmissionpolicy/${NAME}`, '--ignore-not-found']);
+
+/** Ends `rejectPods`. Kubernetes doubles its delay with each rejection, up to 1000 s, but retries after any change. */
+export async function admitPods(): Promise<void> {
+  await removePolicy();
+  await sleep(ENFORCED_SECONDS);
+  await kubectl(['annotate', 'statefulsets', '--all', '--overwrite', `retry=${Date.now()}`]);
+}

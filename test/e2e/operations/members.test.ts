@@ -5,7 +5,7 @@ import { apply, get, kubectl, sleep } from '../helpers/cluster';
 import { engine, memberName, memberPods, restore, rolled, switchOver } from '../helpers/engine';
 import { cordon, deleteByForce, uncordon } from '../helpers/faults';
 import { runOperation } from '../helpers/operation';
-import { ENFORCED_SECONDS, removePolicy, rejectPods } from '../helpers/policy';
+import { ENFORCED_SECONDS, admitPods, rejectPods } from '../helpers/policy';
 import { repeats, scenario } from '../helpers/scenario';
 import { underLoad } from '../helpers/under-load';
 import { deleteLeftClaims } from '../helpers/volumes';
@@ -44,7 +44,7 @@ async function whileDown(member: string, body: () => Promise<void>): Promise<voi
     await deleteByForce(member);
     await body();
   } finally {
-    await removePolicy();
+    await admitPods();
   }
 }
 

@@ -7,7 +7,7 @@ import { cordon, deleteByForce, deleteGracefully, uncordon } from '../helpers/fa
 import { scenario } from '../helpers/scenario';
 import { underLoad } from '../helpers/under-load';
 import { runOperation } from '../helpers/operation';
-import { ENFORCED_SECONDS, REJECTION, removePolicy, reject, rejectPods } from '../helpers/policy';
+import { ENFORCED_SECONDS, REJECTION, admitPods, removePolicy, reject, rejectPods } from '../helpers/policy';
 import { waitForReason, waitForNoReason } from '../helpers/wait-reason';
 
 const FINALIZER = 'e2e.cdk8s-patterns/kept';
@@ -93,7 +93,7 @@ describe('reported reasons why a cluster waits', () => {
         await deleteByForce(REPLICA);
       },
       () => waitForReason(`${REPLICA} has no pod, because the API server rejects it`, REJECTION),
-      removePolicy));
+      admitPods));
   });
 
   scenario('an admission policy, and then a second PodDisruptionBudget, during a rollout', () => waits('rejected evictions', engine.pauses.update,

@@ -2,7 +2,7 @@
 // @needs readme postgresql-17
 import { HostSpread } from '../../../lib';
 import { SCHEDULED, UPDATE_GAP } from '../helpers/time-budgets';
-import { memberName, restore, rolled, settled, switchOver } from '../helpers/engine';
+import { memberName, restore, rolled, switchOver } from '../helpers/engine';
 import { Ledger, rowSummary } from '../helpers/ledger';
 import { print, scenario } from '../helpers/scenario';
 import { applyShop, databasePods } from '../helpers/shop';

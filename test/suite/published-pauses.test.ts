@@ -54,8 +54,9 @@ describe('the pauses in the manual', () => {
     const record = readRecord();
 
     expect(ALL.flatMap((run) => {
-      const { pauses, failed = [], skipped = [] } = record[run.name] ?? {};
-      return pauses && failed.length + skipped.length === 0 ? contradictions(published, run, pauses) : [];
+      const { pauses, failed = [], skipped = [], publicImages } = record[run.name] ?? {};
+      const isComparable = !publicImages && failed.length + skipped.length === 0;
+      return pauses && isComparable ? contradictions(published, run, pauses) : [];
     })).toEqual([]);
   });
 });

@@ -1,3 +1,4 @@
+import { Inputs } from '../e2e/runner/inputs';
 import { plan } from '../e2e/runner/plan';
 import { obstacles } from '../e2e/runner/release';
 
@@ -31,4 +32,17 @@ test.each([
 
 test('only the six files without stand-ins need no result', () => {
   expect(obstacles(ALL, {}, CANDIDATE)).toHaveLength(ALL.length - 6);
+});
+
+test('the scenarios of a file include those that it imports', () => {
+  const inputs = new Inputs(new Map(Object.entries({
+    'test/e2e/wrapper.test.ts': 'import \'./life\'; import \'./helper\';',
+    'test/e2e/life.ts': 'import \'./update\';\n  scenario(title, body);',
+    'test/e2e/update.ts': 'scenarioIf(condition, reason, title, body);',
+    'test/e2e/helper.ts': 'export const seconds = 1;',
+    'test/e2e/other.ts': 'scenario(title, body);',
+  })));
+
+  expect(inputs.scenarioFiles({ ...ALL[0], file: 'wrapper.test.ts' }))
+    .toEqual(['test/e2e/wrapper.test.ts', 'test/e2e/life.ts', 'test/e2e/update.ts']);
 });

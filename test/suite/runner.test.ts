@@ -150,7 +150,7 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
 
   spawnSync('git', ['add', '.'], { cwd: folder });
   expect([[before.commit, 'other.ts'], [before.commit, 'new.ts'], ['00000000', 'other.ts']]
-    .map(([commit, file]) => isUnchangedSince(commit, { ...ALL[0], file }, folder))).toEqual([true, false, false]);
+    .map(([commit, file]) => isUnchangedSince(commit, [`test/e2e/${file}`], folder))).toEqual([true, false, false]);
 }));
 
 test('the images that the plan names have a description', () => {

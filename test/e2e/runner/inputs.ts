@@ -7,6 +7,7 @@ import { ROOT, Run } from './plan';
 const ENGINE_FOLDER = /^lib\/(?:engines|programs\/cdk8s_patterns)\/(postgresql|mysql|rabbitmq|valkey)\//;
 /** What every run reads: the library with its default images and dependencies, the example apps, and the suite's set-up and load. */
 const COMMON = /^(lib|apps|imports|test\/e2e\/load)\/|^test\/e2e\/helpers\/(set-up|before-each-file|tear-down)|^package-lock/;
+const SCENARIO = /^\s*scenario\w*\(/m;
 
 /** The files of a checkout, as they were at one moment. */
 export class Inputs {
@@ -38,6 +39,15 @@ export class Inputs {
     const hash = createHash('sha256');
     [...names].sort().forEach((name) => hash.update(`${name}\0${this.files.get(name)}\0`));
     return hash.digest('hex').slice(0, 12);
+  }
+
+  /** The run's own file, and the modules from which it imports scenarios. */
+  scenarioFiles({ file }: Run): string[] {
+    const names = new Set([`test/e2e/${file}`]);
+    for (const name of names) {
+      this.namedBy(name).filter((named) => SCENARIO.test(this.files.get(named)!)).forEach((named) => names.add(named));
+    }
+    return [...names];
   }
 
   /** The modules, programs and pages of the manual whose paths are strings in a file. */

@@ -30,7 +30,11 @@ function printStatus(runs: Run[], results: Results): boolean {
 
 /** Returns whether the results allow a release. */
 function printObstacles(runs: Run[], results: Results): boolean {
-  const lines = obstacles(runs, results, { version: originOf().version, digest, isUnchangedSince });
+  const lines = obstacles(runs, results, {
+    version: originOf().version,
+    digest,
+    isUnchangedSince: (commit, run) => isUnchangedSince(commit, inputs.scenarioFiles(run)),
+  });
   const stale = runs.filter((run) => stateOf(results[run.name], digest(run)) === 'stale');
   lines.forEach((line) => console.log(line));
   console.log(`of ${runs.length} results, ${stale.length} are stale, and ${lines.length} prevent the release`);

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ROOT, Run } from './plan';
+import { ROOT } from './plan';
 
 /** What the runner itself writes is no change of the tree. */
 const OUTPUTS = ['test/e2e/record.json', 'docs/reference/what-is-tested.md'];
@@ -34,8 +34,8 @@ export function originOf(checkout = ROOT, env = process.env): Origin {
   };
 }
 
-/** Whether the commit is in the history of the checkout, and has the same file of scenarios. */
-export function isUnchangedSince(commit: string, { file }: Run, checkout = ROOT): boolean {
+/** Whether the commit is in the history of the checkout, and has the same content in these files. */
+export function isUnchangedSince(commit: string, files: string[], checkout = ROOT): boolean {
   const git = (...words: string[]): boolean => spawnSync('git', words, { cwd: checkout }).status === 0;
-  return git('merge-base', '--is-ancestor', commit, 'HEAD') && git('diff', '--quiet', commit, '--', `test/e2e/${file}`);
+  return git('merge-base', '--is-ancestor', commit, 'HEAD') && git('diff', '--quiet', commit, '--', ...files);
 }

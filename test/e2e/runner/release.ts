@@ -6,7 +6,7 @@ import { Result, Results, stateOf } from './record';
 export interface Candidate {
   readonly version: string;
   digest(run: Run): string;
-  /** Whether this commit is in its history, and has the same file of scenarios. */
+  /** Whether this commit is in its history, and has the same scenarios. */
   isUnchangedSince(commit: string, run: Run): boolean;
 }
 

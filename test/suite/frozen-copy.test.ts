@@ -5,6 +5,7 @@ import { Run } from '../e2e/runner/plan';
 
 jest.mock('node:child_process');
 jest.mock('../e2e/helpers/cluster', () => ({ list: async () => [], discardNamespaces: jest.fn() }));
+jest.mock('../e2e/helpers/cluster-program', () => ({ clusterHas: () => true }));
 jest.mock('../e2e/helpers/faults', () => ({}));
 jest.mock('../e2e/helpers/shared-app', () => ({}));
 jest.mock('../e2e/helpers/policy', () => ({ removePolicy: () => Promise.reject(new Error('connection refused')) }));

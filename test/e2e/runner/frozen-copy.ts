@@ -41,7 +41,11 @@ export class FrozenCopy {
   async prepare(run: Run): Promise<boolean> {
     await this.repairCluster();
     if (!this.needs.provide(run)) return false;
-    if (run.setUp || this.app !== run.target) {
+    if (run.setUp) {
+      // such a file creates its own namespaces
+      this.app = undefined;
+      await discardNamespaces();
+    } else if (this.app !== run.target) {
       this.app = undefined;
       await resetNamespaces();
       await discardApp();

@@ -2,6 +2,7 @@
 import { execFileSync, spawnSync } from 'child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
+import { escapeForHelm } from '../lib/core/manifest/helm-template';
 import { ROOT, Row, inFolder, median, writeWorkloads } from './measure';
 import { checkSameObjects } from './same-objects';
 
@@ -72,7 +73,7 @@ function writeChart(folder: string, output: string, pairs: number): void {
     'Chart.yaml': 'apiVersion: v2\nname: bench\nversion: 0.1.0\n',
     'values.yaml': JSON.stringify({ pairs: values }),
     'templates/pairs.yaml': `{{- range .Values.pairs }}\n---\n${template}{{- end }}\n`,
-    'templates/programs.yaml': documents.filter(isPrograms).join('---\n'),
+    'templates/programs.yaml': documents.filter(isPrograms).map(escapeForHelm).join('---\n'),
   }).forEach(([file, text]) => writeFileSync(join(folder, file), text));
 }
 

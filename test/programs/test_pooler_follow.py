@@ -11,7 +11,7 @@ FOLLOW = pathlib.Path(__file__).parents[2] / 'lib/replicated/pooler/programs/fol
 PSQL = r"""#!/bin/bash
 case $* in
   *'show clients'*) printf 'link|0x1\napplication_name|id|1\nid|7\n\nlink|\nid|8\n' ;;
-  *'select 1'*) echo 1 ;;
+  *'select 1'*) . ./login ;;
   *--host=/tmp*) cat >> record ;;
   *) next=$(ls sessions | head -n 1); text=$(< "sessions/$next"); rm "sessions/$next"; echo "$text" ;;
 esac
@@ -27,7 +27,7 @@ FIRST, SECOND = 'primary|first\nalive\n\nalive\nFATAL: terminating connection', 
 REFUSED = 'psql: error: server is in hot standby mode'
 
 
-def follow(*sessions, refuses=False):
+def follow(*sessions, refuses=False, login='echo 1'):
     with tempfile.TemporaryDirectory() as name, socket.socket() as service:
         service.bind(('127.0.0.1', 0))
         if not refuses:
@@ -37,6 +37,7 @@ def follow(*sessions, refuses=False):
         (folder / 'sessions').mkdir()
         for file, text in {'psql': PSQL, 'record': '', **{'sessions/%d' % i: text for i, text in enumerate(sessions)}}.items():
             (folder / file).write_text(text)
+        (folder / 'login').write_text(login)
         (folder / 'psql').chmod(0o755)
         subprocess.run(['bash', '-c', SHELL, FOLLOW, 'pgbouncer', os.devnull], cwd=name, env=env, check=True, capture_output=True, timeout=60)
         return (folder / 'record').read_text().splitlines()
@@ -58,3 +59,11 @@ class Follow(unittest.TestCase):
         began = time.monotonic()
         self.assertIn('resume', follow(FIRST, SECOND, refuses=True))
         self.assertGreaterEqual(time.monotonic() - began, 2)
+
+    def test_slow_logins_do_not_pile_up(self):
+        steps = follow(FIRST, login='echo login >> record; sleep 1; echo answer >> record; echo 1')
+        self.assertLessEqual(steps[:steps.index('answer')].count('login'), 5)
+
+    def test_a_login_that_hangs_does_not_delay_the_resumption(self):
+        steps = follow(FIRST, SECOND, login='if mkdir first; then sleep 5; echo timeout >> record; else echo 1; fi')
+        self.assertEqual(['pause', 'resume'], steps[:2])

@@ -9,6 +9,7 @@ LONGEST_PAUSE_SECONDS=45
 # Without a heartbeat for this long, the primary may be frozen. A false alarm only renews the server connections.
 SILENCE_SECONDS=5
 LOGIN_SECONDS=3
+ATTEMPT_SECONDS=0.2
 # From the cancellation of the heartbeat, which announces a switchover (pooler_drain.py), until the server has stopped.
 SWITCHOVER_SECONDS=3
 # Until kube-proxy's next update, the Service can also lead to the stopped primary. So many connections in a row rule that out.
@@ -26,9 +27,18 @@ query() {
   PGPASSWORD=$(< "$password") PGCONNECT_TIMEOUT=$LOGIN_SECONDS exec psql --no-psqlrc --no-password --no-align --tuples-only "$@" "$CONNECTION"
 }
 
-# SECONDS: the attempts overlap, because those that reach the old primary can hang.
-wait_for_primary() {
-  read -r -t "$1" _ < <(while true; do query --command='select 1' 2> /dev/null & sleep 0.1; done)
+# Prints a line for each login to a primary. An attempt that reaches the old primary can hang, so the next one waits
+# only briefly for its end. Without that wait, logins would pile up, and slow the new primary down.
+log_in_repeatedly() {
+  exec 4>&1
+  while true; do
+    read -r -t $ATTEMPT_SECONDS _ < <(query --command='select 1' 2>&1 >&4)
+    sleep 0.1
+  done
+}
+
+wait_for_primary() { # SECONDS
+  read -r -t "$1" _ < <(log_in_repeatedly)
   kill $!
 }
 
@@ -61,14 +71,10 @@ resume() {
 
 # Connections to a lost or frozen primary would occupy the pools until TCP gives up.
 resume_with_new_primary() {
-  local column value link='' commands=''
+  local commands
   wait_for_proxy
-  while IFS='|' read -r column value; do
-    case $column in
-      link) link=$value ;;
-      id) [ -z "$link" ] || commands+="kill_client $value;" ;;
-    esac
-  done < <(bash "$console" --no-align --expanded --command='show clients')
+  commands=$(bash "$console" --no-align --expanded --command='show clients' |
+    awk -F '|' '$1 == "link" { link = $2 } $1 == "id" && link != "" { printf "kill_client %s;", $2 }')
   resume
   # after the first new login: PgBouncer forgives a failed one while its pool has any connection
   [ -z "$commands" ] || { sleep 0.2; bash "$console" --quiet <<< "$commands"; }

@@ -22,8 +22,8 @@ const [SWITCHOVER] = Object.keys(FAULTS);
 const IN_FLIGHT = 5;
 /** PgBouncer rejects queries from the end of its pause to its first login, if its previous login was interrupted. No setting turns that off. */
 const isRejection = (error: string): boolean => error.startsWith('server login has been failing');
-/** The queries that arrive during a login of 0.2 s. */
-const DURING_LOGIN = 10;
+/** That login takes up to 0.5 s on two busy cores, in which 25 queries arrive on average. They arrive at random. */
+const DURING_LOGIN = 40;
 const PROJECTED_SECONDS = 150;
 const uids = async (): Promise<string[]> => (await memberPods()).map(({ metadata }) => metadata.uid);
 const passwordOf = async (secret: string, key: string): Promise<string> => atob((await get(`secret/${secret}`)).data![key]);

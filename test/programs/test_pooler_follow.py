@@ -67,3 +67,10 @@ class Follow(unittest.TestCase):
     def test_a_login_that_hangs_does_not_delay_the_resumption(self):
         steps = follow(FIRST, SECOND, login='if mkdir first; then sleep 5; echo timeout >> record; else echo 1; fi')
         self.assertEqual(['pause', 'resume'], steps[:2])
+
+    def test_a_warning_at_each_login_changes_nothing(self):
+        warning = 'WARNING:  database "postgres" has a collation version mismatch\nHINT:  Rebuild all objects\n'
+        began = time.monotonic()
+        steps = follow(warning + FIRST, warning + SECOND, login='sleep 0.3; echo WARNING >&2 && echo 1')
+        self.assertEqual(follow(FIRST, SECOND), steps)
+        self.assertLess(time.monotonic() - began, 40)

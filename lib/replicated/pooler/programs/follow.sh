@@ -32,7 +32,8 @@ query() {
 log_in_repeatedly() {
   exec 4>&1
   while true; do
-    read -r -t $ATTEMPT_SECONDS _ < <(query --command='select 1' 2>&1 >&4)
+    # nothing is written to descriptor 5, which closes when the attempt ends
+    read -r -t $ATTEMPT_SECONDS _ < <(query --command='select 1' 5>&1 >&4 2> /dev/null)
     sleep 0.1
   done
 }
@@ -71,19 +72,35 @@ resume() {
 
 # Connections to a lost or frozen primary would occupy the pools until TCP gives up.
 resume_with_new_primary() {
-  local commands
+  local column value link='' commands=''
   wait_for_proxy
-  commands=$(bash "$console" --no-align --expanded --command='show clients' |
-    awk -F '|' '$1 == "link" { link = $2 } $1 == "id" && link != "" { printf "kill_client %s;", $2 }')
+  # from a pipe, bash would read the long list byte by byte
+  while IFS='|' read -r column value; do
+    case $column in
+      link) link=$value ;;
+      id) [ -z "$link" ] || commands+="kill_client $value;" ;;
+    esac
+  done <<< "$(bash "$console" --no-align --expanded --command='show clients')"
   resume
   # after the first new login: PgBouncer forgives a failed one while its pool has any connection
   [ -z "$commands" ] || { sleep 0.2; bash "$console" --quiet <<< "$commands"; }
 }
 
+# Sets $line to the identity of the primary, or else fails with the first message. A login can begin with warnings.
+read_identity() {
+  local first=''
+  while read -r -t $LOGIN_SECONDS -u 3 line && [ "$line" != alive ]; do
+    [[ $line != 'primary|'* ]] || return 0
+    first=${first:-$line}
+  done
+  line=$first
+  return 1
+}
+
 while true; do
   exec 3< <(query <<< "$QUERIES" 2>&1)
   session=$!
-  if read -r -t $LOGIN_SECONDS -u 3 line && [[ $line == 'primary|'* ]]; then
+  if read_identity; then
     [ -z "$primary" ] || [ "$line" = "$primary" ] || resume_with_new_primary
     resume
     primary=$line reported=''

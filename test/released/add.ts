@@ -6,7 +6,7 @@ import { tmpdir } from 'os';
 import { join } from 'path';
 import { collectPrograms } from './collect';
 import { Project } from './project';
-import { writeRecording } from './release';
+import { appendRelease, writeRecording } from './release';
 
 const ROOT = join(__dirname, '..', '..');
 
@@ -41,6 +41,7 @@ try {
   mkdirSync(join(__dirname, release), { recursive: true });
   recordPrograms(release, checkout);
   recordAssembly(release, checkout);
+  appendRelease(release);
 } finally {
   rmSync(checkout, { recursive: true });
 }

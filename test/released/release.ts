@@ -1,4 +1,4 @@
-import { readFileSync, readdirSync, writeFileSync } from 'fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { brotliCompressSync, brotliDecompressSync } from 'zlib';
 
@@ -22,8 +22,14 @@ interface Recordings {
   rendered: Results;
 }
 
-/** The commits of all releases. */
-export const RELEASES = readdirSync(__dirname).filter((name) => /^[0-9a-f]{7,}$/.test(name));
+const COMMITS = join(__dirname, 'commits.txt');
+
+/** The commits of all releases, from the oldest to the newest. */
+export const RELEASES = readFileSync(COMMITS, 'utf8').trim().split(/\s+/);
+
+export function appendRelease(release: string): void {
+  if (!RELEASES.includes(release)) appendFileSync(COMMITS, `${release}\n`);
+}
 
 export function readRecording<Name extends keyof Recordings>(release: string, name: Name): Recordings[Name] {
   return JSON.parse(brotliDecompressSync(readFileSync(join(__dirname, release, `${name}.json.br`))).toString());

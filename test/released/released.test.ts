@@ -37,9 +37,7 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
   '3786d1e': [INIT_MEMORY],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
-const UNRECORDED = [
-  '15708ba docs/cluster-profiles-3.ts', '3786d1e docs/reference/cluster-profiles-3.ts', 'e2e04b3 docs/reference/cluster-profiles-3.ts',
-];
+const UNRECORDED = ['docs/cluster-profiles-3.ts', 'docs/reference/cluster-profiles-3.ts'];
 const TIMEOUT = 600_000;
 
 describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s', (release) => {
@@ -62,7 +60,7 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
   });
 
   test.each(programs.entryPoints)('synthesise without a breaking change: %s', (entryPoint) => {
-    expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(UNRECORDED.includes(`${release} ${entryPoint}`));
+    expect(Object.values(released[entryPoint].manifests).flat().length === 0).toBe(UNRECORDED.includes(entryPoint));
     expect(current[entryPoint].error).toBeUndefined();
     expect(changesOf(entryPoint).filter((change) => !deliberate.some((pattern) => pattern.test(change)))).toEqual([]);
   });

@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { PREVIOUS, namesIn, synthPrevious } from '../e2e/helpers/previous-version';
 import { RELEASES } from '../released/release';
 
@@ -8,7 +10,14 @@ const NEWEST = stdout?.slice(0, 7);
 
 describe('the scenario of a library upgrade', () => {
   (NEWEST ? test : test.skip)('renders its app with the newest release', () => {
+    expect(RELEASES.at(-1)).toBe(NEWEST);
     expect(PREVIOUS).toContain(NEWEST);
     expect(namesIn(synthPrevious(NEWEST))).toContain('StatefulSet orders');
   });
+});
+
+test('each recorded release is in commits.txt', () => {
+  const folders = readdirSync(join(__dirname, '../released')).filter((name) => /^[0-9a-f]{7,}$/.test(name));
+
+  expect([...RELEASES].sort()).toEqual(folders.sort());
 });

@@ -36,6 +36,16 @@ describe('a round on a cluster', () => {
     await expect(copy.close()).rejects.toThrow('connection refused');
   });
 
+  test('builds no need from a checkout that has changed, but uses those that it has', async () => {
+    const [copy, log] = [await FrozenCopy.of([]), jest.spyOn(console, 'log').mockImplementation()];
+    const prepare = (hasChanged: boolean) => copy.prepare({ ...RUN, setUp: 'own.ts' }, () => hasChanged);
+    exitWith(0);
+
+    expect([await prepare(true), await prepare(false), await prepare(true)]).toEqual([false, true, true]);
+    log.mockRestore();
+    await copy.close();
+  });
+
   test.each([
     [1, 'has failed', ['s3']],
     [3, 'isn\'t supported here', []],

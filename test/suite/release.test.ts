@@ -1,5 +1,8 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Inputs } from '../e2e/runner/inputs';
-import { plan } from '../e2e/runner/plan';
+import { ROOT, plan } from '../e2e/runner/plan';
+import { checkNoFailureIsLost } from '../e2e/runner/record';
 import { obstacles } from '../e2e/runner/release';
 
 const ALL = plan();
@@ -45,4 +48,17 @@ test('the scenarios of a file include those that it imports', () => {
 
   expect(inputs.scenarioFiles({ ...ALL[0], file: 'wrapper.test.ts' }))
     .toEqual(['test/e2e/wrapper.test.ts', 'test/e2e/life.ts', 'test/e2e/update.ts']);
+});
+
+test('a file that is gone takes no unexplained failure with it', () => {
+  const flaky = { ...PASSED, unexplained: ['x'] };
+
+  expect(() => checkNoFailureIsLost(ALL, { [ORDINARY]: flaky, gone: PASSED })).not.toThrow();
+  expect(() => checkNoFailureIsLost(ALL, { gone: flaky })).toThrow('rename or remove its line');
+});
+
+test('the changelog, from which results get their version, has a section for that of the package', () => {
+  const read = (name: string) => readFileSync(join(ROOT, name), 'utf8');
+
+  expect(read('CHANGELOG.md')).toContain(`\n## [${JSON.parse(read('package.json')).version}]`);
 });

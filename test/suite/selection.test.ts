@@ -60,6 +60,8 @@ describe('the selector', () => {
     [['postgresql-18', '18'], ['postgresql-18 18-api-server-outage']],
     [['valkey-9.1 01'], ['valkey-9.1 01-up']],
     [['test/e2e/deploy/shell.test.ts'], ['postgresql-18 deploy/shell']],
+    [['./test/e2e/deploy/shell.test.ts'], ['postgresql-18 deploy/shell']],
+    [['test/e2e/deploy/sh'], ['postgresql-18 deploy/shell']],
   ])('takes for %j the runs %j', (words, names) => {
     expect(select(ALL, words).map(({ name }) => name)).toEqual(names);
   });
@@ -73,7 +75,7 @@ describe('the selector', () => {
     expect(() => select(ALL, words)).toThrow(`nothing is selected by '${idle}':`);
   });
 
-  test.each(['0/2', '1/0', '3/2', 'x', '2/9999'])('refuses the shard %s', (shard) => {
+  test.each(['0/2', '1/0', '3/2', 'x', '2/9999', '1/2/3', '1/1.5'])('refuses the shard %s', (shard) => {
     expect(() => shardOf(ALL, shard)).toThrow('--shard must be like 2/8');
   });
 

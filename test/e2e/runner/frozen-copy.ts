@@ -38,8 +38,13 @@ export class FrozenCopy {
 
   private constructor(private readonly folder: string, private readonly nodes: string[], readonly needs: Needs) {}
 
-  async prepare(run: Run): Promise<boolean> {
+  /** `hasChanged` tells whether the run's inputs in the checkout differ from those in the copy. */
+  async prepare(run: Run, hasChanged = (): boolean => false): Promise<boolean> {
     await this.repairCluster();
+    if (!this.needs.hasProvided(run) && hasChanged()) {
+      console.log(`${run.name} is left out, because its needs are built from the checkout, which has changed`);
+      return false;
+    }
     if (!this.needs.provide(run)) return false;
     if (run.setUp) {
       // such a file creates its own namespaces

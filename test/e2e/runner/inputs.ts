@@ -7,6 +7,9 @@ import { ROOT, Run } from './plan';
 const ENGINE_FOLDER = /^lib\/(?:engines|programs\/cdk8s_patterns)\/(postgresql|mysql|rabbitmq|valkey)\//;
 /** What every run reads: the library with its default images and dependencies, the example apps, and the suite's set-up and load. */
 const COMMON = /^(lib|apps|imports|test\/e2e\/load)\/|^test\/e2e\/helpers\/(set-up|before-each-file|tear-down)|^package-lock/;
+/** Programs, SQL and the contents of images. Their paths are often computed, so they count for their whole folder. */
+const ASSET = /^test\/e2e\/(?!README.md$|record.json$|.*\.ts$)/;
+const topFolder = (name: string): string => dirname(name).split('/').slice(0, 3).join('/');
 const SCENARIO = /^\s*scenario\w*\(/m;
 
 /** The files of a checkout, as they were at one moment. */
@@ -35,6 +38,10 @@ export class Inputs {
     if (setUp) names.add(`test/e2e/${setUp}`);
     for (const name of names) {
       if (name.startsWith('test/')) this.namedBy(name).filter(isUsed).forEach((named) => names.add(named));
+    }
+    const tops = new Set(['test/e2e', ...[...names].map(topFolder)]);
+    for (const name of this.files.keys()) {
+      if (ASSET.test(name) && tops.has(topFolder(name))) names.add(name);
     }
     const hash = createHash('sha256');
     [...names].sort().forEach((name) => hash.update(`${name}\0${this.files.get(name)}\0`));

@@ -7,7 +7,7 @@ import { listing } from './listing';
 import { isUnchangedSince, isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
 import { Run, plan } from './plan';
-import { Results, STATES, isSkipped, readRecord, stateOf, withCause, writeRecord } from './record';
+import { Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, stateOf, withCause, writeRecord } from './record';
 import { obstacles } from './release';
 import { due, round } from './round';
 import { select, shardOf } from './select';
@@ -50,7 +50,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
     origin,
     digest,
     now: () => performance.now() / 1000,
-    prepare: (run) => copy.prepare(run),
+    prepare: (run) => copy.prepare(run, () => Inputs.ofCheckout().digest(run) !== digest(run)),
     execute: (run, seconds) => copy.execute(run, seconds),
     save: (run, result) => {
       publish({ ...readRecord(), [run.name]: result });
@@ -84,6 +84,7 @@ async function main(): Promise<boolean> {
     await new Promise((resolve) => process.stdout.write(`${listing(runs)}\n`, resolve));
     return true;
   }
+  checkNoFailureIsLost(ALL, readRecord());
   if (values.release) return printObstacles(runs, readRecord());
   if (values.cause !== undefined) {
     publish(withCause(readRecord(), runs, values.cause));

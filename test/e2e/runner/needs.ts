@@ -27,6 +27,10 @@ export class Needs {
     return false;
   }
 
+  hasProvided({ needs }: Run): boolean {
+    return needs.every((need) => this.provided.has(need));
+  }
+
   /** Of the needs that have been provided. */
   variablesOf(runs: Run[]): Variables {
     return Object.assign({}, ...runs.flatMap(({ needs }) => needs).map((need) => this.provided.get(need)));

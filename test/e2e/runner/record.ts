@@ -82,6 +82,13 @@ export function withCause(results: Results, runs: Run[], cause: string): Results
   return { ...results, ...Object.fromEntries(open.map(({ name }) => [name, explained(results[name]!)])) };
 }
 
+/** Throws if a file with an unexplained failure was renamed or deleted. */
+export function checkNoFailureIsLost(runs: Run[], results: Results): void {
+  const names = new Set(runs.map(({ name }) => name));
+  const lost = Object.keys(results).find((name) => results[name]?.unexplained && !names.has(name));
+  if (lost) throw new Error(`'${lost}' has failed, and its file is gone: rename or remove its line in ${FILE}`);
+}
+
 export const readRecord = (): Results => JSON.parse(readFileSync(FILE, 'utf8'));
 
 /** Writes one line for each run, and leaves out the results of files that are gone. */

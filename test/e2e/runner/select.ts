@@ -6,7 +6,9 @@ const isEngine = (word: string): boolean => TARGETS.some((target) => namesTarget
 
 function matches(word: string, { name, target, file }: Run): boolean {
   if (isEngine(word)) return namesTarget(word, target);
-  if (word.endsWith('.test.ts')) return `/test/e2e/${file}`.endsWith(`/${word}`);
+  const path = word.replace(/^\.\//, '');
+  if (path.endsWith('.test.ts')) return `/test/e2e/${file}`.endsWith(`/${path}`);
+  if (path.startsWith('test/e2e/')) return `test/e2e/${file}`.startsWith(path);
   return new RegExp(word).test(word.includes(' ') ? name : name.slice(target.length + 1));
 }
 
@@ -28,7 +30,7 @@ export function select(runs: Run[], words: string[]): Run[] {
 export function shardOf(runs: Run[], shard = '1/1'): Run[] {
   const [number, shards] = shard.split('/').map(Number);
   const part = runs.filter((_, index) => Math.floor(index * shards / runs.length) === number - 1);
-  if (part.length === 0 || number > shards) {
+  if (!/^\d+\/\d+$/.test(shard) || part.length === 0 || number > shards) {
     throw new Error(`--shard must be like 2/8 and select a file, got '${shard}'`);
   }
   return part;

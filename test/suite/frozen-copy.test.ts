@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
-import { FrozenCopy, logOf } from '../e2e/runner/frozen-copy';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { FrozenCopy, keepLog, logOf } from '../e2e/runner/frozen-copy';
 import { Run } from '../e2e/runner/plan';
 
 jest.mock('node:child_process');
@@ -42,6 +43,7 @@ describe('a round on a cluster', () => {
     exitWith(0);
 
     expect([await prepare(true), await prepare(false), await prepare(true)]).toEqual([false, true, true]);
+    expect(copy.outdated).toHaveLength(1);
     log.mockRestore();
     await copy.close();
   });
@@ -58,4 +60,14 @@ describe('a round on a cluster', () => {
     log.mockRestore();
     await copy.close();
   });
+});
+
+test('the log of a failure outlasts a repetition', () => {
+  mkdirSync(dirname(logOf(RUN)), { recursive: true });
+  writeFileSync(logOf(RUN), 'failed');
+  const kept = keepLog(RUN);
+  writeFileSync(logOf(RUN), 'passed');
+
+  expect(readFileSync(kept, 'utf8')).toBe('failed');
+  rmSync(kept);
 });

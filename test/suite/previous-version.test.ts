@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { PREVIOUS, namesIn, synthPrevious } from '../e2e/helpers/previous-version';
 import { RELEASES } from '../released/release';
@@ -17,7 +17,8 @@ describe('the scenario of a library upgrade', () => {
 });
 
 test('each recorded release is in commits.txt', () => {
-  const folders = readdirSync(join(__dirname, '../released')).filter((name) => /^[0-9a-f]{7,}$/.test(name));
+  const released = join(__dirname, '../released');
+  const folders = readdirSync(released).filter((name) => existsSync(join(released, name, 'assembly.json.br')));
 
   expect([...RELEASES].sort()).toEqual(folders.sort());
 });

@@ -122,7 +122,7 @@ describe('the digest of a run', () => {
   test.each([
     ...[...Object.keys(files), 'test/given.ts', 'test/e2e/helpers/program.py', 'docs/how-to/used.md', 'test/e2e/series/mysql-8.4.image',
       'test/e2e/real/set-up.ts', 'test/e2e/helpers/before-each-file.ts', 'package-lock.json',
-      'test/e2e/real/sql/unnamed.sql', 'test/e2e/series/mysql/etc/my.cnf', 'test/e2e/jest.config.js',
+      'test/e2e/real/sql/unnamed.sql', 'test/e2e/series/mysql/etc/my.cnf', 'test/e2e/jest.config.js', '.ci/provide',
       'lib/engines/mysql/config.ts', 'lib/programs/cdk8s_patterns/common/x.py', 'apps/blog/blog.ts'].map((name) => [name, true] as const),
     ...['lib/engines/valkey/config.ts', 'lib/programs/cdk8s_patterns/postgresql/x.py', 'test/e2e/05-partition.test.ts', 'docs/how-to/other.md',
       'test/e2e/drivers/clients/client.py', 'test/e2e/README.md', 'test/e2e/record.json'].map((name) => [name, false] as const),

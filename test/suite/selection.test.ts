@@ -68,6 +68,8 @@ describe('the selector', () => {
 
   test.each([
     [['pooler/', 'imprt/'], 'imprt/'],
+    [['all'], 'all'],
+    [['postgres'], 'postgres'],
     [['mysql', '01', 'pooler/'], 'pooler/'],
     [['mysql', 'postgresql', 'pooler/'], 'mysql'],
     [['mysql-5.7', '01'], 'mysql-5.7'],

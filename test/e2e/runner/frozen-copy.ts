@@ -20,6 +20,13 @@ const DEFAULTS = { E2E_PER_SECOND: '50', E2E_MAX_REQUESTS: '20', E2E_BUSY: '0', 
 
 export const logOf = ({ name }: Run): string => join(LOGS, `${name.replace(/[ /]/g, '_')}.log`);
 
+/** Copies the log to a name that no repetition overwrites, and returns that. */
+export function keepLog(run: Run): string {
+  const kept = logOf(run).replace(/log$/, `failed-${Date.now()}.log`);
+  cpSync(logOf(run), kept);
+  return kept;
+}
+
 /** Runs files on the cluster from a copy of the checkout, so that the checkout can change during a round. */
 export class FrozenCopy {
   static async of(files: Iterable<string>): Promise<FrozenCopy> {
@@ -31,6 +38,9 @@ export class FrozenCopy {
     return new FrozenCopy(folder, nodes, new Needs(folder));
   }
 
+  /** The runs that were left out because the checkout has changed. */
+  readonly outdated: Run[] = [];
+
   /** The target whose app is running. */
   private app?: string;
   /** The last run, if it has failed. The repair can fail or take long, so it waits until the result is recorded. */
@@ -41,8 +51,9 @@ export class FrozenCopy {
   /** `hasChanged` tells whether the run's inputs in the checkout differ from those in the copy. */
   async prepare(run: Run, hasChanged = (): boolean => false): Promise<boolean> {
     await this.repairCluster();
-    if (!this.needs.hasProvided(run) && hasChanged()) {
+    if (this.needs.readCheckout(run) && hasChanged()) {
       console.log(`${run.name} is left out, because its needs are built from the checkout, which has changed`);
+      this.outdated.push(run);
       return false;
     }
     if (!this.needs.provide(run)) return false;

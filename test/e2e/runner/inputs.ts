@@ -35,6 +35,7 @@ export class Inputs {
     const isProvided = (name: string): boolean => needs.includes(name) || folders.some((folder) => name.startsWith(folder));
     const common = [...this.files.keys()].filter((name) => (COMMON.test(name) && isUsed(name)) || isProvided(name));
     const names = new Set([`test/e2e/${file}`, `test/e2e/series/${target}.image`, ...common]);
+    ['.ci/provide', '.ci/images', 'scripts/build.mjs'].forEach((builder) => names.add(builder));
     if (setUp) names.add(`test/e2e/${setUp}`);
     for (const name of names) {
       if (name.startsWith('test/')) this.namedBy(name).filter(isUsed).forEach((named) => names.add(named));

@@ -1,7 +1,7 @@
 // The command line of .ci/suite.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { FrozenCopy, logOf } from './frozen-copy';
+import { FrozenCopy, keepLog } from './frozen-copy';
 import { Inputs } from './inputs';
 import { listing } from './listing';
 import { isUnchangedSince, isUncommitted, originOf } from './origin';
@@ -54,7 +54,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
     execute: (run, seconds) => copy.execute(run, seconds),
     save: (run, result) => {
       publish({ ...readRecord(), [run.name]: result });
-      console.log(`${stateOf(result).padEnd(15)}${run.name} (${result.seconds} s)${result.failed.length ? `, see ${logOf(run)}` : ''}`);
+      console.log(`${stateOf(result).padEnd(15)}${run.name} (${result.seconds} s)${result.failed.length ? `, see ${keepLog(run)}` : ''}`);
       result.failed.forEach((title) => console.log(`  ${title}`));
     },
   }).finally(() => copy.close());
@@ -62,7 +62,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
   const ran = obtained.filter((result) => !isSkipped(result)).length;
   console.log(`${ran} of ${runs.length} files have run, and ${failures} have failed`);
   copy.needs.failed.forEach((need) => console.log(`".ci/provide ${need}" has failed`));
-  return failures + copy.needs.failed.length === 0 && (ran > 0 || runs.length === 0);
+  return failures + copy.needs.failed.length + copy.outdated.length === 0 && (ran > 0 || runs.length === 0);
 }
 
 async function main(): Promise<boolean> {

@@ -27,8 +27,9 @@ export class Needs {
     return false;
   }
 
-  hasProvided({ needs }: Run): boolean {
-    return needs.every((need) => this.provided.has(need));
+  /** Needs are built from the checkout, and the output of `build` stays there. */
+  readCheckout({ needs }: Run): boolean {
+    return needs.some((need) => need === 'build' || !this.provided.has(need));
   }
 
   /** Of the needs that have been provided. */

@@ -6,6 +6,8 @@ const isEngine = (word: string): boolean => TARGETS.some((target) => namesTarget
 
 function matches(word: string, { name, target, file }: Run): boolean {
   if (isEngine(word)) return namesTarget(word, target);
+  // as patterns, `all` and `postgres` would select a few files by chance
+  if (word === 'all' || TARGETS.some((target) => target.startsWith(word))) return false;
   const path = word.replace(/^\.\//, '');
   if (path.endsWith('.test.ts')) return `/test/e2e/${file}`.endsWith(`/${path}`);
   if (path.startsWith('test/e2e/')) return `test/e2e/${file}`.startsWith(path);

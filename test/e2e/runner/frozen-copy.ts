@@ -48,7 +48,7 @@ export class FrozenCopy {
 
   private constructor(private readonly folder: string, private readonly nodes: string[], readonly needs: Needs) {}
 
-  /** `hasChanged` tells whether the run's inputs in the checkout differ from those in the copy. */
+  /** `hasChanged` returns whether the run's inputs in the checkout differ from those in the copy. */
   async prepare(run: Run, hasChanged = (): boolean => false): Promise<boolean> {
     await this.repairCluster();
     if (this.needs.readCheckout(run) && hasChanged()) {

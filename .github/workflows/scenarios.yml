@@ -22,7 +22,6 @@ jobs:
       - uses: ./.github/actions/kind
       - uses: mamba-org/setup-micromamba@v2
       - run: echo '{}' > test/e2e/record.json && .ci/suite --shard ${{ matrix.shard }}/${{ strategy.job-total }}
-        # with --minutes, a shard would pass without the files that didn't fit
         timeout-minutes: 300
       - uses: actions/upload-artifact@v4
         if: always()

@@ -22,7 +22,7 @@ describe('a round on a cluster', () => {
     const copy = await FrozenCopy.of([]);
     exitWith(1);
 
-    expect((await copy.execute(RUN, 1)).failed).toHaveLength(1);
+    expect((await copy.execute(RUN)).failed).toHaveLength(1);
     await expect(copy.prepare(RUN)).rejects.toThrow('connection refused');
     await copy.close();
   });
@@ -31,7 +31,7 @@ describe('a round on a cluster', () => {
     const [copy, env] = [await FrozenCopy.of([]), jest.replaceProperty(process, 'env', { E2E_KEEP: '1' })];
     exitWith(1);
 
-    await copy.execute(RUN, 1).finally(() => env.restore());
+    await copy.execute(RUN).finally(() => env.restore());
 
     expect(jest.mocked(spawnSync).mock.lastCall![2]!.env).not.toHaveProperty('E2E_KEEP');
     await expect(copy.close()).rejects.toThrow('connection refused');

@@ -5,8 +5,8 @@ import { alertState } from '../e2e/helpers/prometheus';
 import { Inputs } from '../e2e/runner/inputs';
 import { isUnchangedSince, originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
-import { ROOT, Run, plan } from '../e2e/runner/plan';
-import { Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
+import { ROOT, plan } from '../e2e/runner/plan';
+import { Outcome, Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
 import { due, round } from '../e2e/runner/round';
 import { inFolder } from '../output';
 
@@ -77,37 +77,50 @@ describe('a round', () => {
     expect(due(runsOf(results), results, () => 'now').map(({ name }) => name)).toEqual(['failed', 'never', 'stale', 'partial']);
   });
 
-  test('records a scenario that has failed before the end of the time', async () => {
-    const [results, save] = [{ stopped: PASSED }, jest.fn()];
-    const origin = { version: '1.0.0', commit: 'd' };
+  /** Each file takes 200 seconds. */
+  async function roundOf(results: Results, seconds: number, outcome: () => Outcome) {
     let time = 0;
-    const execute = async (_: Run, seconds: number) => {
-      time += seconds;
-      return outcomeOf(undefined, '\n--- failed: 3 rows are lost\n');
-    };
+    const { postponed } = await round(runsOf(results), seconds, {
+      origin: { version: '1.0.0', commit: 'd' },
+      digest: () => 'next',
+      now: () => time,
+      prepare: async ({ name }) => name !== 'unprovided',
+      execute: async () => {
+        time += 200;
+        return outcome();
+      },
+      recorded: ({ name }) => results[name],
+      save: ({ name }, result) => Object.assign(results, { [name]: result }),
+    });
+    return postponed.map(({ name }) => name);
+  }
 
-    await round(runsOf(results), results, 150,
-      { origin, digest: () => 'now', now: () => time, prepare: async () => true, execute, save });
+  test('records a file that hangs beyond the end of the time as failed', async () => {
+    const results = { hanging: PASSED };
 
-    expect(save.mock.calls.map(([, result]) => stateOf(result))).toEqual(['failed']);
+    await roundOf(results, 150, () => outcomeOf(undefined));
+
+    expect(stateOf(results.hanging)).toBe('failed');
   });
 
-  test('starts nothing that doesn\'t fit or lacks a need, and records nothing that its end has stopped', async () => {
-    const results = { first: PASSED, long: { ...PASSED, seconds: 900 }, unprovided: PASSED, second: PASSED, stopped: PASSED, late: PASSED };
-    const [started, save] = [[] as unknown[], jest.fn()];
-    let time = 0;
-    const execute = async ({ name }: Run, seconds: number) => {
-      started.push([name, seconds]);
-      time += Math.min(seconds, 200);
-      return seconds < 200 ? outcomeOf(undefined) : FAILED;
-    };
+  test('starts nothing that doesn\'t fit or lacks a need', async () => {
+    const long = { ...PASSED, seconds: 900 };
+    const results = { first: PASSED, long, unprovided: PASSED, second: PASSED, late: PASSED };
+    const failed = { ...FAILED, seconds: 200, commit: 'd', digest: 'next', unexplained: ['d: loses no row'] };
 
-    await round(runsOf(results), results, 550,
-      { origin: { version: '1.0.0', commit: 'd' }, digest: () => 'next', now: () => time, prepare: async ({ name }) => name !== 'unprovided', execute, save });
+    expect(await roundOf(results, 450, () => FAILED)).toEqual(['long', 'late']);
+    expect(results).toEqual({ first: failed, long, unprovided: PASSED, second: failed, late: PASSED });
+  });
 
-    expect(started).toEqual([['first', 550], ['second', 350], ['stopped', 150]]);
-    expect(save.mock.calls.map(([{ name }, result]) => [name, result]))
-      .toEqual(['first', 'second'].map((name) => [name, { ...FAILED, seconds: 200, commit: 'd', digest: 'next', unexplained: ['d: loses no row'] }]));
+  test('keeps the failures and causes that another command records meanwhile', async () => {
+    const [results, added] = [{ file: PASSED }, { unexplained: ['c: loses no row'], causes: ['The disk was full.'] }];
+
+    await roundOf(results, Infinity, () => {
+      results.file = { ...FAILED, ...added };
+      return PASSED;
+    });
+
+    expect(results.file).toMatchObject({ failed: [], ...added });
   });
 });
 

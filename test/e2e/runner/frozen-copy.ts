@@ -69,7 +69,7 @@ export class FrozenCopy {
     return true;
   }
 
-  async execute(run: Run, seconds: number): Promise<Outcome> {
+  async execute(run: Run): Promise<Outcome> {
     const E2E_PAUSE_LOG = join(this.folder, 'pauses.jsonl');
     // with a kept app, 01 would check no start, and a file would leave its changes to the next one
     const { E2E_KEEP: _, ...inherited } = process.env;
@@ -77,7 +77,7 @@ export class FrozenCopy {
     const [report, log] = [join(this.folder, 'report.json'), openSync(logOf(run), 'w')];
     for (const file of [report, E2E_PAUSE_LOG]) rmSync(file, { force: true });
     spawnSync('node_modules/.bin/jest', ['--config=test/e2e/jest.config.js', '--forceExit', '--json', `--outputFile=${report}`],
-      { cwd: this.folder, env, stdio: ['ignore', log, log], timeout: Math.ceil(Math.min(seconds, MAX_FILE_SECONDS)) * 1000 });
+      { cwd: this.folder, env, stdio: ['ignore', log, log], timeout: MAX_FILE_SECONDS * 1000 });
     closeSync(log);
     const json = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : undefined;
     const outcome = outcomeOf(json, readFileSync(logOf(run), 'utf8'));

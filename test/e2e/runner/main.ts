@@ -41,28 +41,30 @@ function printObstacles(runs: Run[], results: Results): boolean {
   return lines.length === 0;
 }
 
-/** Returns whether something has run, if anything was due, and nothing has failed. */
+/** Returns whether something has run, if anything was due, and nothing has failed or lacked the time. */
 async function runAll(runs: Run[], minutes: number): Promise<boolean> {
   const origin = originOf();
   if (isUncommitted(origin)) console.log('the tree has uncommitted changes: its results are marked, and remain due');
   const copy = await FrozenCopy.of(inputs.files.keys());
-  const obtained = await round(runs, readRecord(), minutes * 60, {
+  const { obtained, postponed } = await round(runs, minutes * 60, {
     origin,
     digest,
     now: () => performance.now() / 1000,
     prepare: (run) => copy.prepare(run, () => Inputs.ofCheckout().digest(run) !== digest(run)),
-    execute: (run, seconds) => copy.execute(run, seconds),
+    execute: (run) => copy.execute(run),
+    recorded: ({ name }) => readRecord()[name],
     save: (run, result) => {
       publish({ ...readRecord(), [run.name]: result });
       console.log(`${stateOf(result).padEnd(15)}${run.name} (${result.seconds} s)${result.failed.length ? `, see ${keepLog(run)}` : ''}`);
       result.failed.forEach((title) => console.log(`  ${title}`));
     },
   }).finally(() => copy.close());
+  postponed.forEach(({ name }) => console.log(`${'no time'.padEnd(15)}${name}`));
   const failures = obtained.filter(({ failed }) => failed.length).length;
   const ran = obtained.filter((result) => !isSkipped(result)).length;
   console.log(`${ran} of ${runs.length} files have run, and ${failures} have failed`);
   copy.needs.failed.forEach((need) => console.log(`".ci/provide ${need}" has failed`));
-  return failures + copy.needs.failed.length + copy.outdated.length === 0 && (ran > 0 || runs.length === 0);
+  return failures + postponed.length + copy.needs.failed.length + copy.outdated.length === 0 && (ran > 0 || runs.length === 0);
 }
 
 async function main(): Promise<boolean> {

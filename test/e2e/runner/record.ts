@@ -43,14 +43,13 @@ export function stateOf(result: Result | undefined, digest?: string): State {
 }
 
 /** The failure of a file in which no scenario has failed. */
-export const UNFINISHED = 'its set-up or clean-up, or its time limit';
+const UNFINISHED = 'its set-up or clean-up, or its time limit';
 
 /** `report` is jest's JSON, which is missing if jest was stopped or its set-up has failed. `log` is its output. */
 export function outcomeOf(report: any, log = ''): Outcome {
   const scenarios: { status: string; title: string }[] = report?.testResults.flatMap((file: any) => file.assertionResults) ?? [];
   const titles = (...statuses: string[]): string[] => scenarios.filter(({ status }) => statuses.includes(status)).map(({ title }) => title);
-  // helpers/scenario.ts prints a failure at once
-  const failed = !report && /^--- failed: /m.test(log) ? ['a scenario, before the file was stopped'] : titles('failed');
+  const failed = titles('failed');
   // helpers/prometheus.ts lets a scenario continue without its alert
   const unchecked = log.match(/\w+ isn't checked without \w+/g) ?? [];
   return {

@@ -1,6 +1,6 @@
 import { Origin } from './origin';
 import { Run } from './plan';
-import { Outcome, Result, Results, STATES, UNFINISHED, following, stateOf } from './record';
+import { Outcome, Result, Results, STATES, following, stateOf } from './record';
 
 /** Expected of a file that has no result yet. */
 const UNKNOWN_SECONDS = 240;
@@ -13,7 +13,9 @@ export interface Surroundings {
   now(): number;
   /** Returns whether the cluster has what the run needs. */
   prepare(run: Run): Promise<boolean>;
-  execute(run: Run, seconds: number): Promise<Outcome>;
+  execute(run: Run): Promise<Outcome>;
+  /** The run's result at this moment: another command can change it during a round. */
+  recorded(run: Run): Result | undefined;
   save(run: Run, result: Result): void;
 }
 
@@ -25,22 +27,28 @@ export function due(runs: Run[], results: Results, digest: (run: Run) => string)
     .sort((a, b) => isPartial(a) - isPartial(b) || a.rank - b.rank).map(({ run }) => run);
 }
 
-/**
- * Runs those that fit into the time, and returns their results.
- * A file that the end of the time stops keeps its previous result, unless a scenario has already failed.
- */
-export async function round(runs: Run[], results: Results, seconds: number, outside: Surroundings): Promise<Result[]> {
-  const [end, obtained] = [outside.now() + seconds, [] as Result[]];
+export interface Progress {
+  readonly obtained: Result[];
+  /** The runs for which there was no time. */
+  readonly postponed: Run[];
+}
+
+/** Starts those that are expected to fit into the time. Its end stops none, because that would hide one that hangs. */
+export async function round(runs: Run[], seconds: number, outside: Surroundings): Promise<Progress> {
+  const [end, obtained, postponed] = [outside.now() + seconds, [] as Result[], [] as Run[]];
   for (const run of runs) {
-    const fits = (): boolean => outside.now() + (results[run.name]?.seconds ?? UNKNOWN_SECONDS) <= end;
-    if (!fits() || !await outside.prepare(run) || !fits()) continue;
+    const fits = (): boolean => outside.now() + (outside.recorded(run)?.seconds ?? UNKNOWN_SECONDS) <= end;
+    if (fits() && !await outside.prepare(run)) continue;
+    if (!fits()) {
+      postponed.push(run);
+      continue;
+    }
     const began = outside.now();
-    const outcome = await outside.execute(run, end - began);
-    if (outside.now() >= end && outcome.failed.includes(UNFINISHED)) break;
+    const outcome = await outside.execute(run);
     const measured = { seconds: Math.round(outside.now() - began), ...outside.origin, digest: outside.digest(run) };
-    const result = following(results[run.name], { ...outcome, ...measured });
+    const result = following(outside.recorded(run), { ...outcome, ...measured });
     obtained.push(result);
     outside.save(run, result);
   }
-  return obtained;
+  return { obtained, postponed };
 }

@@ -37,15 +37,16 @@ describe('a round on a cluster', () => {
     await expect(copy.close()).rejects.toThrow('connection refused');
   });
 
-  test('builds no need from a checkout that has changed, but uses those that it has', async () => {
-    const [copy, log] = [await FrozenCopy.of([]), jest.spyOn(console, 'log').mockImplementation()];
-    const prepare = (hasChanged: boolean) => copy.prepare({ ...RUN, setUp: 'own.ts' }, () => hasChanged);
-    exitWith(0);
+  test('builds the needs in the copy in which the file runs', async () => {
+    const [copy, { mock }] = [await FrozenCopy.of([]), exitWith(1).mockClear()];
+    const log = jest.spyOn(console, 'log').mockImplementation();
 
-    expect([await prepare(true), await prepare(false), await prepare(true)]).toEqual([false, true, true]);
-    expect(copy.outdated).toHaveLength(1);
+    await copy.prepare(RUN);
+    await copy.execute(RUN);
+
+    expect(mock.calls[0][0]).toBe(`${mock.calls[1][2]!.cwd}/.ci/provide`);
     log.mockRestore();
-    await copy.close();
+    await expect(copy.close()).rejects.toThrow('connection refused');
   });
 
   test.each([

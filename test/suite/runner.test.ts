@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { alertState } from '../e2e/helpers/prometheus';
+import { copyCheckout } from '../e2e/runner/copy-checkout';
 import { Inputs } from '../e2e/runner/inputs';
 import { isUnchangedSince, originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
@@ -142,6 +143,13 @@ describe('the digest of a run', () => {
   ])('depends on %s: %s', (name, depends) => {
     expect(digestWith(name, 'one') !== digestWith(name, 'two')).toBe(depends);
   });
+
+  test('depends on the scripts if it needs the build', () => {
+    const [one, two] = ['one', 'two']
+      .map((text) => new Inputs(new Map([['scripts/bundle.mjs', text]])).digest({ ...run, needs: ['build'] }));
+
+    expect(one).not.toBe(two);
+  });
 });
 
 // `npm test` also runs in an archive of the sources, and without git
@@ -165,6 +173,18 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
   spawnSync('git', ['add', '.'], { cwd: folder });
   expect([[before.commit, 'other.ts'], [before.commit, 'new.ts'], ['00000000', 'other.ts']]
     .map(([commit, file]) => isUnchangedSince(commit, [`test/e2e/${file}`], folder))).toEqual([true, false, false]);
+}));
+
+(IS_CHECKOUT ? test : test.skip)('the copy of a checkout sees no later edit or commit', () => inFolder((folder) => {
+  const shell = (cwd: string, script: string) => spawnSync(script, { cwd, shell: true, encoding: 'utf8' }).stdout;
+  const commit = 'git add . && git -c user.name=a -c user.email=a@example.com commit -m';
+  shell(folder, `git init && echo old > kept && ${commit} First && git tag v1 && touch uncommitted`);
+  const copy = copyCheckout(folder, ['kept', 'uncommitted']);
+  shell(folder, `echo new > kept && touch later && ${commit} Second`);
+
+  expect(shell(copy, 'cat kept && git ls-files && git log --format=%s HEAD v1').split('\n'))
+    .toEqual(['old', 'kept', 'uncommitted', 'First', '']);
+  rmSync(copy, { recursive: true });
 }));
 
 test('the images that the plan names have a description', () => {

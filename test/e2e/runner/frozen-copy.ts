@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { closeSync, cpSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { discardNamespaces, list, resetNamespaces } from '../helpers/cluster';
 import { clusterHas, tellCluster } from '../helpers/cluster-program';
@@ -8,6 +7,7 @@ import { uncordon } from '../helpers/faults';
 import { readPauses } from '../helpers/pause-log';
 import { removePolicy } from '../helpers/policy';
 import { discardApp } from '../helpers/shared-app';
+import { copyCheckout } from './copy-checkout';
 import { Needs } from './needs';
 import { ROOT, Run, variablesOf } from './plan';
 import { MEASUREMENTS, contradictions, publishedPauses } from './published-pauses';
@@ -31,15 +31,10 @@ export function keepLog(run: Run): string {
 export class FrozenCopy {
   static async of(files: Iterable<string>): Promise<FrozenCopy> {
     const nodes = (await list('nodes')).filter(({ spec }) => !spec.unschedulable).map(({ metadata }) => metadata.name);
-    const folder = mkdtempSync(join(tmpdir(), 'e2e-'));
-    for (const name of files) cpSync(join(ROOT, name), join(folder, name), { verbatimSymlinks: true });
-    for (const name of ['node_modules', '.git']) symlinkSync(join(ROOT, name), join(folder, name));
+    const folder = copyCheckout(ROOT, files);
     mkdirSync(LOGS, { recursive: true });
-    return new FrozenCopy(folder, nodes, new Needs(folder));
+    return new FrozenCopy(folder, nodes, new Needs(folder, folder));
   }
-
-  /** The runs that were left out because the checkout has changed. */
-  readonly outdated: Run[] = [];
 
   /** The target whose app is running. */
   private app?: string;
@@ -48,14 +43,8 @@ export class FrozenCopy {
 
   private constructor(private readonly folder: string, private readonly nodes: string[], readonly needs: Needs) {}
 
-  /** `hasChanged` returns whether the run's inputs in the checkout differ from those in the copy. */
-  async prepare(run: Run, hasChanged = (): boolean => false): Promise<boolean> {
+  async prepare(run: Run): Promise<boolean> {
     await this.repairCluster();
-    if (this.needs.readCheckout(run) && hasChanged()) {
-      console.log(`${run.name} is left out, because its needs are built from the checkout, which has changed`);
-      this.outdated.push(run);
-      return false;
-    }
     if (!this.needs.provide(run)) return false;
     if (run.setUp) {
       // such a file creates its own namespaces

@@ -50,7 +50,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
     origin,
     digest,
     now: () => performance.now() / 1000,
-    prepare: (run) => copy.prepare(run, () => Inputs.ofCheckout().digest(run) !== digest(run)),
+    prepare: (run) => copy.prepare(run),
     execute: (run) => copy.execute(run),
     recorded: ({ name }) => readRecord()[name],
     save: (run, result) => {
@@ -64,7 +64,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
   const ran = obtained.filter((result) => !isSkipped(result)).length;
   console.log(`${ran} of ${runs.length} files have run, and ${failures} have failed`);
   copy.needs.failed.forEach((need) => console.log(`".ci/provide ${need}" has failed`));
-  return failures + postponed.length + copy.needs.failed.length + copy.outdated.length === 0 && (ran > 0 || runs.length === 0);
+  return failures + postponed.length + copy.needs.failed.length === 0 && (ran > 0 || runs.length === 0);
 }
 
 async function main(): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { ROOT, Run } from './plan';
+import { Run } from './plan';
 
 type Variables = Record<string, string>;
 
@@ -15,8 +15,8 @@ export class Needs {
   /** The variables of each need, or undefined if it can't be provided. */
   private readonly provided = new Map<string, Variables | undefined>();
 
-  /** `folder` is temporary. */
-  constructor(private readonly folder: string) {}
+  /** The needs are built from `checkout`, and `folder` is temporary. */
+  constructor(private readonly checkout: string, private readonly folder: string) {}
 
   /** Returns whether the run has all that it needs, and prints why not. */
   provide({ name, needs }: Run): boolean {
@@ -25,11 +25,6 @@ export class Needs {
     const reason = this.failed.includes(missing) ? 'has failed' : 'isn\'t supported here';
     console.log(`${name} is left out, because ".ci/provide ${missing}" ${reason}`);
     return false;
-  }
-
-  /** Needs are built from the checkout, and the output of `build` stays there. */
-  readCheckout({ needs }: Run): boolean {
-    return needs.some((need) => need === 'build' || !this.provided.has(need));
   }
 
   /** Of the needs that have been provided. */
@@ -41,7 +36,7 @@ export class Needs {
     if (!this.provided.has(need)) {
       // several needs have an image in common, which the nodes get once
       const env = { LOADED_IMAGES: join(this.folder, 'loaded-images'), ...process.env };
-      const { status, stdout } = spawnSync(join(ROOT, '.ci/provide'), [need],
+      const { status, stdout } = spawnSync(join(this.checkout, '.ci/provide'), [need],
         { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
       const variables = Object.fromEntries([...stdout.matchAll(/^(\w+)=(.*)$/gm)].map((match) => match.slice(1)));
       this.provided.set(need, status === 0 ? variables : undefined);

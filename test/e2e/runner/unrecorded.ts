@@ -31,7 +31,7 @@ function main(folder: string): boolean {
   const report = outputFile ? resolve(String(outputFile)) : join(folder, 'report.json');
   const options = Object.entries({ ...forJest, config: 'test/e2e/jest.config.js', json: true, outputFile: report })
     .map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
-  const needs = new Needs(folder);
+  const needs = new Needs(ROOT, folder);
   const runs = selected.filter((run) => isProvided || needs.provide(run));
   let [isFine, passed] = [runs.length === selected.length, 0];
   for (const batch of batchesOf(runs)) {

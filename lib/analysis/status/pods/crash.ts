@@ -45,7 +45,7 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     return undefined;
   }
   if (['StartError', 'ContainerCannotRun'].includes(run.reason)) {
-    return startError(context, run.message ?? '');
+    return status.state.running ? undefined : startError(context, run.message ?? '');
   }
   const { pending, doneAt } = prerequisitesOf(view, workload);
   const log = readLastRun(context);
@@ -138,8 +138,10 @@ function outOfMemory(context: ContainerContext, hasRecovered: boolean, wasLong: 
 function startError(context: ContainerContext, reported: string): Diagnosis {
   const isOfCommand = /exec: |executable file/.test(reported);
   const error = reported.replace(/^.*unable to start container process: /, '');
+  // a runtime can fail one start, as after its node's return, and earlier restarts may have had other causes
+  const failures = containerEvents(context, 'Failed').reduce((sum, { count = 1 }) => sum + count, 0);
   return {
-    state: failedIf(isOfCommand || context.status.restartCount + 1 >= CRASHES.app),
+    state: failedIf(isOfCommand || (failures > 1 && context.status.restartCount + 1 >= CRASHES.app)),
     cause: 'start-error',
     message: `the container ${context.container.name} can't be started`,
     evidence: [error],

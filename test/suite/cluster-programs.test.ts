@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { ROOT } from '../e2e/runner/plan';
 import { inFolder } from '../output';
@@ -46,6 +46,21 @@ describe('the images of a series', () => {
     expect(withMocks('images mysql-9.7', { CLUSTER_TOOL: 'tool' }).calls.filter((call) => call.startsWith('tool')))
       .toEqual(['mysql', 'apps/shop/shop-api.image', 'apps/blog/blog.image'].map((name) => `tool images ${name}`));
   });
+
+  test('are installed again only after a change of their packages or files', () => inFolder((cwd) => {
+    for (const name of ['.ci/images', 'test/e2e/series']) {
+      cpSync(join(ROOT, name), join(cwd, name), { recursive: true });
+    }
+    writeFileSync(join(cwd, '.ci/cluster'), '#!/bin/sh\n[ "$1" != features ] || echo stand-ins', { mode: 0o755 });
+    writeFileSync(join(cwd, 'micromamba'), '#!/bin/sh\nmkdir -p "$5" && echo installed', { mode: 0o755 });
+    const env = { PATH: cwd + delimiter + process.env.PATH };
+    const after = (change: string) => spawnSync(`${change} && .ci/images mysql-8.4 && ls .ci/work/series/*/etc/my.cnf`,
+      { cwd, env, shell: true, encoding: 'utf8' }).stdout.match(/installed|my.cnf/g);
+    const changes = ['echo "conda=\'other\'" > test/e2e/series/mysql-8.4.image', 'rm test/e2e/series/mysql/etc/my.cnf'];
+
+    expect(['true', 'true', ...changes].map(after))
+      .toEqual([['installed', 'my.cnf'], ['my.cnf'], ['installed', 'my.cnf'], ['installed']]);
+  }));
 });
 
 test.each([

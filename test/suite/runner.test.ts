@@ -178,13 +178,28 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
 (IS_CHECKOUT ? test : test.skip)('the copy of a checkout sees no later edit or commit', () => inFolder((folder) => {
   const shell = (cwd: string, script: string) => spawnSync(script, { cwd, shell: true, encoding: 'utf8' }).stdout;
   const commit = 'git add . && git -c user.name=a -c user.email=a@example.com commit -m';
-  shell(folder, `git init && echo old > kept && ${commit} First && git tag v1 && touch uncommitted`);
+  shell(folder, `git init && echo old > kept && ${commit} First && git update-ref refs/remotes/a/b HEAD`);
+  shell(folder, 'git tag v1 && touch uncommitted');
   const copy = copyCheckout(folder, ['kept', 'uncommitted']);
   shell(folder, `echo new > kept && touch later && ${commit} Second`);
 
-  expect(shell(copy, 'cat kept && git ls-files && git log --format=%s HEAD v1').split('\n'))
+  expect(shell(copy, 'cat kept && git ls-files && git log --format=%s HEAD v1 a/b').split('\n'))
     .toEqual(['old', 'kept', 'uncommitted', 'First', '']);
   rmSync(copy, { recursive: true });
+}));
+
+(IS_CHECKOUT ? test : test.skip)('a copy is uncommitted only if its files differ', () => inFolder((cwd) => {
+  const files = ['.gitignore', 'CHANGELOG.md'];
+  files.forEach((name) => writeFileSync(join(cwd, name), readFileSync(join(ROOT, name))));
+  const first = 'git init && git add . && git -c user.name=a -c user.email=a@example.com commit -m First';
+  const copies = [first, 'echo >> CHANGELOG.md', 'git checkout .'].map((change) => {
+    spawnSync(change, { cwd, shell: true });
+    return copyCheckout(cwd, files);
+  });
+  const { commit } = originOf(cwd);
+
+  expect(copies.map((copy) => originOf(copy).commit)).toEqual([commit, `${commit}-dirty`, commit]);
+  copies.forEach((copy) => rmSync(copy, { recursive: true }));
 }));
 
 test('the images that the plan names have a description', () => {

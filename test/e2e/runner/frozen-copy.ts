@@ -36,12 +36,13 @@ export class FrozenCopy {
     return new FrozenCopy(folder, nodes, new Needs(folder, folder));
   }
 
+  private readonly hasStandIns = clusterHas('stand-ins');
   /** The target whose app is running. */
   private app?: string;
   /** The last run, if it has failed. The repair can fail or take long, so it waits until the result is recorded. */
   private unrepaired?: Run;
 
-  private constructor(private readonly folder: string, private readonly nodes: string[], readonly needs: Needs) {}
+  private constructor(readonly folder: string, private readonly nodes: string[], readonly needs: Needs) {}
 
   async prepare(run: Run): Promise<boolean> {
     await this.repairCluster();
@@ -74,7 +75,7 @@ export class FrozenCopy {
     if (outcome.failed.length) this.unrepaired = run;
     const pauses = readPauses(E2E_PAUSE_LOG);
     // the published pauses are those of the stand-ins and their network
-    if (!clusterHas('stand-ins')) return { ...outcome, pauses, publicImages: true };
+    if (!this.hasStandIns) return { ...outcome, pauses, publicImages: true };
     if (outcome.failed.length || outcome.skipped.length) return { ...outcome, pauses };
     const published = publishedPauses(readFileSync(join(this.folder, MEASUREMENTS), 'utf8'));
     return { ...outcome, pauses, failed: contradictions(published, run, pauses) };

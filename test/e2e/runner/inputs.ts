@@ -15,10 +15,10 @@ const SCENARIO = /^\s*scenario\w*\(/m;
 /** The files of a checkout, as they were at one moment. */
 export class Inputs {
   /** Includes changes that aren't committed. The content of a symbolic link is its target, as in git. */
-  static ofCheckout(): Inputs {
-    const names = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT, encoding: 'utf8' }).split('\0');
+  static ofCheckout(root = ROOT): Inputs {
+    const names = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: root, encoding: 'utf8' }).split('\0');
     return new Inputs(new Map(names.flatMap((name): [string, string][] => {
-      const [path, entry] = [join(ROOT, name), lstatSync(join(ROOT, name), { throwIfNoEntry: false })];
+      const [path, entry] = [join(root, name), lstatSync(join(root, name), { throwIfNoEntry: false })];
       if (entry?.isSymbolicLink()) return [[name, readlinkSync(path)]];
       return entry?.isFile() ? [[name, readFileSync(path, 'utf8')]] : [];
     })));
@@ -36,7 +36,7 @@ export class Inputs {
     const isProvided = (name: string): boolean => needs.includes(name) || folders.some((folder) => name.startsWith(folder));
     const common = [...this.files.keys()].filter((name) => (COMMON.test(name) && isUsed(name)) || isProvided(name));
     const names = new Set([`test/e2e/${file}`, `test/e2e/series/${target}.image`, ...common]);
-    ['.ci/provide', '.ci/images'].forEach((builder) => names.add(builder));
+    ['.ci/provide', '.ci/images', '.ci/go-program'].forEach((builder) => names.add(builder));
     if (setUp) names.add(`test/e2e/${setUp}`);
     for (const name of names) {
       if (name.startsWith('test/')) this.namedBy(name).filter(isUsed).forEach((named) => names.add(named));

@@ -7,7 +7,9 @@ import { listing } from './listing';
 import { isUnchangedSince, isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
 import { Run, plan } from './plan';
-import { Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, stateOf, withCause, writeRecord } from './record';
+import {
+  Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, resultsOf, stateOf, withCause, writeRecord,
+} from './record';
 import { obstacles } from './release';
 import { due, round } from './round';
 import { select, shardOf } from './select';
@@ -16,7 +18,7 @@ const [ALL, inputs] = [plan(), Inputs.ofCheckout()];
 const digest = (run: Run): string => inputs.digest(run);
 
 function publish(results: Results): void {
-  writeRecord(ALL, results);
+  writeRecord(results);
   writeFileSync(PAGE, withResults(readFileSync(PAGE, 'utf8'), ALL, results));
 }
 
@@ -43,12 +45,13 @@ function printObstacles(runs: Run[], results: Results): boolean {
 
 /** Returns whether something has run, if anything was due, and nothing has failed or lacked the time. */
 async function runAll(runs: Run[], minutes: number): Promise<boolean> {
-  const origin = originOf();
-  if (isUncommitted(origin)) console.log('the tree has uncommitted changes: its results are marked, and remain due');
   const copy = await FrozenCopy.of(inputs.files.keys());
+  // the checkout may have changed while it was copied
+  const [origin, copied] = [originOf(copy.folder), Inputs.ofCheckout(copy.folder)];
+  if (isUncommitted(origin)) console.log('the tree has uncommitted changes: its results are marked, and remain due');
   const { obtained, postponed } = await round(runs, minutes * 60, {
     origin,
-    digest,
+    digest: (run) => copied.digest(run),
     now: () => performance.now() / 1000,
     prepare: (run) => copy.prepare(run),
     execute: (run) => copy.execute(run),
@@ -92,7 +95,7 @@ async function main(): Promise<boolean> {
     publish(withCause(readRecord(), runs, values.cause));
     return true;
   }
-  const [results, minutes] = [readRecord(), Number(values.minutes ?? Infinity)];
+  const [results, minutes] = [resultsOf(ALL, readRecord()), Number(values.minutes ?? Infinity)];
   if (!(minutes > 0)) throw new Error(`--minutes must be a positive number, got '${values.minutes}'`);
   publish(results);
   return values.status ? printStatus(runs, results) : runAll(values.again ? runs : due(runs, results, digest), minutes);

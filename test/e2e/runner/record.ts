@@ -90,8 +90,12 @@ export function checkNoFailureIsLost(runs: Run[], results: Results): void {
 
 export const readRecord = (): Results => JSON.parse(readFileSync(FILE, 'utf8'));
 
-/** Writes one line for each run, and leaves out the results of files that are gone. */
-export function writeRecord(runs: Run[], results: Results): void {
-  const lines = runs.map(({ name }) => name).sort().filter((name) => results[name]).map((name) => `  "${name}": ${JSON.stringify(results[name])}`);
+/** Leaves out the results of files that are gone. */
+export const resultsOf = (runs: Run[], results: Results): Results =>
+  Object.fromEntries(runs.filter(({ name }) => results[name]).map(({ name }) => [name, results[name]]));
+
+/** Writes one line for each result. */
+export function writeRecord(results: Results): void {
+  const lines = Object.keys(results).sort().map((name) => `  "${name}": ${JSON.stringify(results[name])}`);
   writeFileSync(FILE, `{\n${lines.join(',\n')}\n}\n`);
 }

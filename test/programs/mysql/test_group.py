@@ -10,6 +10,7 @@ ROWS = [['u0', 'shop-0', 'ONLINE', 'PRIMARY'], ['u1', 'shop-1', 'ONLINE', 'SECON
 STATUS = {
     'uuid': 'u1', 'name': 'g', 'executed': 'g:1-3,\nh:1', 'received': '', 'purged': '', 'members': ROWS, 'view': '17:3', 'read_only': 1, 'offline': 0,
     'cloning': 0, 'cloned': 0, 'expel_timeout': 0, 'transaction_limit': 0, 'cache_size': 4096, 'bootstrap_settings': {},
+    'versions': {},
 }
 
 

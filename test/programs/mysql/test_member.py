@@ -12,7 +12,7 @@ from mysql.test_healing import EMPTY, PRIMARY, RECOVERING, online
 
 ALL = ['shop-0', 'shop-1', 'shop-2']
 IDS = {'shop-0': 'u0', 'shop-1': 'u1', 'shop-2': 'u2'}
-LEADER = dict(PRIMARY, primary='shop-0', ids=IDS, read_only=False)
+LEADER = dict(PRIMARY, primary='shop-0', ids=IDS, versions=dict.fromkeys(IDS, '8.4.2'), read_only=False)
 CLOSED = dict(LEADER, read_only=True)
 FOLLOWER = dict(online(), primary='shop-0', ids=IDS, read_only=True)
 
@@ -124,8 +124,13 @@ class Switchover(unittest.TestCase):
 
     def test_leaves_the_election_to_the_group_in_an_upgrade(self):
         message = 'The appointed primary member is not the lowest version in the group.'
-        self.assertEqual(['shop-1 primary', 'lead u1', 'shop-1 replica', 'close'],
-                         self.steps(stopping('shop-0'), failures=1, looks=[LEADER], message=message))
+        mine = dict(LEADER, versions={'shop-0': '8.4.2', 'shop-1': '9.7.4', 'shop-2': '9.7.4'})
+        self.assertEqual(['lead u1', 'close'],
+                         self.steps(stopping('shop-0'), mine=mine, failures=1, looks=[mine], message=message))
+
+    def test_prefers_a_member_that_is_not_upgraded_yet(self):
+        mine = dict(LEADER, versions={'shop-0': '8.4.2', 'shop-1': '9.7.4', 'shop-2': '8.4.2'})
+        self.assertEqual(['lead u2', 'shop-2 primary', 'shop-0 replica'], self.steps(stopping('shop-0'), mine=mine))
 
     def test_gives_up_if_another_member_became_the_primary(self):
         self.assertEqual(['shop-1 primary', 'lead u1', 'shop-1 replica'], self.steps(stopping('shop-0'), failures=1, looks=[FOLLOWER, FOLLOWER]))

@@ -26,6 +26,8 @@ select json_object(
                where channel_name = 'group_replication_applier'),
   'members', (select coalesce(json_arrayagg(json_array(member_id, substring_index(member_host, '.', 1), member_state, member_role)), json_array())
               from performance_schema.replication_group_members where member_host <> ''),
+  'versions', (select coalesce(json_objectagg(substring_index(member_host, '.', 1), member_version), json_object())
+               from performance_schema.replication_group_members where member_host <> ''),
   'view', (select coalesce(max(view_id), '') from performance_schema.replication_group_member_stats where member_id = @@server_uuid),
   'read_only', @@global.super_read_only,
   'offline', @@global.offline_mode,
@@ -82,7 +84,7 @@ def parse_status(result: dict) -> Status:
         'partial_clone': bool(result['cloning']) and not result['cloned'] and mine[2] != 'ONLINE',
         'view': result['view'], 'read_only': bool(result['read_only']), 'offline': bool(result['offline']),
         'transaction_limit': result['transaction_limit'], 'cache_size': result['cache_size'],
-        'bootstrap_settings': result['bootstrap_settings'],
+        'bootstrap_settings': result['bootstrap_settings'], 'versions': result['versions'],
     }
 
 

@@ -21,9 +21,10 @@ class Status(Holdings):
     role: str
     # Whether it reaches a majority of its group.
     majority: bool
-    # The state and the server UUID of each member of its group, by name.
+    # The state, the server UUID and the version of each member of its group, by name.
     group: dict[str, str]
     ids: dict[str, str]
+    versions: dict[str, str]
     primary: Optional[str]
     # The view ID: `bootstrap time:counter`.
     view: str

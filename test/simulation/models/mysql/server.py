@@ -93,6 +93,7 @@ class Server:
             'purged': data.gtids(data.purged),
             'received': data.gtids(len(data.log)) if len(data.log) > data.applied else '',
             'members': members, 'view': seat.view.id if seat else '',
+            'versions': {member[1]: '9.7.4' for member in members},
             'read_only': self.super_read_only, 'offline': self.offline,
             'expel_timeout': self.expel_timeout, 'transaction_limit': 0, 'cache_size': 1 << 32,
             'bootstrap_settings': self.world.want['bootstrapSettings'],

@@ -66,6 +66,8 @@ class Member(hooks.Member):
             return
         successors = [name for name, state in sorted(seen.mine['group'].items())
                       if name != self.name and state == 'ONLINE' and not seen.leaving.get(name, True)]
+        versions = seen.mine['versions']
+        successors.sort(key=lambda name: versions.get(name) != versions.get(self.name))
         if successors:
             force_deleted = scale_down.is_force_deleted(self.name, seen.leaving)
             if not force_deleted:
@@ -91,8 +93,8 @@ class Member(hooks.Member):
 
     def promote(self, successor: str, mine: Status) -> None:
         """Moves the primary label before the switchover, because kube-proxy needs about as long as the election. If the group may reject the
-        switchover because a member is recovering, the label moves afterwards."""
-        early = set(mine['group'].values()) == {'ONLINE'}
+        switchover because a member is recovering or has another version, the label moves afterwards."""
+        early = set(mine['group'].values()) == {'ONLINE'} and len(set(mine['versions'].values())) == 1
         for _ in range(TRIES):
             if early:
                 label(successor, roles.PRIMARY, mine['view'])

@@ -6,6 +6,7 @@ const MESSAGES = {
   runtime: 'failed to create containerd task: failed to start shim: can\'t find shim for sandbox 88ce: not found',
   command: 'exec: "serve": executable file not found',
 };
+const EARLIER = ['Failed to pull image "app"', 'Error: ErrImagePull', 'Error: secret "keys" not found'];
 const STATES = { waits: CRASH.state, runs: { running: { startedAt: ago(1) } } };
 
 test.each([
@@ -24,7 +25,8 @@ test.each([
     apiVersion: 'v1', kind: 'Event', metadata: { name: 'e' }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
     reason: 'Failed', message: `Error: ${message}`, count, lastTimestamp: ago(12),
   };
+  const earlier = EARLIER.map((text) => ({ ...event, metadata: { name: text }, message: text, count: 5 }));
   const live = unready(APP, { state: STATES[now], lastState: { terminated }, restartCount });
 
-  expect(diagnosisOf([...live, event]).state).toBe(state);
+  expect(diagnosisOf([...live, ...earlier, event]).state).toBe(state);
 });

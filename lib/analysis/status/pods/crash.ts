@@ -19,6 +19,8 @@ const BACK_OFF = { first: 10, longest: 300, reset: 600 };
 const CRASHES = { app: 3, member: 4 };
 /** The longest usual time between the kubelet's decision to kill a container and its end. */
 const KILL_SECONDS = 120;
+/** The Events of an image or a variable, which have the same reason as those of a failed start. */
+const OF_PREPARATION = /^Failed to pull|^Error: (\w*Image\w*$|secret |configmap |couldn't find key)/;
 
 /** Diagnoses a container that has ended, and hasn't recovered since. */
 export function crashProblem(context: ContainerContext): Diagnosis | undefined {
@@ -139,7 +141,8 @@ function startError(context: ContainerContext, reported: string): Diagnosis {
   const isOfCommand = /exec: |executable file/.test(reported);
   const error = reported.replace(/^.*unable to start container process: /, '');
   // a runtime can fail one start, as after its node's return, and earlier restarts may have had other causes
-  const failures = containerEvents(context, 'Failed').reduce((sum, { count = 1 }) => sum + count, 0);
+  const failures = containerEvents(context, 'Failed').filter(({ message }) => !OF_PREPARATION.test(message))
+    .reduce((sum, { count = 1 }) => sum + count, 0);
   return {
     state: failedIf(isOfCommand || (failures > 1 && context.status.restartCount + 1 >= CRASHES.app)),
     cause: 'start-error',

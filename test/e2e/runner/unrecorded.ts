@@ -37,6 +37,7 @@ function main(folder: string): boolean {
   for (const batch of batchesOf(runs)) {
     console.log(`running ${batch.map(({ name }) => name).join(', ')}`);
     const env = { ...needs.variablesOf(batch), ...process.env, ...variablesOf(batch) };
+    rmSync(report, { force: true }); // jest can exit with 0 without writing one
     const { status } = spawnSync('node_modules/.bin/jest', options, { cwd: ROOT, env, stdio: 'inherit' });
     isFine &&= status === 0;
     for (const file of status === 0 ? JSON.parse(readFileSync(report, 'utf8')).testResults : []) {

@@ -117,7 +117,7 @@ describe('a round', () => {
     const [results, added] = [{ file: PASSED }, { unexplained: ['c: loses no row'], causes: ['The disk was full.'] }];
 
     await roundOf(results, Infinity, () => {
-      results.file = { ...FAILED, ...added };
+      Object.assign(results, { file: { ...FAILED, ...added } });
       return PASSED;
     });
 

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../objects';
-import { ConstructStatus, Diagnosis, Snapshot, Status, stateOf, statusesOf } from '../status';
+import { ConstructStatus, Diagnosis, Snapshot, Status, stateOf, statusesOf, timesSeen } from '../status';
 import { ObjectSet, idFor, idOf } from '../updates';
 
 /** The kubelet's longest delay between two starts or pulls, and its longest between two mounts, with a margin. */
@@ -51,5 +51,5 @@ function attemptsOf(pod: KubeObject, objects: ObjectSet, countsRunning = false):
     restartCount + (state?.running && !countsRunning ? 0 : 1));
   const failures = objects.ofType('Event').filter(({ involvedObject, message }) =>
     involvedObject?.uid === pod.metadata.uid && FAILED_ATTEMPT.test(message));
-  return [...runs, ...failures.map(({ count = 1 }) => count)].reduce((sum, count) => sum + count, 0);
+  return runs.reduce((sum, count) => sum + count, timesSeen(failures));
 }

@@ -43,6 +43,9 @@ export const lastSeen = (event: KubeObject): number => timeOf(event.series?.last
 /** Returns for how many seconds an Event has recurred. */
 export const secondsSeen = (event: KubeObject): number => (lastSeen(event) - timeOf(event.firstTimestamp ?? event.eventTime)) / 1000;
 
+/** Returns how often these Events have occurred. */
+export const timesSeen = (events: KubeObject[]): number => events.reduce((sum, { count = 1 }) => sum + count, 0);
+
 /** Returns a condition of an object. */
 export function conditionOf({ status }: { readonly [field: string]: any }, type: string): any {
   return status?.conditions?.find((condition: any) => condition.type === type);

@@ -1,7 +1,7 @@
 import { isOfMembers } from '../../updates';
 import { moreMemory } from '../checks/process';
 import { mentions } from '../checks/settings';
-import { conditionOf, lastSeen, timeOf } from '../cluster-view';
+import { conditionOf, lastSeen, timeOf, timesSeen } from '../cluster-view';
 import { ENDPOINT_SECONDS, prerequisitesOf } from '../dependencies';
 import { Diagnosis, Solution, failedIf } from '../diagnosis';
 import { isError, linesOf } from '../logs/log-lines';
@@ -141,8 +141,7 @@ function startError(context: ContainerContext, reported: string): Diagnosis {
   const isOfCommand = /exec: |executable file/.test(reported);
   const error = reported.replace(/^.*unable to start container process: /, '');
   // a runtime can fail one start, as after its node's return, and earlier restarts may have had other causes
-  const failures = containerEvents(context, 'Failed').filter(({ message }) => !OF_PREPARATION.test(message))
-    .reduce((sum, { count = 1 }) => sum + count, 0);
+  const failures = timesSeen(containerEvents(context, 'Failed').filter(({ message }) => !OF_PREPARATION.test(message)));
   return {
     state: failedIf(isOfCommand || (failures > 1 && context.status.restartCount + 1 >= CRASHES.app)),
     cause: 'start-error',

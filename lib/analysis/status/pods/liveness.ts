@@ -1,6 +1,6 @@
 // Kubernetes reports no success of a liveness probe, so only time without a kill shows that it passes.
 import { isDeepStrictEqual } from 'util';
-import { conditionOf, timeOf } from '../cluster-view';
+import { conditionOf, timeOf, timesSeen } from '../cluster-view';
 import type { ContainerContext } from './pod-state';
 
 /** After 25 warnings, the kubelet reports only one in five minutes. Some of them may have other reasons. */
@@ -19,7 +19,7 @@ export function isLivenessUnproven({ view, pod, container, status }: ContainerCo
   const startedAt = timeOf(status.state.running.startedAt);
   const readyAfter = (timeOf(conditionOf(pod, 'Ready')?.lastTransitionTime) - startedAt) / 1000;
   const startup = startupProbe ? Math.min(readyAfter, endOfRuns(startupProbe, 0, startupProbe.failureThreshold)) : 0;
-  const failures = view.eventsOf(pod, 'Unhealthy').reduce((sum, { count = 1 }) => sum + count, 0);
+  const failures = timesSeen(view.eventsOf(pod, 'Unhealthy'));
   const end = endOfRuns(probe, startup, hasFailed || failures >= MUTED_AFTER_FAILURES ? probe.failureThreshold : 1);
   return end - Math.max(startup, 0) <= LONGEST_WAIT_SECONDS && view.secondsSince(startedAt) < end + REPORT_SECONDS;
 }

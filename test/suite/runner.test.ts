@@ -154,6 +154,7 @@ describe('the digest of a run', () => {
 
 // `npm test` also runs in an archive of the sources, and without git
 const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.json'], { cwd: ROOT }).status === 0;
+const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com commit -m';
 
 (IS_CHECKOUT ? test : test.skip)('the inputs of a checkout include a symbolic link to a folder', () => {
   expect(Inputs.ofCheckout().files.get('test/programs/cdk8s_patterns')).toBe('../../lib/programs/cdk8s_patterns');
@@ -161,7 +162,7 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
 
 (IS_CHECKOUT ? test : test.skip)('a new file is an uncommitted change, and the record is none', () => inFolder((folder) => {
   writeFileSync(join(folder, 'CHANGELOG.md'), '## [2.0.0] - unreleased\n## [1.0.0]\n');
-  spawnSync('git init && git add . && git -c user.name=a -c user.email=a@example.com commit -m First', { cwd: folder, shell: true });
+  spawnSync(`git init && ${COMMIT} First`, { cwd: folder, shell: true });
   mkdirSync(join(folder, 'test/e2e'), { recursive: true });
   const [before, after] = ['record.json', 'new.ts'].map((name) => {
     writeFileSync(join(folder, 'test/e2e', name), '');
@@ -177,11 +178,10 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
 
 (IS_CHECKOUT ? test : test.skip)('the copy of a checkout sees no later edit or commit', () => inFolder((folder) => {
   const shell = (cwd: string, script: string) => spawnSync(script, { cwd, shell: true, encoding: 'utf8' }).stdout;
-  const commit = 'git add . && git -c user.name=a -c user.email=a@example.com commit -m';
-  shell(folder, `git init && echo old > kept && ${commit} First && git update-ref refs/remotes/a/b HEAD`);
+  shell(folder, `git init && echo old > kept && ${COMMIT} First && git update-ref refs/remotes/a/b HEAD`);
   shell(folder, 'git tag v1 && touch uncommitted');
   const copy = copyCheckout(folder, ['kept', 'uncommitted']);
-  shell(folder, `echo new > kept && touch later && ${commit} Second`);
+  shell(folder, `echo new > kept && touch later && ${COMMIT} Second`);
 
   expect(shell(copy, 'cat kept && git ls-files && git log --format=%s HEAD v1 a/b').split('\n'))
     .toEqual(['old', 'kept', 'uncommitted', 'First', '']);
@@ -191,7 +191,7 @@ const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.js
 (IS_CHECKOUT ? test : test.skip)('a copy is uncommitted only if its files differ', () => inFolder((cwd) => {
   const files = ['.gitignore', 'CHANGELOG.md'];
   files.forEach((name) => writeFileSync(join(cwd, name), readFileSync(join(ROOT, name))));
-  const first = 'git init && git add . && git -c user.name=a -c user.email=a@example.com commit -m First';
+  const first = `git init && ${COMMIT} First`;
   const copies = [first, 'echo >> CHANGELOG.md', 'git checkout .'].map((change) => {
     spawnSync(change, { cwd, shell: true });
     return copyCheckout(cwd, files);

@@ -31,9 +31,9 @@ export class Inputs {
     // the example of RabbitMQ has a database
     const engines = [...needs.map((need) => need.split('-')[0]), ...target.startsWith('rabbitmq') ? ['postgresql'] : []];
     const isUsed = (name: string): boolean => engines.includes(ENGINE_FOLDER.exec(name)?.[1] ?? engines[0]);
-    const folders = needs.map((need) => `test/e2e/${need.replace('recipe:', 'stand-ins/')}/`);
-    if (needs.includes('build') || file.startsWith('readme/')) folders.push('scripts/', 'package.json');
-    const isProvided = (name: string): boolean => needs.includes(name) || folders.some((folder) => name.startsWith(folder));
+    const prefixes = needs.map((need) => `test/e2e/${need.replace('recipe:', 'stand-ins/')}/`);
+    if (needs.includes('build') || file.startsWith('readme/')) prefixes.push('scripts/', 'package.json');
+    const isProvided = (name: string): boolean => needs.includes(name) || prefixes.some((one) => name.startsWith(one));
     const common = [...this.files.keys()].filter((name) => (COMMON.test(name) && isUsed(name)) || isProvided(name));
     const names = new Set([`test/e2e/${file}`, `test/e2e/series/${target}.image`, ...common]);
     ['.ci/provide', '.ci/images', '.ci/go-program'].forEach((builder) => names.add(builder));

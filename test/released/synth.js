@@ -1,5 +1,5 @@
 // Runs programs, and saves the objects of the YAML files that they write as JSON: node synth.js RESULTS ENTRY-POINT…
-const { mkdtempSync, readFileSync, readdirSync, writeFileSync } = require('node:fs');
+const { mkdtempSync, readFileSync, readdirSync, statSync, writeFileSync } = require('node:fs');
 const { join, resolve } = require('node:path');
 const { loadAll } = require('js-yaml');
 
@@ -15,8 +15,9 @@ function run(entryPoint) {
     return { manifests: {}, error: String(error) };
   }
   const objectsOf = (file) => loadAll(readFileSync(join(outdir, file), 'utf8')).filter(Boolean);
+  const files = readdirSync(outdir, { recursive: true }).filter((file) => statSync(join(outdir, file)).isFile());
   // the number in front of a file name is only the order of charts
-  return { manifests: Object.fromEntries(readdirSync(outdir).map((file) => [file.replace(/^\d+-/, ''), objectsOf(file)])) };
+  return { manifests: Object.fromEntries(files.map((file) => [file.replace(/(?<=^|\/)\d+-/, ''), objectsOf(file)])) };
 }
 
 const [results, ...entryPoints] = process.argv.slice(2);

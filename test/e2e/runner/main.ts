@@ -1,5 +1,5 @@
 // The command line of .ci/suite.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { FrozenCopy, keepLog } from './frozen-copy';
 import { Inputs } from './inputs';
@@ -11,6 +11,7 @@ import {
   Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, resultsOf, stateOf, withCause, writeRecord,
 } from './record';
 import { obstacles } from './release';
+import { replaceFile } from './replace-file';
 import { due, round } from './round';
 import { select, shardOf } from './select';
 
@@ -19,7 +20,7 @@ const digest = (run: Run): string => inputs.digest(run);
 
 function publish(results: Results): void {
   writeRecord(results);
-  writeFileSync(PAGE, withResults(readFileSync(PAGE, 'utf8'), ALL, results));
+  replaceFile(PAGE, withResults(readFileSync(PAGE, 'utf8'), ALL, results));
 }
 
 /** Returns whether nothing is due or flaky. */
@@ -98,7 +99,10 @@ async function main(): Promise<boolean> {
   const [results, minutes] = [resultsOf(ALL, readRecord()), Number(values.minutes ?? Infinity)];
   if (!(minutes > 0)) throw new Error(`--minutes must be a positive number, got '${values.minutes}'`);
   publish(results);
-  return values.status ? printStatus(runs, results) : runAll(values.again ? runs : due(runs, results, digest), minutes);
+  if (values.status) return printStatus(runs, results);
+  runs.filter(({ name }) => stateOf(results[name]) === 'flaky')
+    .forEach(({ name }) => console.log(`${name} is flaky until you name the cause of its failure with --cause`));
+  return runAll(values.again ? runs : due(runs, results, digest), minutes);
 }
 
 main().then((isFine) => process.exit(isFine ? 0 : 1), (error: Error) => {

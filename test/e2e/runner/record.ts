@@ -1,8 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Pauses } from '../helpers/pause-log';
 import { Origin, isUncommitted } from './origin';
 import { ROOT, Run } from './plan';
+import { replaceFile } from './replace-file';
 
 const FILE = join(ROOT, 'test/e2e/record.json');
 
@@ -97,5 +98,5 @@ export const resultsOf = (runs: Run[], results: Results): Results =>
 /** Writes one line for each result. */
 export function writeRecord(results: Results): void {
   const lines = Object.keys(results).sort().map((name) => `  "${name}": ${JSON.stringify(results[name])}`);
-  writeFileSync(FILE, `{\n${lines.join(',\n')}\n}\n`);
+  replaceFile(FILE, `{\n${lines.join(',\n')}\n}\n`);
 }

@@ -4,13 +4,19 @@ import { join } from 'node:path';
 import { PREVIOUS, namesIn, synthPrevious } from '../e2e/helpers/previous-version';
 import { RELEASES } from '../released/release';
 
-// without git or the history, there is no output
-const { stdout } = spawnSync('git', ['rev-list', '--max-count=1', ...RELEASES], { cwd: __dirname, encoding: 'utf8' });
-const NEWEST = stdout?.slice(0, 7);
+const git = (...words: string[]) => spawnSync('git', words, { cwd: __dirname }).status === 0;
+const HAS_HISTORY = git('cat-file', '-e', RELEASES[0]);
+const NEWEST = RELEASES.at(-1)!;
 
 describe('the scenario of a library upgrade', () => {
-  (NEWEST ? test : test.skip)('renders its app with the newest release', () => {
-    expect(RELEASES.at(-1)).toBe(NEWEST);
+  (HAS_HISTORY ? test : test.skip)('finds each release in the history, before the next', () => {
+    const isBeforeNext = (release: string, index: number) =>
+      git('merge-base', '--is-ancestor', release, RELEASES[index + 1] ?? 'HEAD');
+
+    expect(RELEASES.filter(isBeforeNext)).toEqual(RELEASES);
+  });
+
+  (HAS_HISTORY ? test : test.skip)('renders its app with the newest release', () => {
     expect(PREVIOUS).toContain(NEWEST);
     expect(namesIn(synthPrevious(NEWEST))).toContain('StatefulSet orders');
   });

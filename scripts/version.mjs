@@ -3,15 +3,16 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 
 const SNAPSHOTS = 'test/snapshots/__snapshots__';
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+const heading = `## [${version}] - unreleased`;
 
 function replace(file, pattern, text = version) {
   writeFileSync(file, readFileSync(file, 'utf8').replace(pattern, text));
 }
 
 replace('README.md', /(?<=cdk8s-patterns-)\S+(?=\.tgz)/g);
-replace('CHANGELOG.md', /(?<=^## \[).+(?=\] - unreleased$)/m);
+replace('CHANGELOG.md', /^## .*unreleased.*/im, heading);
 // the record of scenarios takes its version from the first section
 if (!readFileSync('CHANGELOG.md', 'utf8').includes(`\n## [${version}]`)) {
-  replace('CHANGELOG.md', /^(?=## \[)/m, `## [${version}] - unreleased\n\n`);
+  replace('CHANGELOG.md', /^(?=## \[)/m, `${heading}\n\n`);
 }
 for (const name of readdirSync(SNAPSHOTS)) replace(`${SNAPSHOTS}/${name}`, /(?<=Programs of cdk8s-patterns )\S+(?=\. )/g);

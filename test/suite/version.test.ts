@@ -8,6 +8,7 @@ const RELEASED = '## [1.0.0] - 2020-01-01\n';
 test.each([
   ['1.1.0', '', '## [1.1.0] - unreleased\n\n'],
   ['1.1.0', '## [1.0.1] - unreleased\n\nA change.\n\n', '## [1.1.0] - unreleased\n\nA change.\n\n'],
+  ['1.1.0', '## [Unreleased]\n\nA change.\n\n', '## [1.1.0] - unreleased\n\nA change.\n\n'],
   ['1.0.0', '', ''],
 ])('the version %s turns the start of the changelog from %j into %j', (version, before, after) => inFolder((cwd) => {
   mkdirSync(join(cwd, 'test/snapshots/__snapshots__'), { recursive: true });

@@ -9,6 +9,8 @@ export const MANUAL = ['tutorial', 'how-to', 'reference', 'explanation'].flatMap
 export function blocksOf(page: string, heading: string, language: string): string[] {
   const sections = readFileSync(join(__dirname, '..', page), 'utf8').split(/^## /m);
   const section = sections.find((text) => text.toLowerCase().startsWith(`${heading.toLowerCase()}\n`)) ?? '';
-  return [...section.matchAll(/^( *)```(\w+)\n(.*?)^\1```/gms)].filter(([, , name]) => name === language)
+  const blocks = [...section.matchAll(/^( *)```(\w+)\n(.*?)^\1```/gms)].filter(([, , name]) => name === language)
     .map(([, indent, , block]) => block.replace(new RegExp(`^${indent}`, 'gm'), ''));
+  if (blocks.length === 0) throw new Error(`${page} has no block of ${language} below the heading "${heading}"`);
+  return blocks;
 }

@@ -3,10 +3,11 @@ import { settled } from './helpers/engine';
 import { documentedCommands, runDocumented } from './helpers/documented-commands';
 import { print, scenarioWhere } from './helpers/scenario';
 
-const blocks = documentedCommands('how-to/connect-dump-inspect.md', process.env.E2E_ENGINE ?? 'postgresql');
+const ENGINE = process.env.E2E_ENGINE ?? 'postgresql';
 
 describe('the commands of "Connect, dump, inspect"', () => {
-  scenarioWhere(blocks.length > 0, 'the page has no section for the engine', 'succeed in their order', async () => {
+  scenarioWhere(ENGINE !== 'valkey', 'the page has no section for the engine', 'succeed in their order', async () => {
+    const blocks = documentedCommands('how-to/connect-dump-inspect.md', ENGINE);
     await settled();
     const began = Date.now();
     await runDocumented(blocks);

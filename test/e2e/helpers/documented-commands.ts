@@ -23,6 +23,7 @@ export function documentedCommands(page: string, heading: string): string[] {
 
 /** Runs blocks as one script in a folder with `files`, with kubectl in the app's namespace. Returns the output, or throws at the first failure. */
 export async function runDocumented(blocks: string[], files: Record<string, string> = {}): Promise<string> {
+  if (blocks.length === 0 || !blocks.every(Boolean)) throw new Error('the manual lacks a block of this scenario');
   const folder = mkdtempSync(join(tmpdir(), 'commands-'));
   Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), text));
   const prelude = `set -euo pipefail; cd "$0"; trap 'echo "failed: $BASH_COMMAND" >&2' ERR

@@ -43,7 +43,6 @@ export async function enableBackups(): Promise<Location> {
 /** Runs the commands of a section of the docs, in which the restored cluster is `orders-2`. One context stands for both Kubernetes clusters. */
 export function runForCopy(page: string, heading: string): Promise<string> {
   const blocks = documentedCommands(page, heading).map((block) => block.replace(/orders-2/g, 'copy').replace(/\bbackups\b/g, 'object-store'));
-  expect(blocks).not.toEqual([]);
   return runDocumented(['OLD=$(kubectl config current-context); NEW=$OLD', ...blocks]);
 }
 

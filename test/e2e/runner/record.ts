@@ -89,7 +89,13 @@ export function checkNoFailureIsLost(runs: Run[], results: Results): void {
   if (lost) throw new Error(`'${lost}' has failed, and its file is gone: rename or remove its line in ${FILE}`);
 }
 
-export const readRecord = (): Results => JSON.parse(readFileSync(FILE, 'utf8'));
+export function readRecord(): Results {
+  try {
+    return JSON.parse(readFileSync(FILE, 'utf8'));
+  } catch (error) {
+    throw new Error(`${FILE} can't be read: ${(error as Error).message}`);
+  }
+}
 
 /** Leaves out the results of files that are gone. */
 export const resultsOf = (runs: Run[], results: Results): Results =>

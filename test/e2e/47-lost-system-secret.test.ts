@@ -3,12 +3,12 @@ import { SYSTEM_SECRET, entries } from './helpers/accounts';
 import { kubectl } from './helpers/cluster';
 import { withoutController } from './helpers/controller-outage';
 import { engine, settled } from './helpers/engine';
-import { print, scenarioWhere } from './helpers/scenario';
-import { restoreCommand, restoreSystemSecret } from './helpers/system-secret';
+import { print, scenario } from './helpers/scenario';
+import { restoreSystemSecret } from './helpers/system-secret';
 import { waitForNoReason, waitForReason } from './helpers/wait-reason';
 
 describe('a system Secret that is deleted while the controller is down', () => {
-  scenarioWhere(restoreCommand !== undefined, 'the page has no command for the engine', 'is restored by the documented command', async () => {
+  scenario('is restored by the documented command', async () => {
     await settled();
     const before = await entries(SYSTEM_SECRET);
     await withoutController(() => kubectl(['delete', SYSTEM_SECRET]));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Inputs } from '../e2e/runner/inputs';
 import { ROOT, plan } from '../e2e/runner/plan';
-import { checkNoFailureIsLost } from '../e2e/runner/record';
+import { checkNoFailureIsLost, readRecord, stateOf } from '../e2e/runner/record';
 import { obstacles } from '../e2e/runner/release';
 
 const ALL = plan();
@@ -35,6 +35,13 @@ test.each([
 
 test('only the six files without stand-ins need no result', () => {
   expect(obstacles(ALL, {}, CANDIDATE)).toHaveLength(ALL.length - 6);
+});
+
+test('no file has stopped applying to an engine, which the release would accept', () => {
+  const results = readRecord();
+
+  expect(Object.keys(results).filter((name) => stateOf(results[name]) === 'not applicable'))
+    .toEqual(['valkey-9.1 45-documented-commands', 'valkey-9.1 46-incomplete-image']);
 });
 
 test('the scenarios of a file include those that it imports', () => {

@@ -5,7 +5,7 @@ const [OTHERS, VALKEY] = documentedCommands('how-to/passwords.md', 'Restore the 
 const COMMANDS: Record<string, string | undefined> = { postgresql: OTHERS, mysql: OTHERS, rabbitmq: OTHERS, valkey: VALKEY };
 
 /** The documented command of the engine under test. */
-export const restoreCommand = COMMANDS[process.env.E2E_ENGINE ?? 'postgresql'];
+const restoreCommand = COMMANDS[process.env.E2E_ENGINE ?? 'postgresql'];
 
 /** Restores the system Secret from the first member. */
 export const restoreSystemSecret = (): Promise<string> => runDocumented([restoreCommand!.replace(/orders-/g, `${engine.cluster}-`)]);

@@ -21,7 +21,8 @@ export function membersOf({ metadata, spec }: KubeObject): string[] {
 }
 
 /** Returns the claim templates of a StatefulSet, and none for other objects. */
-export const claimTemplatesOf = (object: KubeObject): any[] => typeOf(object) === 'StatefulSet' ? object.spec.volumeClaimTemplates : [];
+export const claimTemplatesOf = (object: KubeObject): any[] =>
+  typeOf(object) === 'StatefulSet' ? object.spec.volumeClaimTemplates ?? [] : [];
 
 /** Returns the names of the claims that a StatefulSet creates. */
 export function claimNames(statefulSet: KubeObject, templates = claimTemplatesOf(statefulSet)): string[] {

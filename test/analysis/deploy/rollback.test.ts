@@ -1,7 +1,7 @@
 import { ApiObject, Duration, Size } from 'cdk8s';
 import {
   BrokerEngine, Connection, DatabaseEngine, Expose, FileSource, MysqlVersion, PostgresVersion, RabbitmqRemoval, RabbitmqVersion, Rollout, ServerTls,
-  AppSecret, Volume,
+  AppSecret, ValkeyPurpose, Volume,
 } from '../../../lib';
 import { Aftermath, rollbackOf } from '../../../lib/analysis/deploy';
 import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
@@ -36,6 +36,14 @@ const migrating = (order: 'before' | 'after', props = {}, ofApp = {}, ofJob = {}
 const obstaclesOf = (inventory: Aftermath): string => rollbackOf(inventory).obstacles.join('\n');
 
 describe('a failed deploy is rolled back', () => {
+  test.each<[string, Build]>([
+    ['a cache', store({ engine: valkey({ purpose: ValkeyPurpose.CACHE }), storage: undefined })],
+    ['a StatefulApp', stateful({ volumes: undefined })],
+  ])('beside %s without claim templates', (_, other) => {
+    const version = (props = {}): Build => (chart) => [other(chart), aWebApp(chart, props)];
+    expect(obstaclesOf(deployed(version(), version(NEWER)))).toBe('');
+  });
+
   test.each(sampleOf<[string, Build, Build]>([
     ['an image', web(), web(NEWER)],
     ['a port, variables and files', web(), web({ port: 9090, env: { A: 'b' }, files: { '/etc/a': FileSource.text('a') } })],

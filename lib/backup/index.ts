@@ -12,4 +12,5 @@ export * from './snapshot-drill';
 export * from './snapshot-job';
 export * from './store-access';
 export * from './store-address';
+export * from './store-client';
 export * from './store-props';

@@ -13,8 +13,8 @@ const NAMES = {
   storageAccount: [/^[a-z0-9]{3,24}$/, '3 to 24 lower-case letters and digits', 'acmebackups'],
 } as const;
 /**
- * The domains of the AWS partitions other than the commercial one, by the prefix of their regions. PostgreSQL's
- * repository.py has the same table.
+ * The domains of the AWS partitions other than the commercial one, by the prefix of their regions. The programs'
+ * aws_partitions.py has the same table.
  *
  * @see https://github.com/boto/botocore/blob/develop/botocore/data/partitions.json
  */

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import { ClusterFacts, secretVariables } from '..';
-import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { BackupJobSpec, BackupSpec, RecoveryTargetType, clientSupport } from '../../backup';
 import { AppSecret, Files, entryPoints, optionalModules } from '../../pod/config';
 import { Check, quote } from '../../core';
 import { INTERPRETER } from './image';
@@ -21,7 +21,7 @@ export function backupSpec(passwords: AppSecret, marker: string, port: string): 
     rights: [{ resource: 'configmaps', verbs: ['get'], names: [marker] }],
   });
   return {
-    storeTypes: [BackupStoreType.S3],
+    ...clientSupport(),
     continuous: true,
     autoRecover: true,
     namedBackups: true,

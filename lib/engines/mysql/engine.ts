@@ -4,6 +4,7 @@ import {
   BuiltInEngine, ClusterFacts, DatabasePrivileges, Durability, EngineSpec, HELD_SECONDS, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum,
   checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
 } from '..';
+import { checkClientStores } from '../../backup';
 import { Check } from '../../core';
 import { HelperContainer, Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
@@ -194,6 +195,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
       () => check.boolean('tcpKeepalive', tcpKeepalive),
       () => checkWithoutTls(check, cluster, this.props.withoutTls),
       () => checkBootstrapSettings(check, this.props),
+      () => checkClientStores(check, 'MySQL', cluster),
       () => checkReservedNames(check, cluster, RESERVED_NAMES),
       () => checkRecoveryTarget(check, cluster),
       () => this.checkSettings(check, cluster),

@@ -1,6 +1,6 @@
 import { Size } from 'cdk8s';
 import { ClusterFacts } from '..';
-import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { BackupJobSpec, BackupSpec, RecoveryTargetType, clientSupport } from '../../backup';
 import { AppSecret, FileSource, Variable, entryPoints } from '../../pod/config';
 import { HelperContainer, Volume } from '../../pod';
 import { CONFIG_PATH, DATA_PATH, PATH, distribution } from './config';
@@ -22,7 +22,7 @@ const SCRATCH_SIZE = Size.gibibytes(1);
 /** Returns the Jobs that back up the definitions and test their restore. The controller restores them. */
 export function backupSpec(cluster: ClusterFacts, member: MemberProps): BackupSpec {
   return {
-    storeTypes: [BackupStoreType.S3],
+    ...clientSupport(),
     recoveryTargets: [RecoveryTargetType.TIME],
     autoRecover: true,
     namedBackups: true,

@@ -5,6 +5,7 @@ import {
   checkedInterpreter,
 } from '..';
 import { FileSource, PodField, Variable, scriptsIn } from '../../pod/config';
+import { checkClientStores } from '../../backup';
 import { Check, quote } from '../../core';
 import { AppProtocol, Probe, Volume } from '../../pod';
 import { PANELS, alerts } from './alerts';
@@ -294,6 +295,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
       () => check.that(tlsBetweenMembers !== true || tls !== undefined, 'tlsBetweenMembers is true, but there is no certificate: set tls too'),
       () => checkMinimum(check, 'resources.memory', cluster.memory, MIN_MEMORY, 'an idle member needs a third of that, and publishers are blocked at 60 %'),
       () => checkMinimum(check, 'storage.size', cluster.storage, MIN_STORAGE, 'a fifth of it is kept free, and the write-ahead log needs space too'),
+      () => checkClientStores(check, 'RabbitMQ', cluster),
       () => checkReservedNames(check, cluster, { product: 'RabbitMQ', databases: [], users: RESERVED_ACCOUNTS }),
       () => {
         this.checkDefinitions(check, cluster);

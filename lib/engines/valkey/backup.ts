@@ -1,5 +1,5 @@
 import { ClusterFacts, ServerTls } from '..';
-import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType } from '../../backup';
+import { BackupJobSpec, BackupSpec, RecoveryTargetType, clientSupport } from '../../backup';
 import { AppSecret, FileSource, Variable, entryPoints, optionalModules, scriptsIn } from '../../pod/config';
 import { AGENT, SERVER } from './containers';
 import type { ValkeyImage } from './image';
@@ -31,7 +31,7 @@ export function backupSpec({ memory }: ClusterFacts, { image, secret, tls, datab
     resources: { cpu: '100m', cpuLimit: '2', memory },
   };
   return {
-    storeTypes: [BackupStoreType.S3],
+    ...clientSupport(),
     recoveryTargets: [RecoveryTargetType.TIME],
     autoRecover: true,
     namedBackups: true,

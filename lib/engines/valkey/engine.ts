@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import {
   BuiltInEngine, ClusterFacts, Durability, EndpointSpec, EnginePrograms, EngineSpec, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
 } from '..';
+import { checkClientStores } from '../../backup';
 import { Check } from '../../core';
 import { entryPoints, scriptsIn } from '../../pod/config';
 import { PANELS, alerts } from './alerts';
@@ -156,6 +157,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
         `a cache keeps no files, so it doesn't support ${prop}: leave it out, or use ValkeyPurpose.DATA`)),
       () => checkServerTls(check, tls, 'Valkey'),
       () => checkMinimum(check, 'resources.memory', cluster.memory, MIN_MEMORY, 'less than half of it is for data, so raise it'),
+      () => checkClientStores(check, 'Valkey', cluster),
       () => checkReservedNames(check, cluster, { product: 'Valkey', users: [AGENT.name, ...SYSTEM_USERS] }),
       () => checkDefaultAccount(check, cluster),
       () => checkParameters(check, parameters, isCache, hasTls),

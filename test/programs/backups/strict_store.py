@@ -64,7 +64,7 @@ class StrictStore(http.server.ThreadingHTTPServer):
         if not key:
             return 200, {}, self.listing(query.get('prefix', ''), query.get('delimiter'), query.get('start-after', '')).encode()
         if method == 'PUT':
-            if headers['if-none-match'] and key in self.objects:
+            if (headers['if-none-match'] or headers['x-goog-if-generation-match']) and key in self.objects:
                 raise Refused(412, 'PreconditionFailed')
             self.objects[key] = body
             return 200, {}, b''
@@ -86,7 +86,8 @@ class StrictStore(http.server.ThreadingHTTPServer):
     def check_content(method, query, headers, body):
         if headers['transfer-encoding'] or (method == 'PUT' and not headers['content-length']):
             raise Refused(411, 'MissingContentLength')
-        if headers['x-amz-content-sha256'] != hashlib.sha256(body).hexdigest():
+        is_signed = not headers.get('authorization', '').startswith('Bearer ')
+        if is_signed and headers['x-amz-content-sha256'] != hashlib.sha256(body).hexdigest():
             raise Refused(400, 'XAmzContentSHA256Mismatch')
         if (method == 'PUT' or 'delete' in query) and not headers['content-md5']:
             raise Refused(400, 'InvalidRequest')

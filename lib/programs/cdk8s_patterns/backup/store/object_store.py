@@ -121,8 +121,9 @@ class Store:
         if self.get_json(OWNER) is None:
             self.check_lease()
             owner = {'identity': identity}
+            if_missing = {'x-goog-if-generation-match': '0'} if self.client.is_google else {'if-none-match': '*'}
             try:
-                self.client.request('PUT', self.prefix + OWNER, body=json.dumps(owner).encode(), headers={'if-none-match': '*'})
+                self.client.request('PUT', self.prefix + OWNER, body=json.dumps(owner).encode(), headers=if_missing)
             except Rejected as error:
                 if error.status == NOT_IMPLEMENTED:
                     self.put_json(OWNER, owner)

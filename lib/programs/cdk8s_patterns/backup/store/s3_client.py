@@ -1,5 +1,9 @@
-"""Signed requests to an S3 bucket. https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html"""
+"""Requests to an S3 bucket, or to the XML API of Google Cloud Storage, which takes a token in place of the signature.
+
+https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html
+"""
 import base64
+import email.utils
 import functools
 import hashlib
 import hmac
@@ -13,6 +17,7 @@ from xml.etree import ElementTree
 
 from ...common.retries import retry
 from .byte_streams import chunks
+from .cloud_session import session_for
 from .connections import Connections
 
 RETRY_SECONDS = 2
@@ -23,11 +28,11 @@ FIRST_ATTEMPTS = 4
 WRITE_BYTES = 256 << 10
 # Error codes that are temporary, although their status is 4xx.
 TEMPORARY_CODES = ('RequestTimeout', 'ConditionalRequestConflict')
-KEYS_ADVICE = 'correct the keys in the Secret of the store\'s credentials'
-# What to do about an error code.
+# The store doesn't accept the credentials at all.
+CREDENTIAL_CODES = ('InvalidAccessKeyId', 'SignatureDoesNotMatch', 'ExpiredToken', 'InvalidToken', 'InvalidTokenId',
+                    'AuthenticationRequired')
+# What to do about other error codes.
 ADVICE = {
-    'InvalidAccessKeyId': KEYS_ADVICE, 'SignatureDoesNotMatch': KEYS_ADVICE, 'ExpiredToken': KEYS_ADVICE,
-    'AccessDenied': 'check the store\'s credentials, and their permissions for this bucket and path',
     'NoSuchBucket': 'correct the store\'s bucket, or create it',
     'PermanentRedirect': 'correct the store\'s region', 'AuthorizationHeaderMalformed': 'correct the store\'s region',
 }
@@ -59,7 +64,10 @@ class S3Client:
         self.host, self.root = (url.netloc, '/' + config['bucket']) if config.get('pathStyle') else (config['bucket'] + '.' + url.netloc, '')
         self.connections = Connections(self.host, url.scheme == 'https', config.get('caFile'), timeout)
         self.has_responded = False
-        # a short program with many requests sets the result of `credentials`
+        self.is_google = config.get('type') == 'gcs'
+        self.session = (None if 'credentialsFolder' in config
+                        else session_for(config.get('type'), config.get('region'), config.get('caFile')))
+        # a short program with many requests sets the result of `credentials`, which a session ignores
         self.fixed_keys: Optional[Dict[str, str]] = None
 
     def request(self, method: str, key: str, query: Optional[dict] = None, body: Body = b'',
@@ -75,16 +83,41 @@ class S3Client:
         except Unavailable:
             self.has_responded = False
             raise
+        except Rejected as error:
+            advice = self.advice(error.code or '', action_of(method, key, query or {}))
+            raise Rejected(str(error) + (' (%s)' % advice if advice else ''), error.status, error.code) from None
         self.has_responded = True
         return response
 
+    def advice(self, code: str, action: str) -> Optional[str]:
+        subject = 'role of the store\'s account' if self.session else 'keys in the Secret of the store\'s credentials'
+        if code == 'AccessDenied':
+            # Google's message names the permission
+            return 'check the %s, and allow %s for this bucket and path' % (subject, 'it' if self.is_google else action)
+        return 'correct the ' + subject if code in CREDENTIAL_CODES else ADVICE.get(code)
+
     def send(self, method: str, path: str, query: str, body: Body, headers: Dict[str, str]) -> Response:
-        keys = self.fixed_keys or self.credentials()
-        headers = {**headers, 'host': self.host, **content_headers(method, body),
-                   'x-amz-date': time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}
-        if 'session-token' in keys:
-            headers['x-amz-security-token'] = keys['session-token']
-        headers['authorization'] = authorization(method, path, query, headers, self.config['region'], keys)
+        if not self.session:
+            return self.send_with(self.fixed_keys or self.credentials(), method, path, query, body, headers)
+        keys = self.credentials()
+        response = self.send_with(keys, method, path, query, body, headers)
+        if response.status not in (400, 401, 403):
+            return response
+        # a session can end early, for example if it is revoked
+        self.session.discard(keys)
+        return self.send_with(self.credentials(), method, path, query, body, headers)
+
+    def send_with(self, keys: Dict[str, str], method: str, path: str, query: str, body: Body,
+                  headers: Dict[str, str]) -> Response:
+        headers = {**headers, 'host': self.host, **content_headers(method, body)}
+        if 'bearer-token' in keys:
+            del headers['x-amz-content-sha256']
+            headers.update(authorization='Bearer ' + keys['bearer-token'], date=email.utils.formatdate(usegmt=True))
+        else:
+            headers['x-amz-date'] = time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())
+            if 'session-token' in keys:
+                headers['x-amz-security-token'] = keys['session-token']
+            headers['authorization'] = authorization(method, path, query, headers, self.config['region'], keys)
         if body:
             # not signed, because proxies may change it. Without it, the body would be sent in chunks, which S3 rejects.
             headers['content-length'] = str(len(body) if isinstance(body, bytes) else body.seek(0, os.SEEK_END))
@@ -115,12 +148,26 @@ class S3Client:
 
     def credentials(self) -> Dict[str, str]:
         """Read for each request, so that rotated keys need no restart."""
+        if self.session:
+            try:
+                return self.session.credentials(self.timeout)
+            except ConnectionError as error:
+                raise Unavailable(str(error)) from None
         keys = {}
         for name in ('access-key-id', 'secret-access-key', 'session-token'):
             path = os.path.join(self.config['credentialsFolder'], name)
             if name != 'session-token' or os.path.exists(path):
                 keys[name] = ''.join(read_secret(path).decode().split())
         return keys
+
+
+def action_of(method: str, key: str, query: dict) -> str:
+    """Returns the action that a policy has to allow for a request."""
+    if not key:
+        return 's3:ListBucketMultipartUploads' if 'uploads' in query else 's3:ListBucket'
+    if method in ('PUT', 'POST'):
+        return 's3:PutObject'
+    return 's3:AbortMultipartUpload' if 'uploadId' in query else 's3:%sObject' % method.capitalize()
 
 
 def read_secret(path: str) -> bytes:
@@ -186,10 +233,11 @@ def checked(method: str, path: str, response: Response) -> Response:
         return response
     error = parse(response)
     code = error.findtext('{*}Code')
-    message = 'the store rejects %s %s: %d %s' % (method, path, status, ': '.join(filter(None, (code, error.findtext('{*}Message')))))
+    reason = ': '.join(filter(None, (code, error.findtext('{*}Message'), error.findtext('{*}Details'))))
+    message = 'the store rejects %s %s: %d %s' % (method, path, status, reason)
     if status in (200, 408, 429, 500, 502, 503, 504) or code in TEMPORARY_CODES:
         raise Unavailable(message)
-    raise Rejected(message + (' (%s)' % ADVICE[code] if code in ADVICE else ''), status, code)
+    raise Rejected(message, status, code)
 
 
 def parse(response: Response) -> ElementTree.Element:

@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 from typing import Any, Iterator, Optional
 
+from ...backup.aws_partitions import partition_domain, sts_host
 from . import store_errors
 
 CONFIG = Path('/etc/backup/config.json')
@@ -33,11 +34,6 @@ OPTIONS = {
 STS_HOST_SINCE, CHECKSUM_PAGE_ERROR_SINCE = (2, 59), (2, 60)
 # The same for endpoints without TLS, EKS Pod Identity, and buckets with dots.
 MORE_STORES_SINCE = (2, 58)
-# The domains of the AWS partitions other than the commercial one, by the prefix of their regions (store-address.ts).
-AWS_PARTITIONS = {
-    'cn-': 'amazonaws.com.cn', 'us-gov-': 'amazonaws.com', 'eusc-': 'amazonaws.eu', 'us-iso-': 'c2s.ic.gov',
-    'us-isob-': 'sc2s.sgov.gov', 'eu-isoe-': 'cloud.adc-e.uk', 'us-isof-': 'csp.hci.ic.gov',
-}
 AWS_REGION = r'[a-z]+(-[a-z]+)+-\d+'
 # pgBackRest's ChecksumError, FormatError, FileMissingError and CryptoError.
 DAMAGE_CODES = (26, 29, 55, 95)
@@ -320,9 +316,8 @@ def aws_identity(region: str) -> dict:
     if has_pod_identity():
         require(MORE_STORES_SINCE, 'EKS Pod Identity')
         return {'key-type': 'pod-id'}
-    domain = next((domain for prefix, domain in AWS_PARTITIONS.items() if region.startswith(prefix)), None)
-    if domain:
+    if partition_domain(region):
         require(STS_HOST_SINCE, 'IRSA in the region ' + region)
     if not re.fullmatch(AWS_REGION, region) or version() < STS_HOST_SINCE:
         return {'key-type': 'web-id'}
-    return {'key-type': 'web-id', 'sts-host': 'sts.%s.%s' % (region, domain or 'amazonaws.com')}
+    return {'key-type': 'web-id', 'sts-host': sts_host(region)}

@@ -123,7 +123,7 @@ class OwnerOfPath(PathTest):
 class Reasons(PathTest):
     def test_name_what_would_work(self):
         for status, code, advice in [(403, 'SignatureDoesNotMatch', 'correct the keys'), (403, 'InvalidAccessKeyId', 'correct the keys'),
-                                     (403, 'AccessDenied', 'permissions'), (404, 'NoSuchBucket', 'correct the store\'s bucket')]:
+                                     (403, 'AccessDenied', 'allow s3:ListBucket'), (404, 'NoSuchBucket', 'correct the store\'s bucket')]:
             with mock.patch.object(self.server, 'respond', side_effect=Refused(status, code)):
                 self.assertRaisesRegex(OSError, advice, self.using(None).list)
         Path(self.folder, 'access-key-id').unlink()

@@ -94,7 +94,7 @@ FIT = {
     **TARGET, 'user': 'admin', 'wal_level': 'logical', 'wal_limit': '1GB', 'has_capacity': True, 'may_replicate': True, 'has_large_objects': False,
     **dict.fromkeys(('hidden_mappings', 'definers', 'settings', 'invalid_indexes', 'reordered'), []),
     **dict.fromkeys(('foreign_owners', 'hidden_rows', 'unfollowed', 'unlogged', 'materialized', 'replica_triggers', 'subscriptions'), []),
-    'publications': [], 'roles': ['shop'], 'superuser_owner': [], 'usable_keys': [],
+    'publications': [], 'roles': ['shop'], 'superuser_owner': [], 'administrative': [], 'usable_keys': [],
 }
 # a fact, a part of its message, and its effect without and with `offline`
 FINDINGS = [
@@ -115,6 +115,7 @@ FINDINGS = [
     ('unlogged', ['t'], 'unlogged', 'noted', None),
     ('materialized', ['v'], 'refreshed', 'noted', None),
     ('roles', ['shop', 'manual'], 'copied: manual', 'noted', 'noted'),
+    ('administrative', ['CREATEDB'], 'beyond the database', 'noted', 'noted'),
     ('superuser_owner', ['root'], 'is no superuser', 'noted', 'noted'),
     ('usable_keys', ['ALTER TABLE t'], 'follow such tables', 'noted', None),
     ('publications', ['cdc'], 'publications', 'noted', 'noted'),

@@ -31,13 +31,29 @@ class Users(WithServers):
         self.old('create role analyst login', 'postgres')
         for change, undo, named in (
                 ('grant pg_monitor to analyst', 'revoke pg_monitor from analyst', 'analyst would lack the role pg_monitor'),
-                ('alter role app createdb', 'alter role app nocreatedb', 'shop would lack the attribute CREATEDB'),
+                ('alter role app bypassrls', 'alter role app nobypassrls', 'shop would lack the attribute BYPASSRLS'),
                 ('create view own as select from items where name = current_user', 'drop view own', 'declare app as the owner')):
             self.old(change, 'postgres')
             message = self.until('blocked', user='postgres', logins=['shop', 'analyst'], offline=True, cutOver=True).message
             self.old(undo, 'postgres')
             self.assertIn(named, message)
             self.assertEqual('', self.old("insert into items default values; select to_regnamespace('cdk8s_import')"))
+
+    def test_who_own_the_database_lose_administrative_rights_with_a_note_unless_an_answer_changes(self):
+        if self.source.major < 14:
+            self.skipTest('the source has no pg_read_all_data')
+        self.old("""create role rds_superuser createrole in role pg_monitor, pg_signal_backend, pg_read_all_data;
+            create role master login createdb createrole in role rds_superuser, app;
+            alter database :DBNAME owner to master; create table audit (); alter table audit owner to reader;
+            create view names as select name from items; alter view names owner to master""", 'postgres')
+        options = {'user': 'postgres', 'offline': True, 'cutOver': True, 'owner': 'heir', 'logins': ['heir']}
+        one = self.until('blocked', **options)
+        self.assertIn('heir would lack SELECT on public.audit, which', one.message)
+        self.assertIn('beyond the database: CREATEDB, CREATEROLE, pg_monitor', str(one.last_seen['notes']))
+        self.old('grant select on audit to master', 'postgres')
+        self.until('done', **options)
+        self.assertEqual('1|f', self.new("select count(*), pg_has_role('pg_monitor', 'member') from names", 'heir'))
+        self.assertRaisesRegex(OSError, 'permission denied', self.new, 'create database other', 'heir')
 
     def test_block_the_cut_over_after_a_late_change_until_it_is_made_here_too(self):
         self.old('create role auditor login', 'postgres')

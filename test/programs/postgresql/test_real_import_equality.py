@@ -36,6 +36,17 @@ class Equality(WithServers):
             self.assertIn(named, message)
         self.old('insert into items default values')
 
+    def test_a_default_of_null_equals_none_after_any_change_of_the_type(self):
+        self.old("""create table wide (a varchar(9) default null, b varchar(9) default null, c numeric(4) default null,
+              d timestamp(0) default null, e varchar(9)[] default null, f varchar(9) default null, g int default 1);
+            alter table wide alter a type text, alter b type varchar, alter c type numeric, alter d type timestamp,
+              alter e type varchar[], alter f type varchar(20)""")
+        attempt = self.until('ready').last_seen['claim']['attempt']
+        self.target.sql(attempt, 'alter table wide alter g drop default')
+        self.assertIn('copy, default value for public.wide.g is missing:', self.until('blocked', cutOver=True).message)
+        self.target.sql(attempt, 'alter table wide alter g set default 1')
+        self.finish()
+
     def test_what_is_left_behind_is_named(self):
         self.old("""create foreign data wrapper files; create server far foreign data wrapper files;
             create user mapping for reader server far options (password 'secret');

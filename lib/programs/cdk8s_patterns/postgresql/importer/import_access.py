@@ -1,6 +1,7 @@
 """Gives the declared users what they have in the source, and compares what each may do on both sides.
 
 Privileges that reach beyond the database, such as CREATEROLE or a predefined role, are never copied: they are differences, which block the import.
+Only the owner may lose those for the administration of the server, with a note.
 """
 import functools
 import json
@@ -140,6 +141,8 @@ class Access:
         needed = before - {'the role ' + old, 'the role "%s"' % old}
         for group in self.managed_groups(old):
             needed -= abilities(self.source, group)
+        if (old, new) == (self.former, self.owner):
+            needed = {one for one in needed if not roles.ADMINISTRATIVE.match(one)}
         grants = ['grant %s to :"login";' % GRANT_OF_PUBLIC[one] for one in sorted(needed & GRANT_OF_PUBLIC.keys())]
         if grants and new != self.owner:
             self.copy.sql('\n'.join(grants), login=new)

@@ -57,6 +57,7 @@ def notes(source: dict, target: dict, offline: bool, owner: str, logins: Sequenc
         ([name for name in source['roles'] if name not in (*logins, 'postgres')],
          'passwords, attributes and settings of undeclared users aren\'t copied'),
         (source['superuser_owner'], '%s gets all privileges within the database, but is no superuser, unlike its owner in the source' % owner),
+        (source['administrative'], '%s doesn\'t get these rights of the source\'s owner beyond the database' % owner),
         (source['definers'], 'these SECURITY DEFINER functions will run as %s, and no longer as a superuser' % owner),
         (source['settings'], 'these settings of the source\'s server differ here, unless you add them to parameters'),
         (source['invalid_indexes'], 'invalid indexes aren\'t copied'),

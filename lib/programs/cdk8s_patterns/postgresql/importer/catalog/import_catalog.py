@@ -104,6 +104,10 @@ FACTS = RELATIONS + """
         'foreign_owners', array(select owner::regrole::text from (select relowner from relations where not of_extension union select datdba) o (owner)
           where not pg_has_role(owner, 'usage') order by 1),
         'superuser_owner', array(select rolname from pg_roles o where o.oid = datdba and o.rolsuper),
+        'administrative', array(select distinct lost from pg_roles o, pg_roles g, lateral (values
+            ('CREATEDB', g.rolcreatedb), ('CREATEROLE', g.rolcreaterole),
+            (g.rolname::text, g.rolname ~ '^pg_(?!database_owner)')) rights (lost, is_held)
+          where o.oid = datdba and not o.rolsuper and pg_has_role(o.oid, g.oid, 'member') and is_held order by 1),
         'usable_keys', array(select statement from (%s) k),
         'hidden_rows', array(select name from tables where relforcerowsecurity and row_security_active(oid) order by 1),
         'hidden_mappings', array(select usename || ' on ' || m.srvname from pg_user_mappings m join pg_foreign_server s on s.oid = srvid

@@ -21,6 +21,8 @@ OTHER_COLUMNS = {
     # traces of how an object was created, and generated names
     'relnatts', 'attnum', 'adnum', 'attndims', 'typndims', 'attislocal', 'conislocal', 'connoinherit', 'inhseqno',
     'enumsortorder', 'typarray', 'typdefault', 'conindid', 'reltype', 'attinhcount', 'coninhcount',
+    # pg_attrdef has the defaults
+    'atthasdef',
     # of the image, which also spells locales in its own way
     'extversion', 'extrelocatable', 'extcondition', 'collversion', 'collencoding', 'collcollate', 'collctype',
     'colliculocale', 'colllocale',
@@ -47,6 +49,8 @@ PARTS = {
 }
 CONDITIONS = {
     'pg_attribute': "attnum > 0 and not attisdropped and type !~ 'index'",
+    # the server stores DEFAULT NULL only for some types, but keeps it when the type changes
+    'pg_attrdef': r"pg_get_expr(adbin, adrelid) !~ '^\(*NULL(::[^:]+)*$'",
     # PostgreSQL 18 has added them beside `attnotnull`
     'pg_constraint': "contype <> 'n'",
     'pg_trigger': "tgname <> 'cdk8s_import'",

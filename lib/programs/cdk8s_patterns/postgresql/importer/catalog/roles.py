@@ -1,5 +1,6 @@
 """Compares the roles as which something runs: views, rules and some functions have the rights of their owners."""
 import json
+import re
 from typing import Iterator, NamedTuple, Sequence
 
 from .objects import Sql
@@ -44,6 +45,8 @@ GROUP = 'the privileges of'
 SUPERUSER = ('the attribute', 'SUPERUSER')
 # With these, a role sees more rows.
 UNRESTRICTED = {SUPERUSER, ('the attribute', 'BYPASSRLS')}
+# The owner may lose these, as it may lose SUPERUSER. What a predefined role allows on objects is compared for each.
+ADMINISTRATIVE = re.compile(r'the attribute CREATE(DB|ROLE)\b|the (role|privileges of) pg_')
 
 Rights = set[tuple[str, str]]
 
@@ -67,12 +70,15 @@ def differences(source: Sql, copy: Sql, successors: dict[str, str], logins: Sequ
     `copied`: the roles of the source whose memberships are copied.
     """
     acting = set(json.loads(source(ACTING, logins=json.dumps(logins)))) & copied | set(logins)
+    only_for_owner = acting - set(json.loads(source(ACTING, logins=json.dumps(logins[1:]))))
     theirs, ours = rights_of(source, acting), rights_of(copy, acting | set(successors.values()))
     owner = successors.get(logins[0], logins[0])
     for old in sorted(acting):
         new = successors.get(old, old)
         needed = {(kind, successors.get(what, what) if kind == GROUP else what) for kind, what in theirs[old]}
         lacking = {right for right in needed - ours[new] if old not in logins or right[0] == 'the privilege'}
+        if old in only_for_owner:
+            lacking = {right for right in lacking if not ADMINISTRATIVE.match(' '.join(right))}
         if SUPERUSER in ours[new]:
             lacking = {right for right in lacking if right[0] == 'a user mapping for'}
         # the owner has the groups of all its predecessors

@@ -5,7 +5,7 @@ import { atSynthesis, warnNow } from '../core';
 import { fieldsOf, isUnmodified } from '../core/manifest';
 import type { NetworkPolicy } from '../pod/network';
 import { AppObjects, ProgramPodProps } from '../workload';
-import { NamedAddress, hostVariablesIn, hostsWithPortsIn, urlsIn } from './named-addresses';
+import { NamedAddress, namedIn } from './named-addresses';
 import { DNS_PORTS, mayReach, maySelect, specOf } from './reference-warnings';
 
 /** The settings of a pod that can have addresses. */
@@ -26,13 +26,10 @@ export function checkAddresses(scope: Construct, client: Client): void {
   const variables = env.map(({ name, value = '' }) => [name, value]);
   const commands = [container, ...helpers].map(({ name, command = [], args = [] }) => [`the command of '${name}'`, [...command, ...args].join(' ')]);
   const files = texts.map(([path, text]) => [path, text.replace(COMMENT, '')]);
-  const ofVariables = [...hostVariablesIn(env), ...variables.flatMap(([source, text]) => urlsIn(source, text))];
-  const certain = [...ofVariables, ...commands.flatMap(([source, text]) => urlsIn(source, text))];
+  const ofVariables = [...namedIn('host', variables, env), ...namedIn('url', variables)];
+  const certain = [...ofVariables, ...namedIn('url', commands)];
   // a file may define the name itself, like an upstream of nginx
-  const possible = [
-    ...files.flatMap(([source, text]) => urlsIn(source, text)),
-    ...[...variables, ...commands, ...files].flatMap(([source, text]) => hostsWithPortsIn(source, text)),
-  ];
+  const possible = [...namedIn('url', files), ...namedIn('pair', [...variables, ...commands, ...files])];
   const objects = AppObjects.of(scope);
   for (const address of [...certain, ...possible]) {
     atSynthesis(scope, () => {

@@ -1,4 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
+import { SERVER_SCHEME, SettingAddress, addressesInSetting } from '../analysis/objects';
 
 /** A host that the settings of a container name, and that may be a Service. */
 export interface NamedAddress {
@@ -12,39 +13,15 @@ export interface NamedAddress {
 }
 
 /** The name of a Service, with or without its namespace and the domain of the cluster. */
-const HOST = /(?<name>[a-z][a-z0-9-]*)(?:\.(?<namespace>[a-z0-9-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?/.source;
-export const END = /(?=$|[\s/?#,;'")\]])/.source;
-/** Others, such as `s3` and `file`, aren't followed by a host. */
-export const SCHEME = /\b(?<scheme>https?|wss?|grpcs?|tcp|postgres(?:ql)?|mysql2?|mariadb|rediss?|valkey|amqps?|mongodb|nats|smtps?)(?:\+\w+)?/.source;
-const IN_URL = new RegExp(`${SCHEME}://(?:[^/@\\s]*@)?${HOST}(?::(?<port>\\d+))?${END}`, 'g');
-const WITH_PORT = new RegExp(`(?<=^|[\\s=,'"(\\[])${HOST}:(?<port>\\d{2,5})${END}`, 'g');
-const ALONE = new RegExp(`^${HOST}(?::(?<port>\\d+))?$`);
-export const HOST_VARIABLE = /(?<=[_.]|^PG|DB)(HOST|HOSTNAME|ADDR|ADDRESS|ENDPOINT)$/i;
+const SERVICE = /^([a-z][a-z0-9-]*)(?:\.([a-z0-9-]+)(?:\.svc(?:\.cluster\.local\.?)?)?)?$/;
 const DEFAULT_PORTS: { [scheme: string]: number } = { http: 80, ws: 80, https: 443, wss: 443 };
 
-/** Returns the hosts of the URLs in a text. */
-export function urlsIn(source: string, text: string): NamedAddress[] {
-  return [...text.matchAll(IN_URL)].map((match) => addressOf(source, match));
-}
-
-/** Returns each `host:port` outside of a URL. Other things look the same, such as an image with its tag. */
-export function hostsWithPortsIn(source: string, text: string): NamedAddress[] {
-  return [...text.matchAll(WITH_PORT)].map((match) => addressOf(source, match));
-}
-
-/** Returns the hosts of variables such as `DB_HOST`, with the port of `DB_PORT`. */
-export function hostVariablesIn(env: k8s.EnvVar[]): NamedAddress[] {
-  return env.flatMap(({ name, value = '' }) => {
-    const match = HOST_VARIABLE.test(name) ? ALONE.exec(value) : null;
-    if (match === null) {
-      return [];
-    }
-    const portVariable = name.replace(HOST_VARIABLE, 'PORT').toUpperCase();
-    return addressOf(name, match, env.find((other) => other.name.toUpperCase() === portVariable)?.value);
-  });
-}
-
-function addressOf(source: string, { groups }: RegExpMatchArray, defaultPort?: string): NamedAddress {
-  const { scheme, name, namespace, port = defaultPort } = groups!;
-  return { source, name, namespace, port: Number(port) || DEFAULT_PORTS[scheme] };
+/** Returns the addresses of one form that may be Services. With `env`, the sources are its variables. */
+export function namedIn(form: SettingAddress['form'], settings: string[][], env?: k8s.EnvVar[]): NamedAddress[] {
+  return settings.flatMap(([source, text]) => addressesInSetting(text, env && source, env).flatMap((address) => {
+    const [, name, namespace] = SERVICE.exec(address.host) ?? [];
+    const [, scheme] = SERVER_SCHEME.exec(address.scheme) ?? [];
+    const port = scheme && address.isImplied ? DEFAULT_PORTS[scheme] : address.port;
+    return address.form === form && name && (form !== 'url' || scheme) ? { source, name, namespace, port } : [];
+  }));
 }

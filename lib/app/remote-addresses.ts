@@ -1,5 +1,5 @@
 import type { k8s } from 'cdk8s-plus-28';
-import { END, HOST_VARIABLE, SCHEME } from './named-addresses';
+import { SERVER_SCHEME, addressesInSetting } from '../analysis/objects';
 
 /** A host name with a domain, or an IP address, that a pod probably connects to. */
 export interface RemoteAddress {
@@ -9,20 +9,8 @@ export interface RemoteAddress {
   readonly port?: number;
 }
 
-const HOST = /(?<host>[a-z0-9-]+(?:\.[a-z0-9-]+)+|\[[0-9a-f:]+\])\.?(?::(?<port>\d+))?/.source;
-const AFTER_SCHEME = `://(?:[^/@\\s]*@)?${HOST}${END}`;
-const IN_URL = new RegExp(`(?<scheme>\\b[a-z][a-z0-9+]*)${AFTER_SCHEME}`, 'gi');
-const WITH_HOST = new RegExp(`(${SCHEME}|ldaps?|imaps?|sqlserver|clickhouse|mqtts?)$`, 'i');
-/** The connection strings of libpq, ADO.NET and Go's MySQL driver. */
-const IN_DSN = new RegExp(`(?:(?:^|[\\s;])(?:host|server)=(?:tcp:)?|\\btcp\\()${HOST}${END}`, 'gi');
-const PORT_IN_DSN = /(?:^|[\s;])port=(\d+)/i;
-const SERVICE_WITH_PORT = /\.svc(\.[a-z.]+)?:\d+$/;
-const ALONE = new RegExp(`^${HOST}$`, 'i');
-const SERVERS_VARIABLE = /(SERVERS?|BROKERS?|HOSTS|NODES)$/i;
-const PORTS: [scheme: RegExp, port: number][] = [
-  [/^(http|ws)$/, 80], [/^(https|wss|grpcs)$/, 443], [/^postgres/, 5432], [/^(mysql|mariadb)/, 3306],
-  [/^(redis|valkey)/, 6379], [/^amqp$/, 5672], [/^amqps$/, 5671], [/^mongodb/, 27017], [/^nats/, 4222],
-];
+const REMOTE = /^[a-z0-9-]+(\.[a-z0-9-]+)+\.?$|^\[/i;
+const WITH_HOST = new RegExp(`${SERVER_SCHEME.source}|(ldaps?|imaps?|sqlserver|clickhouse|mqtts?)$`, 'i');
 /** Variables with the app's own address, or with one for browsers. */
 const NOT_CALLED = [
   /PUBLIC(?!ATION)|EXTERNAL|CANONICAL|FRONTEND|ORIGIN|CORS|CSP|ALLOWED|TRUSTED|REDIRECT|CALLBACK|AUDIENCE|CDN|ASSET/i,
@@ -36,20 +24,12 @@ const LOCAL = /^(127\.|(0\.0\.0\.0|::1?)$)|\.localhost$/;
 
 /** Returns the addresses in URLs, in connection strings, and in variables such as `DB_HOST` or `KAFKA_BROKERS`. */
 export function remoteAddressesIn(env: k8s.EnvVar[]): RemoteAddress[] {
-  return env.filter(mayBeCalled).flatMap(({ name, value = '' }) => {
-    const suffix = [HOST_VARIABLE, SERVERS_VARIABLE].find((pattern) => pattern.test(name));
-    const alone = suffix || SERVICE_WITH_PORT.test(value) ? value.split(',').map((one) => ALONE.exec(one.trim())) : [];
-    const portVariable = suffix && name.replace(suffix, 'PORT').toUpperCase();
-    const otherPort = PORT_IN_DSN.exec(value)?.[1] ?? env.find((one) => one.name.toUpperCase() === portVariable)?.value;
+  return env.filter(mayBeCalled).flatMap(({ name, value = '' }) => addressesInSetting(value, name, env)
     // a port shows that an unknown scheme is followed by a host
-    const urls = [...value.matchAll(IN_URL)].filter(({ groups }) => groups!.port || WITH_HOST.test(groups!.scheme));
-    return [...urls, ...value.matchAll(IN_DSN), ...alone].flatMap((match) => match === null ? [] : [match.groups!])
-      .map(({ scheme = '', host, port = otherPort }) => ({
-        source: name,
-        host: host.toLowerCase().replace(/[[\]]/g, ''),
-        port: Number(port) || PORTS.find(([pattern]) => pattern.test(scheme.toLowerCase()))?.[1],
-      }));
-  }).filter(({ host }) => !LOCAL.test(host));
+    .filter(({ form, scheme, isImplied }) => form === 'url' ? !isImplied || WITH_HOST.test(scheme) : form !== 'pair')
+    .filter(({ host }) => REMOTE.test(host))
+    .map(({ host, port }) => ({ source: name, host: host.toLowerCase().replace(/[[\]]|\.$/g, ''), port })))
+    .filter(({ host }) => !LOCAL.test(host));
 }
 
 function mayBeCalled({ name, value = '' }: k8s.EnvVar): boolean {

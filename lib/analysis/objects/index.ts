@@ -1,3 +1,4 @@
+export * from './addresses';
 export * from './command-line';
 export * from './for-terminal';
 export * from './kube-object';

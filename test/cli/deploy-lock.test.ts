@@ -1,9 +1,8 @@
-import { randomBytes } from 'crypto';
 import type { KubeObject } from '../../lib/analysis/objects';
 import { Conflict, LOCK_SECONDS, RecordStore } from '../../lib/cli/deploy/record-store';
 
 const OBJECT = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
-const RECORD = { name: 'shop', namespace: 'shop', entries: [{ object: OBJECT, fingerprints: [] }], previous: [OBJECT] };
+const RECORD = { name: 'shop', namespace: 'shop', entries: [{ object: OBJECT, fingerprints: [] }], repositories: [] };
 
 /** Two runs, and an API server that keeps one Secret with optimistic concurrency. */
 function twoRuns() {
@@ -30,7 +29,7 @@ describe('the lock of deploy', () => {
     await second.release();
     expect(await second.read()).toContain(`process ${process.pid}`);
     await first.release();
-    expect([await second.read(), second.records]).toEqual([undefined, [RECORD]]);
+    expect([await second.read(), second.records]).toMatchObject([undefined, [RECORD]]);
   });
 
   test('expires only without renewals, and its previous holder can\'t write again', async () => {
@@ -56,10 +55,10 @@ describe('the lock of deploy', () => {
   });
 });
 
-test('a record that is too large for a Secret keeps the names of the objects', async () => {
+test('a record tells the versions up to 0.3.0 that it has no manifests to roll back to', async () => {
   const { first, second } = twoRuns();
-  await first.save([{ ...RECORD, previous: [{ ...OBJECT, data: { a: randomBytes(1_100_000).toString('base64') } }] }]);
+  await first.save([RECORD]);
   await second.read();
 
-  expect(second.records).toEqual([{ ...RECORD, previous: expect.stringContaining('too large') }]);
+  expect(second.records).toEqual([{ ...RECORD, previous: expect.any(String) }]);
 });

@@ -7,6 +7,7 @@ const SLOW = [
   'analysis/updates/constructs',
   'analysis/updates/programs',
   'analysis/updates/props/table',
+  'cli/deploy-model/apps',
   'cli/deploy-model/model',
   'cli/prove/copy',
   'core/manifest/json-values',

@@ -26,12 +26,12 @@ export interface Division {
 }
 
 /** Divides a source into charts, and finds the records that they continue. */
-export function chartsOf(source: Source, records: ChartRecord[]): Division {
+export function chartsOf(source: Source, records: ChartRecord[], takesOver = false): Division {
   const all = [...source.files].flatMap(([object, files]) => files.map((file) => ({ object, file })));
   const fallback = mainNamespace(all) ?? source.namespace;
   const names = namesOf(all);
   const ofStage = records.filter((record) => record.namespace === fallback || !isOtherStage(source, record));
-  const plain = ofStage.filter((record) => isPlain(record) && continues(source, record));
+  const plain = ofStage.filter((record) => isPlain(record) && continues(source, record, takesOver));
   const parts: [ChartName, Definition[]][] = plain.map((record) => [record, []]);
   // two folders can have the same chart for two namespaces
   const byChart = grouped(all, (one) => chartOfFile(one.file) ? one.file : names.get(one) ?? one.file);
@@ -55,7 +55,9 @@ export function chartsOf(source: Source, records: ChartRecord[]): Division {
     const workloads = [...[...source.files.keys()].filter(isWorkload).map(idOf), ...record?.workloads?.filter((id) => outside.has(id)) ?? []];
     outside.forEach((files, id) => elsewhere.set(id, files));
     const definitions = ofChart.flatMap(([, some]) => some);
-    return { ...chartWith(chart, definitions, outside, workloads), account: source.account };
+    const known = record?.repositories ?? [];
+    const added = source.repository && (takesOver || known.length === 0) ? [source.repository] : [];
+    return { ...chartWith(chart, definitions, outside, workloads), repositories: [...new Set([...known, ...added])] };
   });
   return { charts, elsewhere };
 }
@@ -68,20 +70,21 @@ function chartWith(chart: ChartName, definitions: Definition[], outside: Map<str
     namespace: chart.namespace,
     objects: [...new Set(definitions.map(({ object }) => object))],
     files,
-    isWhole: !isPlain(chart) && new Set([...files.values()].flat()).size === 1,
+    isWhole: !isPlain(chart) && new Set([...files.values()].flat().map(unitOf)).size === 1,
     workloads: isPlain(chart) ? [...new Set(workloads)].sort() : undefined,
   };
 }
+
+/** A folder with a file for each object counts as one file. */
+const unitOf = (file: string): string => OBJECT_FILE.test(posix.basename(file)) ? posix.dirname(file) : file;
 
 const chartOfFile = (file: string): string | undefined => CHART_FILE.exec(posix.basename(file))?.[1];
 
 /** Returns the name that a cdk8s program has given to the chart of each object. Labels tell it only where the file doesn't. */
 function namesOf(all: Definition[]): Map<Definition, string | undefined> {
-  const isSingle = (file: string): boolean => OBJECT_FILE.test(posix.basename(file));
-  const groupOf = ({ file }: Definition): string => isSingle(file) ? posix.dirname(file) : file;
-  const labelled = grouped(all.filter(({ object }) => applicationOf(object)), groupOf);
+  const labelled = grouped(all.filter(({ object }) => applicationOf(object)), ({ file }) => unitOf(file));
   return new Map(all.map((one) => {
-    const neighbour = labelled.get(groupOf(one))
+    const neighbour = labelled.get(unitOf(one.file))
       ?.find(({ object }) => [undefined, object.metadata.namespace].includes(one.object.metadata.namespace));
     return [one, chartOfFile(one.file) ?? applicationOf(one.object) ?? (neighbour && applicationOf(neighbour.object))];
   }));

@@ -1,4 +1,3 @@
-export * from './baseline';
 export * from './charts';
 export * from './expired-jobs';
 export * from './inventory';

@@ -1,4 +1,5 @@
 import type { KubeObject } from '../objects';
+import type { ConstructStatus } from '../status';
 import type { ObjectSet } from '../updates';
 import type { ChartRecord } from './record';
 
@@ -13,4 +14,15 @@ export interface Inventory {
   readonly elsewhere: Map<string, string[]>;
   readonly live: ObjectSet;
   readonly unread: string[];
+}
+
+/** The cluster after a failed apply. */
+export interface Aftermath extends Inventory {
+  /** The cluster just before that apply. */
+  readonly before: Inventory;
+  /** The objects as that apply has left them. */
+  readonly applied: ObjectSet;
+  readonly constructs: ConstructStatus[];
+  /** The constructs that have failed since, as `NAMESPACE/NAME`. A crashing app looks well between its crashes. */
+  readonly failed: Set<string>;
 }

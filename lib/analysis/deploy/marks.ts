@@ -1,7 +1,6 @@
 import { createHash } from 'crypto';
 import type { KubeObject } from '../objects';
-
-const PREFIX = 'deploy.cdk8s-patterns/';
+import { MARK_PREFIX } from '../status';
 
 /** The identity of a chart. */
 export interface ChartName {
@@ -19,12 +18,12 @@ export function isSameChart(one: ChartName, other: ChartName): boolean {
  * ApplySet, pod templates don't get it. Each chart has its own key, because charts can share an object.
  */
 export function markOf({ name, namespace }: ChartName): string {
-  return PREFIX + createHash('sha256').update(`${namespace}/${name}`).digest('hex').slice(0, 16);
+  return MARK_PREFIX + createHash('sha256').update(`${namespace}/${name}`).digest('hex').slice(0, 16);
 }
 
 /** Returns the marks of an object. */
 export function marksOn({ metadata }: KubeObject): [mark: string, namespace: string][] {
-  return Object.entries<string>(metadata.labels ?? {}).filter(([key]) => key.startsWith(PREFIX));
+  return Object.entries<string>(metadata.labels ?? {}).filter(([key]) => key.startsWith(MARK_PREFIX));
 }
 
 export function hasMark({ metadata }: KubeObject, chart: ChartName): boolean {

@@ -1,12 +1,10 @@
-import { posix } from 'path';
 import { KubeObject, displayName } from '../objects';
 import { grouped } from '../status';
 import { ObjectSet, idOf, listed } from '../updates';
 import type { Inventory } from './inventory';
-import { hasMark, isSameChart, markOf, marksOn } from './marks';
-import { isPlain, isWorkload } from './recognition';
-import { ChartRecord, Entry, SourceChart, currentEntries } from './record';
-import { repositoryOf } from './source';
+import { hasMark, markOf, marksOn } from './marks';
+import { isPlain } from './recognition';
+import { ChartRecord, Entry, currentEntries, isNamedByContent } from './record';
 
 /** The annotations, labels and field managers by which other tools mark their objects. */
 const MARKS: { [mark: string]: string } = {
@@ -77,57 +75,18 @@ function nameOf(record: ChartRecord): string {
   return `${isPlain(record) ? '' : 'the chart '}${record.name} in the namespace ${record.namespace}`;
 }
 
-/** Returns why the charts may be of another app than their records, whose objects they would prune or overwrite. */
-export function collisionOf(charts: SourceChart[], { manifests, own, elsewhere, live }: Inventory): string | undefined {
-  const declared = new ObjectSet(manifests);
-  const solution = 'give another app another chart id or folder, or replace them with --take-over';
-  for (const records of grouped(own, (record) => isPlain(record) ? record.namespace : markOf(record)).values()) {
-    const [record] = records;
-    const entries = records.flatMap((one) => currentEntries(one).filter((entry) => {
-      const found = live.get(idOf(entry.object));
-      return found && holds(one, entry, found);
-    }));
-    const { objects, files, account } = charts.find((chart) => isSameChart(chart, record))!;
-    const workloads = entries.map(({ object }) => object).filter(isWorkload);
-    const isAtRisk = workloads.some((object) => !elsewhere.has(idOf(object)) || (!isPlain(record) && objects.some(isWorkload)));
-    if (isAtRisk && !workloads.some((object) => declared.get(idOf(object)))) {
-      return `the chart ${record.name} was deployed with ${listed(workloads.map(displayName))}, and now has none of its workloads: ${solution}`;
-    }
-    const added = objects.filter((object) => !workloads.some((one) => idOf(one) === idOf(object)));
-    const ofOtherStage = workloads.filter((object) => !declared.get(idOf(object)) && !elsewhere.has(idOf(object))
-      && added.some(({ kind, metadata }) => kind === object.kind && metadata.name === object.metadata.name));
-    if (ofOtherStage.length > 0) {
-      return `the chart ${record.name} was deployed with ${listed(ofOtherStage.map(displayName))}, `
-        + `which this source has in another namespace: ${solution}`;
-    }
-    const read = objects.flatMap((object) => files?.get(idOf(object)) ?? []);
-    const [before, now] = [entries.flatMap((entry) => entry.files ?? []), read]
-      .map((locations) => locations.flatMap((file) => repositoryOf(file) ?? []));
-    if (areDisjoint(before, now)) {
-      return `the objects of the chart ${record.name} were deployed from the repository ${before[0]}, and this is ${now[0]}: ${solution}`;
-    }
-    const isOtherAccount = Boolean(record.account && account && record.account !== account);
-    const dropped = entries
-      .filter(({ object }) => isWorkload(object) && !declared.get(idOf(object)) && !elsewhere.has(idOf(object)))
-      .filter((entry) => isOtherAccount || (record.isWhole && areDisjoint(foldersOf(entry.files), foldersOf(read))));
-    if (dropped.length > 0) {
-      const origin = isOtherAccount ? `the account ${record.account}` : foldersOf(dropped[0].files)[0];
-      return `the chart ${record.name} was deployed from ${origin} `
-        + `with ${listed(dropped.map(({ object }) => displayName(object)))}, and this source has other workloads: ${solution}`;
-    }
-  }
-  return undefined;
-}
-
-const foldersOf = (files: string[] = []): string[] => files.map((file) => posix.dirname(file));
-
-/** An empty list is unknown, and proves no difference. */
-function areDisjoint<T>(some: T[], others: T[]): boolean {
-  return some.length > 0 && others.length > 0 && !some.some((one) => others.includes(one));
+/** Returns why a repository may not prune these objects: it may have another app with the same chart id. */
+export function foreignRemoval(record: ChartRecord, pruned: KubeObject[], repository?: string): string | undefined {
+  const { repositories = [], entries } = record;
+  const recorded = new ObjectSet(entries.map(({ object }) => object));
+  const removed = pruned.filter((object) => recorded.get(idOf(object)) && !isNamedByContent(object));
+  const isForeign = repository !== undefined && repositories.length > 0 && !repositories.includes(repository);
+  return !isForeign || removed.length === 0 ? undefined
+    : `${nameOf(record)} was deployed from the repository ${listed(repositories)}, and ${repository} would remove `
+      + `${listed(removed.map(displayName))}: give another app another chart id, or deploy once with --take-over`;
 }
 
 /** Returns the record of a chart outside of the source, without the objects that the source takes. */
 export function withoutTaken(record: ChartRecord, taken: ObjectSet): ChartRecord {
-  const entries = record.entries.filter(({ object }) => !taken.get(idOf(object)));
-  return entries.length === record.entries.length ? record : { ...record, entries, previous: `objects have moved out of the chart ${record.name}` };
+  return { ...record, entries: record.entries.filter(({ object }) => !taken.get(idOf(object))) };
 }

@@ -16,7 +16,7 @@ export const isWorkload = ({ kind }: KubeObject): boolean => WORKLOADS.includes(
 export const isPlain = ({ name }: ChartName): boolean => PLAIN_NAME.test(name);
 
 /** Whether a source is a later version of the plain files of a record, or of some of them. */
-export function continues(source: Source, record: ChartRecord): boolean {
+export function continues(source: Source, record: ChartRecord, takesOver: boolean): boolean {
   const declared = filesById(source);
   const isDeclared = ({ object }: Entry): boolean => declared.has(idOf(object));
   const overlaps = (some: Entry[]): boolean => {
@@ -26,7 +26,7 @@ export function continues(source: Source, record: ChartRecord): boolean {
   const entries = currentEntries(record);
   const covered = entries.filter(({ files }) => files?.some((file) => covers(source, file)));
   const read = new Set([...declared.values()].flat());
-  if (read.size === 1 && isUnrelated(covered.map(({ object }) => object), [...source.files.keys()])) {
+  if (read.size === 1 && isUnrelated(covered.map(({ object }) => object), [...source.files.keys()], takesOver)) {
     return false;
   }
   if (overlaps(covered) || covered.some(({ files }) => files!.some((file) => read.has(file)))) {
@@ -38,11 +38,11 @@ export function continues(source: Source, record: ChartRecord): boolean {
   return hasSameFile && (overlaps(withoutLocation) || isSameApp(source, record.workloads ?? []));
 }
 
-/** One pipe or scratch file can carry anything in turn. If both contents have workloads, `collisionOf` decides. */
-function isUnrelated(before: KubeObject[], now: KubeObject[]): boolean {
+/** One pipe or scratch file can carry anything in turn. */
+function isUnrelated(before: KubeObject[], now: KubeObject[], takesOver: boolean): boolean {
   const ids = before.filter(({ kind }) => kind !== 'Namespace').map(idOf);
   return ids.length > 0 && !now.some((object) => ids.includes(idOf(object)))
-    && !(before.some(isWorkload) && now.some(isWorkload));
+    && !(takesOver && before.some(isWorkload) && now.some(isWorkload));
 }
 
 /** Whether the same files now have a workload of a record in another namespace. */
@@ -59,10 +59,7 @@ export function isOtherStage(source: Source, record: ChartRecord): boolean {
 export function filesOutside(source: Source, record?: ChartRecord): Map<string, string[]> {
   const declared = filesById(source);
   const entries = record ? currentEntries(record) : [];
-  // the name alone proves nothing; `collisionOf` compares the workloads
-  const isComparable = entries.some(({ object }) =>
-    isWorkload(object) || (object.metadata.namespace && declared.has(idOf(object))));
-  if (record === undefined || (record.isWhole && isComparable)) {
+  if (record === undefined || record.isWhole) {
     return new Map();
   }
   const hasMoved = !entries.some(({ files }) => files?.some((file) => covers(source, file)));

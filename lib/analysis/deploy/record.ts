@@ -1,6 +1,6 @@
 import { createHash } from 'crypto';
 import { KubeObject, containersOf, podTemplateOf } from '../objects';
-import { ObjectSet, componentOf, idOf, isVersioned, lastApplied, updateOf, withoutContent } from '../updates';
+import { ObjectSet, componentOf, idOf, isVersioned, lastApplied, withoutContent } from '../updates';
 import { ChartName, hasMark } from './marks';
 
 /** An object that `deploy` has applied, was about to apply, or has reported. */
@@ -17,8 +17,6 @@ export interface Entry {
   readonly files?: string[];
   /** Whether it got the mark of the chart. */
   readonly isMarked?: boolean;
-  /** The fields in which the cluster differed from the manifest at the last success. */
-  readonly rewritten?: string[];
 }
 
 /** What a record keeps of the source of its chart. */
@@ -27,15 +25,15 @@ interface ChartOrigin extends ChartName {
   readonly isWhole?: boolean;
   /** For plain files, the workloads by which a copy in another folder is recognised. */
   readonly workloads?: string[];
-  /** That of the source. */
-  readonly account?: string;
+  /** The git repositories that may remove its objects: the first, and those that have taken it over. */
+  readonly repositories?: string[];
 }
 
 /** What the cluster remembers of a chart. */
 export interface ChartRecord extends ChartOrigin {
   readonly entries: Entry[];
-  /** The manifests of the last success, or the reason why there are none to return to. */
-  readonly previous: KubeObject[] | string;
+  /** Whether its last run has neither succeeded nor been rolled back. */
+  readonly isUnfinished?: boolean;
 }
 
 /** The unit that is recorded and pruned. */
@@ -59,27 +57,20 @@ export function fingerprintOf(live: KubeObject): string {
   return createHash('sha256').update(JSON.stringify([lastApplied(live), programs])).digest('base64').slice(0, 16);
 }
 
-/** Returns the fields that an apply of the manifest would change. Scaling counts only if it has stopped all pods. */
-export function driftedFields(manifest: KubeObject, live: KubeObject): string[] {
-  const fields = isNamedByContent(manifest) ? [] : updateOf([live], [manifest]).changes[0]?.fields ?? [];
-  return fields.filter((field) => field !== 'spec.replicas' || live.spec.replicas === 0);
-}
-
 /** Whether an object in the cluster is the one that `deploy` has applied. A run that was killed may not have recorded the UID. */
 export function isRecorded({ uid, application, fingerprints }: Entry, live: KubeObject): boolean {
   return application === applicationOf(live) && (uid ? uid === live.metadata.uid : fingerprints.includes(fingerprintOf(live)));
 }
 
-/** Returns the record to write before an apply, which no later run can roll back to. `predicted`: the result of its dry run. */
+/** Returns the record to write before an apply. `predicted`: the result of its dry run. */
 export function recordBefore(chart: SourceChart, record: ChartRecord | undefined, live: ObjectSet, predicted: ObjectSet): ChartRecord {
-  const { name, namespace, isWhole, workloads, account } = chart;
+  const { name, namespace, isWhole, workloads, repositories } = chart;
   const entries = new Map(record?.entries.map((entry) => [idOf(entry.object), entry]));
   for (const object of chart.objects) {
     const fingerprints = [live, predicted].flatMap((objects) => objects.get(idOf(object)) ?? []).map(fingerprintOf);
     entries.set(idOf(object), { ...entryOf(chart, object, live), fingerprints: [...new Set(fingerprints)] });
   }
-  const previous = `the last deploy of the chart ${name} hasn't succeeded, and its version may have run`;
-  return { name, namespace, isWhole, workloads, account, entries: [...entries.values()], previous };
+  return { name, namespace, isWhole, workloads, repositories, entries: [...entries.values()], isUnfinished: true };
 }
 
 /** Adds the UIDs of the objects that an apply has returned. */
@@ -93,11 +84,10 @@ export function recordApplied(record: ChartRecord, applied: ObjectSet): ChartRec
 
 /** Returns the record of a chart that is running. `left`: the objects outside of it that a later run may prune. */
 export function recordAfter(chart: SourceChart, record: ChartRecord, live: ObjectSet, left: ObjectSet): ChartRecord {
-  const { name, namespace, isWhole, workloads, account, objects } = chart;
+  const { name, namespace, isWhole, workloads, repositories, objects } = chart;
   const declared = new ObjectSet(objects);
   const isOutside = (object: KubeObject): boolean => !declared.get(idOf(object)) && Boolean(chart.files?.has(idOf(object)) && live.get(idOf(object)));
-  const entries: Entry[] = objects.map((object) =>
-    ({ ...entryOf(chart, object, live), rewritten: driftedFields(object, live.get(idOf(object)) ?? object) }));
+  const entries: Entry[] = objects.map((object) => entryOf(chart, object, live));
   for (const entry of record.entries.filter(({ object }) => !declared.get(idOf(object)))) {
     if (isOutside(entry.object)) {
       entries.push({ ...entry, files: entry.files && chart.files!.get(idOf(entry.object)) });
@@ -105,11 +95,7 @@ export function recordAfter(chart: SourceChart, record: ChartRecord, live: Objec
       entries.push({ ...entry, isLeft: true });
     }
   }
-  const previous = [
-    ...objects.map((object) => isInCluster(object) ? { ...object, data: undefined, binaryData: undefined } : object),
-    ...typeof record.previous === 'string' ? [] : record.previous.filter(isOutside),
-  ];
-  return { name, namespace, isWhole, workloads, account, entries, previous };
+  return { name, namespace, isWhole, workloads, repositories, entries };
 }
 
 /** Notes objects that a plan has reported. Without a UID and a fingerprint, they are never pruned. */
@@ -129,11 +115,6 @@ function entryOf(chart: SourceChart, object: KubeObject, objects: ObjectSet): En
     files: chart.files?.get(idOf(object)),
     isMarked: live && hasMark(live, chart),
   };
-}
-
-/** Whether the record leaves out the content of an object. Immutable ConfigMaps are most of the bytes. */
-export function isInCluster(object: KubeObject): boolean {
-  return isVersioned(object) && object.immutable;
 }
 
 /** Whether another content gives an object another name. */

@@ -1,101 +1,124 @@
 import { KubeObject, displayName, podTemplateOf } from '../objects';
-import { gatesOf, isRunningJob } from '../status';
+import { ConstructStatus, Snapshot, gatesOf, isRunningJob, statusOf } from '../status';
 import { ObjectSet, analyzeUpdate, componentOf, followsRollout, idOf, namespaceOf, updateOf } from '../updates';
-import { baselineOf } from './baseline';
-import { isDisposable } from './disposable';
-import type { Inventory } from './inventory';
+import { asRead } from './as-read';
+import type { Aftermath, Inventory } from './inventory';
+import { dataChanges } from './new-version';
 import { isAutoscaler } from './order';
-import { managerOf } from './ownership';
+import { holds, managerOf } from './ownership';
 import { isWorkload } from './recognition';
-import { SourceChart, driftedFields, fingerprintOf, isNamedByContent } from './record';
-import { unrestored } from './round-trip';
+import { ChartRecord, SourceChart, currentEntries, fingerprintOf, isNamedByContent, isRecorded } from './record';
 import { unsafeChanges } from './safe-changes';
 import { hasStarted } from './started';
 
 /** The findings of `diff` that the way back must not have. */
 const HARMFUL = ['data-loss', 'quorum-loss', 'rejected'];
+/** The causes of a wait while a healthy workload gets another pod. */
+const SCALING = ['rollout', 'starting'];
 
 /** Whether and how a failed deploy is taken back. */
 export interface Rollback {
   /** The reasons against it. With any, nothing is rolled back. */
   readonly obstacles: string[];
-  readonly charts: SourceChart[];
+  /** The objects as they were just before the apply, and those of them that the rollback applies. */
+  readonly previous: ObjectSet;
+  readonly restored: KubeObject[];
   /** The new Jobs whose command hasn't started, which are deleted first. */
   readonly unstarted: KubeObject[];
-  /** The other new Jobs. They must end first, and their work remains. */
+  /** The other new Jobs. Their work remains. */
   readonly started: KubeObject[];
+  /** The Jobs and rollouts that must end first. */
+  readonly awaited: KubeObject[];
 }
 
-/** The cluster after a failed apply. */
-export interface Aftermath extends Inventory {
-  /** The cluster just before that apply. */
-  readonly before: Inventory;
-}
-
-/** Decides by the changes and the Jobs. `unwellIn` checks whether the charts of the result were healthy. */
+/** Decides by the changes, and by what has run. `unwellIn` checks whether the previous objects were healthy. */
 export function rollbackOf(now: Aftermath): Rollback {
-  const { before, manifests, live } = now;
-  const targets = before.own.map((record) => baselineOf(record, before));
-  const missing = targets.filter((target): target is string => typeof target === 'string');
-  if (missing.length > 0) {
-    return { obstacles: missing, charts: [], unstarted: [], started: [] };
-  }
-  const charts = targets as SourceChart[];
-  const previous = new ObjectSet(charts.flatMap(({ objects }) => objects));
-  const update = updateOf(previous.all, manifests);
-  const changed = [...update.added, ...update.removed, ...update.changes.filter(({ fields }) => fields.length > 0).map(({ after }) => after)];
-  const existed = (object: KubeObject): boolean => before.live.get(idOf(object)) !== undefined;
-  // the apply also runs a Job of the previous version again if it was gone
-  const created = manifests.filter((job) => job.kind === 'Job' && !(previous.get(idOf(job)) && existed(job)));
+  const { before, manifests, live, applied } = now;
+  const declared = new ObjectSet(manifests);
+  const read = new Set([
+    ...manifests.flatMap((object) => before.live.get(idOf(object)) ?? []),
+    ...before.own.flatMap((record) => recordedIn(record, before)),
+  ]);
+  const previous = new ObjectSet([...read].map((object) => {
+    const next = declared.get(idOf(object));
+    const isScaled = next && hasAutoscaler(object, before.live);
+    return asRead(object, isScaled ? { ...next, spec: { ...next.spec, replicas: undefined } } : next);
+  }));
+  // after a plain apply, no record names the settings of a database
+  const settings = before.live.ofType('ConfigMap').filter((object) => !read.has(object));
+  const update = updateOf([...read], manifests, { others: settings });
+  const changed = update.changes.filter(({ fields }) => fields.length > 0).map(({ after }) => after);
+  const restored = [...changed, ...update.removed.filter(isAutoscaler)].filter(({ kind }) => kind !== 'Job')
+    .map((object) => previous.get(idOf(object))!);
+  const added = manifests.filter((object) => !previous.get(idOf(object)));
+  const created = added.filter(({ kind }) => kind === 'Job');
   const jobs = created.flatMap((job) => live.get(idOf(job)) ?? []);
   const started = jobs.filter((job) => hasStarted(job, live));
-  const applied = now.own.flatMap(({ entries }) => entries).filter(({ uid }) => uid).map(({ object }) => idOf(object));
   const gone = created.filter((job) => !live.get(idOf(job)))
-    .filter((job) => job.spec.ttlSecondsAfterFinished !== undefined || applied.includes(idOf(job)));
-  const rolledBack = [...previous.all, ...manifests.filter((object) => !previous.get(idOf(object)))];
+    .filter((job) => job.spec.ttlSecondsAfterFinished !== undefined || applied.get(idOf(job)));
+  const kept = manifests.filter((object) => !restored.includes(previous.get(idOf(object))!));
+  const rolledBack = [...new Set([...restored, ...kept, ...previous.all.filter((one) => !declared.get(idOf(one)))])];
   const deletedClaims = live.ofType('PersistentVolumeClaim').filter(({ metadata }) => metadata.deletionTimestamp);
-  const obstacles = [
-    ...changed.length === 0 ? ['the manifests are those of the last successful deploy'] : [],
-    ...manifests.filter((object) => !previous.get(idOf(object)) && existed(object))
-      .filter((object) => isWorkload(object) || driftedFields(object, before.live.get(idOf(object))!).length > 0)
-      .map((object) => `${displayName(object)} existed before it joined the source`),
-    ...changedByOthers(previous, now).map((object) => `${displayName(object)} was changed or deleted during this deploy`),
+  const { reasons, undecided } = dataChanges(update, now);
+  const isFirst = !previous.all.some((object) => isWorkload(object) || object.kind === 'Job');
+  const obstacles = isFirst ? ['no earlier version was running'] : [
+    ...restored.length + added.length === 0 ? ['this deploy has changed nothing'] : [],
+    ...manifests.filter((object) => (added.includes(object) || !kept.includes(object)) && wasEdited(object, now))
+      .map((object) => `${displayName(object)} was changed or deleted during this deploy`),
     ...[...started, ...gone].flatMap((job) => obstacleOf(job, manifests) ?? []),
-    ...unsafeChanges(update, live, before.live),
-    ...unrestored(update, previous, before.live),
-    ...analyzeUpdate(manifests, rolledBack, { others: deletedClaims }).findings.filter(({ effect }) => HARMFUL.includes(effect))
+    ...reasons,
+    ...unsafeChanges(update),
+    ...analyzeUpdate(manifests, rolledBack, { others: [...settings, ...deletedClaims] }).findings
+      .filter(({ effect }) => HARMFUL.includes(effect))
+      // this warns of data that no pod keeps, whichever way the rollout continues
+      .filter(({ rule, severity }) => !(rule === 'volume-replaced' && severity === 'warning'))
       .map(({ object, message }) => `${displayName(object)}, on the way back: ${message}`),
   ];
-  return { obstacles, charts, started, unstarted: jobs.filter((job) => isRunningJob(job) && !started.includes(job) && !existed(job)) };
+  const unstarted = jobs.filter((job) => isRunningJob(job) && !started.includes(job));
+  const awaited = [...started.filter(isRunningJob), ...undecided];
+  return { obstacles, previous, restored, started, unstarted, awaited };
 }
 
-/**
- * Returns the objects that a rollback would write or delete, and that are neither as they were nor as this run has
- * applied them. It may have deleted an autoscaler.
- */
-function changedByOthers(previous: ObjectSet, { manifests, own, live, before }: Aftermath): KubeObject[] {
-  const declared = new ObjectSet(manifests);
-  // a field that differed before the apply is one that the cluster rewrites
-  const isEdited = (object: KubeObject, found: KubeObject): boolean => driftedFields(object, found).some((field) =>
-    driftedFields(declared.get(idOf(object)) ?? object, found).includes(field)
-    && !driftedFields(object, before.live.get(idOf(object)) ?? object).includes(field));
-  const isScaledUp = (object: KubeObject, found: KubeObject): boolean => !hasAutoscaler(found, live)
-    && [object, declared.get(idOf(object)) ?? before.live.get(idOf(object))]
-      .every((version) => found.spec?.replicas > version?.spec?.replicas);
-  const entries = own.flatMap((record) => record.entries);
-  const knownOf = (object: KubeObject): string[] =>
-    entries.filter((entry) => idOf(entry.object) === idOf(object)).flatMap(({ fingerprints }) => fingerprints);
-  const added = manifests.filter((object) =>
-    !previous.get(idOf(object)) && live.get(idOf(object)) && isDisposable(object) && knownOf(object).length > 0);
-  return [...previous.all, ...added].filter((object) => !isNamedByContent(object)).filter((object) => {
-    const found = live.get(idOf(object));
-    if (found === undefined) {
-      return !isAutoscaler(object);
-    }
-    // nothing shows which fields of a new object the cluster rewrites
-    const hasOtherFields = !added.includes(object) && (isEdited(object, found) || isScaledUp(object, found));
-    return hasOtherFields || managerOf(found) !== undefined || !knownOf(object).includes(fingerprintOf(found));
+/** Returns a chart with the objects that it has after a rollback. */
+export function chartBefore(
+  chart: SourceChart, record: ChartRecord, before: Inventory, previous: ObjectSet,
+): SourceChart {
+  const ids = new Set([...chart.objects, ...recordedIn(record, before)].map(idOf));
+  const files = new Map([...chart.files ?? []].filter(([id]) => before.live.get(id)));
+  record.entries.filter((entry) => entry.files && ids.has(idOf(entry.object)) && !files.has(idOf(entry.object)))
+    .forEach((entry) => files.set(idOf(entry.object), entry.files!));
+  const objects = [...ids].flatMap((id) => previous.get(id) ?? []);
+  return { ...chart, objects, files, workloads: record.workloads ?? chart.workloads };
+}
+
+/** Returns the constructs of manifests that weren't healthy in a snapshot. */
+export function unwellIn(snapshot: Snapshot, manifests: KubeObject[]): string[] {
+  const declared = manifests.filter(({ kind }) => kind !== 'Job');
+  const isHealthy = ({ diagnoses, pods }: ConstructStatus): boolean =>
+    diagnoses.every(({ state, cause }) => state === 'done' || (SCALING.includes(cause) && Boolean(pods?.ready)));
+  return statusOf({ ...snapshot, declared, rewritten: declared.map(idOf) }).constructs
+    .filter((construct) => !isHealthy(construct)).map(({ namespace, name }) => `${namespace}/${name}`);
+}
+
+function recordedIn(record: ChartRecord, { live, elsewhere }: Inventory): KubeObject[] {
+  return currentEntries(record).flatMap((entry) => {
+    const found = live.get(idOf(entry.object));
+    return found && isRecorded(entry, found) && holds(record, entry, found) && !elsewhere.has(idOf(found)) ? found : [];
   });
+}
+
+/** Whether another client has changed an object since its apply. */
+function wasEdited(manifest: KubeObject, { applied, live }: Aftermath): boolean {
+  const [left, found] = [applied, live].map((objects) => objects.get(idOf(manifest)));
+  if (left === undefined || isNamedByContent(manifest)) {
+    return false;
+  }
+  if (found === undefined || managerOf(found) || fingerprintOf(found) !== fingerprintOf(left)) {
+    return true;
+  }
+  const [rewritten, drifted] = [left, found].map((object) => updateOf([object], [manifest]).changes[0]?.fields ?? []);
+  return drifted.some((field) =>
+    !rewritten.includes(field) && !(field === 'spec.replicas' && hasAutoscaler(found, live)));
 }
 
 function hasAutoscaler(workload: KubeObject, live: ObjectSet): boolean {

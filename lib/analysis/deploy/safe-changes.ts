@@ -3,9 +3,7 @@ import { OPERATOR_CLUSTER, parsed } from '../status';
 import {
   Change, ObjectSet, Update, componentOf, differences, idFor, isOfMembers, listed, namespaceOf, targetsOfPod,
 } from '../updates';
-import { conversions } from './conversions';
 import { isDisposable } from './disposable';
-import { changesServer, switchesServer } from './servers';
 
 const METADATA = /^metadata\.(labels|annotations\.(?!cdk8s-patterns\/(expansion|hibernated|when-scaled)|cnpg\.io\/))/;
 const OF_STATEFUL_APP = /^spec\.(template|minReadySeconds|updateStrategy|revisionHistoryLimit)/;
@@ -24,20 +22,28 @@ const SETTINGS = [
 ];
 
 /** Returns the changes of an update that aren't on the list of those that an apply of the previous manifests takes back. */
-export function unsafeChanges(update: Update, live: ObjectSet, beforeApply: ObjectSet): string[] {
+export function unsafeChanges(update: Update): string[] {
   const added = update.added.filter((object) => !isDisposable(object) && !/Secret$/.test(object.kind));
   return [
     ...added.map((object) => `${displayName(object)} is new, and may hold data`),
-    ...switchesServer(update.removed, update.added, update, live) ? ['a renamed object names another server, which may have new data'] : [],
-    ...conversions(update, live, beforeApply),
     ...update.changes.flatMap((change) => {
       const unknown = [...change.fields.filter((field) => !isSafe(field, change)), ...unsafeSettings(change, update)];
       return [
         ...unknown.length > 0 ? [`changes in ${listed(unknown)}, which isn't known to be reversible`] : [],
-        ...changesServer(change, update, live) ? ['connects to another server, which may have new data'] : [],
+        ...changesBinding(change) ? ['connects to another server, which may have new data'] : [],
       ].map((problem) => `${displayName(change.after)} ${problem}`);
     }),
   ];
+}
+
+/** Whether a binding leads to another place, or another one replaces it. */
+function changesBinding({ type, before, after, fields }: Change): boolean {
+  if (type === 'ConfigMap' && after.metadata.name.includes('-binding-')) {
+    return fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));
+  }
+  const [old, next] = [before, after].map((object): string[] => (podTemplateOf(object)?.spec.volumes ?? [])
+    .map(({ name }: any) => name).filter((name: string) => name.startsWith('binding-')));
+  return old.some((name) => !next.includes(name)) && next.some((name) => !old.includes(name));
 }
 
 function isSafe(field: string, { type, after }: Change): boolean {

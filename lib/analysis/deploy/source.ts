@@ -9,8 +9,8 @@ export interface Source {
   readonly files: Map<KubeObject, string[]>;
   /** The locations of the files and folders that were read. */
   readonly roots: string[];
-  /** The user or organisation that has the git repository. */
-  readonly account?: string;
+  /** The git repository, as `ACCOUNT/NAME`, if it is known. */
+  readonly repository?: string;
   /** The namespace of a record whose objects have none. */
   readonly namespace: string;
 }
@@ -20,8 +20,11 @@ export function covers({ roots }: Source, file: string): boolean {
   return roots.some((root) => file === root || file.startsWith(`${root}/`));
 }
 
+const nameIn = (file: string): string | undefined => /^(?:pipe:)?git:([^/]+)/.exec(file)?.[1];
+
 /** Returns the git repository of a location, if it is known. */
-export const repositoryOf = (file: string): string | undefined => /^(?:pipe:)?git:([^/]+)/.exec(file)?.[1];
+export const repositoryOf = (file: string, account = ''): string | undefined =>
+  nameIn(file) && posix.join(account, nameIn(file)!);
 
 /** Whether two locations may be the same file in two copies of a project. */
 export function mayBeSameFile(one: string, other: string): boolean {

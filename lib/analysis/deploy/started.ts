@@ -1,8 +1,10 @@
-import { KubeObject, containersOf } from '../objects';
+import type { KubeObject } from '../objects';
 import { statusesOf } from '../status';
-import { AWAIT_ROLLOUT, ObjectSet, namespaceOf } from '../updates';
+import { AWAIT_ROLLOUT, ObjectSet } from '../updates';
 
-const hasRun = ({ state, lastState }: any): boolean => Boolean(state?.running ?? state?.terminated ?? lastState?.terminated);
+/** Whether the status of a container shows a run. */
+export const hasRun = ({ state, lastState }: any): boolean =>
+  Boolean(state?.running ?? state?.terminated ?? lastState?.terminated);
 
 /** Whether the command of a Job may have run. A pod that is gone counts, and so does one that no longer waits for a rollout. */
 export function hasStarted({ metadata: { uid }, status: { succeeded = 0, failed = 0 } = {} }: KubeObject, live: ObjectSet): boolean {
@@ -11,11 +13,4 @@ export function hasStarted({ metadata: { uid }, status: { succeeded = 0, failed 
     const gate = containers.find(({ name }) => name === AWAIT_ROLLOUT);
     return gate ? gate.state?.terminated !== undefined : containers.some(hasRun);
   });
-}
-
-/** Whether pods show that an image can't be pulled, and none in the namespace of the workload has run it. */
-export function isNeverPulled(image: string, workload: KubeObject, live: ObjectSet): boolean {
-  const containers = live.ofType('Pod').filter((pod) => namespaceOf(pod) === namespaceOf(workload)).flatMap((pod) =>
-    statusesOf(pod).filter(({ name }) => containersOf(pod.spec).some((one) => one.name === name && one.image === image)));
-  return containers.some(({ state }) => /Image/.test(state?.waiting?.reason)) && !containers.some(hasRun);
 }

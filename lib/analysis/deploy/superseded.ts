@@ -44,7 +44,7 @@ function hasOtherData(old: KubeObject, applied: KubeObject, actual: KubeObject):
 }
 
 /** Whether a field is one of the paths, or is inside or around one. */
-export function touches(paths: string[], field: string): boolean {
+function touches(paths: string[], field: string): boolean {
   const isWithin = (inner: string, outer: string): boolean =>
     inner === outer || inner.startsWith(`${outer}.`) || inner.startsWith(`${outer}[`);
   return paths.some((path) => isWithin(path, field) || isWithin(field, path));

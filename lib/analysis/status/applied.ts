@@ -3,6 +3,8 @@ import {
   LAST_APPLIED, appliedServerSide, compact, isCreatedOnly, lastApplied, remnantsOfHandover, stored, writtenBy,
 } from '../updates';
 
+/** The start of the labels by which `deploy` marks the objects of a chart. */
+export const MARK_PREFIX = 'deploy.cdk8s-patterns/';
 /** GKE Autopilot changes the resources and tolerations of a workload, and notes that in this annotation. */
 const ADJUSTED = 'autopilot.gke.io/resource-adjustment';
 /** The labels that Helm and Argo CD overwrite. */
@@ -21,7 +23,10 @@ type Tolerance = (path: string, value: unknown, other: unknown) => boolean;
  * Returns the path of a field in which an object in the cluster differs from its manifest.
  * Defaults and additions of the cluster don't count.
  */
-export function unappliedField(declared: KubeObject, live: KubeObject): string | undefined {
+export function unappliedField(manifest: KubeObject, live: KubeObject): string | undefined {
+  // an object of several charts has the metadata of the one that was deployed last
+  const isShared = Object.keys(live.metadata.labels ?? {}).filter((key) => key.startsWith(MARK_PREFIX)).length > 1;
+  const declared = isShared ? { ...manifest, metadata: lastApplied(live).metadata } : manifest;
   const isAdjusted: Tolerance = (path) =>
     live.metadata.annotations?.[ADJUSTED] !== undefined && /\.(resources|tolerations)$/.test(path);
   // the API server omits empty values, or replaces them with defaults

@@ -14,15 +14,15 @@ const RENEW_MS = LOCK_SECONDS * 1000 / 4;
 /** `cdk8s-patterns deploy`. */
 export const command: Command = {
   usage: ['[SOURCE...]'],
-  details: `${SOURCES_HELP} The default is dist.\nIt never deletes data, and rolls back only changes that are known to be reversible.`,
+  details: `${SOURCES_HELP} The default is dist.\nIt never deletes data, and rolls back unless the new version may have changed data.`,
   options: {
     'dry-run': { description: 'Shows the plan, lets the API server check it, and changes nothing' },
     'yes': { short: 'y', description: 'Deletes without a confirmation, as it does without a terminal' },
     'allow': { value: 'RULE[:KIND/NAME]', multiple: true, description: 'Accepts the errors of a rule of diff, for all objects or for one' },
     'timeout': { value: 'TIME', default: '1h', description: 'The longest wait for each of the lock, the rollout and the rollback' },
-    'probe-timeout': { value: 'TIME', default: '25s', description: 'How long the probes of an updated app may fail once it has started' },
+    'probe-timeout': { value: 'TIME', description: 'Fails an update by its probes before the progress deadline' },
     'no-rollback': { description: 'Leaves a failed rollout as it is' },
-    'take-over': { description: 'Takes objects from another source, or replaces all workloads of a chart' },
+    'take-over': { description: 'Takes objects from another chart, or lets another repository remove objects' },
     'namespace': { value: 'NAME', short: 'n', description: 'The namespace of objects without one, instead of the context\'s' },
     'server-side': { description: 'Applies server-side' },
     'force-conflicts': { description: 'With --server-side, takes fields from other field managers' },
@@ -30,7 +30,8 @@ export const command: Command = {
     ...KUBECTL_OPTIONS,
   },
   async run(invocation) {
-    ['timeout', 'probe-timeout'].forEach((name) => secondsOf(invocation.options, name));
+    ['timeout', 'probe-timeout'].filter((name) => invocation.options[name] !== undefined)
+      .forEach((name) => secondsOf(invocation.options, name));
     const problem = invocation.options.allow.map(allowanceProblem).find(Boolean);
     if (problem) {
       throw new InputError(`--allow ${problem}`);

@@ -1,4 +1,4 @@
-import { Inventory, Owners, collisionOf, covers, currentEntries, isPlain, managerOf } from '../../analysis/deploy';
+import { Inventory, Owners, covers, currentEntries, foreignRemoval, isPlain, managerOf } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { grouped } from '../../analysis/status';
 import { ObjectSet, idOf, listed } from '../../analysis/updates';
@@ -12,15 +12,17 @@ type Options = Invocation['options'];
 const names = (objects: KubeObject[]): string => listed(objects.map(displayName));
 
 /** Throws if a plan changes an object of another tool or source. */
-export function checkOwners({ charts }: Site, inventory: Inventory, plan: Plan, takesOver: boolean): void {
+export function checkOwners({ source }: Site, inventory: Inventory, plan: Plan, takesOver: boolean): void {
   const foreign = existing(inventory.manifests, inventory).filter(managerOf);
   if (foreign.length > 0) {
     throw new InputError(`${managerOf(foreign[0])} manages ${names(foreign)}: `
       + 'deploy with that tool, or remove its marks (docs/reference/deploy.md)');
   }
-  const overwritten = byOwner(plan.objects.map(({ object }) => object), inventory).map(([owner, objects]) =>
+  const changed = plan.objects.filter(({ fields }) => fields.some((field) => !field.startsWith('metadata.')));
+  const overwritten = byOwner(changed.map(({ object }) => object), inventory).map(([owner, objects]) =>
     `${names(objects)} was deployed with ${owner}, and would change: use another name, or move it with --take-over`);
-  const problem = collisionOf(charts, inventory) ?? overwritten[0];
+  const problem = overwritten[0]
+    ?? inventory.own.map((record) => foreignRemoval(record, plan.prune, source.repository)).find(Boolean);
   if (problem !== undefined && !takesOver) {
     throw new InputError(problem);
   }

@@ -1,4 +1,4 @@
-import { ChartRecord, Owners, hasMark, recordAfter, recordBefore, reportedIn, repositoryOf, withoutTaken } from '../../analysis/deploy';
+import { ChartRecord, Owners, hasMark, recordAfter, recordBefore, reportedIn, withoutTaken } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
@@ -156,7 +156,8 @@ export class Preparation {
   }
 }
 
-/** Leaves out the folder of a whole chart, so that an unchanged deploy from another checkout only reads. */
-function essenceOf(record: ChartRecord): object {
-  return record.isWhole ? { ...record, entries: record.entries.map((entry) => ({ ...entry, files: entry.files?.map(repositoryOf) })) } : record;
+/** Leaves out the folder of a whole chart and the fields of earlier versions, so an unchanged deploy only reads. */
+function essenceOf({ entries, isWhole, isUnfinished, workloads, repositories }: ChartRecord): object {
+  const objects = entries.map((entry) => ({ ...entry, rewritten: undefined, files: isWhole || entry.files }));
+  return { objects, isUnfinished, workloads, repositories };
 }

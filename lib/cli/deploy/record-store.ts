@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import { hostname } from 'os';
 import { gunzipSync, gzipSync } from 'zlib';
-import type { ChartRecord } from '../../analysis/deploy';
+import { ChartRecord, repositoryOf } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { InputError } from '../command';
 import type { ClusterWriter } from './writer';
@@ -12,8 +12,8 @@ const HOLDER = 'cdk8s-patterns/locked-by';
 const RENEWED = 'cdk8s-patterns/lock-renewed';
 /** A lock has expired when a waiting run has seen no renewal for this time. So no clocks are compared. */
 export const LOCK_SECONDS = 30;
-/** A Secret holds 1 MiB. */
-const MAX_BYTES = 1_000_000;
+/** Versions up to 0.3.0 expect manifests in a record, or the reason why they can't roll back. */
+const NO_MANIFESTS = 'a later version of cdk8s-patterns has deployed this chart';
 
 /** Another run has written a record since it was read. */
 export class Conflict extends InputError {}
@@ -105,16 +105,21 @@ export class RecordStore {
 const holderOf = (secret?: KubeObject): string | undefined => secret?.metadata.annotations?.[HOLDER];
 
 function encoded(records: ChartRecord[]): string {
-  const whole = gzipSync(JSON.stringify(records));
-  const short = records.map((record) => ({ ...record, previous: 'the previous manifests were too large for the record' }));
-  return (whole.length <= MAX_BYTES ? whole : gzipSync(JSON.stringify(short))).toString('base64');
+  return gzipSync(JSON.stringify(records.map((record) => ({ previous: NO_MANIFESTS, ...record })))).toString('base64');
+}
+
+/** Version 0.3.0 had the repository only in the locations of the files. */
+function upgraded(record: ChartRecord & { account?: string }): ChartRecord {
+  const found = record.entries.flatMap(({ files = [] }) => files)
+    .flatMap((file) => repositoryOf(file, record.account) ?? []);
+  return { repositories: [...new Set(found)], ...record };
 }
 
 function decoded({ metadata: { namespace }, data }: KubeObject): ChartRecord[] {
   try {
     const records: ChartRecord[] = JSON.parse(gunzipSync(Buffer.from(data.charts, 'base64')).toString());
     // a copy of a namespace has the record of the original
-    return records.filter((record) => record.namespace === namespace);
+    return records.filter((record) => record.namespace === namespace).map(upgraded);
   } catch {
     throw new InputError(`the Secret ${namespace}/${NAME} is no record of deploy: delete it, and the next deploy counts as the first`);
   }

@@ -1,9 +1,9 @@
 import {
-  OldFailures, ProbeWatch, Rollback, SourceChart, isAutoscaler, isSameChart, leftoversOf, recordAfter, recordApplied, recordReported, reportedIn,
-  restricts, rollbackOf, startOrder, superseded, unwellIn, withExpiredJobs,
+  OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isSameChart, leftoversOf, recordAfter,
+  recordApplied, recordReported, reportedIn, restricts, rollbackOf, startOrder, superseded, unwellIn, withExpiredJobs,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { State, constructName, isRunningJob, unappliedField } from '../../analysis/status';
+import { State, constructName, unappliedField } from '../../analysis/status';
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { forTerminal } from '../escape';
@@ -11,11 +11,15 @@ import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
 import type { Reading } from '../status/reader';
 import { reportOf } from '../status/text';
-import { POLL_MS, waitForResult } from '../status/wait';
+import { POLL_MS, failedIn, waitForResult } from '../status/wait';
 import { mark } from './marking';
 import { patiently } from './patience';
 import type { Approved } from './preparation';
 import type { Site, Survey } from './site';
+
+const WAY_ON = 'The objects remain as after kubectl apply. Correct the failure, and deploy again.';
+const WAY_BACK = 'To go back, check that the previous version works with the data as it is now. '
+  + 'Then check it out, synthesise it, and deploy it.';
 
 /** The steps under the lock: the apply, the wait, and then pruning or the rollback. Each change first renews the lock. */
 export class Rollout {
@@ -24,6 +28,8 @@ export class Rollout {
   private readonly rewritten: string[] = [];
   /** The objects as their last apply in this run has returned them, by their identity. */
   private readonly applied = new Map<string, KubeObject>();
+  private readonly failed = new Set<string>();
+  private probes?: ProbeWatch;
 
   constructor(
     private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation, private readonly signal: AbortSignal,
@@ -66,7 +72,9 @@ export class Rollout {
         return 'failed';
       }
     }
-    return this.report(await this.wait(manifests, before, new ProbeWatch(live, secondsOf(this.invocation.options, 'probe-timeout'))));
+    const { options } = this.invocation;
+    this.probes = options['probe-timeout'] && new ProbeWatch(live, secondsOf(options, 'probe-timeout'));
+    return this.report(await this.wait(manifests, before, this.probes));
   }
 
   /** Returns the last lines of the output. */
@@ -76,19 +84,25 @@ export class Rollout {
       return 'Failed, and not rolled back because of --no-rollback.';
     }
     this.startClock();
-    const { obstacles, charts, unstarted, started, survey } = await this.awaitJobs();
+    const { obstacles, previous, restored, unstarted, started, survey } = await this.decide();
     if (obstacles.length > 0) {
-      return ['Failed, and not rolled back:', ...obstacles.map((obstacle) => `  ${forTerminal(obstacle)}`), 'Correct the failure, and deploy again.'].join('\n');
+      const reasons = obstacles.map((obstacle) => `  ${forTerminal(obstacle)}`);
+      const ways = previous.workloads.length > 0 ? [WAY_ON, WAY_BACK] : [WAY_ON];
+      return ['Failed, and not rolled back:', ...reasons, ...ways].join('\n');
     }
-    warn('rolling back to the last successful deploy');
-    const manifests = objectsOf(charts);
-    const added = new ObjectSet(this.site.manifests.filter((object) => !this.approved.before.live.get(idOf(object))));
+    warn('rolling back to what ran before this deploy. To inspect the failed pods, deploy with --no-rollback');
+    const { before } = this.approved;
+    const charts = this.site.charts.map((chart, i) => chartBefore(chart, before.own[i], before, previous));
+    const manifests = previous.all;
+    const added = new ObjectSet(this.site.manifests.filter((object) => !before.live.get(idOf(object))));
     const restrictions = leftoversOf({ ...survey, manifests }, false).prune
-      .filter((object) => added.get(idOf(object)) && restricts(object, this.approved.before.live));
+      .filter((object) => added.get(idOf(object)) && restricts(object, before.live));
     await this.delete([...unstarted, ...restrictions], survey.live);
-    // a Job that is gone would run again
-    const previous = manifests.filter(({ kind }) => kind !== 'Job');
-    if (!await this.apply(previous, survey.live, charts) || this.report(await this.wait(previous, survey)) !== 'done') {
+    // these are as they were read, whatever their manifests say
+    this.rewritten.push(...manifests.filter((object) => !restored.includes(object)).map(idOf));
+    this.applied.clear();
+    if (!await this.apply(restored, survey.live, charts)
+      || this.report(await this.wait(manifests.filter(({ kind }) => kind !== 'Job'), survey)) !== 'done') {
       return 'Failed, and the rollback hasn\'t succeeded either.';
     }
     await this.settle(charts, added.all);
@@ -96,14 +110,19 @@ export class Rollout {
     return `Failed, and rolled back.${ran.length > 0 ? ` The changes of ${listed(ran)} to schemas and data remain.` : ''}`;
   }
 
-  /** Decides about the rollback, once the Jobs that it must not interrupt have ended. */
-  private async awaitJobs(): Promise<Rollback & { survey: Survey }> {
+  /** Decides about the rollback, once the Jobs and rollouts that it must not interrupt have ended. */
+  private async decide(): Promise<Rollback & { survey: Survey }> {
     const { before } = this.approved;
     for (let isFirst = true; ; isFirst = false) {
-      const survey = await this.patiently(() => this.site.survey());
-      const rollback = rollbackOf({ ...survey, before });
-      rollback.obstacles.push(...unwellIn(before.snapshot, objectsOf(rollback.charts)).map((name) => `${name} wasn't healthy before this deploy`));
-      const running = listed(rollback.started.filter(isRunningJob).map(displayName));
+      const survey = await this.patiently(() => this.site.survey(this.site.manifests, this.rewritten));
+      const status = this.probes?.judge(survey.status, survey.snapshot.now) ?? survey.status;
+      failedIn(status).forEach((name) => this.failed.add(name));
+      const applied = new ObjectSet([...this.applied.values()]);
+      const rollback = rollbackOf({ ...survey, before, applied, constructs: status.constructs, failed: this.failed });
+      const unwell = unwellIn(before.snapshot, rollback.previous.all);
+      rollback.obstacles.push(...unwell.map((name) => `${name} wasn't healthy before this deploy`));
+      const running = listed(rollback.awaited.map((object) =>
+        `${object.kind === 'Job' ? '' : 'the rollout of '}${displayName(object)}`));
       if (rollback.obstacles.length > 0 || running === '') {
         return { ...rollback, survey };
       }
@@ -119,13 +138,12 @@ export class Rollout {
 
   /** Records charts as running, and then prunes, but only `shown`: what the plan has shown, or this run has added. */
   private async settle(charts: SourceChart[], shown: KubeObject[], reported: KubeObject[] = []): Promise<void> {
-    const { site: { store }, approved: { before } } = this;
+    const { store } = this.site;
     const survey = await this.patiently(() => this.site.survey(objectsOf(charts)));
     const { prune, keep } = leftoversOf(survey, true);
     const record = (left: KubeObject[]): void => {
       const remaining = new ObjectSet([...left, ...keep.keys(), ...reportedIn(survey)]);
-      const [first, ...rest] = charts.map((chart, i) =>
-        recordAfter(chart, { ...survey.own[i], previous: before.own[i].previous }, survey.live, remaining));
+      const [first, ...rest] = charts.map((chart, i) => recordAfter(chart, survey.own[i], survey.live, remaining));
       store.records = [...store.records.filter((one) => !charts.some((chart) => isSameChart(one, chart))), recordReported(first, reported), ...rest];
     };
     const ids = new Set(shown.map(idOf));
@@ -150,7 +168,9 @@ export class Rollout {
         throw error;
       }
       this.invocation.warn(`error: ${error.message}`);
-      await this.mark(charts, (await this.patiently(() => this.site.survey())).live);
+      const { live: left } = await this.patiently(() => this.site.survey());
+      objects.flatMap((object) => left.get(idOf(object)) ?? []).forEach((one) => this.applied.set(idOf(one), one));
+      await this.mark(charts, left);
       return false;
     }
     store.records = store.records.map((record) => charts.some((chart) => isSameChart(chart, record)) ? recordApplied(record, applied) : record);
@@ -203,6 +223,7 @@ export class Rollout {
 
   private report({ status, snapshot }: Reading): State {
     this.invocation.print(reportOf(status, snapshot.now).join('\n'));
+    failedIn(status).forEach((name) => this.failed.add(name));
     return status.state;
   }
 

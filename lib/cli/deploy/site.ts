@@ -50,7 +50,8 @@ export class Site {
   /** Reads the records, and finds those of the source. Returns the run that holds one of their locks, if there is one. */
   public async readRecords(): Promise<string | undefined> {
     const holder = await this.store.read();
-    this.division = chartsOf(this.source, [...this.store.records, ...await this.store.readBeside(this.namespacesOf(this.manifests))]);
+    const beside = await this.store.readBeside(this.namespacesOf(this.manifests));
+    this.division = chartsOf(this.source, [...this.store.records, ...beside], this.invocation.options['take-over']);
     return this.store.include(this.namespacesOf([])) ? this.readRecords() : holder;
   }
 
@@ -75,13 +76,13 @@ export class Site {
   }
 
   /** Reads all objects that the manifests or their records name, those beside them, and the records that may claim them. */
-  public async survey(manifests = this.manifests): Promise<Survey> {
+  public async survey(manifests = this.manifests, rewritten?: string[]): Promise<Survey> {
     const own = this.charts.map(({ name, namespace }) => this.store.records.find((record) => isSameChart({ name, namespace }, record))
-      ?? { name, namespace, entries: [], previous: `no deploy of the chart ${name} has succeeded yet` });
+      ?? { name, namespace, entries: [] });
     const named = [...manifests, ...own.flatMap(({ entries }) => entries.map(({ object }) => object))];
     const bindings = named.some(({ kind }) => kind === 'Role') ? ['RoleBinding.rbac.authorization.k8s.io'] : [];
     const resources = ['ControllerRevision.apps', ...RELATED, ...bindings, ...named.map(resourceOf)];
-    const scope = { declared: manifests, namespaces: this.namespacesOf(named), resources, withLogs: false };
+    const scope = { declared: manifests, rewritten, namespaces: this.namespacesOf(named), resources, withLogs: false };
     const reading = await new StatusReader(this.kubectl, scope, await this.clusterWith(manifests)).read();
     const { unread } = reading.snapshot;
     const unlisted = named.filter((object) => unread.some((type) => idOf(object).startsWith(`${type}/`)));

@@ -1,6 +1,6 @@
 import { existsSync } from 'fs';
 import { basename } from 'path';
-import { OBJECT_FILE, Source } from '../../analysis/deploy';
+import { OBJECT_FILE, Source, repositoryOf } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { grouped } from '../../analysis/status';
 import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
@@ -73,7 +73,7 @@ export function placedIn(cluster: ClusterReader, definitions: Definition[], name
   const byObject = [...grouped(placed, ({ object }) => idOf(object)).values()];
   return {
     namespace,
-    account: definitions[0].account,
+    repository: repositoryOf(definitions[0].root, definitions[0].account),
     roots: [...new Set(definitions.map(({ root }) => root))],
     files: new Map(byObject.map((all) => [all[all.length - 1].object, [...new Set(all.map(({ file }) => file))]])),
     duplicates: byObject.filter((all) => all.some(({ object }) => differences(object, all[0].object).length > 0)).map(duplicate),

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'timers/promises';
+import type { Status } from '../../analysis/status';
 import { InputError, Terminal } from '../command';
 import { KeptEvidence } from './kept-evidence';
 import type { Reading, StatusReader } from './reader';
@@ -20,12 +21,12 @@ export async function waitForResult(
   let failedBefore: string[] = [];
   try {
     // the lists of one reading are from different moments, so a failure must be in two
-    while (reading.status.state !== 'done' && !failedIn(reading).some((name) => failedBefore.includes(name)) && Date.now() < end) {
+    while (reading.status.state !== 'done' && !failedIn(reading.status).some((name) => failedBefore.includes(name)) && Date.now() < end) {
       show(reading);
       kept.note(reading.status);
       // a slow cluster is read less often
       await sleep(Math.min(Math.max(pollMs, Date.now() - reading.snapshot.now), 5 * pollMs, end - Date.now()), undefined, { signal });
-      failedBefore = failedIn(reading);
+      failedBefore = failedIn(reading.status);
       reading = await readPatiently(() => reader.read(since), Math.min(end, Date.now() + OUTAGE_MS), pollMs, signal);
     }
     return { ...reading, status: kept.complete(reading.status) };
@@ -34,7 +35,8 @@ export async function waitForResult(
   }
 }
 
-function failedIn({ status }: Reading): string[] {
+/** Returns the constructs that have failed, as `NAMESPACE/NAME`. */
+export function failedIn(status: Status): string[] {
   return status.constructs.filter(({ state }) => state === 'failed').map(({ namespace, name }) => `${namespace}/${name}`);
 }
 

@@ -33,7 +33,7 @@ export function clusterAfter(...applies: KubeObject[][]): ObjectSet {
 /** The record of a successful first deploy. */
 export function recordOf(manifests: KubeObject[], name = 'shop'): ChartRecord {
   const chart = { name, namespace: 'shop', objects: manifests };
-  const record = recordAfter(chart, { ...chart, entries: [], previous: '' }, clusterAfter(manifests), NOTHING);
+  const record = recordAfter(chart, { ...chart, entries: [] }, clusterAfter(manifests), NOTHING);
   return JSON.parse(JSON.stringify(record));
 }
 
@@ -48,7 +48,7 @@ export function deployed(...builds: Build[]): Aftermath {
     before = now;
     now = { ...common, live, own: [recordApplied(recordBefore({ ...record, objects: versions[i] }, record, before.live, live), live)] };
   }
-  return { ...now, before };
+  return { ...now, before, applied: clusterAfter(now.manifests), constructs: [], failed: new Set() };
 }
 
 /** Adds objects to the cluster. */

@@ -1,12 +1,11 @@
 import { BootstrapJob } from '../../../lib';
-import { ProbeWatch, chartsOf, collisionOf, managerOf, releasedReplicas, startOrder } from '../../../lib/analysis/deploy';
+import { ProbeWatch, chartsOf, managerOf, releasedReplicas, startOrder } from '../../../lib/analysis/deploy';
 import type { Status } from '../../../lib/analysis/status';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { aDatabase, aWebApp, aWorker } from '../../given';
-import { NOTHING, clusterAfter, deployed, manifestsOf, namesOf } from './given';
+import { NOTHING, clusterAfter, manifestsOf, namesOf } from './given';
 
 const WEB = manifestsOf((chart) => aWebApp(chart));
-const WORKER = manifestsOf((chart) => aWorker(chart));
 const NAMESPACE = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
 
 test.each([
@@ -16,15 +15,6 @@ test.each([
   const files = new Map(objects.map((object) => [object, [`/dist/${file}`]]));
 
   expect(chartsOf({ files, roots: ['/dist'], namespace: 'default' }, []).charts).toMatchObject([{ name, namespace: 'shop', objects }]);
-});
-
-test.each([
-  ['an update', [...WEB, ...WORKER], /^$/],
-  ['a second app with the same chart id', WORKER, /none of its workloads/],
-])('only charts that would harm each other collide: %s', (_, objects, message) => {
-  const inventory = { ...deployed((chart) => aWebApp(chart)), manifests: objects };
-
-  expect(collisionOf([{ name: 'shop', namespace: 'shop', objects }], inventory) ?? '').toMatch(message);
 });
 
 test.each([

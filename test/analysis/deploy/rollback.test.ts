@@ -12,7 +12,7 @@ import {
   aBroker, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aStatefulApp, aWebApp, aWorker, mysql, postgresql, rabbitmq, valkey,
 } from '../../given';
 import { sampleOf } from '../../sweep';
-import { Build, beside, clusterAfter, deployed, manifestsOf, namesOf, podOf } from './given';
+import { Build, beside, deployed, manifestsOf, namesOf, podOf } from './given';
 
 const NEWER = { image: 'ghcr.io/acme/api:1.5.0' };
 const LARGER = { resources: { cpu: '3', memory: Size.gibibytes(8) } };
@@ -25,7 +25,7 @@ const store = (props = {}): Build => (chart) => aKeyValueStore(chart, props);
 const broker = (props = {}, own = {}): Build => (chart) => aBroker(chart, undefined, { engine: rabbitmq(props), ...own });
 const stateful = (props = {}): Build => (chart) => aStatefulApp(chart, props);
 const raw = (apiVersion: string, kind: string, fields: object): Build => (chart) =>
-  new ApiObject(chart, 'raw', { apiVersion, kind, metadata: { name: 'raw' }, ...fields });
+  [aWorker(chart), new ApiObject(chart, 'raw', { apiVersion, kind, metadata: { name: 'raw' }, ...fields })];
 const standby = (isStandby: boolean) => database({ databases: [{ name: 'orders' }], restoreFrom: { store: aStore(), path: 'old', standby: isStandby } });
 const extension = (version: string) =>
   database({ engine: DatabaseEngine.postgresql({ version: PostgresVersion.V17, extensions: [{ name: 'hstore', version }] }) });
@@ -59,10 +59,11 @@ describe('a failed deploy is rolled back', () => {
     ['the resources and a parameter of RabbitMQ', broker(), broker({ parameters: { heartbeat: '33' } }, LARGER)],
     ['the CPU and a parameter of Valkey', store(), store({ engine: valkey({ parameters: { hz: '20' } }), resources: { cpu: '3' } })],
   ], 7))('after a change of %s', (_, before, after) => {
-    const { obstacles, charts } = rollbackOf(deployed(before, after));
+    const { obstacles, previous } = rollbackOf(deployed(before, after));
 
     expect(obstacles).toEqual([]);
-    expect(charts[0].objects).toEqual(manifestsOf(before));
+    const manifests = manifestsOf(before);
+    expect(manifests.map((object) => previous.get(idOf(object)))).toEqual(manifests);
   });
 });
 
@@ -71,7 +72,7 @@ describe('a failed deploy is not rolled back', () => {
   const recreating = { rollout: Rollout.recreate() };
 
   test.each(sampleOf<[string, Build, Build, string]>([
-    ['nothing', web(), web(), 'those of the last successful deploy'],
+    ['nothing', web(), web(), 'has changed nothing'],
     ['MySQL\'s series', database({ engine: DatabaseEngine.mysql({ version: MysqlVersion.V8_4 }) }), database({ engine: mysql() }), 'from version 9.7 to 8.4'],
     ['RabbitMQ\'s series', broker(), broker({}, { engine: BrokerEngine.rabbitmq({ version: RabbitmqVersion.V4_4 }) }), 'from version 4.4 to 4.3'],
     ['cutOver', importing(false), importing(true), 'cutOver'],
@@ -90,6 +91,8 @@ describe('a failed deploy is not rolled back', () => {
     ['Valkey\'s tls', store(), store({ engine: valkey({ tls: ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt'])) }) }), 'StatefulSet shop/jobs'],
     ['Valkey\'s memory', store(), store({ resources: { memory: Size.gibibytes(4) } }), 'maxmemory shrinks'],
     ['an app\'s server', (chart) => aWebApp(chart).connectTo(server()), (chart) => aWebApp(chart).connectTo(server('203.0.113.2')), 'another server'],
+    ['an app\'s database', ...[0, 1].map((i): Build => (chart) =>
+      aWebApp(chart).connectTo([aDatabase(chart), aDatabase(chart, {}, 'b')][i])) as [Build, Build], 'another server'],
     ['a migration after the app', migrating('after'), migrating('after', NEWER), 'has started'],
     ['a migration of a stopped app', migrating('before', {}, recreating), migrating('before', NEWER, recreating), 'has started'],
     ['a Secret', raw('v1', 'Secret', { data: { a: 'YQ==' } }), raw('v1', 'Secret', { data: { a: 'Yg==' } }), 'data.a'],
@@ -98,45 +101,10 @@ describe('a failed deploy is not rolled back', () => {
     expect(obstaclesOf(deployed(before, after))).toContain(reason);
   });
 
-  test('after an earlier deploy that hasn\'t succeeded', () => {
-    expect(obstaclesOf(deployed(web(), web(NEWER), web({ port: 81 })))).toContain('its version may have run');
-  });
-
   test('after a migration that keepFor has deleted', () => {
     const inventory = deployed(web(), migrating('after', NEWER, {}, { keepFor: Duration.seconds(1) }));
 
     expect(obstaclesOf({ ...inventory, live: new ObjectSet(inventory.live.all.filter(({ kind }) => kind !== 'Job')) })).toContain('has started');
-  });
-
-  test.each([[{ port: 81 }], [NEWER]])('after a manual apply of %j', (props) => {
-    const inventory = deployed(web(), web(NEWER));
-    const before = { ...inventory.before, live: clusterAfter(manifestsOf(web(props))) };
-
-    expect(obstaclesOf({ ...inventory, before })).toContain('was changed since the last successful deploy');
-  });
-
-  test.each<[string, (spec: any) => unknown]>([
-    ['kubectl set resources', (spec) => spec.template.spec.containers[0].resources.limits.memory = '9Gi'],
-    ['a scale-down to zero', (spec) => spec.replicas = 0],
-  ])('after %s', (_, change) => {
-    const inventory = deployed(web(), web(NEWER));
-    change(inventory.before.live.ofType('Deployment')[0].spec);
-
-    expect(obstaclesOf(inventory)).toContain('was changed since the last successful deploy');
-  });
-
-  test.each([[{}, 1], [{ autoscaling: { maxReplicas: 9 } }, 0]])('if it would scale down a removed app with %j', (props, count) => {
-    const inventory = deployed(web(props), (chart) => aWorker(chart));
-    inventory.before.live.ofType('Deployment')[0].spec.replicas = 7;
-
-    expect(rollbackOf(inventory).obstacles).toHaveLength(count);
-  });
-
-  test('if it would undo a manual scale-down that the failed version has adopted', () => {
-    const inventory = deployed(web({ replicas: 5 }), web({ replicas: 3 }));
-    inventory.before.live.ofType('Deployment')[0].spec.replicas = 3;
-
-    expect(rollbackOf(inventory).obstacles).toEqual([expect.stringContaining('as before in spec.replicas')]);
   });
 
   test('after kubectl set image, while an autoscaler is no obstacle', () => {
@@ -151,53 +119,15 @@ describe('a failed deploy is not rolled back', () => {
   });
 });
 
-describe('with plain objects', () => {
-  const templateOf = (image: string, pod = {}) => ({
-    spec: {
-      containers: [{ name: 'a', image, volumeMounts: [{ name: 'a', mountPath: '/a' }] }],
-      volumes: [{ name: 'a', persistentVolumeClaim: { claimName: 'a' } }],
-      ...pod,
-    },
-  });
-  const deployment = (spec = {}, pod = {}) => raw('apps/v1', 'Deployment', { spec: { template: templateOf('a:1', pod), ...spec } });
-  const settings = (data: object) => raw('v1', 'ConfigMap', { data });
-  const nodeSelector = { disk: 'ssd' };
-
-  test.each([
-    ['DaemonSet', undefined], ['Deployment', '100%'], ['Deployment', 1],
-  ])('a %s with two pods and maxUnavailable %s may have converted its claim', (kind, maxUnavailable) => {
-    const spec = maxUnavailable ? { replicas: 2, strategy: { rollingUpdate: { maxUnavailable } } } : {};
-    const versions = ['a:1', 'a:2'].map((image) => raw('apps/v1', kind, { spec: { ...spec, template: templateOf(image) } }));
-
-    expect(obstaclesOf(deployed(...versions))).toContain('may have converted');
-  });
-
-  test.each([['a:1', false], ['a:2', true]])('a CronJob with a run of %s may have converted its claim: %s', (ran, expected) => {
-    const versions = ['a:1', 'a:2'].map((image) => raw('batch/v1', 'CronJob', { spec: { jobTemplate: { spec: { template: templateOf(image) } } } }));
-    const metadata = { name: 'run', namespace: 'shop', ownerReferences: [{ name: 'raw' }] };
-    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template: templateOf(ran) } };
-
-    expect(obstaclesOf(beside(deployed(...versions), job)).includes('may have converted')).toBe(expected);
-  });
-
-  test.each<[string, Build, Build, (live: any) => unknown]>([
-    ['data.b', settings({ a: '1' }), settings({ a: '1', b: '2' }), ({ data }) => data.b = '2'],
-    ['spec.replicas', deployment({ replicas: 1 }), deployment({ replicas: 5 }), ({ spec }) => spec.replicas = 5],
-    ['nodeSelector', deployment(), deployment({}, { nodeSelector }), ({ spec }) => spec.template.spec.nodeSelector = nodeSelector],
-    ['serviceAccountName', deployment(), deployment({}, { serviceAccountName: 'a' }), () => {}],
-  ])('there is no rollback that wouldn\'t restore %s', (field, before, after, change) => {
-    const inventory = deployed(before, after);
-    change(inventory.before.live.all[0]);
-
-    expect(obstaclesOf(inventory)).toMatch(new RegExp(`wouldn't be as before in .*${field}`));
-  });
-});
-
-test.each([[NOT_PULLED, 0], [{ running: {} }, 1], [{ terminated: {} }, 1], [{ waiting: { reason: 'ContainerCreating' } }, 1]])(
+test.each([[NOT_PULLED, 0], [{ running: {} }, 1], [{ terminated: {} }, 1], [{ waiting: { reason: 'ContainerCreating' } }, 0]])(
   'a new image on a volume, in the state %j, makes %i obstacles', (state, count) => {
     const inventory = deployed(stateful(), stateful({ image: 'ghcr.io/acme/queue:2.4.0' }));
 
-    expect(rollbackOf(beside(inventory, podOf(inventory.live.ofType('StatefulSet')[0], { queue: state }))).obstacles).toHaveLength(count);
+    const pod = podOf(inventory.live.ofType('StatefulSet')[0], { queue: state });
+    pod.metadata.name = 'queue-0';
+    const { obstacles, awaited } = rollbackOf(beside(inventory, pod));
+
+    expect([obstacles.length, awaited.length]).toEqual([count, 1 - count]);
   });
 
 test.each<['before' | 'after', { [container: string]: object }, string]>([

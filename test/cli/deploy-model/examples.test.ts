@@ -3,8 +3,11 @@ import { rmSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { gunzipSync, gzipSync } from 'zlib';
 import { app, deploy, keys, live, mockWorld, plain, running, settings, shop } from './given';
+import { lastApplied } from '../../../lib/analysis/updates';
+import { manifestsOf } from '../../analysis/deploy/given';
+import { aWorker } from '../../given';
 import { folderWith } from '../invoke';
-import { Item } from './items';
+import { Item, versionOf } from './items';
 import { RECORD } from './play';
 
 function checkout(repository: string, files: Parameters<typeof folderWith>[0]) {
@@ -13,15 +16,17 @@ function checkout(repository: string, files: Parameters<typeof folderWith>[0]) {
   return folder;
 }
 
-/** Removes all that version 0.2.0 didn't write. */
-async function asOfFirstRelease(name: string) {
-  for (const { metadata, data } of await mockWorld.objects()) {
-    metadata.labels = { app: metadata.labels?.app };
-    if (metadata.name !== RECORD) continue;
-    const [{ namespace, entries, previous }] = JSON.parse(gunzipSync(Buffer.from(data.charts, 'base64')).toString());
-    const old = entries.map(({ object, uid, fingerprints }: any) => ({ object, uid, fingerprints }));
-    data.charts = gzipSync(JSON.stringify([{ name, namespace, entries: old, previous }])).toString('base64');
-  }
+/** Gives the record the form that a release wrote. Version 0.2.0 had no marks and no locations. */
+async function asOfRelease(version: string, name: string) {
+  const objects = await mockWorld.objects();
+  const previous = objects.filter(({ metadata }) => metadata.name !== RECORD).map(lastApplied);
+  const { data } = live(`Secret/one/${RECORD}`);
+  const [{ namespace, entries, isWhole }] = JSON.parse(gunzipSync(Buffer.from(data.charts, 'base64')).toString());
+  const fields = version === '0.2.0'
+    ? { entries: entries.map(({ object, uid, fingerprints }: any) => ({ object, uid, fingerprints })) }
+    : { entries: entries.map((entry: object) => ({ ...entry, rewritten: [] })), isWhole, account: 'acme' };
+  data.charts = gzipSync(JSON.stringify([{ name, namespace, previous, ...fields }])).toString('base64');
+  objects.filter(() => version === '0.2.0').forEach(({ metadata }) => metadata.labels = { app: metadata.labels?.app });
 }
 
 describe('plain files', () => {
@@ -54,7 +59,7 @@ describe('plain files', () => {
 
   test('that version 0.2.0 has merged aren\'t pruned by one of them', async () => {
     await deploy(folderWith(tree));
-    await asOfFirstRelease('deployment.yaml');
+    await asOfRelease('0.2.0', 'deployment.yaml');
 
     await deploy(folderWith({ 'deployment.yaml': app('api', { version: 2 }) }));
     expect(await running()).toBe('api,web');
@@ -65,7 +70,7 @@ describe('plain files', () => {
   test('that pass through one scratch file in turn don\'t prune each other', async () => {
     const file = join(folderWith({}), 'rendered.yaml');
     for (const version of [1, 2]) {
-      for (const [name, type] of [['a', 'ConfigMap'], ['b', 'app'], ['c', 'ConfigMap']] as const) {
+      for (const [name, type] of [['a', 'ConfigMap'], ['b', 'app'], ['c', 'app']] as const) {
         writeFileSync(file, JSON.stringify(app(name, { type, version })));
         await deploy(file, 0, '0 to delete');
       }
@@ -74,31 +79,40 @@ describe('plain files', () => {
   });
 });
 
-describe('an app with the same chart and a common workload', () => {
-  const withCache = (name: string) => [...app(name), ...app('cache')];
+describe('a removal from a chart', () => {
+  const chart = (...names: string[]) => ({ 'dist/shop.k8s.yaml': names.flatMap((name) => app(name)) });
 
-  test.each([
-    ['another account', 'all.yaml', 'b/infra', 'all.yaml'],
-    ['another account', 'main.k8s.yaml', 'b/infra', 'main.k8s.yaml'],
-    ['another folder', 'shop/main.k8s.yaml', 'a/infra', 'blog/main.k8s.yaml'],
-  ])('is refused from %s than %s, unlike a copy', async (_, first, repository, second) => {
-    await deploy(checkout('a/infra', { [first]: withCache('shop') }));
+  test.each<[string, () => string]>([
+    ['an artefact without a repository', () => folderWith(chart('a'))],
+    ['another folder of the repository', () => checkout('acme/shop', { 'out/shop.k8s.yaml': app('a') })],
+    ['another spelling of the repository', () => checkout('Acme/Shop/', chart('a'))],
+    ['a version that renames all workloads', () => folderWith(chart('c'))],
+  ])('is deployed from %s, and the next from the first checkout', async (_, source) => {
+    await deploy(checkout('acme/shop', chart('a', 'b')));
 
-    await deploy(checkout(repository, { [second]: withCache('blog') }), 2, 'has other workloads');
-    await deploy(checkout(repository, { [second]: app('cache') }), 2, 'has other workloads');
-    await deploy(checkout(repository, { [second]: [...withCache('shop'), ...app('more')] }));
+    await deploy(source(), 0, 'deleted Deployment one/b');
+    await deploy(checkout('acme/blog', chart('d')), 2, 'from the repository acme/shop');
+    await deploy(checkout('acme/shop', chart('d')), 0, '1 to delete');
   });
 
-  test('is refused outside of a repository, until it takes the chart over', async () => {
-    await deploy(folderWith({ 'shop.k8s.yaml': withCache('shop') }));
+  test.each(['acme/store', 'other/shop'])('needs --take-over once from the repository %s', async (other) => {
+    await deploy(checkout('acme/shop', chart('a', 'b', 'c')));
+    await asOfRelease('0.3.0', 'shop');
+    await deploy(checkout(other, chart('a', 'b', 'c')), 0, 'Up to date');
+    await deploy(checkout(other, chart('a', 'b', 'c', 'd')));
 
-    await deploy(shop(withCache('blog')), 2, 'has other workloads');
-    await deploy(shop(withCache('blog')), 0, 'deleted Deployment one/shop', '--take-over');
+    await deploy(checkout(other, chart('a', 'b', 'c')), 2, `${other} would remove Deployment one/d`);
+    await deploy(checkout(other, chart('a', 'b', 'c')), 0, '1 to delete', '--take-over');
+    await deploy(checkout('acme/shop', chart('a', 'b')), 0, '1 to delete');
+    await deploy(checkout(other, chart('a')), 0, '1 to delete');
   });
 
-  test('is the next version if only the spelling of its repository differs', async () => {
-    await deploy(checkout('Acme/Infra', { 'main.k8s.yaml': withCache('shop') }));
-    await deploy(checkout('acme/infra/', { 'main.k8s.yaml': withCache('blog') }), 0, 'deleted Deployment one/shop');
+  test('with a file for each object is deployed from another folder', async () => {
+    const filesOf = (...ids: string[]) => Object.fromEntries(manifestsOf((one) => ids.map((id) => aWorker(one, {}, id)))
+      .map((object) => [`${object.kind}.${object.metadata.name}.k8s.yaml`, object]));
+    await deploy(folderWith(filesOf('a', 'b')));
+
+    await deploy(folderWith(filesOf('a')), 0, 'deleted Deployment shop/b');
   });
 });
 
@@ -169,11 +183,6 @@ test.each(['all.yaml', 'shop.k8s.yaml'])('%s of a stage prunes nothing of one th
 });
 
 describe('a chart', () => {
-  test('of another repository with the same id is refused', async () => {
-    await deploy(checkout('shop', { 'shop.k8s.yaml': [...app('web'), ...app('api')] }));
-    await deploy(checkout('blog', { 'shop.k8s.yaml': app('web') }), 2, 'from the repository shop');
-  });
-
   test('keeps its objects without its record', async () => {
     await deploy(shop(keys(1)));
     mockWorld.cluster.objects.delete(`Secret/one/${RECORD}`);
@@ -182,9 +191,9 @@ describe('a chart', () => {
     await deploy(shop(keys(2)));
   });
 
-  test('is rolled back and pruned by a record of version 0.2.0', async () => {
+  test.each(['0.2.0', '0.3.0'])('is rolled back and pruned by a record of version %s', async (version) => {
     await deploy(shop(app('api'), app('old')));
-    await asOfFirstRelease('shop');
+    await asOfRelease(version, 'shop');
 
     await deploy(shop(app('api', { fault: 'crash' })), 1, 'Failed, and rolled back');
     await deploy(shop(app('api')), 0, 'deleted Deployment one/old');
@@ -198,7 +207,7 @@ describe('a chart', () => {
 
   test('is not rolled back to a version that had stopped working', async () => {
     await deploy(shop(app('api')));
-    mockWorld.cluster.objects.get('Deployment/one/api')!.status.observedGeneration = 0;
+    Object.assign(live('Deployment/one/api'), { status: { observedGeneration: 0 } });
 
     await deploy(shop(app('api', { fault: 'crash' })), 1, 'one/api wasn\'t healthy before');
   });
@@ -279,12 +288,8 @@ describe('the server of a removed', () => {
   });
 });
 
-test.each<[string, boolean, object]>([
-  ['has finished a rolling update', true, {}], ['was scaled to zero', false, { replicas: 0 }],
-])('the failure of another app starts no old pod on a claim whose app %s', async (_, converts, fields) => {
-  const [first, second] = [app('db', { type: 'volume' }), app('db', { type: 'volume', converts })];
-  [first, second].forEach(([, { spec }]) => delete spec.strategy);
-  Object.assign(second[1].spec, fields);
+test('the failure of another app starts no old pod on a claim whose app has been updated', async () => {
+  const [first, second] = [false, true].map((converts) => app('db', { type: 'volume', converts }));
   await deploy(shop(app('api'), first));
 
   await deploy(shop(app('api', { fault: 'crash' }), second), 1, /not rolled back.*may have converted/s);
@@ -308,19 +313,18 @@ test('a ServiceAccount keeps its rights for as long as a workload uses it', asyn
 });
 
 describe('a change by another client', () => {
-  test.each([['api', 1], ['old', 1], ['new', 2]])('of %s during the prompt prevents a rollback', async (name, prompts) => {
+  test.each([['api', 1], ['old', 1], ['new', 2]])('of %s during the prompt is restored', async (name, prompts) => {
     await deploy(shop(app('api'), app('old')));
     mockWorld.confirm = jest.fn(() => mockWorld.kubectl('apply', app(name, { version: 2 })).then(() => true));
 
-    await deploy(shop(app('api', { version: 3, fault: 'crash' }), app('new')), 1, 'not rolled back');
+    await deploy(shop(app('api', { fault: 'crash' }), app('new', { fault: 'crash' })), 1, 'and rolled back');
+    expect(versionOf(live(`Deployment/one/${name}`))).toBe(2);
     expect(mockWorld.confirm).toHaveBeenCalledTimes(prompts);
   });
 
   test.each<[string, (object: any) => unknown]>([
-    ['Secret/one/keys', ({ data }) => data.version = btoa('2')],
     ['ConfigMap/one/settings', ({ data }) => data.version = '2'],
     ['Deployment/one/api', ({ spec }) => spec.template.spec.terminationGracePeriodSeconds = 9],
-    ['Deployment/one/old', ({ spec }) => spec.replicas = 0],
     ['Deployment/one/api', ({ spec }) => spec.replicas = 5],
     ['Deployment/one/api', ({ metadata }) => metadata.annotations['meta.helm.sh/release-name'] = 'api'],
     ['Deployment/one/new', ({ spec }) => spec.template.spec.containers[0].args = ['--hotfix']],
@@ -328,15 +332,17 @@ describe('a change by another client', () => {
     await deploy(shop(app('api'), app('old'), keys(1), settings(1)));
     mockWorld.meanwhile = (call) => call === 'apply 1' && edit(live(id));
 
-    const next = shop(app('api', { version: 2 }), app('new', { fault: 'crash' }), keys(1), settings(1));
+    const next = shop(app('api', { version: 2 }), app('new', { fault: 'crash' }), keys(1), settings(3));
     await deploy(next, 1, 'was changed or deleted during this deploy');
   });
 
-  test('that has scaled up a removed workload prevents a rollback', async () => {
-    await deploy(shop(app('api'), app('old')));
-    live('Deployment/one/old').spec.replicas = 5;
+  test('of objects that the deploy hasn\'t changed outlasts its rollback', async () => {
+    await deploy(shop(app('api'), app('old'), keys(1)));
+    const edit = () => [live('Deployment/one/old').spec.replicas = 5, live('Secret/one/keys').data.version = 'Mg=='];
+    mockWorld.meanwhile = (call) => call === 'apply 1' && edit();
 
-    await deploy(shop(app('api'), app('new', { fault: 'crash' })), 1, 'as before in spec.replicas');
+    await deploy(shop(app('api', { fault: 'crash' }), keys(1)), 1, 'and rolled back');
+    expect([live('Deployment/one/old').spec.replicas, live('Secret/one/keys').data.version]).toEqual([5, 'Mg==']);
   });
 
   test.each([[1, 2], [2, 0], [3, 2]])('that sets a ConfigMap to version %i gives the exit code %i', async (version, code) => {
@@ -393,14 +399,6 @@ test('the Secret of an operator is taken once', async () => {
 
   await deploy(shop(keys(2)), 2, 'the Cluster db');
   await deploy(shop(keys(2)), 0, '', '--take-over');
-});
-
-test('a stage doesn\'t prune another whose record is in a common namespace', async () => {
-  const stage = (namespace: string) => shop(app('agent'), settings(1), app('api', { namespace }));
-  await deploy(stage('two'));
-
-  await deploy(stage('three'), 2, 'in another namespace');
-  await deploy(stage('three'), 0, 'deleted Deployment two/api', '--take-over');
 });
 
 test('an issuer remains for as long as a certificate names it', async () => {

@@ -52,6 +52,8 @@ export const containerOf = (object?: KubeObject): any => object?.spec?.template?
 
 export const versionOf = (deployment: KubeObject): number => Number(containerOf(deployment).env[0].value);
 
+export const isMissing = ({ image }: any): boolean => image.startsWith('missing.invalid/');
+
 export function isBroken(object: KubeObject): boolean {
   const container = containerOf(object);
   return container !== undefined && (container.command[0] === NO_PROGRAM || !IMAGES.includes(container.image));

@@ -59,6 +59,9 @@ export class Referee {
       'neither as before nor as declared': isUnwanted,
       'an old image runs on converted data': hasConverted && containerOf(now)?.image === IMAGES[0]
         && contentOf(now) !== contentOf(given),
+      'rolled back, although its new version has served': isRolledBack && containerOf(given) !== undefined
+        && !isBroken(given!) && contentOf(given) !== contentOf(old),
+      'rolled back, but not as before': output.includes('and rolled back') && isChanged,
       'rolled back to a broken version': isRolledBack && given !== undefined && isBroken(old),
     };
   }

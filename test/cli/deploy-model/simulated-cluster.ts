@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, idOf } from '../../../lib/analysis/updates';
 import type { CommandResult } from '../../../lib/cli/process';
-import { IMAGES, containerOf, contentOf, isBroken } from './items';
+import { Start, observed } from './controllers';
 
 const RESOURCES = [
   'namespaces v1 false Namespace', 'pods v1 true Pod', 'events v1 true Event', 'secrets v1 true Secret',
@@ -14,15 +15,27 @@ const RESOURCES = [
   'resourcequotas v1 true ResourceQuota', 'limitranges v1 true LimitRange',
   'apiservices apiregistration.k8s.io/v1 false APIService',
   'validatingwebhookconfigurations admissionregistration.k8s.io/v1 false ValidatingWebhookConfiguration',
-].join('\n');
+  'poddisruptionbudgets policy/v1 true PodDisruptionBudget', 'storageclasses storage.k8s.io/v1 false StorageClass',
+];
 const CONFIG = { contexts: [{ name: 'simulated', context: {} }], clusters: [{ cluster: { server: 'none' } }] };
-const REVISION = { 'deployment.kubernetes.io/revision': '1' };
-const RETRY_MS = 2000;
 
-/** kubectl and its cluster, in which each rollout ends at once. */
+/** kubectl and its cluster, in which a rollout replaces all pods at once. */
 export class SimulatedCluster {
   public readonly objects = new Map<string, KubeObject>();
+  private readonly resources = [...RESOURCES];
+  private readonly starts = new Map<string, Start>();
   private writes = 0;
+
+  constructor(private readonly now: () => number) {}
+
+  /** Adds the kinds of these objects. */
+  public serve(objects: KubeObject[]): void {
+    for (const { apiVersion, kind } of objects) {
+      if (!this.resources.some((line) => line.endsWith(` ${kind}`))) {
+        this.resources.push(`${kind.toLowerCase()}s ${apiVersion} ${!/^Cluster.|Class$/.test(kind)} ${kind}`);
+      }
+    }
+  }
 
   public kubectl(args: string[], input = ''): CommandResult {
     const [verb, ...words] = args.filter((word) => !word.startsWith('-'));
@@ -34,7 +47,7 @@ export class SimulatedCluster {
       case 'config':
         return result(CONFIG);
       case 'api-resources':
-        return result(RESOURCES);
+        return result(this.resources.join('\n'));
       case 'logs':
         return result('');
       case 'get':
@@ -59,10 +72,8 @@ export class SimulatedCluster {
 
   private apply(manifest: KubeObject, isDry: boolean): KubeObject {
     const labels = { ...this.objects.get(idOf(manifest))?.metadata.labels, ...manifest.metadata.labels };
-    const annotations = { [LAST_APPLIED]: JSON.stringify(manifest), ...containerOf(manifest) && REVISION };
-    const status = containerOf(manifest)
-      && { observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: Number(!isBroken(manifest)) };
-    return this.write({ ...manifest, metadata: { ...manifest.metadata, labels, annotations }, status }, isDry);
+    const annotations = { ...manifest.metadata.annotations, [LAST_APPLIED]: JSON.stringify(manifest) };
+    return this.write({ ...manifest, metadata: { ...manifest.metadata, labels, annotations } }, isDry);
   }
 
   private label(object: KubeObject, changes: string[]): void {
@@ -76,51 +87,20 @@ export class SimulatedCluster {
     const { uid = resourceVersion, deletionTimestamp } = this.objects.get(idOf(object))?.metadata ?? {};
     const metadata = { ...object.metadata, uid, deletionTimestamp, resourceVersion, generation: 1 };
     const written = { ...object, metadata };
-    if (!isDry) this.objects.set(idOf(object), written);
+    if (isDry) return written;
+    if (!isDeepStrictEqual(this.objects.get(idOf(object))?.spec?.template, object.spec?.template)) {
+      this.starts.set(uid, { revision: resourceVersion, at: this.now() });
+    }
+    this.objects.set(idOf(object), written);
     return written;
   }
 
   private list(kinds: string, flag: string): KubeObject[] {
     const [, namespace] = flag.split('=');
+    const jobs = [...this.objects.values()].filter(({ kind }) => kind === 'Job');
     return [...this.objects.values()]
       .filter(({ kind }) => (kind === 'Secret') === (kinds === 'Secret'))
       .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
-      .flatMap((object) => object.kind === 'Job' ? ended(object)
-        : [object, ...object.kind === 'Deployment' ? childrenOf(object) : []]);
+      .flatMap((object) => observed(object, this.starts.get(object.metadata.uid)!, jobs));
   }
-}
-
-/** Returns a Job with its result, or only its last event if it has no time to live. */
-function ended(job: KubeObject): KubeObject {
-  const { name, namespace, uid } = job.metadata;
-  const [count, type, reason] = isBroken(job)
-    ? ['failed', 'Failed', 'BackoffLimitExceeded'] : ['succeeded', 'Complete', 'Completed'];
-  const event = { metadata: { name, namespace, uid: `of ${uid}` }, involvedObject: { uid }, reason, message: reason };
-  return job.spec.ttlSecondsAfterFinished === 0 ? { apiVersion: 'v1', kind: 'Event', ...event }
-    : { ...job, status: { [count]: 1, conditions: [{ type, status: 'True' }] } };
-}
-
-function childrenOf(deployment: KubeObject): KubeObject[] {
-  const { name, namespace, uid } = deployment.metadata;
-  const [set, pod] = ['set', 'pod'].map((kind) => `${kind} ${uid} ${contentOf(deployment)}`);
-  const attempts = Math.floor(Date.now() / RETRY_MS);
-  const isMissing = !IMAGES.includes(containerOf(deployment).image);
-  const ready = !isBroken(deployment);
-  const message = isMissing ? 'Container image "app" is not present' : 'exec: executable file not found';
-  const container = ready ? { state: { running: {} }, started: true }
-    : isMissing ? { state: { waiting: { reason: 'ErrImageNeverPull', message } } }
-      : { state: { terminated: { reason: 'StartError', exitCode: 128, message } }, restartCount: attempts };
-  const status = {
-    phase: 'Running',
-    conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
-    containerStatuses: [{ name: 'app', ready, restartCount: 0, ...container }],
-  };
-  const ofSet = { name, namespace, uid: set, annotations: REVISION, ownerReferences: [{ uid, kind: 'Deployment' }] };
-  const ofPod = { name, namespace, uid: pod, ownerReferences: [{ uid: set, kind: 'ReplicaSet' }] };
-  const event = { metadata: { name, namespace, uid: `event ${pod}` }, involvedObject: { uid: pod }, message };
-  return [
-    { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: ofSet, spec: deployment.spec, status: {} },
-    { apiVersion: 'v1', kind: 'Pod', metadata: ofPod, spec: deployment.spec.template.spec, status },
-    ...isMissing ? [{ apiVersion: 'v1', kind: 'Event', ...event, count: attempts }] : [],
-  ];
 }

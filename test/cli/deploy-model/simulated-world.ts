@@ -13,13 +13,15 @@ const DEAD = failure('Error from server (Forbidden): killed');
 
 /** Runs the whole command in this process and in virtual time. The test passes its calls of kubectl to `call`. */
 export class SimulatedWorld implements World {
-  public readonly cluster = new SimulatedCluster();
+  public readonly cluster: SimulatedCluster = new SimulatedCluster(() => this.now);
   /** The verbs of the last deploy, without its dry runs. */
   public calls: string[] = [];
   /** The user at a terminal. */
   public confirm?: () => Promise<boolean>;
   /** What another client does after each call. */
   public meanwhile?: (call: string) => unknown;
+  /** A test of a long wait needs fewer readings with this. */
+  public shortestPauseMs = 0;
   private faults: Pick<Step, 'kill' | 'losesRead'> = {};
   private isKilled = false;
   private now = 1e12;
@@ -30,7 +32,7 @@ export class SimulatedWorld implements World {
     const print = (line: string) => this.isKilled || lines.push(line);
     const real = [Date.now, timers.setTimeout, Waiting.prototype.sleep] as const;
     Date.now = () => this.now;
-    timers.setTimeout = async (ms = 0): Promise<any> => this.now += ms;
+    timers.setTimeout = async (ms = 0): Promise<any> => this.now += Math.max(ms, this.shortestPauseMs);
     Waiting.prototype.sleep = (seconds) => timers.setTimeout(seconds * 1000);
     const code = await run(['deploy', ...args], { print, warn: print, confirm: this.confirm });
     [Date.now, timers.setTimeout, Waiting.prototype.sleep] = real;

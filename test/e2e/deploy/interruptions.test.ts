@@ -6,7 +6,7 @@ import { Rollout } from '../../../lib';
 import { Build, NO_PROGRAM, ON_TERMINAL, Project, inProject, shows, worker } from './project';
 
 const FIRST: Build = (chart) => [worker(chart), worker(chart, {}, 'old')];
-const second = (props = {}): Build => (chart) => [worker(chart, { env: { VERSION: '2' }, ...props }), worker(chart, {}, 'new')];
+const second = (props = {}): Build => (chart) => [worker(chart, { env: { VERSION: '2' }, ...props }), worker(chart, props, 'new')];
 const SLOW = { rollout: Rollout.rolling({ minReady: Duration.seconds(40) }) };
 
 async function killedAt(project: Project, when: string, command: string, nth: number): Promise<void> {

@@ -18,9 +18,14 @@ export interface Running {
 }
 
 const SERVER = `
-import http.server, os
+import http.server, os, time
+ready_at = time.time() + int(os.environ.get('MIGRATES', 0))
+if 'MIGRATES' in os.environ:
+    os.system('touch /etc/harmless')
 class App(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
+        if time.time() < ready_at:
+            return self.send_error(503, explain='it migrates')
         self.send_response(int(os.environ.get('READY', 200)) if self.path == '/readyz' else 200)
         self.end_headers()
     def log_message(self, *_):

@@ -49,12 +49,12 @@ test.concurrent('charts and apps prune only their own objects', () => inProject(
     const [front, other] = [project, far].map(({ namespace }, i) => new Chart(App.of(chart), ['front', 'far'][i], { namespace }));
     worker(chart, props);
     inFront.forEach((id) => worker(front, {}, id));
-    inFar.forEach((id) => worker(other, {}, id));
+    inFar.forEach((id) => worker(other, id === 'e' ? props : {}, id));
   };
   const running = async () => [await project.names('deployments'), await far.names('deployments')].join(' | ');
   await project.synth(charts(['a', 'b'], ['c', 'd'])).succeeds();
-  await project.synth((chart) => worker(chart, {}, 'second')).expect(['deploy'], 2, 'give another app another chart id');
-  await project.synth(worker, 'second').expect(['deploy'], 2, 'was deployed with the chart shop');
+  await project.synth((chart) => worker(chart, { replicas: 2 }), 'second')
+    .expect(['deploy'], 2, 'was deployed with the chart shop');
   await project.synth((chart) => worker(chart, {}, 'second'), 'second').succeeds();
 
   await project.synth(charts(['a'], ['c'])).succeeds(join(project.dist, 'front.k8s.yaml'));
@@ -68,15 +68,17 @@ test.concurrent('charts and apps prune only their own objects', () => inProject(
   await project.succeeds();
 })));
 
-test.concurrent.each([[[]], [['--server-side']]])('a plain apply with %j works before and after, and is never rolled back', (flags) =>
+test.concurrent.each([[[]], [['--server-side']]])('a plain apply with %j works before and after, and a rollback returns to it', (flags) =>
   inProject(`plain-${flags.length}`, async (project) => {
     const version = (VERSION: string, props = {}): Build => (chart) => worker(chart, { env: { VERSION }, ...props });
-    await project.synth(version('0', NO_PROGRAM)).fails('no deploy of the chart shop has succeeded yet', ...flags);
+    await project.synth(version('0', NO_PROGRAM)).fails('no earlier version was running', ...flags);
     await project.synth(version('1')).succeeds(...flags);
     expect(await project.kubectl('diff', '-f', project.dist, ...flags)).toBe('');
     await project.synth(version('2')).kubectl('apply', '-f', project.dist, ...flags);
+    await project.kubectl('rollout', 'status', 'deployment/worker', '--timeout=100s');
 
-    await project.synth(version('3', NO_PROGRAM)).fails('was changed since the last successful deploy', ...flags);
+    await project.synth(version('3', NO_PROGRAM)).fails('Failed, and rolled back.', ...flags);
+    expect(await project.synth(version('2')).kubectl('diff', '-f', project.dist, ...flags)).toBe('');
 
     await project.synth(version('4')).succeeds(...flags);
     await project.kubectl('rollout', 'restart', 'deployment/worker');

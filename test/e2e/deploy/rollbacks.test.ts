@@ -43,7 +43,7 @@ describe('under load', () => {
     const began = Date.now();
     await load.mark(name);
 
-    expect(await project.synth(app(props)).fails(ROLLED_BACK)).toContain(diagnosis);
+    expect(await project.synth(app(props)).fails(ROLLED_BACK, '--probe-timeout=25s')).toContain(diagnosis);
 
     const ended = Date.now();
     const signs = (await project.list('events')).filter(({ type, involvedObject }) => type === 'Warning' && !serving.includes(involvedObject.name));

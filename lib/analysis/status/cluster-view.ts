@@ -13,6 +13,8 @@ export interface Snapshot {
   readonly declared?: KubeObject[];
   /** The identities of the manifests that an admission controller has changed in their apply. */
   readonly rewritten?: string[];
+  /** The flags that select the cluster in the commands that a diagnosis suggests. */
+  readonly flags?: string[];
   /** The constructs to check, instead of all. */
   readonly names?: string[];
   /** The objects in the cluster, including pods and Events. */

@@ -22,6 +22,10 @@ export interface Diagnosis {
   readonly object?: string;
   /** Messages of Kubernetes, and lines of the log. */
   readonly evidence?: string[];
+  /** The commands that show more evidence. */
+  readonly commands?: { readonly shows: string; readonly command: string }[];
+  /** After a timeout, all that the NetworkPolicies let the pod connect to. */
+  readonly egress?: string[];
   /** Alternatives, the most likely first. */
   readonly solutions?: Solution[];
 }

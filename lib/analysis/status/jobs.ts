@@ -64,6 +64,8 @@ function failure(view: ClusterView, job: KubeObject, ofPod: Diagnosis | undefine
     cause: 'job-failed',
     message: `the Job ${job.metadata.name} has failed${blocked.length > 0 ? `, which blocks ${blocked.join(', ')}` : ''}`,
     object: ofPod?.object,
+    commands: ofPod?.commands,
+    egress: ofPod?.egress,
     evidence: [message, ...ofPod ? [ofPod.message, ...ofPod.evidence ?? []] : []],
     solutions: [
       // more time doesn't help a Job that hangs for a known reason

@@ -59,7 +59,7 @@ export function weakCheck(view: ClusterView, workload: KubeObject, pods: KubeObj
   }
   const remark: Diagnosis = probes.length > 0
     ? { state: 'done', cause: 'port-only', message: 'only its port was checked: for HTTP, use Health.single(path)' }
-    : { state: 'done', cause: 'no-probe', message: 'it runs, and has no probe' };
+    : { state: 'done', cause: 'no-probe', message: 'it runs, and has no probe: a crash after minReady isn\'t seen' };
   if (view.secondsSince(main.status.state?.running?.startedAt) > NEW_SECONDS) {
     return [remark];
   }

@@ -31,13 +31,14 @@ export class KeptEvidence {
   private completed(construct: string, diagnosis: Diagnosis): Diagnosis {
     const crash = this.crashes.get(construct + diagnosis.message);
     if (crash !== undefined && !explains(diagnosis)) {
-      return { ...crash, state: diagnosis.state };
+      return { ...crash, state: diagnosis.state, commands: diagnosis.commands };
     }
     const run = this.runs.get(construct);
     if (run === undefined || diagnosis.cause !== 'job-failed' || diagnosis.object !== undefined) {
       return diagnosis;
     }
     const evidence = [...diagnosis.evidence ?? [], ...run.evidence ?? []];
-    return { ...diagnosis, evidence, solutions: run.solutions?.length ? run.solutions : diagnosis.solutions };
+    const solutions = run.solutions?.length ? run.solutions : diagnosis.solutions;
+    return { ...diagnosis, evidence, solutions, egress: run.egress };
   }
 }

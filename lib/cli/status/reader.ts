@@ -47,7 +47,8 @@ export class StatusReader {
   /** `since`: the start of the wait, if this is one. */
   public async read(since?: number): Promise<Reading> {
     const { namespaces, declared, rewritten, names, withLogs } = this.scope;
-    let snapshot: Snapshot = { now: Date.now(), since, declared, rewritten, names, namespaces: [], live: [], unread: ['Secret'], logs: {} };
+    const scope = { since, declared, rewritten, names, flags: this.kubectl.flags };
+    let snapshot: Snapshot = { ...scope, now: Date.now(), namespaces: [], live: [], unread: ['Secret'], logs: {} };
     for (const namespace of namespaces) {
       snapshot = await this.withNamespace(snapshot, namespace);
     }

@@ -25,14 +25,17 @@ export function newsOf({ constructs }: Status): [key: string, lines: string[]][]
   return constructs.flatMap((construct): [string, string[]][] => {
     const { namespace, name, state, diagnoses } = construct;
     const line = [`${namespace}/${name}`, state, diagnoses[0]?.message].filter(Boolean).join(': ');
-    const details = diagnoses.filter(hasDetails).map((diagnosis): [string, string[]] =>
+    const details = diagnoses.filter(hasDetails).map(inProgress).map((diagnosis): [string, string[]] =>
       [JSON.stringify([namespace, name, diagnosis.message, diagnosis.solutions]), detailsOf(construct, diagnosis)]);
     return diagnoses.length > 0 && hasDetails(diagnoses[0]) ? details : [[line, [line]], ...details];
   });
 }
 
-function hasDetails({ evidence = [], solutions = [] }: Diagnosis): boolean {
-  return evidence.length + solutions.length > 0;
+/** The egress of a pod that still has time would read like advice. */
+const inProgress = (one: Diagnosis): Diagnosis => one.state === 'waiting' ? { ...one, egress: undefined } : one;
+
+function hasDetails({ evidence = [], solutions = [], commands = [] }: Diagnosis): boolean {
+  return evidence.length + solutions.length + commands.length > 0;
 }
 
 function tableOf(namespace: string, constructs: ConstructStatus[], now: number): string[] {
@@ -52,11 +55,14 @@ function ageOf(time: string | undefined, now: number): string {
   return `${Math.floor(seconds / length)}${unit} ago`;
 }
 
-function detailsOf({ namespace, name }: ConstructStatus, { state, message, object, evidence = [], solutions = [] }: Diagnosis): string[] {
+function detailsOf({ namespace, name }: ConstructStatus, diagnosis: Diagnosis): string[] {
+  const { state, message, object, evidence = [], commands = [], egress, solutions = [] } = diagnosis;
   return [
     `${namespace}/${name}: ${state === 'done' ? 'note' : state}: ${message}${object ? ` (${object})` : ''}`,
     ...evidence.map((line) => `  | ${line}`),
     ...solutions.flatMap(solutionLines),
+    ...egress ? [`  its NetworkPolicies allow egress to: ${egress.join('; ') || 'nothing'}`] : [],
+    ...commands.map(({ shows, command }) => `  ${shows}: ${command}`),
   ].map(forTerminal);
 }
 

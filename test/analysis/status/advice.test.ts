@@ -18,6 +18,7 @@ const otherPassword = { DB_PASSWORD: Variable.secret(AppSecret.existing('old', [
 const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, tls: ServerTls.certManager('internal') });
 const APPS = {
   plain: running(),
+  nameless: running({ security: { passwdFile: false } }),
   claim: running({ security, ...claimAt('/var/www/html') }),
   scratch: running({ volumes: { '/run': Volume.scratch(Size.mebibytes(8)) } }),
   file: running({ files: { '/etc/app.yml': FileSource.text('a: 1') }, env: { LOG_LEVEL: 'loud', OPTS: '-Xmx32m' } }),
@@ -109,6 +110,26 @@ describe('a crash', () => {
     ['file', 'failed to create server: parsing /etc/app.yml: unknown key', /^files: the app rejects/],
     ['plain', 'Could not create lock file: /app/tmp/a.lock', /^volumes/],
     ['plain', 'mkdir /var/lib/apt/lists/partial: Read-only file system', /^security.asBuilt/],
+    ['nameless', 'KeyError: \'getpwuid(): uid not found: 10001\'', /^security.passwdFile/],
+    ['plain', 'open /var/run/secrets/kubernetes.io/serviceaccount/token: no such file or directory', /^account/],
+    ['plain', 'nginx: [emerg] open() "/var/run/nginx.pid" failed (30: Read-only file system)', /Volume.memory/],
+    ['plain', 'chown: changing ownership of \'/data\': Read-only file system', /^security.asBuilt/],
+    ['plain', 'mkdir: cannot create directory \'/data\': Permission denied', /^volumes/],
+    ['plain', 'sqlite3.OperationalError: unable to open database file', /^volumes/],
+    ['plain', 'cat: /run/secrets/key: No such file or directory', /FileSource.secret/],
+    ['plain', 'PHP Warning:  fopen(/data/a): Failed to open stream: Read-only file system\na\nb\nc', /^volumes/],
+    ['plain', 'curl: (28) Failed to connect to vault.internal port 8200 after 2001 ms: Timeout was reached', /cidrs/],
+    ['plain', 'read tcp 10.1.0.5:40312->192.168.0.1:25: i/o timeout', /192.168.0.1:25/],
+    ['claim', 'find: \'/var/www/html/lost+found\': Permission denied', /lost\+found/],
+    ['mysql', 'ERROR 1044 (42000): Access denied for user \'orders\'@\'%\' to database \'crm\'', /declares orders/],
+    ['mysql', 'sh: 1: MYSQL_USER: parameter not set', /MYSQL_USER: 'username'/],
+    ['mysql', 'KeyError: \'MYSQL_ROOT_PASSWORD\'', /^variables/],
+    ['rabbitmq', 'KeyError: \'RABBITMQ_PORT\'', /RABBITMQ_PORT: 'port'/],
+    ['postgres', 'Could not resolve placeholder \'JDBC_DATABASE_URL\' in value "${JDBC_DATABASE_URL}"', /'jdbc'/],
+    ['plain', 'Cannot connect to amqp://guest:***@192.168.0.1:5672//: timed out.', /192.168.0.1:5672/],
+    ['plain', 'Unable to create directory /srv/uploads. Is its parent directory writable?', /'\/srv\/uploads':/],
+    ['valkey', 'NOAUTH Authentication required.', /'password'/],
+    ['tls', 'psql: error: SSL error: certificate verify failed', /'ca-file'/],
     ['unconnected', 'TimeoutError: timed out', /app.connectTo\(search\)/],
   ])('of the app %s with the log %j has a solution, and shows the line', (app, log, solution) => {
     const diagnosis = crashed(APPS[app], log);
@@ -121,6 +142,15 @@ describe('a crash', () => {
     ['plain', 'Error: Cannot find module \'/var/www/html/a.js\''],
     ['plain', 'WRONGPASS invalid username-password pair'],
     ['plain', 'git@example.com: Permission denied (publickey).'],
+    ['plain', 'sh: 1: cannot create /proc/sys/vm/max_map_count: Read-only file system'],
+    ['plain', 'dial unix /run/app.sock: connect: permission denied'],
+    ['plain', 'NameError: name \'SITE_URL\' is not defined'],
+    ['plain', 'KeyError: \'ALLOW_EMPTY_PASSWORD\''],
+    ['plain', 'Error: getaddrinfo EAI_AGAIN telemetry.nextjs.org'],
+    ['plain', 'http: TLS handshake error from 10.1.0.1:40312: i/o timeout'],
+    ['scratch', 'TMPDIR is world-writable: /run'],
+    ['claim', '[error] 7#7: *1 open() "/var/www/html/favicon.ico" failed (2: No such file or directory)'],
+    ['unconnected', 'ERROR:  canceling statement due to lock timeout'],
     ['plain', 'setrlimit: Operation not permitted'],
     ['plain', 'dial tcp 169.254.169.254:80: i/o timeout'],
     ['plain', 'WARN open /app/cache/a: read-only file system\nFATAL the licence has expired'],
@@ -233,6 +263,9 @@ test.each<[App, string, string, RegExp]>([
   ['postgres', 'connection refused', 'Waiting for the database to listen on port 5432', /^$/],
   ['plain', 'connection refused', 'admin listening on :9000\nERROR no licence', /^$/],
   ['plain', 'connection refused', 'listening on 127.0.0.1:8080\nERROR no licence', /^env/],
+  ['plain', 'connection refused', ' * Running on http://127.0.0.1:5000', /^port.*0.0.0.0/],
+  ['plain', 'connection refused', '   - Local:        http://localhost:3000', /port: 3000/],
+  ['plain', 'context deadline exceeded', 'BrokenPipeError: [Errno 32] Broken pipe', /raise its timeout/],
   ['plain', 'statuscode: 400', '"GET / HTTP/1.1" 400', /unless the port 8080 expects TLS/],
   ['plain', 'Get "http://10.1.0.1:8080/": EOF', 'Server running at https://0.0.0.0:8080', /expects TLS/],
   ['plain', 'Get "http://10.1.0.1:8080/": reset by peer', 'Now listening on: https://[::]:8080', /expects TLS/],
@@ -270,12 +303,14 @@ test('an image whose entry point ends at once keeps it, and gets args', () => {
   expect(firstOf(diagnosisOf(unready(APPS.plain, { ...CRASH, lastState })))).toMatch(/^args/);
 });
 
-test.each([[100, 'waiting'], [700, 'failed']])('an init container that has looped for %d s is %s', (seconds, state) => {
+test.each([
+  [100, 0, 'waiting', []], [700, 0, 'waiting', ['init.command']], [700, 1, 'failed', ['init.command']],
+])('an init container that has run for %d s after %d restarts is %s', (seconds, restartCount, state, props) => {
   const live = running({ init: [{ name: 'wait', command: ['sh', '-c', 'until nslookup db; do sleep 1; done'] }] });
-  const status = { name: 'wait', state: { running: { startedAt: ago(seconds) } } };
+  const status = { name: 'wait', restartCount, state: { running: { startedAt: ago(seconds) } } };
 
   expect(diagnosisOf(unready(live, status), { 'wait/current': 'waiting for db\nwaiting for db' }))
-    .toMatchObject({ state, evidence: ['waiting for db'], solutions: [{ prop: 'init.command' }] });
+    .toMatchObject({ state, evidence: ['waiting for db'], solutions: props.map((prop) => ({ prop })) });
 });
 
 test.each<[string, App, string[]]>([

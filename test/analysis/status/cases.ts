@@ -45,6 +45,9 @@ class Handler(s.BaseHTTPRequestHandler):
     self.send_header('Location', 'https://' + self.headers['Host'] + '/')
     self.end_headers()
 s.test(Handler, port=8080)`;
+/** A probe that may pass later gets its solution only when its time is up. */
+const SOON = { period: Duration.seconds(2), failureThreshold: 6 };
+const IMPATIENT = Health.of({ startup: Probe.tcp(SOON), readiness: Probe.tcp() });
 const mail = AppSecret.existing('mail', ['password']);
 
 /**
@@ -56,10 +59,12 @@ export const FAULTS: { [name: string]: { build: Build; cause: string; prop: stri
   'image-not-found': { build: fromRegistry('acme/shop'), cause: 'image-not-found', prop: 'image' },
   'pull-denied': { build: fromRegistry('private/shop'), cause: 'pull-denied', prop: 'imagePull' },
   'no-probe-path': { build: web({ health: undefined }), cause: 'probe-rejected', prop: 'health', paste: 'health: Health.single(\'/<path>\')' },
-  'other-port': { build: web({ port: 3000 }), cause: 'port-closed', prop: 'port', paste: 'port: 8080', waits: true },
+  'other-port': {
+    build: web({ port: 3000, health: IMPATIENT }), cause: 'port-closed', prop: 'port', paste: 'port: 8080',
+  },
   'localhost': {
-    build: web({ ...shell(`${SERVE} --bind $BIND`), env: { BIND: '127.0.0.1' } }),
-    cause: 'port-closed', prop: 'env', paste: 'env: { \'BIND\': \'0.0.0.0\' }', waits: true,
+    build: web({ ...shell(`${SERVE} --bind $BIND`), env: { BIND: '127.0.0.1' }, health: IMPATIENT }),
+    cause: 'port-closed', prop: 'env', paste: 'env: { \'BIND\': \'0.0.0.0\' }',
   },
   'liveness': {
     build: web({ health: Health.of({ startup: Probe.tcp(), readiness: Probe.http('/'), liveness: Probe.http('/live', { period: Duration.seconds(2), failureThreshold: 1 }) }) }),
@@ -133,7 +138,10 @@ export const FAULTS: { [name: string]: { build: Build; cause: string; prop: stri
     cause: 'crash', prop: 'connectTo',
   },
   'copied-site': {
-    build: web({ ...shell(`cp /etc/hostname /srv/index.html || true; ${SERVE} -d /srv`), health: Health.single('/index.html') }),
+    build: web({
+      ...shell(`cp /etc/hostname /srv/index.html || true; ${SERVE} -d /srv`),
+      health: Health.of({ startup: Probe.http('/index.html', SOON), readiness: Probe.tcp() }),
+    }),
     cause: 'probe-rejected', prop: 'security.asBuilt', paste: 'security: { asBuilt: \'it writes to /srv/index.html\' }',
   },
   'hidden-files': {
@@ -149,7 +157,7 @@ export const FAULTS: { [name: string]: { build: Build; cause: string; prop: stri
       init: [{ name: 'wait', ...shell('until getent hosts db; do echo waiting for db; sleep 2; done') }],
       rollout: Rollout.recreate({ progressDeadline: Duration.seconds(30) }),
     }),
-    cause: 'running', prop: 'init.command',
+    cause: 'running', prop: 'init.command', waits: true,
   },
   'extension': {
     build: (chart, changed) => web({ image: POSTGRES, ...shell('psql "$URL" -c "create extension earthdistance cascade"') })(chart, changed)

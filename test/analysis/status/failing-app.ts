@@ -65,7 +65,7 @@ export function diagnosisOf(live: any[], logs: { [key: string]: string } = {}, n
 
 /** Returns the objects with a container of a pod that isn't ready. */
 export function unready(live: any[], container: object, pod = 'app-0'): any[] {
-  const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: ago(100) }];
+  const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: ago(800) }];
   const changed = ({ containerStatuses: [first], ...status }: any) =>
     ({ ...status, conditions, containerStatuses: [{ ...first, ready: false, ...container }] });
   return live.map((one) => one.metadata.uid === pod ? { ...one, status: changed(one.status) } : one);
@@ -76,10 +76,12 @@ export const CRASH = { restartCount: 3, state: { waiting: {} }, lastState: { ter
 
 export const crashed = (live: any[], log: string) => diagnosisOf(unready(live, CRASH), { 'app/previous': log });
 
-export function probed(live: any[], result: string, log: string): Diagnosis {
+/** By default, the start has used up its time. */
+export function probed(live: any[], result: string, log: string, seconds = 400): Diagnosis {
   const event = {
     apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, involvedObject: { uid: 'app-0', fieldPath: '{app}' },
     reason: 'Unhealthy', message: `Readiness probe failed: ${result}`, firstTimestamp: ago(99),
   };
-  return diagnosisOf([...unready(live, {}), event], { 'app/current': log });
+  return diagnosisOf([...unready(live, { state: { running: { startedAt: ago(seconds) } } }), event],
+    { 'app/current': log });
 }

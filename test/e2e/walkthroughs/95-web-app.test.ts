@@ -31,8 +31,12 @@ describe('the steps of the manual', () => {
     await follow(steps('Deploy it'), synth(PROGRAM));
     const before = await get('deployment/web');
 
-    await follow(steps('Update and roll back').map(failing), synth(PROGRAM.replace('\'/readyz\', \'/healthz\'', '\'/ready\', \'/live\'')));
+    const broken = synth(PROGRAM.replace('\'/readyz\', \'/healthz\'', '\'/ready\', \'/live\''));
+    const output = await follow(steps('Update and roll back').map(failing), broken);
 
+    const quoted = blocksOf('docs/how-to/web-app.md', 'Update and roll back', 'text')[0].split('\n')
+      .map((line) => line.trim().replace(/^shop| \(Pod .*|…/g, ''));
+    expect(quoted.filter((line) => !output.includes(line))).toEqual([]);
     const after = await get('deployment/web');
     expect(after.status.observedGeneration).toBeGreaterThan(before.status.observedGeneration);
     expect(after.spec.template).toEqual(before.spec.template);

@@ -1,6 +1,6 @@
 // Compares the address of a failed connection with the Services, the containers and the settings.
 import { isIP } from 'net';
-import { KubeObject, containersOf } from '../../objects';
+import { KubeObject, SERVER_SCHEME, addressesInSetting, containersOf } from '../../objects';
 import { namespaceOf } from '../../updates';
 import { neighboursOf } from '../added-containers';
 import type { Solution } from '../diagnosis';
@@ -16,7 +16,7 @@ import { Setting, mentions, settingsIn } from './settings';
 
 const UNRESOLVED = anyOf(
   /\bENOTFOUND|EAI_AGAIN|NXDOMAIN|no such host|not known|Unknown ?(\w+ ){0,2}Host|getaddrinfo|gaierror|bad address/,
-  /name ?resolution|(not|n't|to) (resolve|translate host)|host not found|server misbehaving/,
+  /name ?resolution|(not|n't|to) (resolve(?! placeholder)|translate host)|host not found|server misbehaving/,
 );
 /** A connection that has failed, or that a program waits for. */
 export const UNREACHED = anyOf(
@@ -27,8 +27,6 @@ export const UNREACHED = anyOf(
 /** These errors need an open connection. So no policy has blocked it, as on a cluster that doesn't enforce them. */
 const CONNECTED = /gateway time-?out|read timed out|x509:|certificate verify/i;
 const LOOPBACK = /^(localhost$|127\.|0\.0\.0\.0$|::1?$)/;
-/** The sockets that clients use without a host, with the ports of their servers. */
-const SOCKETS: [socket: RegExp, port: number][] = [[/\.s\.PGSQL\./, 5432], [/mysqld?\.sock|\[2002\] No such/, 3306]];
 const BEFORE_HOST = /(\/\/|@|\b(host|server|address|to|at|tcp|for|reach|E[A-Z]{7,})\W{1,3})$/;
 /** A web server adds these headers of the request to an error. They name the site itself. */
 const OF_REQUEST = /, (request: "|referr?er: ).*?(?=, upstream: |$)|(?<=, upstream: "[^"]*"), .*/g;
@@ -41,10 +39,6 @@ interface Configured extends Address {
 /** Explains a failed connection. */
 export function checkAddress(context: ContainerContext, clue: Clue): Solution[] {
   const [line, ...nearby] = [clue.line, ...clue.nearby].map((one) => one.replace(OF_REQUEST, ''));
-  const socket = SOCKETS.find(([one]) => one.test(line) && /connect|such file/i.test(line));
-  if (socket) {
-    return toLocalhost(context, { host: 'localhost', port: socket[1] });
-  }
   if (!UNREACHED.test(line) || CONNECTED.test(line) || context.view.snapshot.unread.includes('Service')) {
     return [];
   }
@@ -62,11 +56,6 @@ export function checkAddress(context: ContainerContext, clue: Clue): Solution[] 
   const [closest] = [services, logged.filter(({ host }) => isIP(host)), named].filter(({ length }) => length > 0);
   if (closest !== undefined) {
     return firstOf(closest, (address) => unreached(context, address));
-  }
-  const awaited = /waiting for (?:\w+ )?['"]?([a-z][\w.-]*\w)['"]?\W*$/i.exec(line)?.[1];
-  const lookup = new RegExp(`(getent a?hosts|nslookup|ping|dig)( -\\w+( \\d+)?)* ${awaited}(?![\\w.-])`);
-  if (awaited && settingsIn(context).some(({ value }) => lookup.test(value))) {
-    return unresolved(context, { host: awaited });
   }
   if (nearby.some((other) => UNREACHED.test(other) && loggedAddresses(context, other).length > 0)) {
     return [];
@@ -112,20 +101,17 @@ function firstOf(addresses: Address[], explain: (address: Address) => Solution[]
 
 function configuredAddresses(context: ContainerContext): Configured[] {
   const settings = settingsIn(context);
+  const env = settings.map(({ variable = '', value }) => ({ name: variable, value }));
   return settings.flatMap((setting) => {
-    const { variable = '', value } = setting;
-    if (/^[\w.-]+$/.test(value) && /.(HOST(NAME)?|ADDR(ESS)?)$/i.test(variable)) {
-      const ofPort = variable.replace(/(HOST(NAME)?|ADDR(ESS)?)$/i, 'PORT').toUpperCase();
-      const port = Number(settings.find((other) => other.variable?.toUpperCase() === ofPort)?.value) || undefined;
-      return [{ host: value, port, setting }];
-    }
+    const { variable, value } = setting;
     const tools =
       /\b(?:nc|nslookup|getent a?hosts|pg_isready)(?: -\w+(?: \d+)?)* ([a-z][\w.-]*)(?: (?:-p )?(\d+)(?!>))?/g;
     const awaited = [...value.matchAll(tools)].map(([, host, port]) => ({ host, port: Number(port) || undefined }));
-    // `name:80` may also be a tag or an owner
-    const written = addressesIn(value).filter(({ host, port }) => isServerPort(port) || host.includes('.')
-      || serviceAt(context, host) || [`//${host}`, `@${host}`].some((inUrl) => value.includes(inUrl)));
-    return [...awaited, ...written].map((address) => ({ ...address, setting }));
+    // `name:80` may also be a tag or an owner, and `ALLOWED_HOSTS` names no server
+    const written = addressesInSetting(value, variable, env).filter(({ form, scheme, host, port, isImplied }) =>
+      form === 'pair' ? isServerPort(port) || host.includes('.') || serviceAt(context, host)
+        : ['host', 'dsn'].includes(form) || !isImplied || SERVER_SCHEME.test(scheme));
+    return [...awaited, ...written].map(({ host, port }) => ({ host: host.replace(/[[\]]/g, ''), port, setting }));
   });
 }
 

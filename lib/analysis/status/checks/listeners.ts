@@ -1,4 +1,4 @@
-// Compares the port of a probe with the addresses that the app announces, and with its settings.
+// Compares the port of a probe with the addresses that the app announces.
 import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';
 import type { ContainerContext } from '../pods/pod-state';
@@ -26,7 +26,7 @@ export interface Listener {
 /** Returns the address that a line announces. */
 export function listenerIn(line: string): Listener | undefined {
   const match = ANNOUNCEMENT.test(line) && !OTHER.test(line.replace('uvicorn.error', ''))
-    && (ADDRESS.exec(line.slice(line.search(ANNOUNCEMENT))) ?? /()\bon (\d{2,5})$/.exec(line));
+    && ADDRESS.exec(line.slice(line.search(ANNOUNCEMENT)));
   return match ? { line, host: match[1], port: Number(match[2]) } : undefined;
 }
 
@@ -54,16 +54,6 @@ export function checkListeners(
     ? { prop: 'health', advice: `the app listens on ${main}, but the probe has the port ${port}: correct the probe` }
     : setPort(context, other.port, `use the port ${other.port}, on which the app listens${local}`);
   return { line: other.line, solution };
-}
-
-/** Explains a closed port by a setting that names another. */
-export function configuredPort(context: ContainerContext, port: number): Solution[] {
-  const option = /^(?:HTTP_|SERVER_|APP_)?PORT=(\d+)$|(?:0\.0\.0\.0:|^\s*listen\s+)(\d+)/gim;
-  const ports = settingsIn(context).flatMap(({ variable, value, source }) =>
-    [...(variable ? `${variable}=${value}` : value).matchAll(option)].map(([, a, b]) => ({ source, port: +(a ?? b) })));
-  const declared = [port, ...(context.container.ports ?? []).map(({ containerPort }: any) => containerPort)];
-  return ports.some((one) => declared.includes(one.port)) ? []
-    : ports.slice(0, 1).map((one) => setPort(context, one.port, `${one.source} has the port ${one.port}: use it`));
 }
 
 function allAddresses(context: ContainerContext): Solution {

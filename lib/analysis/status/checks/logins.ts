@@ -6,7 +6,6 @@ import type { ContainerContext } from '../pods/pod-state';
 import { literal, propSolution } from '../solutions';
 import type { Clue } from './clue';
 import { Login, Server, entryFor, passEntries, serversAround, variablesFor } from './servers';
-import { settingsIn } from './settings';
 
 /** The error of a server in the log of its client. */
 export interface Refusal extends Clue {
@@ -54,9 +53,6 @@ export function rejectedLogin({ context, line, server, login }: Refusal): Soluti
       `if the app sends only a password, connect it to the account default of ${server.name}`);
     return passed('username', 'uri').length > 0 ? [withoutUser] : [withUser, withoutUser];
   }
-  if (user === undefined && passed('username', 'uri').length === 0 && server.type === 'rabbitmq') {
-    return [passEntries(context, server, both, `no variable has the user ${login?.name}: pass it too`)];
-  }
   // once a user is exempt, MySQL rejects the others without TLS as it rejects a wrong password
   const { withoutTls = [] } = server.declared;
   const tls = withoutTls.length > 0 && !withoutTls.includes(user) ? `, and that it uses TLS, which ${user} must` : '';
@@ -69,11 +65,6 @@ export function lacksTls({ context, server }: Refusal): Solution[] {
     return [];
   }
   const tls = propSolution('tls', 'ServerTls.certManager(\'<issuer>\')', `give the engine of ${server.name} TLS`);
-  const demand = settingsIn(context).find(({ variable, value }) =>
-    /ssl_?(mode)?=(require|verify|true)/i.test(`${variable}=${value}`));
-  if (demand) {
-    return [{ ...tls, advice: `${demand.source} demands TLS: ${tls.advice}` }];
-  }
   const advice = `${server.name} is declared without TLS: pass its sslmode, which follows that prop`;
   const isPassed = context.container.env?.some(({ name }: any) => name === 'PGSSLMODE');
   return [passEntries(context, server, { [isPassed ? '<VARIABLE>' : 'PGSSLMODE']: 'sslmode' }, advice), tls];
@@ -112,8 +103,7 @@ export function needsTls({ context, nearby, server, login }: Refusal): Solution[
   }
   const advice = `${server.name} requires TLS: turn it on in the app's settings`;
   if (server.type !== 'mysql') {
-    const variable = context.container.env?.find(({ name }: any) => /SSL_?MODE$/.test(name))?.name ?? 'PGSSLMODE';
-    return [passEntries(context, server, { [variable]: 'sslmode' }, advice)];
+    return [passEntries(context, server, { PGSSLMODE: 'sslmode' }, advice)];
   }
   return [
     { prop: 'env', advice },

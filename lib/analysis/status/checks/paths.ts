@@ -38,7 +38,6 @@ const OF_LOADER = /loading shared librar|\(required by |symbol not found|^exec \
 const OF_SOCKET = /\bconnect\(\)|\bconnect ENOENT|\bdial unix/;
 /** The kernel and the node provide these, so no prop changes them. */
 const OF_NODE = /^\/(proc|sys|dev(?!\/shm))(\/|$)|docker\.sock$/;
-const APP_ROOT = /^(\/usr\/src|\/opt|\/srv)?\/(app|code|rails)$/;
 const CONFIGURATION = /\.(conf|cfg|cnf|ini|ya?ml|toml|properties|pem|crt|key)$|config\.json$|\/run\/secrets\//;
 /** The first path of a copy or a move, as in `'/a' -> '/b'`. */
 const SOURCE = /'[^']*' (->|to) (?=')/;
@@ -88,18 +87,14 @@ function mountedFileIn(context: ContainerContext, line: string): string | undefi
 function rejectedFile(context: ContainerContext, { line, mount }: Access): Solution[] {
   const isOfContent =
     /pars(e|ing)|syntax|unmarshal|(unknown|invalid) (directive|option|key|config)|unexpected/i.test(line);
-  if (mount?.kind !== 'files' || !(isOfContent || /(is|not) a directory|EISDIR|ENOTDIR/i.test(line))) {
+  if (mount?.kind !== 'files' || !isOfContent) {
     return [];
   }
   return [adviseProp(context, 'files', `the app rejects what is mounted at ${mount.path}: correct it`)];
 }
 
-/** SQLite doesn't name its file, and a relative path needs the working directory or a mounted script. */
+/** A relative path needs the working directory or a mounted script. */
 function impliedPath(context: ContainerContext, line: string): string | undefined {
-  if (SQLITE.test(line)) {
-    const file = settingsIn(context).map(({ value }) => /(?<![\w./])\/[\w./-]+\.(db|sqlite3?)\b/.exec(value));
-    return file.find(Boolean)?.[0].replace(/^\/+/, '/');
-  }
   const [, relative] = /['"‘]([\w.-]*[./][\w./-]+)['"’]/.exec(line) ?? [];
   const { workingDir } = context.container;
   const [, script] = / \.(\/\S+\.sh): /.exec(line) ?? [];
@@ -189,14 +184,7 @@ function rejectedMode(context: ContainerContext, { line, mount }: Access): Solut
     const advice = `the Volume.scratch() at ${mount.path} is writable by all, without the sticky bit: use a tmpfs`;
     return [mounted(context, mount.volume, 'Volume.memory(Size.mebibytes(64))', advice)];
   }
-  if (mount?.kind === 'files') {
-    const advice = `the group of the pod can always read ${mount.path}: copy it to a volume, and change its mode there`;
-    return [{ prop: 'init', advice }];
-  }
-  if (mount?.kind !== 'claim' || context.pod.spec.securityContext?.fsGroup === undefined) {
-    return [];
-  }
-  return [{ prop: 'init', advice: `fsGroup opens the files in ${mount.path} to the group: correct their mode` }];
+  return [];
 }
 
 function denied(context: ContainerContext, access: Access): Solution[] {
@@ -243,7 +231,7 @@ function unwritable(context: ContainerContext, access: Access): Solution[] {
     return missing(context, access);
   }
   if (mount?.kind === 'claim' && !mount.readOnly) {
-    return userOf(context) || !/writ/i.test(line) ? [] : claimOfOthers(context, mount);
+    return [];
   }
   if (path === undefined && SQLITE.test(line) && context.container.securityContext?.readOnlyRootFilesystem
     && !mountsIn(context).some(({ kind }) => kind === 'claim')) {
@@ -255,10 +243,6 @@ function unwritable(context: ContainerContext, access: Access): Solution[] {
 function missing(context: ContainerContext, { line, path, mount }: Access): Solution[] {
   if (OF_LOADER.test(line) || OF_SOCKET.test(line)) {
     return [];
-  }
-  const ofCode = mountsIn(context).find((one) => one.path === context.container.workingDir || APP_ROOT.test(one.path));
-  if (path === undefined && ofCode && ofCode.kind !== 'files' && /module|jarfile|Gemfile|input file|\.\//i.test(line)) {
-    return [hiddenBy(context, ofCode, ofCode.path)];
   }
   // a server logs the file behind a path of the default probes
   if (path === undefined || /\/(readyz|healthz|favicon\.ico)$/.test(path) || mount?.path === '/tmp') {
@@ -292,7 +276,7 @@ function missing(context: ContainerContext, { line, path, mount }: Access): Solu
 }
 
 /** Returns the solution for a file that is missing under a mount. */
-export function hiddenBy(context: ContainerContext, { kind, path: folder }: Mount, path: string): Solution {
+function hiddenBy(context: ContainerContext, { kind, path: folder }: Mount, path: string): Solution {
   if (kind === 'files') {
     return adviseProp(context, 'files', `the folder that is mounted at ${folder} lacks ${path}, and hides the `
       + 'image\'s files there: add the file, or mount single files');

@@ -3,11 +3,11 @@ import { parseQuantity } from '../../objects';
 import { neighboursOf } from '../added-containers';
 import type { Solution } from '../diagnosis';
 import { anyOf } from '../logs/log-lines';
-import { nameAfter, pathIn } from '../logs/names';
+import { pathIn } from '../logs/names';
 import type { ContainerContext } from '../pods/pod-state';
-import { MEBIBYTE, adviseProp, asBuilt, literal, setPort, setProp, sizeCode } from '../solutions';
+import { MEBIBYTE, adviseProp, asBuilt, setPort, setProp, sizeCode } from '../solutions';
 import type { Clue } from './clue';
-import { isRestricted, isWithin, mentions, mountsIn, settingsIn, userOf } from './settings';
+import { isRestricted, mentions, mountsIn, settingsIn, userOf } from './settings';
 
 /** Most runtimes start within this memory, so that one change is enough. */
 const AMPLE_MEMORY = 1024 * MEBIBYTE;
@@ -21,14 +21,13 @@ const FULL_HEAP =
   /heap out of memory|\bOutOfMemoryError($|: (Java heap|GC overhead|.*buffer))|\bMemoryError|Perhaps out of memory/;
 const REFUSALS: [error: RegExp, explain: (context: ContainerContext, line: string) => Solution[]][] = [
   [FULL_HEAP, heap],
-  [/exec format error/i, format],
   [NEEDS_ROOT, root],
   [/(?<!\bdo ?)(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
   [/(^exec |\bexec: ).*operation not permitted/i, capability],
   [/^(?=.*\b(bind|listen)\b).*(not permitted|permission denied|EACCES)/i, lowPort],
   [/address (already )?in use|EADDRINUSE|port \d+ (is|was) already in use/i, takenPort],
   [/uid not found|no user exists for uid|unknown u(ser)?id|uv_os_get_passwd|(name for|effective) user ID/i, userName],
-  [/serviceaccount\/(token|ca\.crt|namespace)|service token file|User \S+system:serviceaccount\S+ cannot/i, apiAccess],
+  [/serviceaccount\/(token|ca\.crt|namespace)/, apiAccess],
 ];
 
 /** Explains an error of the kernel, the runtime or the API server. */
@@ -47,14 +46,6 @@ function heap(context: ContainerContext): Solution[] {
   const fixed = settingsIn(context).find(({ value }) => /-Xmx|max[-_]old[-_]space[-_]size/.test(value));
   const advice = `${fixed?.source} limits the heap: raise it there, and keep resources.memory above it`;
   return [fixed ? adviseProp(context, fixed.prop, advice) : moreMemory(context)];
-}
-
-function format(context: ContainerContext, line: string): Solution[] {
-  const path = pathIn(line, /exec format/i) ?? '';
-  const advice = 'use an image for the architecture of the nodes, whose scripts begin with a line such as #!/bin/sh';
-  return [mountsIn(context).some((mount) => isWithin(path, mount.path))
-    ? adviseProp(context, 'files', `${path} is mounted: begin it with a line such as #!/bin/sh`)
-    : setProp(context, 'image', '\'<registry>/<name>:<tag>\'', advice)];
 }
 
 function root(context: ContainerContext, line: string): Solution[] {
@@ -106,7 +97,7 @@ function takenPort(context: ContainerContext, line: string): Solution[] {
     mentions(JSON.stringify([ports, command, args, env]), String(port)))
     ?? (others.length === 1 && !others[0].ports?.length ? others[0] : undefined);
   const advice = `${container.name} shares its ports with the container ${other?.name}: let one listen on another port`;
-  return other && !/\bunix\b|\.sock\b/.test(line) ? [{ prop: 'sidecars', advice }] : [];
+  return other ? [{ prop: 'sidecars', advice }] : [];
 }
 
 function userName(context: ContainerContext): Solution[] {
@@ -118,16 +109,8 @@ function userName(context: ContainerContext): Solution[] {
   return [setProp(context, 'security.passwdFile', 'true', advice + ofJob)];
 }
 
-function apiAccess(context: ContainerContext, line: string): Solution[] {
-  const [, verb] = /cannot (\w+) resource/.exec(line) ?? [];
-  if (verb === undefined && context.pod.spec.automountServiceAccountToken !== false) {
-    return [];
-  }
-  const group = nameAfter('API group', line);
-  const right = [
-    `resource: ${literal(nameAfter('resource', line) ?? '<resource>')}`, `verbs: [${literal(verb ?? '<verb>')}]`,
-    ...group ? [`apiGroup: ${literal(group)}`] : [], .../cluster scope/.test(line) ? ['clusterWide: true'] : [],
-  ];
-  const advice = `the pod has no ${verb ? 'such right' : 'token'} for the API server: if the app needs it, declare it`;
-  return [setProp(context, 'account', `Account.withRights([{ ${right.join(', ')} }])`, advice)];
+function apiAccess(context: ContainerContext): Solution[] {
+  const code = 'Account.withRights([{ resource: \'<resource>\', verbs: [\'<verb>\'] }])';
+  const advice = 'the pod has no token for the API server: if the app needs it, declare it';
+  return context.pod.spec.automountServiceAccountToken === false ? [setProp(context, 'account', code, advice)] : [];
 }

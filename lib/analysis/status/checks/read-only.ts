@@ -6,7 +6,7 @@ import { asBuilt, literal, setProp } from '../solutions';
 import { isWithin, mountsIn } from './settings';
 
 /** The usual folders from which servers serve the files of their image. */
-export const WEB_ROOT = /^\/(var|srv)\/www$|\/(html|htdocs|public|wwwroot|webapps)$/;
+const WEB_ROOT = /^\/(var|srv)\/www$|\/(html|htdocs|public|wwwroot|webapps)$/;
 /** Folders whose content a volume must not hide. */
 const OF_IMAGE = anyOf(
   /^\/$|^\/(etc|bin|sbin|lib|usr\/(local\/)?(bin|sbin|lib|etc))(\/|$)|^\/[^/]+\.\w+$/,

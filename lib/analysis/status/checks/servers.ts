@@ -22,7 +22,6 @@ export interface Login {
   readonly name: string;
   readonly secretName: string;
   readonly privileges?: string;
-  readonly connectionLimit?: number;
 }
 
 /** A database, a store or a broker that a container is connected to, or could be. */

@@ -64,13 +64,10 @@ function rejectedValue(context: ContainerContext, line: string): Solution[] {
   return quoted.length === 1 ? [adviseProp(context, 'env', advice)] : [];
 }
 
-/** Validators list the names under a heading, or each name above its problem. */
+/** Validators list the names under a heading. */
 function statementOf({ line, nearby }: Clue): string {
   const [, item] = /^\W*(\w+)\W*$/.exec(line) ?? [];
   const index = nearby.indexOf(line);
-  if (item !== undefined && /^\s+field required/i.test(nearby[index + 1] ?? '')) {
-    return nearby.some((other) => /settings/i.test(other)) ? `${item.toUpperCase()} is required` : line;
-  }
   const heading = nearby.slice(0, index).find((other) => /variables?\b.*:$/i.test(other));
   return item !== undefined && heading !== undefined ? `${heading} ${item}` : line;
 }

@@ -1,5 +1,6 @@
 // Finds the names in a line that can be looked up in the manifests.
 import { posix } from 'path';
+import { portOfScheme } from '../../objects';
 import { anyOf } from './log-lines';
 
 const PATH = new RegExp([
@@ -18,9 +19,6 @@ const PORT = /(?:["'`]?:|[\\"'`)]*,? (?:on )?port[ =]|', )(\d{2,5})\b(?!:\d)/;
 const HOST_AND_PORT = new RegExp(HOST.source + PORT.source, 'gi');
 const URL_HOST = /\b([a-z]+):\/\/(?:[^\s/]*@)?([\w.-]+)(?![\w.@-]|:\S)/g;
 const MANUAL = /\b(see|visit|read|docs?|documentation|information|details|report|error at)\b[\w :,]{0,30}https?:\S+/gi;
-const SCHEME_PORTS = new Map(Object.entries({
-  http: 80, https: 443, postgres: 5432, postgresql: 5432, mysql: 3306, redis: 6379, amqp: 5672, mongodb: 27017,
-}));
 const SOURCE_FILE = /\.([cm]?[jt]s|py|rb|go|java|kt|php|rs|c|cc|cs|exs?|conf|sh)$|^(on|at|to|dns|net|errno|code)$/;
 const BEFORE_NAME = anyOf(
   /ENOTFOUND|EAI_AGAIN|\blookup(?= \S+(?: on |: ))|UnknownHostException:|getaddrinfo for|bad address|can't find/,
@@ -51,7 +49,7 @@ export function addressesIn(line: string): Address[] {
     .replace(/(?<=:\/\/)[^\s/]*@/g, '').replace(/[\d.]+:\d+->/g, '');
   return [
     ...[...text.matchAll(HOST_AND_PORT)].map(([, host, port]) => ({ host: host.replace(/[[\]]/g, ''), port: +port })),
-    ...[...text.matchAll(URL_HOST)].map(([, scheme, host]) => ({ host, port: SCHEME_PORTS.get(scheme) })),
+    ...[...text.matchAll(URL_HOST)].map(([, scheme, host]) => ({ host, port: portOfScheme(scheme) })),
   ].filter(({ host, port = 0 }) => !SOURCE_FILE.test(host) && port < 2 ** 16);
 }
 

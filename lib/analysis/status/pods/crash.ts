@@ -94,9 +94,9 @@ function slowLoop(context: ContainerContext, run: any, probe: string | undefined
     return { ...outOfMemory(context, false, false), state: 'waiting' };
   }
   const log = readLastRun(context);
-  const { evidence, solutions } = probe ? failedProbe(context, log, probe) : log;
+  const { evidence, solutions, commands }: Partial<Diagnosis> = probe ? failedProbe(context, log, probe) : log;
   const message = `${restartsOf(context, run)}, and must stay up for longer`;
-  return { state: 'waiting', cause: 'crash', message, evidence, solutions };
+  return { state: 'waiting', cause: 'crash', message, evidence, solutions, commands };
 }
 
 /** Whether a container has ended as it should. */

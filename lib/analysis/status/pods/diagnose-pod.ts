@@ -3,6 +3,7 @@ import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { readLog } from '../logs/read-log';
 import { asBuilt, isApp, setProp } from '../solutions';
 import { crashProblem } from './crash';
+import { withFurtherEvidence } from './further-evidence';
 import { imageProblem } from './image';
 import { ContainerContext, PodContext, containersIn, hasEnded, isReady, reportedReason } from './pod-state';
 import { probeProblem, stillRunning } from './probes';
@@ -18,8 +19,7 @@ const SHORT_JOB_SECONDS = 20;
 export function diagnosePod(context: PodContext): Diagnosis[] {
   const { pod } = context;
   const ofPod = schedulingProblem(context) ?? referenceProblem(context);
-  const found = ofPod ? [ofPod] : containersIn(context).flatMap((container) =>
-    imageProblem(container) ?? creationProblem(container) ?? crashProblem(container) ?? probeProblem(container) ?? hangingJob(container) ?? []);
+  const found = ofPod ? [ofPod] : containersIn(context).flatMap(diagnoseContainer);
   const progress = restoreProgress(context);
   if (progress && !ofPod && !isReady(pod) && !hasEnded(pod)) {
     found.push(waiting('restoring', `the backup is being restored: ${progress}`));
@@ -28,6 +28,12 @@ export function diagnosePod(context: PodContext): Diagnosis[] {
     found.push(waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
   }
   return found.map((diagnosis) => ({ ...diagnosis, object: `Pod ${pod.metadata.name}` }));
+}
+
+function diagnoseContainer(context: ContainerContext): Diagnosis[] {
+  const found = imageProblem(context) ?? creationProblem(context) ?? crashProblem(context) ?? probeProblem(context)
+    ?? hangingJob(context);
+  return found ? [withFurtherEvidence(context, found)] : [];
 }
 
 /** A killed container leaves its annotation behind. */

@@ -2,22 +2,21 @@
 import { componentOf } from '../../updates';
 import { addedContainer } from '../added-containers';
 import { deadAddress } from '../checks/addresses';
-import { configuredPort, listenerIn } from '../checks/listeners';
-import { hiddenBy } from '../checks/paths';
-import { WEB_ROOT } from '../checks/read-only';
-import { mountsIn, settingsIn } from '../checks/settings';
+import { listenerIn } from '../checks/listeners';
+import { settingsIn } from '../checks/settings';
 import type { Solution } from '../diagnosis';
 import { isError } from '../logs/log-lines';
 import type { LogReading } from '../logs/read-log';
 import { guesses, isMain, literal, setProp } from '../solutions';
+import { shownValue } from './further-evidence';
 import type { ContainerContext } from './pod-state';
 
 /** The paths of the default probes. */
 export const DEFAULT_PATHS = ['/readyz', '/healthz'];
 /** The result of a probe whose port is closed. */
 export const REFUSED = /connection refused|failed to connect service/;
-/** Before this time, a closed port without other evidence is an ordinary start. */
-const SILENT_SECONDS = 60;
+/** A startup probe that allows less is more likely too short than on the wrong port. */
+const SHORT_SECONDS = 60;
 const ABOUT_HOST = /(allowed|blocked|trusted|invalid|http)[_ ]?(host|domain)|host header/i;
 const ABOUT_TLS =
   /malformed HTTP response "\\x15|HTTP request (was sent )?to (an )?HTTPS|TLS handshake error|HTTP_REQUEST/;
@@ -83,16 +82,14 @@ function hostRejectionIn(lines: string[], reported: string): string | undefined 
 }
 
 function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution[] {
-  const { kind, probe: { httpGet, exec }, port, reported, log } = result;
+  const { probe: { httpGet }, port, reported, log } = result;
   const isPlain = httpGet !== undefined && httpGet.scheme !== 'HTTPS';
-  const prop = isMain(context) ? 'health' : `sidecars.${kind}`;
   const ofPort = isMain(context) && componentOf(context.workload) === 'web' ? 'service.appProtocol' : 'ports';
   if (isPlain && /Get "https:/.test(reported)) {
     return [withHeader(context, result, 'X-Forwarded-Proto', 'https', 'avoid the redirect to HTTPS')];
   }
   const declareTls = [{ prop: ofPort, advice: `the port ${port} expects TLS: declare it as HTTPS in ${ofPort}` }];
-  if (isPlain && (tlsRejectionIn([reported, ...log.lines], reported) !== undefined
-    || (/443$/.test(String(port)) && /statuscode: 400|EOF|reset by peer/.test(reported)))) {
+  if (isPlain && tlsRejectionIn([reported, ...log.lines], reported) !== undefined) {
     return declareTls;
   }
   if (isPlain && tlsListenerIn(log.lines, reported) !== undefined) {
@@ -101,15 +98,7 @@ function wrongProtocol(context: ContainerContext, result: ProbeResult): Solution
   if (/HTTP response to HTTPS|not look like a TLS/.test(reported)) {
     return [{ prop: ofPort, advice: `the port ${port} is declared as HTTPS, but has no TLS: correct ${ofPort}` }];
   }
-  if (/malformed HTTP/.test(reported)) {
-    const probe = /"\\x00\\x00/.test(reported) ? 'Health.grpc()' : 'Health.exec() or Health.tcp()';
-    return [{ prop, advice: `the port ${port} doesn't speak HTTP/1: name the port that does, or else use ${probe}` }];
-  }
-  if (exec && /executable file not found|exec: .*no such file|: (command )?not found/.test(reported)) {
-    return [{ prop, advice: 'the image lacks the program of the probe: name one that it has, or use an HTTP probe' }];
-  }
-  return /does not implement the grpc/.test(reported)
-    ? [{ prop, advice: 'the app lacks the gRPC health service: add it, or probe another endpoint' }] : [];
+  return [];
 }
 
 function rejectedRequest(context: ContainerContext, result: ProbeResult, status: number): Solution[] {
@@ -139,28 +128,19 @@ function rejectedRequest(context: ContainerContext, result: ProbeResult, status:
   if (ofFiles.length > 0) {
     return isDefault ? [...ofFiles, otherPath] : ofFiles;
   }
-  const root = mountsIn(context).find((mount) => WEB_ROOT.test(mount.path));
-  if (root && status !== 401 && /\/$|\.(html?|php)$/.test(path)) {
-    return guesses([hiddenBy(context, root, path)]);
-  }
   return status === 403 && hasHosts && !hasHeader ? guesses([host, otherPath]) : [otherPath];
 }
 
-function closedPort(context: ContainerContext, { kind, probe, port, log }: ProbeResult): Solution[] {
-  const { view, workload, status } = context;
-  const known = [...configuredPort(context, port), ...deadAddress(context)];
-  const wasKilled = status.restartCount > 0 || !status.state.running;
-  if (known.length > 0 || kind !== 'startup' || !isMain(context)
-    || (!wasKilled && view.secondsSince(status.state.running.startedAt) < SILENT_SECONDS)) {
+function closedPort(context: ContainerContext, { kind, probe }: ProbeResult): Solution[] {
+  const known = deadAddress(context);
+  if (known.length > 0 || kind !== 'startup' || !isMain(context)) {
     return known.slice(0, 1);
   }
   const allowed = `the startup probe allows ${probe.failureThreshold * probe.periodSeconds} s`;
   const longer = { prop: 'health', advice: `${allowed}: if the app needs longer, raise its failureThreshold` };
-  const isAtWork = /migrat|load|initiali|compil|install|warm|wait|index/i.test(log.lines.at(-1) ?? '');
-  const advice = 'unless the app is still starting, name its port, and let it listen on 0.0.0.0';
-  const other = componentOf(workload) === 'web' && !isAtWork ? [setProp(context, 'port', '<number>', advice)] : [];
-  const isShort = probe.failureThreshold * probe.periodSeconds < SILENT_SECONDS;
-  return !wasKilled ? other : isShort ? [longer, ...other] : [...other, longer];
+  const advice = 'unless the app was still starting, name its port, and let it listen on 0.0.0.0';
+  const other = componentOf(context.workload) === 'web' ? [setProp(context, 'port', '<number>', advice)] : [];
+  return probe.failureThreshold * probe.periodSeconds < SHORT_SECONDS ? [longer, ...other] : [...other, longer];
 }
 
 function slowResponse(context: ContainerContext, { kind, probe, reported }: ProbeResult): Solution[] {
@@ -183,8 +163,7 @@ function setProbe(
 ): Solution {
   const { name, ports, readinessProbe, livenessProbe } = context.container;
   const { path: failing, httpHeaders = [] } = probe.httpGet ?? {};
-  const shown = (header: any): string => /^(host|x-forwarded-)/i.test(header.name) ? header.value : '<value>';
-  const headers = [...new Map([...httpHeaders, ...added].map((header) => [header.name, shown(header)]))]
+  const headers = [...new Map([...httpHeaders, ...added].map((header) => [header.name, shownValue(header)]))]
     .map((pair) => pair.map(literal).join(': '));
   const options = [
     ...port === ports?.[0].containerPort ? [] : [`port: ${port}`],

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../../objects';
 import { componentOf } from '../../updates';
-import { UNREACHED, deadAddress } from '../checks/addresses';
+import { deadAddress } from '../checks/addresses';
 import { checkListeners, listenerIn } from '../checks/listeners';
 import { lastSeen, timeOf } from '../cluster-view';
 import { prerequisitesOf } from '../dependencies';
@@ -9,12 +9,15 @@ import { Diagnosis, failedIf, waiting } from '../diagnosis';
 import { excerptOf, isError, redacted } from '../logs/log-lines';
 import { LogReading, readLog, readingOf } from '../logs/read-log';
 import { guesses, isApp, isOfUser } from '../solutions';
+import { responseCommands } from './further-evidence';
 import { isLivenessUnproven } from './liveness';
 import { ContainerContext, containerEvents, isReady } from './pod-state';
 import { DEFAULT_PATHS, REFUSED, probeSolutions, rejectionIn } from './probe-solutions';
 
-/** How long a probe is rejected before that is a failure. Some servers respond with 404 on their real path until the app is loaded. */
-const REJECTED_SECONDS = { usually: 20, whileLoading: 90 };
+/** How long a probe is rejected before that is a failure. */
+const REJECTED_SECONDS = 20;
+/** The time of a start in a workload without a progress deadline: that of a Deployment of this library. */
+const USUAL_DEADLINE_SECONDS = 300;
 /** An ordinary start, whose failed probes aren't worth showing. */
 const START_SECONDS = 10;
 const REJECTED =
@@ -49,12 +52,21 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
     return stillRunning(context, log, since);
   }
   const event = failureOf(context, kind);
+  // some servers respond with 404 on their real path until the app is loaded
   const mayBeLoading = /statuscode: 404/.test(event?.message) && !DEFAULT_PATHS.includes(container[`${kind}Probe`].httpGet?.path);
   // the kubelet stops repeating an Event after a while, so only its first time counts
   const rejectedFor = REJECTED.test(event?.message) ? view.secondsSince(Math.max(since, timeOf(event!.firstTimestamp))) : 0;
-  const isRejected = rejectedFor >= REJECTED_SECONDS[mayBeLoading ? 'whileLoading' : 'usually'];
-  const isOverdue = kind === 'readiness' && view.secondsSince(Math.max(since, readinessChangedAt(context))) > workload.spec.progressDeadlineSeconds;
-  return { ...failedProbe(context, log, kind), state: failedIf(isRejected || isOverdue) };
+  const isRejected = rejectedFor >= REJECTED_SECONDS && !mayBeLoading;
+  // the kubelet ends a start that outlasts its startup probe
+  const seconds = kind === 'readiness' ? view.secondsSince(Math.max(since, readinessChangedAt(context))) : 0;
+  const state = failedIf(isRejected || seconds > workload.spec.progressDeadlineSeconds);
+  const found = { ...failedProbe(context, log, kind), state };
+  return state === 'waiting' && hasTime(context, seconds) ? { ...found, solutions: [] } : found;
+}
+
+/** Whether a container is in its first run, and within its deadline. A healthy start logs errors too. */
+function hasTime({ workload, status }: ContainerContext, seconds: number): boolean {
+  return !status.restartCount && seconds <= (workload.spec.progressDeadlineSeconds ?? USUAL_DEADLINE_SECONDS);
 }
 
 function problemOfReady(context: ContainerContext): Diagnosis | undefined {
@@ -126,27 +138,25 @@ export function failedProbe(context: ContainerContext, log: LogReading, kind: st
     cause: REJECTED.test(reported) ? 'probe-rejected' : REFUSED.test(reported) ? 'port-closed' : 'probe-failing',
     message,
     evidence: [...evidence, ...listener ? excerptOf(log.lines, listener.line) : shown],
+    commands: responseCommands(context, probe, port),
     solutions: listener ? guesses([listener.solution]) : probeSolutions(context, { kind, probe, port, reported, log }),
   };
 }
 
-/** Diagnoses an init container or a Job, which have no probe that would end a loop. Only a Deployment has a deadline. */
+/** Diagnoses an init container or a Job. Its first run may be a long migration, so that is never a failure. */
 export function stillRunning(context: ContainerContext, log: LogReading, since: number): Diagnosis {
-  const { view, workload, container: { name } } = context;
-  const deadline = workload.spec.progressDeadlineSeconds;
-  const isOverdue = view.secondsSince(since) > deadline;
+  const { view, workload, status, container: { name } } = context;
+  const [seconds, deadline] = [view.secondsSince(since), workload.spec.progressDeadlineSeconds];
   const found = log.lines.length > 0 || !isOfUser(context) ? log.solutions : guesses(deadAddress(context));
-  const longer = { prop: 'rollout', advice: 'if its log shows progress, raise progressDeadline' };
   return {
-    state: failedIf(isOverdue),
+    state: failedIf(seconds > deadline && status.restartCount > 0),
     cause: 'running',
-    message: `the container ${name} ${isOverdue ? `hasn't ended within the progress deadline of ${deadline} s` : 'is running'}`,
+    message: `the container ${name} ${seconds > deadline ? `is still running after ${deadline} s` : 'is running'}`,
     evidence: log.evidence,
-    solutions: isOverdue && found.length === 0 && isApp(workload) && !log.lines.some(isStuck) ? [longer] : found,
+    // the deadline of a Job deletes its log
+    solutions: workload.kind !== 'Job' && hasTime(context, seconds) ? [] : found,
   };
 }
-
-const isStuck = (line: string): boolean => isError(line) || UNREACHED.test(line);
 
 function hasFaultAfter(
   context: ContainerContext, { lines, solutions }: LogReading, line: string, port: number,

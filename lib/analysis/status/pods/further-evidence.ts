@@ -1,0 +1,74 @@
+import { commandLine } from '../../objects';
+import { NAMESPACE_NAME } from '../../reachability';
+import { namespaceOf } from '../../updates';
+import { UNREACHED } from '../checks/addresses';
+import { policiesOf } from '../dependencies';
+import type { Diagnosis } from '../diagnosis';
+import { readLastRun } from '../logs/read-log';
+import type { ContainerContext } from './pod-state';
+
+/** Any port that is likely to be free on the user's machine. */
+const LOCAL_PORT = 18080;
+/** A container that waits for a blocked connection often logs nothing. */
+const HANGING = ['port-closed', 'probe-failing', 'running'];
+
+/** Adds the command for the whole log of a container that has run, and after a timeout its egress. */
+export function withFurtherEvidence(context: ContainerContext, diagnosis: Diagnosis): Diagnosis {
+  const { pod, status: { name, state, lastState } } = context;
+  const { cause, evidence, commands = [] } = diagnosis;
+  const hasRun = state?.running ?? state?.terminated ?? lastState?.terminated;
+  if (!hasRun || evidence === undefined || diagnosis.state === 'done' || cause === 'starting') {
+    return diagnosis;
+  }
+  const runs = lastState?.terminated && state?.running ? [['--previous'], []] : [[]];
+  const logs = runs.map((flags) => ({
+    shows: flags.length > 0 ? 'the log of the last run' : 'the whole log',
+    command: kubectl(context, 'logs', pod.metadata.name, '-c', name, ...flags),
+  }));
+  const hasTimedOut = HANGING.includes(cause)
+    || (cause === 'crash' && readLastRun(context).lines.some((line) => UNREACHED.test(line)));
+  return { ...diagnosis, commands: [...logs, ...commands], egress: hasTimedOut ? egressOf(context) : undefined };
+}
+
+/** Returns the command that repeats an HTTP probe. It needs no program in the image, and no NetworkPolicy blocks it. */
+export function responseCommands(context: ContainerContext, { httpGet }: any, port: number): Diagnosis['commands'] {
+  if (httpGet === undefined) {
+    return [];
+  }
+  const { scheme = 'HTTP', path = '/', httpHeaders = [] } = httpGet;
+  const headers = httpHeaders.flatMap((header: any) => ['-H', `${header.name}: ${shownValue(header)}`]);
+  const url = `${scheme.toLowerCase()}://localhost:${LOCAL_PORT}${path.startsWith('/') ? '' : '/'}${path}`;
+  const forward = kubectl(context, 'port-forward', context.pod.metadata.name, `${LOCAL_PORT}:${port}`);
+  const request = commandLine('curl', scheme === 'HTTPS' ? '-sSik' : '-sSi', ...headers, url);
+  return [{ shows: 'the probe\'s response', command: `${forward} & sleep 3; ${request}; kill $!` }];
+}
+
+/** Returns the value of a probe's header, unless it may be a credential. */
+export function shownValue({ name, value }: any): string {
+  return /^(host|x-forwarded-)/i.test(name) ? value : '<value>';
+}
+
+function kubectl({ view, pod }: ContainerContext, ...words: string[]): string {
+  return commandLine('kubectl', ...view.snapshot.flags ?? [], '-n', namespaceOf(pod), ...words);
+}
+
+/** Without a NetworkPolicy for its egress, a pod has no such list. */
+function egressOf({ view, workload }: ContainerContext): string[] | undefined {
+  const policies = policiesOf(view, workload).filter(({ spec }) => spec.policyTypes?.includes('Egress'));
+  const rules = policies.flatMap(({ spec }) => spec.egress ?? []).map(({ to, ports = [] }) => {
+    const numbers = new Set(ports.map(({ port = 'any', endPort }: any) => endPort ? `${port}-${endPort}` : port));
+    const peers = to?.map(peerName).join(', ') || 'any address';
+    return `${peers} on ${numbers.size > 0 ? `port ${[...numbers].join(', ')}` : 'any port'}`;
+  });
+  return policies.length > 0 ? [...new Set(rules)] : undefined;
+}
+
+function peerName({ ipBlock, podSelector, namespaceSelector }: any): string {
+  if (ipBlock) {
+    return `${ipBlock.cidr}${ipBlock.except?.length ? ` (except ${ipBlock.except.join(' ')})` : ''}`;
+  }
+  const labels = podSelector?.matchLabels ?? {};
+  const name = labels['app.kubernetes.io/instance'] ?? Object.entries(labels).map((pair) => pair.join('=')).join();
+  const namespace = namespaceSelector && (namespaceSelector.matchLabels?.[NAMESPACE_NAME] ?? 'other namespaces');
+  return `pods${name && ` of ${name}`}${namespace ? ` in ${namespace}` : ''}`;
+}

@@ -55,7 +55,7 @@ describe('the lock of deploy', () => {
   });
 });
 
-test('a record tells the versions up to 0.3.0 that it has no manifests to roll back to', async () => {
+test('a record has the reason that the versions up to 0.3.0 expect in place of manifests', async () => {
   const { first, second } = twoRuns();
   await first.save([RECORD]);
   await second.read();

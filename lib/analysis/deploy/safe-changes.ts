@@ -36,7 +36,7 @@ export function unsafeChanges(update: Update): string[] {
   ];
 }
 
-/** Whether a binding leads to another place, or another one replaces it. */
+/** Whether a binding names another place, or another one replaces it. */
 function changesBinding({ type, before, after, fields }: Change): boolean {
   if (type === 'ConfigMap' && after.metadata.name.includes('-binding-')) {
     return fields.some((field) => /^data\.(host|database|bucket|shared-by)$/.test(field));

@@ -61,7 +61,7 @@ function detailsOf({ namespace, name }: ConstructStatus, diagnosis: Diagnosis): 
     `${namespace}/${name}: ${state === 'done' ? 'note' : state}: ${message}${object ? ` (${object})` : ''}`,
     ...evidence.map((line) => `  | ${line}`),
     ...solutions.flatMap(solutionLines),
-    ...egress ? [`  its NetworkPolicies allow egress to: ${egress.join('; ') || 'nothing'}`] : [],
+    ...egress ? [`  its NetworkPolicies allow this egress: ${egress.join('; ') || 'none'}`] : [],
     ...commands.map(({ shows, command }) => `  ${shows}: ${command}`),
   ].map(forTerminal);
 }

@@ -53,18 +53,19 @@ const mail = AppSecret.existing('mail', ['password']);
 /**
  * The construct `app` of each has the fault. `paste`: the code of the solution, if it has no placeholder but a path, and mends the fault.
  * `waits`: the prop is named while the construct is still waiting, because a slow start looks the same.
- * `isLate`: the app already crashes while its database starts, so the time from its first crash has no aim.
+ * `isLate`: the app first gets the time for its start, or for that of its database, so the diagnosis has no aim.
  */
 export const FAULTS: { [name: string]: { build: Build; cause: string; prop: string; paste?: string; waits?: true; isLate?: true } } = {
   'image-not-found': { build: fromRegistry('acme/shop'), cause: 'image-not-found', prop: 'image' },
   'pull-denied': { build: fromRegistry('private/shop'), cause: 'pull-denied', prop: 'imagePull' },
   'no-probe-path': { build: web({ health: undefined }), cause: 'probe-rejected', prop: 'health', paste: 'health: Health.single(\'/<path>\')' },
   'other-port': {
-    build: web({ port: 3000, health: IMPATIENT }), cause: 'port-closed', prop: 'port', paste: 'port: 8080',
+    build: web({ port: 3000, health: IMPATIENT }),
+    cause: 'port-closed', prop: 'port', paste: 'port: 8080', isLate: true,
   },
   'localhost': {
     build: web({ ...shell(`${SERVE} --bind $BIND`), env: { BIND: '127.0.0.1' }, health: IMPATIENT }),
-    cause: 'port-closed', prop: 'env', paste: 'env: { \'BIND\': \'0.0.0.0\' }',
+    cause: 'port-closed', prop: 'env', paste: 'env: { \'BIND\': \'0.0.0.0\' }', isLate: true,
   },
   'liveness': {
     build: web({ health: Health.of({ startup: Probe.tcp(), readiness: Probe.http('/'), liveness: Probe.http('/live', { period: Duration.seconds(2), failureThreshold: 1 }) }) }),
@@ -143,6 +144,7 @@ export const FAULTS: { [name: string]: { build: Build; cause: string; prop: stri
       health: Health.of({ startup: Probe.http('/index.html', SOON), readiness: Probe.tcp() }),
     }),
     cause: 'probe-rejected', prop: 'security.asBuilt', paste: 'security: { asBuilt: \'it writes to /srv/index.html\' }',
+    isLate: true,
   },
   'hidden-files': {
     build: web({ ...shell(`ls /var/lib; ${SERVE}`), volumes: { '/var': Volume.ephemeral(Size.gibibytes(1)) } }),

@@ -40,9 +40,10 @@ test.each([
   ['[2026-01-01 10:15:42] [INFO] Listening at: http://0.0.0.0:8000 (1)', 'port: 8000'],
   ['10:15:42 Tomcat started on port 8080 (http) with context path \'/\'', 'port: 8080'],
   ['level=INFO msg="Starting HTTP server" listen_address=:9090', 'port: 9090'],
-  ['n8n Task Broker ready on 127.0.0.1, port 5679', undefined],
+  ['n8n Task Broker ready on 127.0.0.1, port 5679', 'port: <number>'],
   ['* Listening on http://127.0.0.1:3000', 'env: { \'<VARIABLE>\': \'0.0.0.0\' }'],
-])('a closed port 3000 and the log %s suggest %s', (log, code) => expect(solutionOf(log, CLOSED)?.code).toBe(code));
+])('a closed port 3000 and the log %s suggest %s', (log, code) =>
+  expect(withLog(log, CLOSED).constructs[0].diagnoses[0].solutions!.find((one) => one.code)!.code).toBe(code));
 
 test.each([
   'postgres://shop:hunter2@db/shop', 'redis://:a@hunter2@cache', 'shop:hunter2@tcp(db)/shop', 'PGPASSWORD=hunter2', '{"password": "a hunter2"}',

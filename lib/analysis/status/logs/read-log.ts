@@ -34,10 +34,10 @@ export function readLog(context: ContainerContext): LogReading {
 }
 
 /** Reads the log of a container's last run. The next run may have begun since its status was read. */
-export function readLastRun(context: ContainerContext): LogReading {
+export function readLastRun(context: ContainerContext, wasKilled = false): LogReading {
   const { view, pod, container, status } = context;
   const readings = (status.state.running ? [true] : [false, true])
-    .map((previous) => readingOf(context, view.logOf(pod, container.name, previous), true));
+    .map((previous) => readingOf(context, view.logOf(pod, container.name, previous), !wasKilled));
   // while a container waits, `previous` is its last run, also after the next start
   const ordered = status.state.waiting ? readings.reverse() : readings;
   return ordered.find(({ lines, solutions }) => solutions.length > 0 || lines.some(isError))

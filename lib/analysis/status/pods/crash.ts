@@ -50,7 +50,7 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     return status.state.running ? undefined : startError(context, run.message ?? '');
   }
   const { pending, doneAt } = prerequisitesOf(view, workload);
-  const log = readLastRun(context);
+  const log = readLastRun(context, probe === 'startup');
   if (wasLost(run)) {
     const message = `the container ${name} has ended without a result, as when its node restarts`;
     return { state: 'waiting', cause: 'crash', message, evidence: log.evidence };

@@ -9,6 +9,8 @@ import type { ContainerContext } from './pod-state';
 
 /** Any port that is likely to be free on the user's machine. */
 const LOCAL_PORT = 18080;
+/** The ports of the library's rules for DNS, which would hide the few others. */
+const DNS_PORTS = [53, 5353, 8053];
 /** A container that waits for a blocked connection often logs nothing. */
 const HANGING = ['port-closed', 'probe-failing', 'running'];
 
@@ -56,6 +58,9 @@ function kubectl({ view, pod }: ContainerContext, ...words: string[]): string {
 function egressOf({ view, workload }: ContainerContext): string[] | undefined {
   const policies = policiesOf(view, workload).filter(({ spec }) => spec.policyTypes?.includes('Egress'));
   const rules = policies.flatMap(({ spec }) => spec.egress ?? []).map(({ to, ports = [] }) => {
+    if (ports.length > 0 && ports.every(({ port }: any) => DNS_PORTS.includes(port))) {
+      return 'DNS';
+    }
     const numbers = new Set(ports.map(({ port = 'any', endPort }: any) => endPort ? `${port}-${endPort}` : port));
     const peers = to?.map(peerName).join(', ') || 'any address';
     return `${peers} on ${numbers.size > 0 ? `port ${[...numbers].join(', ')}` : 'any port'}`;

@@ -24,7 +24,7 @@ export interface ClusterBackup extends BackupSchedule {
 
   /**
    * Automatic disaster recovery: a cluster without data restores the latest state in `path`, instead of `restoreFrom`,
-   * and continues to back up there. It first observes the path for two minutes, and waits if another cluster uses it.
+   * and continues to back up there. It first observes the path for 150 seconds, and waits if another cluster uses it.
    * CloudNativePG doesn't check that. With it, set this after the first backup: a new cluster doesn't start without one.
    *
    * @default false

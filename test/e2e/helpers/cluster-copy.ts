@@ -15,9 +15,10 @@ export async function copyObjects(kind: string, objects: KubeObject[]): Promise<
 export const applyAsCopy = (manifests: string): Promise<string> =>
   apply(manifests.replace(new RegExp(`(?<=namespace"?: "?|\\.)${NAMESPACE}\\b`, 'g'), OUTSIDE), ...IN_COPY);
 
-/** The keys under a prefix, without the log that the original continues to archive. */
+/** The keys under a prefix, without the log that the original continues to archive, and a copy's request. */
 export const backupKeys = async (prefix: string): Promise<string[]> =>
-  (await listObjects(prefix)).map(({ key }) => key).filter((key) => !/\/binlogs\/|\/00000001\w{8}\//.test(key));
+  (await listObjects(prefix)).map(({ key }) => key)
+    .filter((key) => !/\/binlogs\/|\/00000001\w{8}\/|\/lease-request\.json$/.test(key));
 
-export const leaseIn = async (prefix: string): Promise<{ holder: string; hibernates: boolean }> =>
+export const leaseIn = async (prefix: string): Promise<{ holder: string; asleep: boolean }> =>
   JSON.parse(String(await getObject((await backupKeys(prefix)).find((key) => key.endsWith('lease.json'))!)));

@@ -72,10 +72,20 @@ describe('a backup path', () => {
     expect(await list('events', '', '--field-selector=reason=ProvisioningFailed')).toEqual([]);
   });
 
+  scenarioWithStore('gets a first backup again after it has lost all its objects', async () => {
+    const success = async () => (await status()).data?.['backup.success'];
+    const [before, began] = [await success(), Date.now()];
+    await deleteObjects(PREFIX);
+    await waitFor('a new backup', ROLLED_SECONDS, async () => ![before, undefined].includes(await success()));
+    print(82, `backed up ${((Date.now() - began) / 1000).toFixed(0)} s after the loss`);
+    expect((await lease()).holder).toBe((await status()).metadata.uid);
+    expect(await runBackupJob(82, 'drill')).toContain('drill succeeded');
+  });
+
   scenarioWithStore('stays reserved while its cluster hibernates', async () => {
     await kubectl(['delete', 'statefulsets,deployments', '--all', ...IN_COPY]);
     await apply(manifests(true));
-    await waitFor('the last renewal', 120, async () => (await lease()).hibernates);
+    await waitFor('the last renewal', 120, async () => (await lease()).asleep);
     print(82, JSON.stringify(await lease()));
   });
 });

@@ -67,7 +67,7 @@ class CloudStore(StrictStore):
 
     def issue(self, service, headers, form):
         is_trusted = {'sts': (form.get('RoleArn'), form.get('WebIdentityToken')) == (ROLE, self.pod_token),
-                      'agent': headers['authorization'] == self.pod_token,
+                      'agent': headers.get('authorization') == self.pod_token,
                       }.get(service, headers['metadata-flavor'] == 'Google')
         if not is_trusted or self.token_status != 200:
             sent = form.get('WebIdentityToken') or headers['authorization']

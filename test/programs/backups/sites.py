@@ -18,12 +18,17 @@ CONFIG = {'name': 'shop', 'hosts': ['shop-0.shop.svc'], 'backup': {'location': L
 class MemoryLease:
     def __init__(self):
         self.content, self.uploads, self.writes = None, 0, 0
+        self.request, self.backups = None, 1
 
-    def read(self):
-        return self.content
+    def read(self, name=path_lease.FILE):
+        return self.content if name == path_lease.FILE else self.request
 
-    def write(self, lease):
-        self.content, self.writes = lease, self.writes + 1
+    def write(self, content, name=path_lease.FILE):
+        setattr(self, 'content' if name == path_lease.FILE else 'request', content)
+        self.writes += 1
+
+    def has_backup(self):
+        return self.backups > 0
 
     def newest(self):
         return str(self.uploads)
@@ -57,6 +62,8 @@ class Site:
         if '/statefulsets/' in path:
             return {'spec': {'replicas': self.replicas}}
         self.status['metadata']['annotations'].update(body.get('metadata', {}).get('annotations', {}))
+        data = {**self.status['data'], **body.get('data', {})}
+        self.status['data'] = {key: value for key, value in data.items() if value}
         return self.status
 
 
@@ -79,7 +86,7 @@ class Sites:
         self.elapse(360, 180)
         return self.current
 
-    def elapse(self, seconds, interval=lease_keeper.RENEW_SECONDS):
+    def elapse(self, seconds, interval=30):
         before = self.current
         for _ in range(seconds // interval):
             self.now += interval
@@ -94,7 +101,8 @@ class Sites:
 
     @contextlib.contextmanager
     def patched(self):
-        clock = types.SimpleNamespace(monotonic=lambda: self.now, sleep=str, strptime=time.strptime)
+        clock = types.SimpleNamespace(monotonic=lambda: self.now, time=lambda: self.now, sleep=str,
+                                      strptime=time.strptime)
         with mock.patch.multiple(kube_api, call=self.call, read=lambda _: self.current.namespace), \
                 mock.patch.object(path_lease, 'time', clock), mock.patch.object(lease_keeper, 'time', clock), \
                 contextlib.redirect_stdout(io.StringIO()):

@@ -61,10 +61,10 @@ class PathWithLease(LeaseTest):
             self.sites.elapse(LONG)
         self.assertEqual('', refusal(self.owner))
 
-    def test_is_taken_after_two_silent_minutes_with_or_without_volumes(self):
+    def test_is_taken_after_150_silent_seconds_with_or_without_volumes(self):
         for attempt in (wait_of, refusal):
             self.sites.running.clear()
-            site = self.observing(120, copy_of=self.owner)
+            site = self.observing(150, copy_of=self.owner)
             self.assertTrue(attempt(site).endswith(hooks.ENDS_BY_ITSELF))
             self.sites.elapse(30)
             self.assertEqual('', attempt(site))
@@ -156,12 +156,54 @@ class PathWithLease(LeaseTest):
         self.assertIn('is in use', wait_of(self.observing()))
         self.assertIn('apply the manifests again', refusal(self.owner))
 
-    def test_gets_one_write_in_an_interval_from_three_members(self):
-        self.owner.restart(members=3)
-        self.sites.elapse(30)
+    def test_gets_four_writes_a_day_from_members_that_restart_and_two_for_a_copy(self):
         self.file.writes = 0
-        self.sites.elapse(300)
-        self.assertEqual(10, self.file.writes)
+        for _ in range(24):
+            self.owner.restart(members=3)
+            self.sites.elapse(3600, 60)
+        self.assertEqual(4, self.file.writes)
+        self.observing(3600)
+        self.assertEqual(6, self.file.writes)
+
+    def test_is_not_silent_for_a_copy_whose_request_is_refused_or_lost(self):
+        with mock.patch.object(self.file, 'write', side_effect=OSError('AccessDenied')):
+            site = self.observing()
+            self.assertIn('AccessDenied', wait_of(site))
+        for _ in range(20):
+            self.file.request = None
+            self.sites.elapse(30)
+            self.assertIn('is observed', wait_of(site))
+        self.sites.elapse(30)
+        self.assertRegex(wait_of(site), 'is in use.*another backup.path, and restoreFrom')
+
+    def test_of_version_0_3_keeps_its_meaning_and_is_converted_so_that_its_copies_wait(self):
+        old = {key: self.file.content[key] for key in ('holder', 'term', 'beat', 'namespace', 'host')}
+        for hibernates, why in ((True, 'hibernating'), (False, '^$')):
+            self.file.content = {**old, 'hibernates': hibernates}
+            self.assertRegex(wait_of(self.sites.replace_all()), why)
+        self.sites.running, self.file.content = [self.owner], {**old, 'hibernates': False}
+        self.sites.elapse(30)
+        self.assertEqual({**old, 'beat': mock.ANY, 'at': mock.ANY, 'hibernates': True, 'asleep': False},
+                         self.file.content)
+
+    def test_has_a_failure_in_the_status_while_renewals_are_refused(self):
+        with mock.patch.object(self.file, 'write', side_effect=OSError('MaxVersionsExceeded')):
+            self.sites.elapse(86400, 3600)
+        self.assertIn('MaxVersionsExceeded', self.owner.status['data']['lease.failure'])
+        self.sites.elapse(30)
+        self.assertEqual({}, self.owner.status['data'])
+
+    def test_loses_its_success_with_its_backups_but_not_in_an_outage(self):
+        for loses_lease, seconds in ((True, 60), (False, 3600)):
+            success = {'backup.success': json.dumps({'at': 3601, 'location': self.owner.lease().location})}
+            self.owner.status['data'], self.file.backups = dict(success), 1
+            with mock.patch.object(self.file, 'has_backup', side_effect=OSError('no route')):
+                self.sites.elapse(3600)
+            self.sites.elapse(30)
+            self.assertEqual(success, self.owner.status['data'])
+            self.file.backups, self.file.content = 0, None if loses_lease else self.file.content
+            self.sites.elapse(seconds, 60)
+            self.assertEqual(['backup.failure'], list(self.owner.status['data']))
 
     def test_goes_to_the_later_of_two_writers_and_to_no_reader(self):
         site = self.sites.replace_all()
@@ -217,7 +259,7 @@ class SeededHistories(unittest.TestCase):
                 sites.running.remove(owner)
                 owner = sites.add(copy_of=rng.choice([None, owner]))
             owner.is_cut_off = 'outage' in step
-            sites.elapse({'short outage': 60, 'long outage': 300, 'disaster': 150}.get(step, 30))
+            sites.elapse({'short outage': 60, 'long outage': 300, 'disaster': 180}.get(step, 30))
             for site in sites.running:
                 self.assertTrue(site is owner or rng.choice([refusal, wait_of])(site), 'a copy writes')
             owner.is_cut_off = False

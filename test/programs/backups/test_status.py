@@ -49,6 +49,10 @@ class BackupStatus(unittest.TestCase):
     def problems(self, **seen):
         return ['%s: %s' % problem[:2] for problem in self.monitor.check({**READY, **seen}, self.event)]
 
+    def test_a_refused_renewal_of_the_lease_is_a_problem(self):
+        backup_status.record('orders', 'lease', 'MaxVersionsExceeded')
+        self.assertRegex(''.join(self.problems()), '^BackupLeaseFailed: .*MaxVersionsExceeded$')
+
     def test_a_success_gives_one_event_and_a_metric(self):
         self.assertEqual(('', []), (self.monitor.metrics(), self.problems()))
         self.assertEqual((0, [], []), (self.run_job('backup', '3 MiB'), self.problems(), self.problems()))

@@ -63,6 +63,22 @@ class ObjectLock(StoreTest):
             self.assertEqual(['a.json', 'key.json', 'owner.json'], store.list())
 
 
+class ExpiredRecords(StoreTest):
+    def test_are_replaced_only_by_the_holder_of_the_lease(self):
+        server = StrictStore(self)
+        store = self.store(server)
+        store.claim('me')
+        server.objects.clear()
+        with mock.patch.object(store, 'check_lease', side_effect=OSError('not held')):
+            self.assertRaisesRegex(OSError, 'not held', store.upload, 'a', [b''])
+        self.assertEqual({}, server.objects)
+        for key in 'ab':
+            store.upload(key, [b''])
+        self.assertEqual(['a', 'b', 'key.json', 'owner.json'], store.list())
+        store.take_over('other')
+        self.assertRaises(object_store.PathInUse, store.upload, 'c', [b''])
+
+
 class Parts(StoreTest):
     def test_are_equal_in_memory_and_in_files_also_after_a_failure(self):
         server = self.small_parts(PLANNED_PARTS=10, EQUAL_PARTS=12, GROWING_PARTS=1)

@@ -9,8 +9,9 @@ from pathlib import Path
 from unittest import mock
 
 from backups.sites import CONFIG, LOCATION, MemoryLease, Sites
+from backups.strict_store import StrictStore, certificate
 from cdk8s_patterns.postgresql.backup import repository, repository_lease
-from cdk8s_patterns.postgresql.backup.member import archive_permit, keep_lease, pgbackrest_push
+from cdk8s_patterns.postgresql.backup.member import archive_permit, keep_lease, pgbackrest_push, polled_lease
 
 
 class InFolder(unittest.TestCase):
@@ -32,7 +33,7 @@ class Permit(InFolder):
         self.enter(mock.patch.object(repository.Repository, 'check_owner'))
         self.enter(mock.patch.object(keep_lease.subprocess, 'Popen'))
         upload = self.enter(mock.patch.object(pgbackrest_push, 'upload'))
-        for location, age, restarts, uploads in [(LOCATION, 0, False, True), (LOCATION, 46, False, False),
+        for location, age, restarts, uploads in [(LOCATION, 0, False, True), (LOCATION, 76, False, False),
                                                  ({}, 0, False, False), (LOCATION, 0, True, False)]:
             upload.reset_mock()
             archive_permit.grant('earlier', location, time.monotonic() - age)
@@ -59,6 +60,33 @@ class RealPrograms(InFolder):
             variables = {'PATH': programs + ':' + os.environ['PATH'], 'PGBACKREST_ALLOW_ROOT': 'y'}
             with self.subTest(programs), mock.patch.dict(os.environ, variables):
                 self.check(self.folder / str(number))
+
+    def test_need_two_requests_for_a_check_and_answer_a_copy_also_after_an_upgrade(self):
+        programs, ca = os.environ['REAL_PGBACKREST'].split(':')[0], certificate(self.folder, 'store')
+        server = StrictStore(self, ca)
+        options = {'type': 's3', 'path': '/orders', 's3-bucket': 'backups', 's3-region': 'auto', 's3-uri-style': 'path',
+                   's3-endpoint': '127.0.0.1:%d' % server.server_port, 'storage-port': str(server.server_port),
+                   'storage-ca-file': ca, 's3-key': 'a', 's3-key-secret': 'b', 'cipher-type': 'aes-256-cbc',
+                   'cipher-pass': 'secret'}
+        self.enter(mock.patch.dict(os.environ, PATH=programs + ':' + os.environ['PATH'], PGBACKREST_ALLOW_ROOT='y'))
+        self.enter(mock.patch.object(repository, 'store_options', lambda _: options))
+        self.enter(mock.patch.object(polled_lease, 'text_of', lambda *_: '15\n'))
+        sites, of_copy = self.enter(Sites(polled_lease.PolledLease()).patched()), repository_lease.RepositoryLease()
+        holder = sites.add()
+        for stanza in (('stanza-create', 202107181), ('stanza-upgrade', 202209061), None):
+            if stanza:
+                self.stanza(*stanza)
+            holder.lease().require()
+            sites.elapse(60)
+            beat = of_copy.read()['beat']
+            of_copy.write({'beat': beat}, 'lease-request.json')
+            sites.elapse(60)
+            self.assertNotEqual(beat, of_copy.read()['beat'])
+        server.requests.clear()
+        sites.elapse(60, 60)
+        self.assertEqual(2, len(server.requests))
+        server.objects.clear()
+        self.assertEqual((None, False), (sites.file.read(), sites.file.has_backup()))
 
     def stanza(self, command, catalog):
         """Uses a control file of PostgreSQL 14 or 15, in which only the fields that pgBackRest reads are set."""

@@ -206,6 +206,10 @@ class Errors(unittest.TestCase):
                 (39, dump % (400, 'prefix', 'ExpiredToken'), 'ExpiredToken: check the keys'),
                 (39, dump % (403, 'prefix', 'InvalidObjectState'), 'such as Glacier'),
                 (39, dump % (403, 'prefix', 'AccessDenied') + ' perform: kms:Decrypt', 'kms:Decrypt: allow this'),
+                *((39, 'failed with 403:\n*** Path/Query ***:\n  %s\n<Code>AccessDenied<' % line, advice)
+                  for line, advice in {'GET /?list-type=2': 's3:ListBucket', 'GET /a': 's3:GetObject',
+                                       'PUT /a': 's3:PutObject', 'POST /?delete=': 's3:DeleteObject',
+                                       'DELETE /a': 's3:DeleteObject', 'GET /v1/credentials': 'the role'}.items()),
                 (39, dump % (403, 'prefix', 'AuthorizationFailure'), 'firewall'),
                 (39, dump % (403, 'prefix', 'RequestTimeTooSkewed'), 'the clock'),
                 (39, dump % (403, 'prefix', 'QuotaExceeded'), 'raise the quota'),

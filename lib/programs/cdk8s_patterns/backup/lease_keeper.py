@@ -11,11 +11,15 @@ from typing import Callable, Optional
 
 from ..common import kube_api
 from ..common.log_once import LogOnce
+from . import backup_status
+from .lost_backups import LostBackups
 from .path_lease import LOST, OWN, Lease, LeaseFile, View
 
-RENEW_SECONDS, OBSERVE_SECONDS = 30, 10
-# Four missed renewals: longer than the restart of a single member.
-SILENT_SECONDS = 120
+CHECK_SECONDS, OBSERVE_SECONDS = 60, 10
+# The holder's next check, and longer than the restart of a single member.
+SILENT_SECONDS = 150
+# Without a request. A lifecycle rule can expire an object after a day.
+RENEW_SECONDS = 6 * 3600
 # An idle PostgreSQL of a release without leases uploads at least every two minutes.
 SILENT_WITHOUT_LEASE_SECONDS = 170
 # The longest delay of a pod that stops for a hibernation.
@@ -31,6 +35,7 @@ class LeaseKeeper:
         # the beat of the previous step, and since when each step has seen it
         self.beat: Optional[str] = None
         self.since = 0.0
+        self.lost_backups = LostBackups()
         self.log, self.stopping = LogOnce('WARNING'), threading.Event()
         self.thread = threading.Thread(target=self.run, daemon=True)
 
@@ -45,12 +50,12 @@ class LeaseKeeper:
             self.thread.join(STOP_SECONDS)
 
     def run(self) -> None:
-        while not self.stopping.wait(RENEW_SECONDS if self.step() else OBSERVE_SECONDS):
+        while not self.stopping.wait(CHECK_SECONDS if self.step() else OBSERVE_SECONDS):
             pass
         self.step()
 
     def step(self) -> bool:
-        """Returns whether this cluster has renewed the lease since the previous step."""
+        """Returns whether this cluster holds the lease."""
         try:
             config = self.read_config()
             is_held = 'backup' in config and self.keep(Lease(config, self.open_file(config), self.uid))
@@ -74,12 +79,12 @@ class LeaseKeeper:
                 raise
             self.renew(lease, found)
             return True
-        view = View(status, lease.seen_in(status), lease.read())
+        view = self.view(lease, status)
         # the UIDs differ if the ConfigMap was replaced while this process ran, which no copy can claim
         is_held = view.lease is not None and view.lease['holder'] in (lease.uid, self.uid)
         was_held = view.seen.get('beat') == OWN
         if view.lease and is_held:
-            self.renew(lease, view.lease)
+            self.renew_and_report(lease, view.lease, status)
             if not was_held:
                 lease.record(OWN)
         elif not (view.lease or view.misses_other_lease()) and (was_held or has_backed_up(status, lease.location)):
@@ -91,12 +96,32 @@ class LeaseKeeper:
         self.uid = lease.uid
         return is_held
 
+    def view(self, lease: Lease, status: dict) -> View:
+        """Also looks for lost backups, even if the same loss has made the lease unreadable."""
+        view = View(status, lease.seen_in(status), None)
+        try:
+            view = view._replace(lease=lease.read())
+        finally:
+            with contextlib.suppress(OSError):  # must not keep the holder from answering, and is repeated
+                self.lost_backups.check(lease, view, time.monotonic())
+        return view
+
+    def renew_and_report(self, lease: Lease, found: dict, status: dict) -> None:
+        """A store that refuses the renewal would also refuse a recovery."""
+        try:
+            self.renew(lease, found)
+        except OSError as error:
+            failure = backup_status.entry(str(error), location=lease.location)
+            backup_status.patch(lease.config['name'], 'lease', failure=failure)
+            raise
+        if 'lease.failure' in (status.get('data') or {}):
+            backup_status.patch(lease.config['name'], 'lease', failure=None)
+
     def renew(self, lease: Lease, found: dict) -> None:
-        """Writes nothing if another member just has, because a versioned bucket keeps each write."""
         hibernates = self.hibernates()
-        is_current = lease.is_own(found) and found.get('hibernates') == hibernates
-        is_renewed = is_current and self.beat not in (None, found['beat'])
-        self.beat = found['beat'] if is_renewed else lease.renew(found, hibernates)
+        is_current = lease.is_own(found) and found.get('asleep') == hibernates
+        if not is_current or time.time() - found.get('at', 0) >= RENEW_SECONDS or lease.is_requested(found):
+            lease.renew(found, hibernates)
 
     def observe(self, lease: Lease, view: View) -> None:
         beat = lease.beat_of(view.lease)
@@ -106,6 +131,8 @@ class LeaseKeeper:
         is_observed = view.seen == {'beat': beat, 'silent': False} or view.misses_other_lease()
         if not view.seen:
             lease.record(beat)
+        if view.lease and (is_observed or not view.seen) and lease.request_renewal(view.lease):
+            self.since = time.monotonic()
         elif is_observed and time.monotonic() - self.since >= needed:
             lease.record(beat, silent=True)
 

@@ -38,7 +38,7 @@ def decide(config: dict, contents: Optional[Contents]) -> Start:
         return Start(RECOVER)
     return Start(WAIT, 'the backup path %s has the backups of an earlier cluster: if that cluster is gone, set '
                        'backup.autoRecover: true to restore its latest state, or set another backup.path to start '
-                       'without them' % contents.path)
+                       'without them, and also restoreFrom with this path for a copy' % contents.path)
 
 
 def unreadable(path: str, error: str) -> str:

@@ -1,9 +1,12 @@
 """The lease of a backup path: of all clusters with this path, only its holder writes and expires there.
 
 A copy has the manifests, the volumes and the objects of its original, but no object's UID. So the holder is the UID of
-the status ConfigMap. It gives the lease a new random `beat` while it runs (lease_keeper.py).
+the status ConfigMap. It gives the lease a new random `beat` on request (lease_keeper.py), and otherwise rarely, because
+a versioned bucket keeps each write.
 
-Every other cluster records the first beat that it sees, and takes the lease only if that beat has stayed for minutes.
+Every other cluster records the first beat that it sees, and requests a new one. It takes the lease only if that beat
+has stayed for minutes after the request.
+
 No beat returns, so a cluster that has once seen another one alive never takes the lease by itself. The rule compares no
 clocks and needs no conditional write: of two writers the later one wins, and each write of data checks the lease again.
 """
@@ -20,6 +23,8 @@ from ..engine.hooks import ENDS_BY_ITSELF
 from . import backup_status, path_history
 
 FILE = 'lease.json'
+# Names the beat that the holder is to replace. It is all that another cluster writes.
+REQUEST = 'lease-request.json'
 # Annotations of the status ConfigMap: what this cluster has seen, and the user's decision.
 SEEN, TAKE_OVER = 'cdk8s-patterns/lease-seen', 'cdk8s-patterns/take-over'
 # Recorded in place of a beat while this cluster holds the lease, and when another one has taken it.
@@ -43,11 +48,14 @@ class Undecided(NotHeld):
 class LeaseFile(Protocol):
     """An engine's access to its path. All methods raise OSError."""
 
-    def read(self) -> Any:
-        """Returns the parsed FILE, or None if it is missing or isn't JSON."""
+    def read(self, name: str = FILE) -> Any:
+        """Returns the parsed file, or None if it is missing or isn't JSON."""
 
-    def write(self, lease: dict) -> None:
-        """Replaces FILE."""
+    def write(self, content: dict, name: str = FILE) -> None:
+        """Replaces the file."""
+
+    def has_backup(self) -> bool:
+        """Whether a full backup is stored."""
 
     def newest(self) -> str:
         """Names the last upload, which is the only sign of life of a release without leases."""
@@ -101,14 +109,14 @@ class Lease:
             view = self.view()
             if not self.is_own(view.lease):
                 if view.lease or view.misses_other_lease() or start.how == path_history.RECOVER:
-                    self.check_free(view, may_force=True)
+                    self.check_free(view, may_force=True, is_empty=True)
                 self.take()
         except OSError as error:
             why = str(error) if isinstance(error, NotHeld) else 'can\'t take the lease of the backup path: %s' % error
             return path_history.Start(path_history.WAIT, why)
         return start
 
-    def check_free(self, view: View, may_force: bool) -> None:
+    def check_free(self, view: View, may_force: bool, is_empty: bool = False) -> None:
         lease = view.lease or {}
         subject = 'the backup path %s' % self.config['backup']['location']['path']
         where = ' in the namespace %s' % lease['namespace'] if 'namespace' in lease else ''
@@ -117,9 +125,11 @@ class Lease:
         if has_run:
             state = 'was taken over by' if view.seen['beat'] in (OWN, LOST) else 'is in use by'
             problem = '%s %s another cluster%s' % (subject, state, where)
-        elif lease.get('hibernates'):
+        elif lease.get('asleep', lease.get('hibernates')):
             problem = '%s belongs to a hibernating cluster%s' % (subject, where)
         elif is_missing or not view.seen.get('silent'):
+            if view.seen and lease:
+                self.request_renewal(lease)  # raises the reason if the keeper can't begin its observation
             raise Undecided('%s was used by another cluster%s, and is observed for up to three minutes to see whether '
                             'that still runs: %s' % (subject, where, ENDS_BY_ITSELF))
         elif lease.get('host') == self.config['hosts'][0] and lease.get('namespace') != kube_api.read('namespace'):
@@ -127,6 +137,8 @@ class Lease:
         else:
             return
         problem += ', so this cluster writes nothing there: set another backup.path'
+        if is_empty:
+            problem += ', and restoreFrom with this path to start with its data'
         if has_run and not may_force:
             raise NotHeld(problem)
         # valid neither in a copy of the ConfigMap, nor against a later holder
@@ -144,12 +156,21 @@ class Lease:
         self.record(OWN)
         logger.info('took the lease of the backup path')
 
-    def renew(self, lease: dict, hibernates: bool = False) -> str:
-        """Returns the new beat."""
-        beat = secrets.token_hex(8)
-        self.file.write({'holder': self.uid, 'term': lease.get('term'), 'beat': beat, 'hibernates': hibernates,
+    def renew(self, lease: dict, hibernates: bool = False) -> None:
+        """A copy of version 0.3.0 sends no request. `hibernates` is the field that keeps it from a silent lease."""
+        self.file.write({'holder': self.uid, 'term': lease.get('term'), 'beat': secrets.token_hex(8),
+                         'at': int(time.time()), 'asleep': hibernates, 'hibernates': True,
                          'namespace': kube_api.read('namespace'), 'host': self.config['hosts'][0]})
-        return beat
+
+    def is_requested(self, lease: dict) -> bool:
+        return self.file.read(REQUEST) == {'beat': lease['beat']}
+
+    def request_renewal(self, lease: dict) -> bool:
+        """Returns whether the request is new."""
+        if self.is_requested(lease):
+            return False
+        self.file.write({'beat': lease['beat']}, REQUEST)
+        return True
 
     def read(self) -> Optional[dict]:
         """A damaged lease counts as missing, so that its holder replaces it."""

@@ -42,9 +42,15 @@ class BackupMonitor:
                 if success and previous is not None and success != previous.get(task + '.success'):
                     event(task.capitalize() + 'Succeeded', '%s: %s' % (timestamp(success['at']), success['message']))
             self.ensure_backup(seen, previous or {})
-            return [*archive_backlog.problems(self.backlogs), *filter(None, map(self.problem, self.tasks))]
+            return [*archive_backlog.problems(self.backlogs), *filter(None, map(self.problem, self.tasks)),
+                    *self.lease_problems()]
         except (OSError, ValueError, KeyError, TypeError) as error:
             return [Problem('BackupStatusUnknown', 'can\'t report the status of backups: %s' % error)]
+
+    def lease_problems(self) -> List[Problem]:
+        failure = self.entry('lease', 'failure')
+        message = 'can\'t renew the lease of the backup path, which autoRecover has to write too: %s'
+        return [Problem('BackupLeaseFailed', message % failure['message'])] if failure else []
 
     def ensure_backup(self, seen: dict, previous: Status) -> None:
         success = self.entry('backup', 'success')

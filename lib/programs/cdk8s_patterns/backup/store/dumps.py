@@ -37,7 +37,7 @@ class Dumps:
         return sorted(self.times(), reverse=True)
 
     def lease_file(self) -> StoredLease:
-        return StoredLease(self.store, self.prefix)
+        return StoredLease(self.store, self.prefix, self.keys)
 
     def claim(self, identity: str, config: dict) -> None:
         """For a Job. Each backup is complete in itself, so a user may give the path to a copy."""

@@ -118,20 +118,22 @@ class Store:
 
         Raises PathInUse if it has another owner, or WrongKey. `samples` is that of `key_problem`.
         """
-        if self.get_json(OWNER) is None:
-            self.check_lease()
-            owner = {'identity': identity}
-            if_missing = {'x-goog-if-generation-match': '0'} if self.client.is_google else {'if-none-match': '*'}
-            try:
-                self.client.request('PUT', self.prefix + OWNER, body=json.dumps(owner).encode(), headers=if_missing)
-            except Rejected as error:
-                if error.status == NOT_IMPLEMENTED:
-                    self.put_json(OWNER, owner)
-                elif error.status != PRECONDITION_FAILED:
-                    raise
         self.identity, self.samples, self.recorded = identity, samples, None
         self.check_owner()
         self.record_key(self.passphrases())
+
+    def create_owner(self) -> None:
+        self.check_lease()
+        # the record of the passphrase may be lost too
+        owner, self.recorded = {'identity': self.identity}, None
+        if_missing = {'x-goog-if-generation-match': '0'} if self.client.is_google else {'if-none-match': '*'}
+        try:
+            self.client.request('PUT', self.prefix + OWNER, body=json.dumps(owner).encode(), headers=if_missing)
+        except Rejected as error:
+            if error.status == NOT_IMPLEMENTED:
+                self.put_json(OWNER, owner)
+            elif error.status != PRECONDITION_FAILED:
+                raise
 
     def take_over(self, identity: str) -> None:
         """Makes a cluster that recovers from this path its owner. The previous owner's next upload fails."""
@@ -142,7 +144,15 @@ class Store:
         return found.get('identity') if isinstance(found, dict) else None
 
     def check_owner(self) -> None:
-        if self.identity is not None and self.owner() != self.identity:
+        """Replaces a missing record, which a lifecycle rule may have expired."""
+        owner = self.identity and self.owner()
+        if self.identity and owner is None:
+            self.create_owner()
+            owner = self.owner()
+            if owner is None:
+                raise OSError('%s/%s is damaged, or has expired at once: delete it, and check the lifecycle rules of '
+                              'the bucket' % (self.name, OWNER))
+        if owner != self.identity:
             raise PathInUse('the path %s/ is in use by another cluster, or by an earlier bootstrap of this one: '
                             'back up to another path' % self.name)
         self.check_lease()

@@ -33,6 +33,7 @@ CREDENTIAL_CODES = ('InvalidAccessKeyId', 'SignatureDoesNotMatch', 'ExpiredToken
                     'AuthenticationRequired')
 # What to do about other error codes.
 ADVICE = {
+    'MaxVersionsExceeded': 'add a lifecycle rule for noncurrent versions to the bucket',
     'NoSuchBucket': 'correct the store\'s bucket, or create it',
     'PermanentRedirect': 'correct the store\'s region', 'AuthorizationHeaderMalformed': 'correct the store\'s region',
 }

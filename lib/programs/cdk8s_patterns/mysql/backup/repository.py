@@ -83,7 +83,10 @@ class Repository:
         self.store = store
 
     def lease_file(self) -> StoredLease:
-        return StoredLease(self.store, SEGMENTS)
+        return StoredLease(self.store, SEGMENTS, self.backup_objects)
+
+    def backup_objects(self) -> list[str]:
+        return [key for key in self.store.list(BACKUPS) if key.endswith('.gz')]
 
     def claim(self, config: dict, waits: bool = True) -> None:
         """`waits`: until it is known whether the previous holder of the path's lease still runs."""
@@ -96,7 +99,7 @@ class Repository:
 
     def samples(self) -> Iterator[str]:
         """Yields objects that show how the path is encrypted: the full backups, and the oldest segment."""
-        yield from (key for key in reversed(self.store.list(BACKUPS)) if key.endswith('.gz'))
+        yield from reversed(self.backup_objects())
         yield from [key for key in self.store.list(SEGMENTS) if key.endswith('.gz')][:1]
 
     def names(self, folder: str, after: str = '') -> list[str]:

@@ -25,10 +25,10 @@ class RepositoryLease:
         self.repository.stanza = self.repository.stanza or min(self.repository.stanzas(PROBE), default='')
         return bool(self.repository.stanza)
 
-    def read(self) -> Any:
+    def read(self, name: str = FILE) -> Any:
         """Until the first renewal after a major upgrade, the lease is in the previous version's folder."""
         for folder in self.archives():
-            done = self.repository.call('repo-get', PROBE, '--ignore-missing', '%s/%s' % (folder, FILE))
+            done = self.repository.call('repo-get', PROBE, '--ignore-missing', '%s/%s' % (folder, name))
             if done.returncode == MISSING:
                 continue
             with contextlib.suppress(ValueError):
@@ -47,14 +47,26 @@ class RepositoryLease:
         names = [name for name in self.repository.folders(parent, PROBE) if re.fullmatch(r'\d+-\d+', name)]
         return ['%s/%s' % (parent, name) for name in sorted(names, key=lambda name: -int(name.partition('-')[2]))]
 
-    def write(self, lease: dict) -> None:
+    def write(self, content: dict, name: str = FILE) -> None:
         if not self.has_stanza():
             raise OSError('the path %s has no archive yet' % self.repository.location['path'])
         with tempfile.TemporaryDirectory() as folder:
-            file = Path(folder, FILE)
-            file.write_text(json.dumps(lease))
+            file = Path(folder, name)
+            file.write_text(json.dumps(content))
             # otherwise pgBackRest reads the data directory, which a Job and a recovering member lack
-            self.repository.run('archive-push', PROBE, '--reset-pg1-path', str(file))
+            done = self.repository.call('archive-push', PROBE, '--reset-pg1-path', str(file))
+        if done.returncode != 0:
+            if 'FileMissingError' in done.stderr:
+                self.repository.describe()  # raises with a way out
+            raise self.repository.error(done)
+
+    def has_backup(self) -> bool:
+        """Looks for a manifest, because `info` also lists a backup whose files are gone."""
+        if not self.has_stanza():
+            return False
+        parent = 'backup/' + self.repository.stanza
+        return any('backup.manifest' in self.repository.folders('%s/%s' % (parent, label), PROBE)
+                   for label in reversed(self.repository.folders(parent, PROBE)) if label.endswith('F'))
 
     def newest(self) -> str:
         archives = self.repository.describe()['archive'] if self.has_stanza() else []

@@ -13,7 +13,7 @@ DETAILS = r'\*\*\*|\[RETRY|\[\w+\] on (?:\d+ )?retr|HINT:| at line \d+|[^\s -~]'
 # pgBackRest before 2.59 reports any error of STS like this, with the exit code of a damaged file.
 NO_SESSION = 'AssumeRoleWithWebIdentityResult'
 ADVICE = {
-    r'failed with 40[013].* from STS|' + NO_SESSION:
+    r'failed with 40[013].* from (STS|EKS)|' + NO_SESSION:
         'check the role of %s.store.account, and that it trusts the ServiceAccount of this pod',
     r'unable to get authentication token|invalid_(grant|client)|ExpiredToken': 'check the keys or the identity of %s.store',
     r'InvalidObjectState': 'restore the objects of %s.store from their archive storage class, such as Glacier',
@@ -21,6 +21,9 @@ ADVICE = {
     r'retentionPolicyNotMet': 'pgBackRest overwrites files, so the bucket of %s.store must have no retention policy',
     r'RequestTimeTooSkewed': 'correct the clock of this node, or that of %s.store',
     r'[Qq]uotaExceeded': 'raise the quota of %s.store',
+    r'missing stanza data': 'restore its deleted files from the versions of the bucket, or set another %s.path',
+    r'MaxVersionsExceeded': 'add a lifecycle rule for noncurrent versions to the bucket of %s.store',
+    r' s3:[A-Z]': 'check the keys or the identity of %s.store, and allow this action for the bucket and path',
     r'failed with 40[13]': 'check the keys or the identity of %s.store, their permissions, and the firewall of the store',
     r'failed with 404': 'check the bucket of %s.store',
     r'failed with (30[17]|400(?!.* [A-Z][a-z]+[A-Z]))|AuthorizationHeaderMalformed|LocationConstraint|Invalid(Region|Uri)':
@@ -29,6 +32,9 @@ ADVICE = {
     r'unable to get address|unable to connect|timeout (connecting|after)':
         'check the endpoint of %s.store, and that NetworkPolicies allow it',
 }
+# The action of a policy, by the line of the request.
+ACTIONS = {r'GET \S*list-type=': 's3:ListBucket', r'(GET|HEAD) /': 's3:GetObject',
+           r'DELETE /|POST \S*\?delete': 's3:DeleteObject', r'(PUT|POST) /': 's3:PutObject'}
 # The failures of a store that is overloaded or unreachable.
 OUTAGE = (r'\[(5\d\d|408|429)\] |failed with (5\d\d|408|429)|unable to (get address|connect to \')|timeout (connecting|after)|'
           r'unexpected (eof while reading line|EOF reading HTTP)|TLS (syscall )?error|RequestTimeout')
@@ -51,10 +57,13 @@ def is_outage(output: str) -> bool:
 
 
 def printable(text: str) -> str:
-    """Of the dump of a request, it keeps the error code, a denied action of KMS, and whether STS has answered instead of the store."""
+    """Of the dump of a request, it keeps the error code, a denied action, and whether a token service answered."""
     code = re.findall(r'(?:<Code>|"(?:error|reason)": ?")([A-Za-z_]+)[<"]', text)[:1]
-    action = re.findall(r'\bkms:[A-Z]\w+', text)[:1]
+    action = re.findall(r'\bkms:[A-Z]\w+|\bstorage\.objects\.\w+', text)[:1]
     origin = ['from STS'] if 'Action=AssumeRoleWithWebIdentity' in text else []
+    origin += ['from EKS'] if 'GET /v1/credentials' in text else []
+    if code == ['AccessDenied'] and not (action or origin):
+        action = [name for request, name in ACTIONS.items() if re.search('(?m)^ *(%s)' % request, text)][:1]
     return ' '.join([*re.split(DETAILS, text)[0].split(), *code, *action, *origin])
 
 

@@ -1,4 +1,4 @@
-"""Lets `archive_command` rely on the last renewal of the path's lease, so that a WAL file costs no further request."""
+"""Lets `archive_command` rely on the last check of the path's lease, so that a WAL file costs no further request."""
 import json
 import os
 import time
@@ -8,8 +8,8 @@ from typing import Optional
 from ..repository import Repository, config
 
 PERMIT = Path('/tmp/archive-permit')
-# Longer than the interval of renewals, and much shorter than the silence after which another cluster takes the path.
-VALID_SECONDS = 45
+# Longer than the interval of checks, and much shorter than the silence after which another cluster takes the path.
+VALID_SECONDS = 75
 # Patroni removes these variables from the server's environment, so process 1 repeats them with a prefix.
 API_SERVER, PREFIX = ('KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT'), 'LEASE_'
 

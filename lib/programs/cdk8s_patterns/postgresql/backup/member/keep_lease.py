@@ -1,5 +1,6 @@
 """Keeps the lease of the backup path. It is no thread of process 1, which would reap pgBackRest with its exit code."""
 import contextlib
+import functools
 import signal
 import subprocess
 import sys
@@ -11,8 +12,8 @@ from ....backup.lease_keeper import OBSERVE_SECONDS, STOP_SECONDS, LeaseKeeper
 from ....backup.path_lease import Lease
 from ....engine.member import signals
 from ..repository import config
-from ..repository_lease import RepositoryLease
 from . import archive_permit
+from .polled_lease import PolledLease
 
 
 class PermittingKeeper(LeaseKeeper):
@@ -48,7 +49,8 @@ class KeeperProcess:
 
 def main() -> None:
     signals.catch()
-    keeper = PermittingKeeper(config, lambda _: RepositoryLease()).start()
+    file_at = functools.lru_cache(maxsize=1)(lambda _location: PolledLease())
+    keeper = PermittingKeeper(config, lambda facts: file_at(ascii(facts['backup']['location']))).start()
     while signals.wait() != signal.SIGTERM:
         pass
     keeper.stop()

@@ -126,6 +126,7 @@ def upload(repository: Repository, path: str, is_replica: bool) -> None:
             raise OSError('archiving starts when the bootstrap is complete')
         repository.check_owner()
         repository.run('stanza-create')
+        HISTORY_ARCHIVED.write_text('')  # the path may have lost its content
         repository.run('archive-push', path)
 
 

@@ -14,8 +14,9 @@ from local_servers import ROOT
 
 # The only change of the programs: the lease and MySQL's archiver wait seconds instead of minutes.
 SHORTER = {
-    'backup.lease_keeper.py': {r'OBSERVE_SECONDS ?= ?30, ?10': 'OBSERVE_SECONDS = 5, 2',
-                               r'SILENT_SECONDS ?= ?120': 'SILENT_SECONDS = 15'},
+    'backup.lease_keeper.py': {r'OBSERVE_SECONDS ?= ?60, ?10': 'OBSERVE_SECONDS = 5, 2',
+                               r'SILENT_SECONDS ?= ?150': 'SILENT_SECONDS = 15'},
+    'backup.lost_backups.py': {r'CHECK_SECONDS ?= ?3600': 'CHECK_SECONDS = 20'},
     'mysql.backup.archiver.py': {r'INTERVAL_SECONDS ?= ?30': 'INTERVAL_SECONDS = 3'},
 }
 TOKEN_FOLDER = '/run/secrets/eks.amazonaws.com/serviceaccount'
@@ -44,8 +45,10 @@ def write(directory, files):
 class Cluster(contextlib.ExitStack):
     """Only one can run at a time, because the pods share their ports."""
 
-    def __init__(self, directory, objects, credentials):
+    def __init__(self, directory, objects, credentials, identity):
+        """`identity`: the variables that lead the pods to the token service of the test."""
         super().__init__()
+        self.identity = identity
         self.folder, self.api, self.numbers = folder(directory), FakeApi(), itertools.count(1)
         self.callback(shutil.rmtree, folder(directory / 'pods'), ignore_errors=True)
         self.port, self.volumes = https.serve(self, self.api), {}
@@ -95,6 +98,12 @@ class Cluster(contextlib.ExitStack):
     def back_up(self, *arguments):
         return self.run_job(self.api.objects['cronjobs', 'orders-backup']['spec']['jobTemplate'], *arguments)
 
+    def run_in_job(self, code):
+        """Runs Python with the modules and the store of a backup Job."""
+        job = self.api.objects['cronjobs', 'orders-backup']['spec']['jobTemplate']
+        [(_, container)] = self.containers('job-%d' % next(self.numbers), job['spec']['template'])
+        return container.run('env', 'PYTHONPATH=/etc/backup-job', 'python3', '-c', code)
+
     def run_job(self, job, *arguments):
         [(spec, container)] = self.containers('job-%d' % next(self.numbers), job['spec']['template'])
         return container.run(*spec['command'], *arguments)
@@ -116,8 +125,10 @@ class Cluster(contextlib.ExitStack):
         mounts = {'/dev/shm': folder(home / 'shm'), '/run/secrets/kubernetes.io/serviceaccount': account}
         variables = {'KUBERNETES_SERVICE_HOST': '127.0.0.1', 'KUBERNETES_SERVICE_PORT': str(self.port)}
         annotations = self.api.objects['serviceaccounts', spec['serviceAccountName']]['metadata'].get('annotations', {})
-        if 'eks.amazonaws.com/role-arn' in annotations:  # like the webhook of EKS
+        if self.identity:  # like the webhook of EKS
             mounts[TOKEN_FOLDER] = self.mount(home, {'name': 'identity', 'secret': {'name': 'keys'}})
+            variables.update(self.identity, AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=TOKEN_FOLDER + '/token')
+        if 'eks.amazonaws.com/role-arn' in annotations:
             variables.update(AWS_ROLE_ARN=annotations['eks.amazonaws.com/role-arn'],
                              AWS_WEB_IDENTITY_TOKEN_FILE=TOKEN_FOLDER + '/token')
         for volume in spec['volumes']:

@@ -15,7 +15,7 @@ RUN = WORK / 'run'
 CERTIFICATE, KEY = RUN / 'tls' / 'ca.crt', RUN / 'tls' / 'tls.key'
 # pgBackRest gets the name of STS from the region.
 HOSTS = ['localhost', 'ceph.test', 'acme.blob.azurite.test', 'gcs.test', 'tokens.test', 's3.moto.test',
-         'backups.s3.moto.test', 'sts.eu-central-1.amazonaws.com']
+         'backups.s3.moto.test', 'minio.test', 'sts.moto.test', 'sts.eu-central-1.amazonaws.com']
 MEMBER = ['orders-0.orders-headless.shop.svc', 'orders-0.shop.svc', 'orders-0', 'orders-headless.shop.svc']
 USERS = {'root': 0, 'postgres': 26, 'server': 999, 'tool': 10001}
 # Where the public images have their programs.

@@ -14,11 +14,12 @@ def close(connection):
         connection.unwrap()
 
 
-def serve(stack, application, port=0):
+def serve(stack, application, port=0, tls=True):
     """Returns the port."""
     logging.getLogger('werkzeug').setLevel(logging.ERROR)
-    server = make_server('127.0.0.1', port, application, threaded=True, ssl_context=(CERTIFICATE, KEY))
-    server.shutdown_request = close
+    server = make_server('127.0.0.1', port, application, threaded=True, ssl_context=(CERTIFICATE, KEY) if tls else None)
+    if tls:
+        server.shutdown_request = close
     threading.Thread(target=server.serve_forever, daemon=True).start()
     stack.callback(server.shutdown)
     return server.port

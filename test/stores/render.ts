@@ -15,7 +15,9 @@ interface Request {
 
 function render({ engine, store: { type, props, keys, role }, path, time }: Request): object[] {
   const chart = new Chart(new App(), 'shop', { namespace: 'shop' });
-  const access = role ? { account: Account.aws(role) } : { credentials: AppSecret.existing('keys', keys) };
+  const ofCloud = (name: string) => type === 'gcs' ? Account.gcp(name) : Account.aws(name);
+  const account = role && (role === 'pod-identity' ? Account.eksPodIdentity() : ofCloud(role));
+  const access = account ? { account } : { credentials: AppSecret.existing('keys', keys) };
   const store = BackupStore[type]({ ...props, ...access, ca: AppSecret.existing('ca', ['ca.crt']) });
   const location = { store, path, passphrase: AppSecret.existing('encryption', ['passphrase']) };
   const common = {

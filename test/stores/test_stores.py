@@ -12,6 +12,12 @@ from cluster import Cluster, render
 from containers import eventually
 
 KEYS_ADVICE = '(check|correct) the (keys|role)'
+TWO_CHECKS_SECONDS = 11
+# What a copy does.
+REQUEST = '%s; file.write({"beat": file.read()["beat"]}, "lease-request.json")'
+IN_ARCHIVE = 'from cdk8s_patterns.postgresql.backup import repository_lease as r; file = r.RepositoryLease()'
+IN_PATH = ('from cdk8s_patterns.backup.store import object_store, stored_lease;'
+           'file = stored_lease.StoredLease(object_store.configured("backup"), "", list)')
 
 
 class Life(unittest.TestCase):
@@ -29,13 +35,17 @@ class Life(unittest.TestCase):
             data = engine(cluster)
             eventually(lambda: data.fill() is None)
             self.checksum = data.checksum()
+            self.survives_its_bucket(cluster, data)
             target = self.backs_up_and_expires(cluster, data)
-            self.renews_the_lease()
+            self.renews_the_lease_on_request(cluster)
             self.reports_a_wrong_credential(cluster)
         with self.cluster('restored', self.render(time=target), self.store.wrong) as cluster:
             self.restores_to_a_time_once_the_credential_is_right(cluster, engine(cluster))
         with self.cluster('successor', objects, self.store.right) as cluster:
             self.takes_over_a_silent_lease(cluster, engine(cluster))
+
+    def survives_its_bucket(self, cluster, data):
+        """Further steps for one store, which leave the path without a backup."""
 
     def backs_up_and_expires(self, cluster, data):
         """Returns a time between the two retained backups."""
@@ -56,9 +66,12 @@ class Life(unittest.TestCase):
         self.assertRegex(cluster.back_up('list'), '(?s)%s.*%s' % (second, third))
         return target
 
-    def renews_the_lease(self):
+    def renews_the_lease_on_request(self, cluster):
         [key] = [key for key in self.store.keys(self.prefix) if key.endswith('/lease.json')]
         before = self.store.read(key)
+        time.sleep(TWO_CHECKS_SECONDS)
+        self.assertEqual(before, self.store.read(key))
+        cluster.run_in_job(REQUEST % (IN_ARCHIVE if self.engine is engines.Postgresql else IN_PATH))
         eventually(lambda: self.store.read(key) != before)
 
     def reports_a_wrong_credential(self, cluster):
@@ -107,7 +120,23 @@ class Life(unittest.TestCase):
                       store={'type': store.type, 'props': store.props, 'keys': list(store.right), 'role': store.role})
 
     def cluster(self, name, objects, credentials):
-        return Cluster(containers.RUN / type(self).__name__ / self.engine.name / name, objects, credentials)
+        folder = containers.RUN / type(self).__name__ / self.engine.name / name
+        self.store.cluster = Cluster(folder, objects, credentials, getattr(self.store, 'identity', {}))
+        return self.store.cluster
+
+
+class AllEngines:
+    def test_postgresql(self):
+        self.live(engines.Postgresql)
+
+    def test_mysql(self):
+        self.live(engines.Mysql)
+
+    def test_rabbitmq(self):
+        self.live(engines.Rabbitmq)
+
+    def test_valkey(self):
+        self.live(engines.Valkey)
 
 
 class Azurite(Life):
@@ -124,24 +153,52 @@ class FakeGcs(Life):
         self.live(engines.Postgresql)
 
 
-class WebIdentity(Life):
+class WebIdentity(AllEngines, Life):
     server = 'web_identity'
 
-    def test_postgresql(self):
-        self.live(engines.Postgresql)
+
+class WorkloadIdentity(AllEngines, Life):
+    server = 'workload_identity'
+    test_postgresql = None  # pgBackRest has no option for the address of the metadata server
 
 
-class Ceph(Life):
+class Ceph(AllEngines, Life):
     server = 'ceph'
 
-    def test_postgresql(self):
-        self.live(engines.Postgresql)
 
-    def test_mysql(self):
-        self.live(engines.Mysql)
+class Minio(AllEngines, Life):
+    server = 'minio'
 
-    def test_rabbitmq(self):
-        self.live(engines.Rabbitmq)
+    def survives_its_bucket(self, cluster, data):
+        self.names_the_action_that_expiry_needs(cluster)
+        cluster.back_up()
+        self.notices(cluster, lambda: self.store.delete(self.store.keys(self.prefix)))
+        if self.engine is engines.Postgresql:
+            # MinIO lists the folders of noncurrent versions, so the path isn't empty for pgBackRest
+            self.assertRaisesRegex(OSError, 'versions of the bucket, or set another backup.path', cluster.back_up)
+            self.store.purge(self.prefix)
+        cluster.back_up()
+        # the oldest objects
+        old = [key for key in self.store.keys(self.prefix) if re.search(data.backups + r'|/(owner|key)\.json', key)]
+        self.notices(cluster, lambda: self.store.expire(old))
+        if self.engine is engines.Mysql:
+            eventually(lambda: self.prefix + 'owner.json' in self.store.keys(self.prefix))
+        self.assertNotIn('another cluster', cluster.logs())
 
-    def test_valkey(self):
-        self.live(engines.Valkey)
+    def names_the_action_that_expiry_needs(self, cluster):
+        with self.store.denying('s3:DeleteObject'), self.assertRaisesRegex(OSError, 's3:DeleteObject'):
+            for _ in range(3):
+                time.sleep(1)
+                cluster.back_up()
+
+    def notices(self, cluster, lose):
+        self.assertIn('backup.success', cluster.status()['data'])
+        lose()
+        eventually(lambda: 'backup.success' not in cluster.status()['data'])
+        self.assertIn('has lost all its backups', cluster.status()['data']['backup.failure'])
+        try:
+            listing = cluster.back_up('list')
+        except OSError as error:
+            listing = str(error)
+        listed = json.loads(re.search(r'\{"path".*', listing)[0])
+        self.assertEqual([], listed['windows'] + [one for one in listed['backups'] if 'problem' not in one])

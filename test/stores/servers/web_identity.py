@@ -1,4 +1,5 @@
 """The emulators of STS and S3."""
+import io
 import secrets
 
 import https
@@ -12,6 +13,7 @@ class Server(S3):
     """moto accepts every token, so `check` admits only the right one to STS, and only its sessions to S3."""
     role = 'arn:aws:iam::123456789012:role/backups'
     props = {'bucket': BUCKET, 'region': 'eu-central-1', 'endpoint': 'https://s3.moto.test', 'pathStyle': False}
+    identity = {'AWS_ENDPOINT_URL_STS': 'https://sts.moto.test'}
     right, wrong = ({'token': secrets.token_hex()} for _ in range(2))
 
     def __init__(self, stack):
@@ -23,7 +25,8 @@ class Server(S3):
         if not request.host.startswith('sts.'):
             session = '<SessionToken>%s<' % request.headers.get('x-amz-security-token')
             return self.s3 if session in self.issued else Response('<Error><Code>AccessDenied</Code></Error>', 403)
-        if (request.args.get('RoleArn'), request.args.get('WebIdentityToken')) != (self.role, self.right['token']):
+        request.environ['wsgi.input'] = io.BytesIO(request.get_data())
+        if [request.values.get(name) for name in ('RoleArn', 'WebIdentityToken')] != [self.role, self.right['token']]:
             return Response('<ErrorResponse><Error><Code>InvalidIdentityToken</Code></Error></ErrorResponse>', 400)
         response = Response.from_app(self.sts, request.environ, buffered=True)
         self.issued += response.get_data(as_text=True)

@@ -41,8 +41,10 @@ export function responseCommands(context: ContainerContext, { httpGet }: any, po
   const headers = httpHeaders.flatMap((header: any) => ['-H', `${header.name}: ${shownValue(header)}`]);
   const url = `${scheme.toLowerCase()}://localhost:${LOCAL_PORT}${path.startsWith('/') ? '' : '/'}${path}`;
   const forward = kubectl(context, 'port-forward', context.pod.metadata.name, `${LOCAL_PORT}:${port}`);
-  const request = commandLine('curl', scheme === 'HTTPS' ? '-sSik' : '-sSi', ...headers, url);
-  return [{ shows: 'the probe\'s response', command: `${forward} & sleep 3; ${request}; kill $!` }];
+  const request = commandLine('curl', scheme === 'HTTPS' ? '-sik' : '-si', ...headers, url);
+  // curl exits with 7 until kubectl listens
+  const command = `${forward} & while sleep 1; ${request}; [ $? = 7 ] && kill -0 $!; do :; done; kill $!`;
+  return [{ shows: 'the probe\'s response', command }];
 }
 
 /** Returns the value of a probe's header, unless it may be a credential. */

@@ -166,6 +166,10 @@ export class Program {
       helpers: this.helpers.get().map(({ options }) => ({ home: homeFor(options.securityContext?.runAsUser), ...options }))
         .map((helper) => this.role.runsOnce ? helper : withMemoryOf({ image, resources: this.resources.get() }, helper)),
       changeablePorts: [...ports, ...this.helperPorts.map((port) => ({ ...port, isOfSidecar: true }))],
+      longRunning: this.role.component === 'job' ? undefined : {
+        ports: [...ports, ...this.helperPorts].map(({ port }) => port),
+        hosts: this.podOptions.get().dns?.hostAliases?.flatMap(({ hostnames = [] }) => hostnames) ?? [],
+      },
       ownTmp: volumes?.[TMP] !== undefined,
       exemptions,
       container: {

@@ -73,7 +73,7 @@ export interface RunOnceProps extends ProgramProps {
    * Whether the containers get the `HOME`, the temporary folder and the user name that those of an app have. Set it
    * for every new `OneOffJob` and `Migration`: unlike `rerunOnUpgrade`, it lets no upgrade of the library run them again.
    *
-   * @default - false for a `OneOffJob` or a `Migration` without `rerunOnUpgrade`, which would otherwise run again; else true
+   * @default - false for a `OneOffJob` or a `Migration` without an edition or `rerunOnUpgrade`, which would otherwise run again; else true
    */
   readonly runtimeDefaults?: boolean;
 }

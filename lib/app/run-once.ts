@@ -1,7 +1,7 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { hookOf } from '../analysis/updates';
-import { Check, tidy } from '../core';
+import { Check, Defaults, tidy } from '../core';
 import { changeLate, notPruned } from '../core/manifest';
 import type { ResolvedHealth } from '../pod';
 import { JobWorkload, ProgramPodProps, RepeatProps, RunProps } from '../workload';
@@ -36,7 +36,10 @@ const NO_PROBES: ResolvedHealth = { startSeconds: 0, exemptions: [] };
 export function resolveJob(scope: Construct, id: string, props: RunOnceProps, kind: 'Job' | 'CronJob'): ResolvedJob {
   const check = new Check(scope);
   const keepsTemplate = kind === 'Job' && props.rerunOnUpgrade !== true;
-  const { runtimeDefaults = !keepsTemplate } = props;
+  const { runtimeDefaults = Defaults.valueFor(scope, 'runtimeDefaults') ?? !keepsTemplate } = props;
+  if (keepsTemplate && props.runtimeDefaults === undefined) {
+    Defaults.noteUse(scope, 'runtimeDefaults');
+  }
   const program = new Program(scope, id, props, {
     component: 'job', reserved: RESERVED_FOR_DERIVED_NAMES, preStopSleep: Duration.seconds(0), runsOnce: kind === 'Job',
     keepsTemplate, lacksRuntimeDefaults: !runtimeDefaults,

@@ -2,10 +2,10 @@ import type { Construct } from 'constructs';
 import { ResolvedSnapshotBackup, resolveSnapshotBackup, warnDuringRestore } from '../backup';
 import { Attempt, Check, quote } from '../core';
 import { Health, ResolvedHealth, ResolvedPort } from '../pod';
-import { checkSnapshotSource } from '../pod/storage';
+import { checkSnapshotSource, needsBackup } from '../pod/storage';
 import {
-  PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
-  checkServicePorts, checkSomeRemain, checkVerticalScaling, toServicePort, tolerated,
+  Metrics, PodManagementPolicy, checkAdoptedClaims, checkAdoptedPods, checkAppMetrics, checkMaxUnavailable, checkQuorumInZones, checkRetention,
+  checkServicePorts, checkSomeRemain, checkVerticalScaling, dataMetrics, toServicePort, tolerated, warnOfMissingMetrics,
 } from '../workload';
 import type { Program } from './program';
 import type { StatefulAppProps } from './stateful-app-props';
@@ -16,6 +16,7 @@ interface ResolvedStatefulApp {
   readonly health: ResolvedHealth;
   readonly update: ResolvedUpdate;
   readonly backup?: ResolvedSnapshotBackup;
+  readonly backupMetrics?: Metrics;
   /** The name of the backup. */
   readonly restoreFrom?: string;
 }
@@ -45,7 +46,14 @@ export function checkStatefulApp(app: Construct, props: StatefulAppProps, progra
   check.each(Object.entries({ backup, restoreFrom }), ([prop, value]) => check.that(value === undefined || program.claims.length > 0,
     `${prop} applies to volumes of Volume.perPod(), and the app has none: add one, or leave ${prop} out`));
   warnDuringRestore(check, restoreFrom);
-  return { health, update, backup, restoreFrom };
+  if (program.claims.length === 0) {
+    return { health, update };
+  }
+  const backupMetrics = dataMetrics(app, backup?.metrics ?? props.metrics);
+  check.should(backup !== undefined || !needsBackup(app), 'missing-backup',
+    'its volumes have no backup: add backup: { store: BackupStore.snapshots() }');
+  warnOfMissingMetrics(app, backupMetrics, 'in backup');
+  return { health, update, backup, backupMetrics, restoreFrom };
 }
 
 function resolveHealth(check: Check, { health }: StatefulAppProps, program: Program, ports: Attempt<ResolvedPort[]>): ResolvedHealth {

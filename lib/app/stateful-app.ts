@@ -75,7 +75,7 @@ export class StatefulApp extends Construct implements IConnectable {
     const preStopSleep = mainPorts.ifValid?.some(({ internal }) => !internal) ? PRE_STOP_SLEEP : NO_SLEEP;
     const reserved = props.backup === undefined ? RESERVED_FOR_DERIVED_NAMES : RESERVED_FOR_SNAPSHOT_JOBS;
     const program = new Program(this, id, props, { component: 'stateful', reserved, preStopSleep, hasStableNames: true, adopted });
-    const { health, update, backup, restoreFrom } = checkStatefulApp(this, props, program, mainPorts);
+    const { health, update, backup, backupMetrics, restoreFrom } = checkStatefulApp(this, props, program, mainPorts);
     const ports = [...mainPorts.get(), ...program.helperPorts];
     this.clientPorts = ports.filter(({ internal }) => !internal);
     this.name = program.name;
@@ -107,7 +107,7 @@ export class StatefulApp extends Construct implements IConnectable {
     recordReadiness(this.service, health.readiness, ports);
     emitVerticalScaling(this, this.statefulSet, this.labels, props);
     props.metrics?._emit(this, { name: this.name, labels: this.labels, ports, networkPolicy: this.networkPolicy });
-    this.backupCronJob = backup && this.emitBackup(props, program, backup);
+    this.backupCronJob = backup && this.emitBackup({ ...props, metrics: backupMetrics }, program, backup);
     if (update.replaceStuckPods) {
       new RollbackController(this, 'Rollback', this.name, props);
     }

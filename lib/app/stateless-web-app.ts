@@ -2,7 +2,7 @@ import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Check, Labels, attempt, checkScope, quote, warn } from '../core';
 import {
-  Expose, ResolvedService, ServiceOptions, emitHeadlessService, emitService, recordReadiness, resolveService, serviceName,
+  DELAY_STOP, Expose, ResolvedService, ServiceOptions, emitHeadlessService, emitService, recordReadiness, resolveService, serviceName,
 } from './exposure';
 import { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '../pod/network';
 import { AppProtocol, ContainerKind, Health, PRE_STOP_SLEEP, Port, ResolvedHealth, ResolvedPort, resolvePorts } from '../pod';
@@ -208,6 +208,11 @@ export class StatelessWebApp extends Construct implements IConnectable, IWorkloa
     this.headlessService = service.headless ? emitHeadlessService(this, this.name, this.labels, service) : undefined;
     this.networkPolicy._allowInternal(this.resolvedService.ports.filter(({ internal }) => internal));
     this.autoscaler = scale.autoscaling && emitAutoscaler(this, pods, scale.autoscaling);
+    const { preStopSleep, preStopCommand, terminationGrace } = props.lifecycle ?? {};
+    // without a rolling update, a longer sleep would only prolong the downtime
+    if (!rollout.recreates && !(preStopSleep ?? preStopCommand ?? terminationGrace)) {
+      DELAY_STOP.set(this.networkPolicy, (seconds) => this.workload.pod.delayStop(seconds));
+    }
     recordReadiness(this.service, health.readiness, service.ports);
     ({ ingress: this.ingress, route: this.route, loadBalancer: this.loadBalancer } = props.expose?._emit(this, {
       name: this.name, labels: this.labels, service, serviceObject: this.service, networkPolicy: this.networkPolicy,

@@ -4,6 +4,7 @@ import { Construct } from 'constructs';
 import { PlainText } from '../pod/config';
 import { Check, checkScope, quote } from '../core';
 import { PersistentFolder } from '../pod/storage';
+import { dataMetrics, warnOfMissingMetrics } from '../workload';
 import { RESERVED_FOR_SNAPSHOT_JOBS, SnapshotBackup, resolveSnapshotBackup } from './snapshot-backup';
 import { SnapshotJob } from './snapshot-job';
 
@@ -40,8 +41,11 @@ export class FolderBackup extends Construct {
       () => resolveSnapshotBackup(this, props.backup, new PlainText(check, {}, SECRET_IN_HOOK)),
     );
     check.that(backup.drill === undefined || backup.drill.image !== undefined, 'backup.drill.image is missing, and a folder has no image: name the one that has the command');
-    this.cronJob = new SnapshotJob(this, 'Backup', { name, backup, groups: [{ [name]: '' }] }).cronJob;
+    const metrics = dataMetrics(this, backup.metrics);
+    warnOfMissingMetrics(this, metrics, 'in backup');
+    this.cronJob = new SnapshotJob(this, 'Backup', { name, backup, app: { metrics }, groups: [{ [name]: '' }] }).cronJob;
     this.node.defaultChild = this.cronJob;
+    props.folder._hasBackup = true;
   }
 
   private claimName(check: Check, folder: PersistentFolder): string {

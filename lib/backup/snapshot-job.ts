@@ -28,7 +28,7 @@ interface SnapshotJobProps extends SnapshotTargets {
   readonly imagePull?: ImagePull;
   readonly scheduling?: Scheduling;
   /** The props of the app that the drill and the metrics default to. */
-  readonly app?: { readonly image: string; readonly security?: Security; readonly metrics?: Metrics };
+  readonly app?: { readonly image?: string; readonly security?: Security; readonly metrics?: Metrics };
   /** Whether the owner has created the ConfigMap of the status. */
   readonly hasStatus?: boolean;
   /** Whether the owner's controller starts backups too. */
@@ -105,7 +105,7 @@ export class SnapshotJob extends Construct {
   /** The template of the drill's Jobs. As a suspended CronJob, it is subject to patches, linters and admission policies. */
   private emitVerification(scope: Construct, drill: ResolvedSnapshotDrill): void {
     const { app, backup: { deadlineSeconds } } = this.props;
-    const { command, resources, schedule, image = app!.image, security = app?.security } = drill;
+    const { command, resources, schedule, image = app!.image!, security = app?.security } = drill;
     const { job } = new JobWorkload(scope, 'Workload', {
       ...this.podOf(scope, { image, command, resources }, security),
       run: { deadlineSeconds, retries: 0, keepForSeconds: KEEP_VERIFICATION.toSeconds() },

@@ -1,14 +1,18 @@
 import type { IConstruct } from 'constructs';
 import { setOwn } from './collections';
+import { nearest } from './scope';
 import { Slot } from './slot';
 
 const SCOPE_DEFAULTS = new Slot<ScopeDefaults>('defaults');
+const EDITION = new Slot<ScopeDefaults>('defaults.edition');
 const INSTANCE = new Slot<Defaults>('defaults.instance');
 
 /** The defaults that are set on one scope, by group and field. */
 interface ScopeDefaults {
   readonly scope: IConstruct;
   readonly groups: { [group: string]: { [field: string]: unknown } };
+  /** The name of the edition that they are from. */
+  readonly edition?: string;
 }
 
 /** A resolved value and its source. */
@@ -22,11 +26,13 @@ export interface Origin {
   readonly scope?: IConstruct;
   /** The fact of the cluster profile that the value follows from. */
   readonly fact?: string;
+  /** The edition that the value is from. */
+  readonly edition?: string;
 }
 
 /**
- * The defaults that a construct inherits from its scopes. For each field, the construct's props take precedence, then the nearest scope. Each folder
- * of the library reads its own groups of fields. `PatternDefaults` validates the values before it sets them.
+ * The defaults that a construct inherits from its scopes. For each field, the construct's props take precedence, then the nearest scope, and then
+ * the edition. Each folder of the library reads its own groups of fields. `PatternDefaults` validates the values before it sets them.
  */
 export class Defaults {
   /** Returns the defaults of a construct. They can't be changed after this call. */
@@ -37,6 +43,25 @@ export class Defaults {
   /** Returns the fields of a group that are set on the scope itself. Unlike `of`, this doesn't prevent later defaults. */
   public static setOn(scope: IConstruct, group: string): { readonly [field: string]: unknown } | undefined {
     return SCOPE_DEFAULTS.get(scope)?.groups[group];
+  }
+
+  /** Returns a default whose group has only the field of the same name. This doesn't prevent later defaults either. */
+  public static valueFor<T = boolean>(construct: IConstruct, name: string): T | undefined {
+    return Defaults.originOf(construct, name)?.value as T | undefined;
+  }
+
+  /** Like `valueFor`, with its source. */
+  public static originOf(construct: IConstruct, name: string): Origin | undefined {
+    const found = inheritedBy(construct).find(({ groups }) => name in groups);
+    return found && { prop: name, value: found.groups[name][name], from: 'inherited', scope: found.scope, edition: found.edition };
+  }
+
+  /** Records for a construct that a prop follows from a default of `valueFor`, if that is set. */
+  public static noteUse(construct: IConstruct, name: string, prop = name, value?: unknown): void {
+    const origin = Defaults.originOf(construct, name);
+    if (origin !== undefined) {
+      Defaults.of(construct).origins.push(() => [{ ...origin, prop, value: value ?? origin.value }]);
+    }
   }
 
   /** Returns the first construct in a scope that has read its defaults. */
@@ -64,13 +89,18 @@ export class Defaults {
     return isNew;
   }
 
+  /** Replaces defaults of the library for a scope. Each value is the only field of its group. */
+  public static setEdition(scope: IConstruct, edition: string, values: object): void {
+    const groups = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { [name]: value }]));
+    EDITION.set(scope, { scope, groups, edition });
+  }
+
   /** The sources of resolved values, computed on demand. */
   private readonly origins: (() => Origin[])[] = [];
-  /** The scopes that have defaults, the nearest first. */
   private readonly inherited: ScopeDefaults[];
 
   private constructor(construct: IConstruct) {
-    this.inherited = construct.node.scopes.flatMap((scope) => SCOPE_DEFAULTS.get(scope) ?? []).reverse();
+    this.inherited = inheritedBy(construct);
   }
 
   /** Returns the inherited fields of the groups. Later groups take precedence. */
@@ -107,6 +137,13 @@ export class Defaults {
   private lastOf(groups: string[], field: string): IConstruct | undefined {
     return [...groups].reverse().map((group) => this.scopeOf(group, field)).find((scope) => scope !== undefined);
   }
+}
+
+/** Returns the defaults of all scopes, the nearest first, and last those of the nearest edition. */
+function inheritedBy(construct: IConstruct): ScopeDefaults[] {
+  const stated = construct.node.scopes.flatMap((scope) => SCOPE_DEFAULTS.get(scope) ?? []).reverse();
+  const withEdition = nearest(construct, (scope) => EDITION.has(scope));
+  return withEdition === undefined ? stated : [...stated, EDITION.get(withEdition)!];
 }
 
 /** Like `Object.assign`, but a field that is `undefined` must not override a default. */

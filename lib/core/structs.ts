@@ -263,7 +263,7 @@ export const STRUCTS = {
     required: ['reason'],
   },
   ExplainedValue: {
-    props: ['path', 'prop', 'value', 'source', 'scope', 'fact'],
+    props: ['path', 'prop', 'value', 'source', 'scope', 'fact', 'edition'],
     required: ['path', 'prop', 'value', 'source'],
   },
   ExposureProps: {
@@ -505,12 +505,12 @@ export const STRUCTS = {
   },
   PatternDefaultsProps: {
     props: [
-      'stage', 'registryMirrors', 'toolsImage', 'imagePull', 'pull', 'labels', 'requiredLabels', 'scheduling', 'resources', 'sizes',
-      'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
+      'edition', 'backup', 'metrics', 'stage', 'registryMirrors', 'toolsImage', 'imagePull', 'pull', 'labels', 'requiredLabels',
+      'scheduling', 'resources', 'sizes', 'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
     ],
     struct: {
-      imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults', sizes: 'Resources{}',
-      security: 'Security', apiServer: 'ApiServer',
+      backup: 'ClusterBackup', imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults',
+      sizes: 'Resources{}', security: 'Security', apiServer: 'ApiServer',
     },
     moved: { pull: 'imagePull' },
   },

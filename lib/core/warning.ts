@@ -29,6 +29,12 @@ export function warnNow(scope: IConstruct, id: WarningId, message: string): void
   }
 }
 
+/** Whether the omission of a setting causes this warning, which it can only in production. */
+export function isRequired(scope: IConstruct, id: WarningId): boolean {
+  const required = Defaults.valueFor<WarningId[]>(scope, 'omissionsInProduction') ?? [];
+  return required.includes(id) && Defaults.valueFor<string>(scope, 'stage') === 'production';
+}
+
 /** Runs a check during the synthesis, when all constructs and patches are known. It reports by `warnNow`. */
 export function atSynthesis(scope: IConstruct, step: () => void): void {
   scope.node.addValidation({
@@ -135,8 +141,7 @@ export class Warnings {
   }
 
   private get isStrict(): boolean {
-    const values = this.construct.node.scopes.flatMap((scope) => Defaults.setOn(scope, STRICT)?.[STRICT] ?? []);
-    return values.pop() === true;
+    return Defaults.valueFor(this.construct, STRICT) === true;
   }
 
   private isAcknowledged(id: WarningId): boolean {

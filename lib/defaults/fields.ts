@@ -1,9 +1,13 @@
 import { Check, PROFILE, STRICT, isRecommended, isRegistry, isRegistryFolder, propsOf, quote } from '../core';
 import { Ordering } from '../app/migration';
+import { BackupStore, ClusterBackup, resolveSchedule } from '../backup';
+import { AppSecret } from '../pod/config';
 import { checkApiServer } from '../pod/network';
 import { PROGRAM_SECURITY, Resources, checkPull, checkResources, checkScheduling, checkSecurity } from '../pod';
 import { StorageClass } from '../pod/storage';
+import { Metrics } from '../workload';
 import { ClusterProfile } from './cluster-profile';
+import { Edition } from './edition';
 import type { PatternDefaultsProps } from './pattern-defaults-props';
 import { Groups, Stage, groupsOfStage } from './stage';
 
@@ -17,11 +21,16 @@ const SECURITY = propsOf('Security').filter((prop) => !['writableRoot', ...PROGR
 /** Without `size`, which refers to the sizes that are defined here. */
 const RESOURCES = propsOf('Resources').filter((prop) => prop !== 'size');
 const KINDS = propsOf('ResourceDefaults');
+/** The fields that all engines support. */
+const BACKUP = ['store', 'passphrase', 'autoRecover', 'resources', ...propsOf('BackupSchedule')];
 const API_SERVER = propsOf('ApiServer');
 
 type CurrentProp = Exclude<keyof PatternDefaultsProps, 'pull'>;
 
 const READERS: { readonly [prop in CurrentProp]: Reader } = {
+  edition: (check, prop, value) => ({ edition: { edition: checked(value, () => check.oneOf(prop, value, Object.values(Edition))) } }),
+  backup: (check, prop, value) => ({ backup: { backup: backup(check, prop, value) } }),
+  metrics: (check, prop, value) => ({ metrics: { metrics: checked(value, () => check.instance(prop, value, Metrics, 'Metrics.prometheus()')) } }),
   cluster: (check, prop, value) => {
     check.instance(prop, value, ClusterProfile, 'a factory such as ClusterProfile.eks() or ClusterProfile.of()');
     return { [PROFILE]: { [PROFILE]: value._resolve(check, prop) } };
@@ -67,6 +76,22 @@ function checkFields<T extends object>(check: Check, prop: string, value: T, nam
 
 function checkNotEmpty(check: Check, prop: string, value: object): void {
   check.that(Object.keys(value).length > 0, `${prop} is empty: name one, or leave it out`);
+}
+
+/** The constructs check the access to the store, which depends on their namespaces. */
+function backup(check: Check, prop: string, value: ClusterBackup): object {
+  const { store, passphrase, autoRecover = false, resources } = check.props(prop, value);
+  return check.all(
+    () => checkFields(check, prop, value, BACKUP),
+    () => {
+      check.instance(`${prop}.store`, store, BackupStore, 'a factory such as BackupStore.s3()');
+      store._objectStore(check, `${prop}.store`);
+    },
+    () => passphrase === undefined || check.instance(`${prop}.passphrase`, passphrase, AppSecret, 'AppSecret.existing()'),
+    () => check.boolean(`${prop}.autoRecover`, autoRecover),
+    () => resources === undefined || checkResources(check, `${prop}.resources`, resources),
+    () => resolveSchedule(check, prop, value),
+  )[0];
 }
 
 function mirrors(check: Check, prop: string, value: { [registry: string]: string }): object {

@@ -1,5 +1,6 @@
 export * from './cluster-profile';
 export * from './cluster-profile-props';
+export * from './edition';
 export * from './explanation';
 export * from './pattern-defaults';
 export * from './pattern-defaults-props';

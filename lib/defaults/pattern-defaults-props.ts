@@ -1,8 +1,11 @@
 import type { Ordering } from '../app/migration';
+import type { ClusterBackup } from '../backup';
 import type { ApiServer } from '../pod/network';
 import type { ImagePull, Resources, Scheduling, Security } from '../pod';
 import type { StorageClass } from '../pod/storage';
+import type { Metrics } from '../workload';
 import type { ClusterProfile } from './cluster-profile';
+import type { Edition } from './edition';
 import type { Stage } from './stage';
 
 /** Default CPU, memory and ephemeral-storage requests and limits, by kind of container. */
@@ -46,6 +49,28 @@ export interface ResourceDefaults {
 
 /** Defaults for all constructs of the library in a scope. The props of a construct take precedence. */
 export interface PatternDefaultsProps {
+  /**
+   * A fixed set of newer defaults, which every new project should have. Props and the defaults of any scope take precedence.
+   *
+   * @default - the defaults of the first release
+   */
+  readonly edition?: Edition;
+
+  /**
+   * Backups to an object store for all databases, brokers and key-value stores, except caches. A construct's own `backup` with the same `store`
+   * overrides single fields, and one with another store all of them. It can't have a `path`, or fields that only some engines support.
+   *
+   * @default - no backups
+   */
+  readonly backup?: ClusterBackup;
+
+  /**
+   * Prometheus scraping and alerts for all databases, brokers and key-value stores, and for the backups of volumes. Apps aren't scraped.
+   *
+   * @default - no metrics
+   */
+  readonly metrics?: Metrics;
+
   /**
    * The environment: development, staging or production. It sets the default number of replicas and members, and whether a single pod has a
    * PodDisruptionBudget.
@@ -153,7 +178,7 @@ export interface PatternDefaultsProps {
    * Whether the ConfigMaps with the library's programs are written to a file of their own for each chart, such as
    * `zz-shop-programs.k8s.yaml`. Apply it with the chart's file. A change restarts no pod.
    *
-   * @default false
+   * @default - false; true with an edition
    */
   readonly separatePrograms?: boolean;
 
@@ -168,7 +193,7 @@ export interface PatternDefaultsProps {
    * Whether warnings are errors: the synthesis fails with all warnings of the scope that aren't acknowledged. A later
    * release can add warnings, and so fail a strict program. Advisory warnings, whose input can work, are only printed.
    *
-   * @default false
+   * @default - false; true with an edition
    */
   readonly strict?: boolean;
 }

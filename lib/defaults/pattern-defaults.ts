@@ -1,5 +1,6 @@
 import { Construct } from 'constructs';
 import { Check, Defaults, STRICT, Slot, quote } from '../core';
+import { EDITIONS, Edition } from './edition';
 import { Explanation } from './explanation';
 import { groupsOf } from './fields';
 import type { PatternDefaultsProps } from './pattern-defaults-props';
@@ -12,6 +13,7 @@ const DEFAULTS = new Slot<PatternDefaults>('pattern-defaults');
  *
  *     const app = new PatternApp();
  *     PatternDefaults.of(app).set({
+ *       edition: Edition.V2027,
  *       registryMirrors: { 'docker.io': 'registry.example.com/docker-hub' },
  *       imagePull: { secrets: ['registry'] },
  *       labels: { team: 'shop' },
@@ -54,7 +56,11 @@ export class PatternDefaults {
         check.that(Defaults.set(this.scope, group, field, value), `PatternDefaults: ${group === field ? field : `${group}.${field}`} is already set for this scope: set it once, or override it in a nested scope`);
       }
     }
-    if (groups.some((group) => STRICT in group)) {
+    const edition = Defaults.setOn(this.scope, 'edition')?.edition as Edition | undefined;
+    if (edition !== undefined) {
+      Defaults.setEdition(this.scope, edition, EDITIONS[edition]);
+    }
+    if (Defaults.valueFor(this.scope, STRICT) !== undefined) {
       WarningReview.request(this.scope);
     }
   }

@@ -37,6 +37,11 @@ export abstract class BuiltInEngine<Props extends { readonly version: Release; r
     return this.props?.version?.version;
   }
 
+  /** Whether its data may be lost, and needs no backup. */
+  public get isCache(): boolean {
+    return false;
+  }
+
   /** The kernel parameters of the members' pods. */
   public get sysctls(): { [name: string]: string } {
     return {};

@@ -27,6 +27,15 @@ const RETRIES = 30;
 const UNLIMITED = '24d';
 /** Without a limit, HAProxy allocates memory for all file descriptors that the container may open. */
 const MAX_CONNECTIONS = 4000;
+/**
+ * With cgroup v2, socket buffers count against the memory limit, and the kernel lets those of a slow reader grow to
+ * several MiB. It doubles this size, which still carries 1 Gbit/s for each connection at a round trip of 1 ms.
+ */
+const SOCKET_BYTES = 128 * 1024;
+/** The loopback interface has no delay to cover, but segments of 64 KiB. */
+const LOOPBACK_BYTES = 64 * 1024;
+const SOCKET_BUFFERS = ['rcvbuf', 'sndbuf']
+  .flatMap((buffer) => [`tune.${buffer}.client ${LOOPBACK_BYTES}`, `tune.${buffer}.server ${SOCKET_BYTES}`]);
 
 /** HAProxy silently ignores tcp-ut for a server whose address family it doesn't know when it reads the line. */
 const FIND_FAMILY = 'case $POD_IP in *:*) export FAMILY=ipv6 ;; *) export FAMILY=ipv4 ;; esac';
@@ -47,9 +56,12 @@ export class ConnectionProxy {
   public readonly container: HelperOptions;
   /** It depends only on the host, so that the order of connections doesn't matter. */
   private readonly address: number[];
+  /** The Services to try in turn. */
+  private readonly upstreams: string[];
 
-  /** `upstreams`: the Services to try in turn. */
-  public constructor(scope: Construct, private readonly target: ProxiedService, private readonly upstreams: string[]) {
+  /** `keepsTemplate`: whether the pod is of a Job that would run again with a newer configuration. */
+  public constructor(scope: Construct, private readonly target: ProxiedService, private readonly keepsTemplate = false) {
+    this.upstreams = target.withoutAffinity ? [target.service, target.withoutAffinity()] : [target.service];
     this.address = [127, ...createHash('sha256').update(target.host).digest().subarray(0, 3).map((n) => 1 + n % 254)];
     const name = `proxy-${target.service}`.slice(0, MAX_NAME_LENGTH).replace(/-+$/, '');
     // with -W, process 1 handles both SIGTERM and the image's stop signal
@@ -93,6 +105,7 @@ export class ConnectionProxy {
     return [
       ...section('global', [
         'nbthread 1', `maxconn ${MAX_CONNECTIONS}`, 'hard-stop-after 1s', 'log stdout format iso daemon',
+        ...this.keepsTemplate ? [] : SOCKET_BUFFERS,
       ]),
       // it follows a Service that is recreated, and keeps the address if the DNS server is on the lost node
       ...section('resolvers cluster', [

@@ -67,6 +67,6 @@ export function connectStores(cluster: Cluster, workload: { pod: PodTemplate; co
   if (stores.length > 0) {
     const sources = [{ configMap: { name: configName(cluster) } }, ...stores.flatMap((store) => store.sources)];
     workload.pod.addVolume({ name: 'backup', projected: { sources, defaultMode: 0o440 } }, { volume: 'backup', path: BACKUP_PATH, readOnly: true });
-    stores.flatMap(({ connections }) => connections).forEach((connection) => workload.connectTo(connection));
+    stores.flatMap(({ connections }) => connections).forEach((connection) => workload.connectTo(connection._ofStore));
   }
 }

@@ -27,6 +27,8 @@ export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clien
   readonly poolsTransactions?: boolean;
   /** Whether it refers clients to single members. */
   readonly refersToMembers?: boolean;
+  /** See `BindingContent`. */
+  readonly failsOver?: boolean;
   /** See `ProxiedService`. */
   readonly withoutAffinity?: () => string;
   /** The `sslmode` of PostgreSQL for clients that can't verify the server. */
@@ -99,6 +101,8 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
   return {
     name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode,
     servedPort: ports[0],
+    // the protocols of brokers have heartbeats
+    failsOver: cluster.members > 1 && labels.all['app.kubernetes.io/component'] !== 'broker',
   };
 }
 
@@ -125,6 +129,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
       legacyFolder,
       server: scope,
       proxied: server.refersToMembers ? undefined : proxied,
+      failsOver: server.failsOver,
       uriTemplate: uri && fillPlaceholders(uri, { host, port: String(port), ...databaseOf(login!, uri) }),
       isPooled: server.isPooler,
       keyPrefixes: login?.keyPrefixes,

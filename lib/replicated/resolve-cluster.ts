@@ -12,6 +12,7 @@ import {
 import { checkBackupSupport } from './backup-check';
 import type { Cluster } from './cluster';
 import type { ClusterKind, LoginProps } from './cluster-kind';
+import { warnOfOmissions, withDataDefaults } from './data-defaults';
 import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
 import { withEphemeralStorage } from './ephemeral-storage';
@@ -37,9 +38,13 @@ export function resolveCluster(
   scope: Construct, id: string, given: Props, kind: ClusterKind, isSubclass: boolean,
 ): Cluster {
   const check = new Check(scope);
-  const props = check.constructProps(given, kind.struct, isSubclass);
+  const own = check.constructProps(given, kind.struct, isSubclass);
+  const wanted = withDataDefaults(scope, own);
+  const binding = attempt(() => bindEngine(scope, wanted, kind, resolveSettings(scope, id, wanted, kind)));
+  // a custom engine may lack backups or metrics, which is an error only for its own props
+  const supported = binding.ifValid?.spec;
+  const props = { ...own, ...supported?.backup && { backup: wanted.backup }, ...supported?.metrics && { metrics: wanted.metrics } };
   const { engine, metrics, metadata = {}, systemCredentials } = props;
-  const binding = attempt(() => bindEngine(scope, props, kind, resolveSettings(scope, id, props, kind)));
   const tools = toolsOf(binding.ifValid?.spec.tools ?? pythonOf(scope));
   const toolResources = (prop: 'controllerResources' | 'credentialsResources', container: ContainerKind) =>
     resolveResources(scope, props[prop], container, { prop, minMemory: MIN_TOOL_MEMORY, neededMemory: tools.memory });
@@ -58,6 +63,7 @@ export function resolveCluster(
     isSystemSecretGenerated: systemCredentials?.secretName === undefined,
     tools,
     ...bound,
+    backup: props.backup && bound.backup,
   };
   systemCredentials?._checkKeys(scope, 'systemCredentials', cluster.systemPasswords);
   const zones = zonesOf(scope, scheduling.zones);
@@ -69,6 +75,7 @@ export function resolveCluster(
     () => checkBackupSupport(check, cluster),
   );
   warnAboutSingleMember(check, props);
+  warnOfOmissions(scope, props, cluster.members);
   return { ...complete, pooler };
 }
 

@@ -11,7 +11,7 @@ import {
 import { TOKEN_PATH, tokenSources } from './api-token';
 import { markReloadable } from './reloadable';
 import { emitRights } from './service-account';
-import { MIGRATION_PYTHON, pythonOf } from './tools-image';
+import { fixedPythonImage, pythonOf } from './tools-image';
 
 /** How the API server and the NetworkPolicies of other namespaces know the pods of a workload. */
 export interface PodIdentity {
@@ -83,7 +83,7 @@ export class BindingCompletion extends Construct {
       name: `bind-${folder}`,
       role: 'first',
       sharesAll: false,
-      image: pythonOf(scope, keepsTemplate ? MIGRATION_PYTHON : undefined).image,
+      image: keepsTemplate ? fixedPythonImage(scope) : pythonOf(scope).image,
       command: ['python3', `${TOOLS_PATH}/complete_binding.py`, `${TOOLS_PATH}/binding.json`],
       mounts,
       resources: resolveResources(scope, undefined, TOOL, { prop: `resources of bind-${folder}` }),

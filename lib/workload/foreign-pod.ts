@@ -1,5 +1,6 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
+import { containersOf } from '../analysis/objects';
 import { Check, Defaults, mirrored, tidy } from '../core';
 import {
   ConnectionProxy, DEFAULT_USER, HelperOptions, ImagePull, Mount, PULL, USER_IDS, UserIds, checkContainer, escapeVariable, renderContainer,
@@ -9,6 +10,7 @@ import { INSTANCE_LABEL } from '../pod/network';
 import type { PodIdentity } from './binding-completion';
 import type { BoundPod } from './connector';
 import type { GatedPod } from './workload';
+import type { TakenAddresses } from './proxy-choice';
 
 /** A pod template in a manifest. */
 interface Template {
@@ -46,6 +48,14 @@ export class ForeignPod implements BoundPod, GatedPod {
   public get identity(): PodIdentity {
     const { metadata, spec } = templateOf(this.read())!;
     return { serviceAccount: spec.serviceAccountName || 'default', instance: metadata?.labels?.[INSTANCE_LABEL] };
+  }
+
+  public get takenAddresses(): TakenAddresses {
+    const { spec } = templateOf(this.read())!;
+    return {
+      ports: containersOf(spec).flatMap(({ ports }) => ports ?? []).map(({ containerPort }) => containerPort),
+      hosts: (spec.hostAliases ?? []).flatMap(({ hostnames }: k8s.HostAlias) => hostnames ?? []),
+    };
   }
 
   public checkEnv(variables: k8s.EnvVar[]): void {

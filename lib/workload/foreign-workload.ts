@@ -82,7 +82,9 @@ export class ForeignWorkload extends Construct implements IWorkload {
     const { name } = object;
     const labels = new Labels(this, { instance: name, component: 'connections', selector });
     Names.of(this).select(object, selector);
-    this.connector = new Connector(object, this, pod, { name, policyName: `${name}-connections`, labels });
+    const longRunning = ROLLED.includes(object.kind) ? pod.takenAddresses : undefined;
+    const client = { name, policyName: `${name}-connections`, labels, longRunning, isImmutable: ['Job', 'Pod'].includes(object.kind) };
+    this.connector = new Connector(object, this, pod, client);
     this.networkPolicy = this.connector.networkPolicy;
     setOrdered(this, { object, pod });
     this.pods = Peer._isolated(selector, Chart.of(this).namespace, this.networkPolicy);

@@ -11,6 +11,7 @@ export * from './connector';
 export * from './cron-schedule';
 export * from './cron-syntax';
 export * from './dashboard';
+export * from './data-metrics';
 export * from './disruption-budget';
 export * from './scaling/event-scaling';
 export * from './expansion-controller';

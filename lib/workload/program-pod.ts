@@ -6,6 +6,7 @@ import { sizeQuantity } from '../core';
 import { ContainerOptions, ContainerPort, HelperOptions, HostSpread, PodOptions, PodTemplate } from '../pod';
 import type { ResolvedAccount } from './account';
 import { callsApiServer } from './exemptions';
+import type { TakenAddresses } from './proxy-choice';
 import { Permission, emitRights, emitServiceAccount } from './service-account';
 
 /** The default size of `/tmp`. A pod that writes more is evicted. */
@@ -36,6 +37,8 @@ export interface ProgramPodProps {
   readonly podAnnotations?: { [key: string]: string };
   /** Whether the selector is that of an existing workload. */
   readonly isAdopted?: boolean;
+  /** Set for the user's programs that aren't jobs. */
+  readonly longRunning?: TakenAddresses;
   /** The ports whose numbers are props. NetworkPolicies also refer to them by name. */
   readonly changeablePorts?: ContainerPort[];
 }

@@ -1,30 +1,44 @@
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { atSynthesis, warnNow } from '../core';
+import { Defaults, atSynthesis, warnNow } from '../core';
 import { fieldsOf } from '../core/manifest';
 import type { NetworkPolicy } from '../pod/network';
 
 /** The identities whose pods exchange their token themselves, with the hosts that accept it and those that issue it. */
 const TOKEN_SERVICES = [
   {
-    annotation: 'eks.amazonaws.com/role-arn', example: 'sts.<region>.amazonaws.com',
+    annotation: 'eks.amazonaws.com/role-arn', example: 'sts.<region>.amazonaws.com', issuersFor: stsHostsFor,
     accepts: /\.amazonaws\.com(\.cn)?$/, issues: /(^|\.)sts[.-]|^\*\.([a-z-]+\d\.)?amazonaws\./,
   },
   {
-    annotation: 'azure.workload.identity/client-id', example: 'login.microsoftonline.com',
+    annotation: 'azure.workload.identity/client-id', example: 'login.microsoftonline.com', issuersFor: () => ['login.microsoftonline.com'],
     accepts: /\.(windows|azure)\.net$/, issues: /\.microsoft(online)?\./,
   },
 ];
-const HTTPS_PORT = 443;
+export const HTTPS_PORT = 443;
+
+/** Returns the token services that pods get by default together with a host. `annotations`: those of their ServiceAccount. */
+export function tokenHostsFor(scope: Construct, annotations: object, host: string): string[] {
+  const service = TOKEN_SERVICES.find(({ annotation, accepts }) => annotation in annotations && accepts.test(host));
+  const hosts = service && Defaults.valueFor(scope, 'tokenService') ? service.issuersFor(host) : [];
+  hosts.forEach((issuer) => Defaults.noteUse(scope, 'tokenService', 'egress for credentials', issuer));
+  return hosts;
+}
+
+/** The regional endpoint, and the global one of older SDKs. @see https://docs.aws.amazon.com/sdkref/latest/guide/feature-sts-regionalized-endpoints.html */
+function stsHostsFor(host: string): string[] {
+  const [, region, china] = /\.([a-z]{2}(?:-[a-z]+)+-\d)\.(?:\w+\.)?amazonaws\.com(\.cn)?$/.exec(host) ?? [];
+  return region === undefined ? [] : [`sts.${region}.amazonaws.com${china ?? ''}`, ...china ? [] : ['sts.amazonaws.com']];
+}
 
 /**
- * At synthesis, warns of pods that reach a cloud's service by name, but not the host that issues their credentials.
- * `annotations`: those of their ServiceAccount.
+ * At synthesis, warns of pods that don't reach the host that issues their credentials. Without the default
+ * `tokenService`, it warns only if they reach a cloud's service by name. `annotations`: those of their ServiceAccount.
  */
 export function checkTokenService(scope: Construct, annotations: object, policy: NetworkPolicy, hostNames: string[]): void {
   for (const { accepts, issues, example } of TOKEN_SERVICES.filter(({ annotation }) => annotation in annotations)) {
     atSynthesis(scope, () => {
-      const host = hostNames.find((name) => accepts.test(name));
+      const host = hostNames.find((name) => accepts.test(name)) ?? (Defaults.valueFor(scope, 'tokenService') ? 'its cloud' : undefined);
       if (host !== undefined && !hostNames.some((name) => issues.test(name)) && !allowsHttpsByAddress(policy)) {
         warnNow(scope, 'undeclared-connection',
           `its account gets no credentials for ${host}, because the policy blocks the token service: `

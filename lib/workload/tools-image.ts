@@ -35,10 +35,16 @@ export const PYTHON: Required<ToolsImage> = {
 };
 
 /** Part of the pod template of each `Migration`: a change would run all of them again, so it is fixed within a major version. */
-export const MIGRATION_PYTHON = 'docker.io/library/python:3.13.9-alpine3.22';
+const MIGRATION_PYTHON = 'docker.io/library/python:3.13.9-alpine3.22';
 
 /** Returns the Python image of a construct: `toolsImage` of `PatternDefaults`, or else `image`. */
 export function pythonOf(scope: Construct, image = PYTHON.image): Required<ToolsImage> {
   const { toolsImage = image } = Defaults.of(scope).each<{ toolsImage?: string }>('toolsImage');
   return { ...PYTHON, image: toolsImage };
+}
+
+/** Returns the Python image of a Job that would run again with another one. */
+export function fixedPythonImage(scope: Construct): string {
+  Defaults.noteUse(scope, Defaults.valueFor(scope, 'toolsImage') === undefined ? 'jobToolsImage' : 'toolsImage', 'toolsImage');
+  return pythonOf(scope, Defaults.valueFor<string>(scope, 'jobToolsImage') ?? MIGRATION_PYTHON).image;
 }

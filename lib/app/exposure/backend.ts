@@ -6,6 +6,7 @@ import { emit, fieldsOf, isInTree } from '../../core/manifest';
 import { Peer, meshProtocol } from '../../pod/network';
 import { AppProtocol, usesTls } from '../../pod';
 import { Annotations } from './annotations';
+import { Cloud, Draining, useDraining } from './cloud-rollout';
 import type { Exposed } from './exposed';
 import { HealthCheck, healthCheckOf } from './health-check';
 import { backendPort, serviceName } from './service';
@@ -90,6 +91,11 @@ export class Backend {
       this.app.networkPolicy.allowFrom(this.peer, [health.port]);
     }
     return health;
+  }
+
+  /** Adapts the shutdown of the pods to the load balancer of a cloud. */
+  public useDraining(cloud: Cloud): Draining | undefined {
+    return useDraining(this.scope, this.app.networkPolicy, cloud);
   }
 
   /** Applies settings to the app's Service. If they conflict with its `appProtocol` or with another exposure, this one gets a Service of its own. */

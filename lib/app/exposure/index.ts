@@ -1,4 +1,5 @@
 export * from './backend-tls';
+export * from './cloud-rollout';
 export * from './controller-options';
 export * from './expose';
 export * from './exposed';

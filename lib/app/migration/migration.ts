@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { RunOnceProps, createJob, resolveJob, warnOfKeepFor } from '..';
 import { Check, Defaults, checkScope, quote, warn } from '../../core';
 import type { ConnectOptions, IConnectable, NetworkPolicy } from '../../pod/network';
-import { IWorkload, JobWorkload, MIGRATION_PYTHON, orderedOf, pythonOf } from '../../workload';
+import { IWorkload, JobWorkload, fixedPythonImage, orderedOf } from '../../workload';
 import type { OrderedMigration, OrderingStrategy, RelatedWorkload } from './ordering-strategy';
 import { Ordering } from './ordering';
 import { warnOfOtherVersion } from './other-version';
@@ -68,7 +68,7 @@ export class Migration extends Construct implements IWorkload {
   public constructor(scope: Construct, id: string, given: MigrationProps) {
     super(checkScope(scope, id), id);
     const check = new Check(this);
-    const { before = [], after = [], ordering: own, toolsImage = pythonOf(this, MIGRATION_PYTHON).image, ...run } =
+    const { before = [], after = [], ordering: own, toolsImage = fixedPythonImage(this), ...run } =
       check.constructProps(given, 'MigrationProps', new.target !== Migration);
     const { ordering } = Defaults.of(this).resolve('', { ordering: own }, { ordering: Ordering.gate() }, 'ordering');
     const [job, successors, predecessors] = check.all(

@@ -5,7 +5,7 @@ import {
   checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
 } from '..';
 import { checkClientStores } from '../../backup';
-import { Check } from '../../core';
+import { Check, isRequired } from '../../core';
 import { HelperContainer, Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
 import { entryPoints } from '../../pod/config';
@@ -114,6 +114,8 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
 
   protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     this.check(new Check(scope), cluster);
+    new Check(scope).should(this.props.tcpKeepalive !== undefined || !isRequired(scope, 'missing-tcp-keepalive'), 'missing-tcp-keepalive',
+      'a client on a lost node keeps its locks for two hours: add tcpKeepalive: true to the engine, or false if a policy rejects sysctls');
     const passwords = cluster.passwords([...SYSTEM_USERS]);
     const { options: { image }, user } = this.image;
     const marker = `${cluster.name}-founded`;

@@ -84,6 +84,10 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
     return [Durability.BEST_EFFORT];
   }
 
+  public override get isCache(): boolean {
+    return this.props?.purpose === ValkeyPurpose.CACHE;
+  }
+
   protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     const settings = this.check(new Check(scope), cluster);
     const { options: { image }, user } = this.image;
@@ -139,7 +143,7 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
   private check(check: Check, cluster: ClusterFacts): Settings {
     const props = check.props(FACTORY, this.props, 'ValkeyEngineProps');
     const { version, purpose, image, tls, parameters = {}, failoverAfter = FAILOVER_AFTER } = props;
-    const [isCache, hasTls] = [purpose === ValkeyPurpose.CACHE, tls !== undefined];
+    const [isCache, hasTls] = [this.isCache, tls !== undefined];
     const [failoverSeconds] = check.all(
       () => check.seconds('failoverAfter', failoverAfter),
       () => {

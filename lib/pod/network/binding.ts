@@ -33,6 +33,8 @@ export interface BindingContent {
   readonly mountedCa?: string;
   /** The Service, if all connections of a client go through it. Not an entry. */
   readonly proxied?: ProxiedService;
+  /** Whether it is a database or a store with several members, whose clients hang after a lost node. Not an entry. */
+  readonly failsOver?: boolean;
   /** The engine's URI with `{username}` and `{password}`, for a Secret that lacks it. */
   readonly uriTemplate?: string;
   /** The construct in another namespace, from which the pods fetch the other entries when they start. */

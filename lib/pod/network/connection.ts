@@ -186,6 +186,15 @@ export class Connection implements IConnectable {
   }
 
   /**
+   * The same connection, as one to a backup store.
+   *
+   * @internal
+   */
+  public get _ofStore(): Connection {
+    return new Connection({ ...this.target, reach: (check, client) => ({ ...this._resolve(check, client), isStore: true }) });
+  }
+
+  /**
    * Checks the connection for a client, and returns its peer, ports and binding.
    *
    * @internal
@@ -223,7 +232,7 @@ export interface ConnectOptions {
    * Whether the pods connect through an HAProxy sidecar, which closes the connections to a lost node (TCP keepalive and user timeout). Most
    * drivers would hang for 15 minutes or longer. It is for the databases, stores and brokers of this library, and changes no binding entry.
    *
-   * @default false
+   * @default - false; with an edition, true from a long-running workload to a database or a store with several members
    */
   readonly proxy?: boolean;
 }

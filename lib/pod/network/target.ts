@@ -43,6 +43,8 @@ export interface ResolvedTarget {
   readonly targetSide?: TargetPolicy;
   /** The content of the binding, if there is one. */
   readonly facts?: BindingContent;
+  /** Whether it is a backup store, or the token service for one. */
+  readonly isStore?: boolean;
 }
 
 /** A destination whose addresses aren't known. */

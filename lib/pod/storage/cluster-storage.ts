@@ -61,3 +61,8 @@ export function installedDriver(construct: IConstruct, what: string, candidates:
   }
   return driver!;
 }
+
+/** Whether the cluster has the block storage of a cloud, which keeps a pod in the zone of its volume. */
+export function hasZonalDisks(construct: IConstruct): boolean {
+  return CLUSTER_STORAGE.of(construct).drivers?.some((driver) => /^(ebs|pd|disk)\.csi\./.test(driver)) ?? false;
+}

@@ -2,6 +2,7 @@ export * from './aws-ebs';
 export * from './azure-disk';
 export * from './cluster-storage';
 export * from './gce-pd';
+export * from './needs-backup';
 export * from './persistent-folder';
 export * from './preset';
 export * from './snapshot-source';

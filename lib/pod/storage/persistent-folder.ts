@@ -1,10 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
-import { Check, Labels, checkScope, quote, sizeQuantity } from '../../core';
+import { Check, Labels, atSynthesis, checkScope, quote, sizeQuantity, warnNow } from '../../core';
 import { Kube, NOT_DELETED, emit, isInTree } from '../../core/manifest';
 import { SnapshotSource, checkSnapshotSource, fromSnapshot } from './snapshot-source';
 import { StorageClass } from './storage-class';
+import { needsBackup } from './needs-backup';
 
 /** The access mode of a volume. @see https://kubernetes.io/docs/concepts/storage/persistent-volumes/#access-modes */
 export enum AccessMode {
@@ -96,6 +97,13 @@ export class PersistentFolder extends Construct {
   /** The PersistentVolumeClaim. */
   public readonly claim: ApiObject;
 
+  /**
+   * Whether it has a `FolderBackup`.
+   *
+   * @internal
+   */
+  public _hasBackup = false;
+
   private readonly users: Construct[] = [];
 
   public constructor(scope: Construct, id: string, given: PersistentFolderProps) {
@@ -131,6 +139,9 @@ export class PersistentFolder extends Construct {
       },
     });
     this.node.defaultChild = this.claim;
+    atSynthesis(this, () => this._hasBackup || !needsBackup(this) || warnNow(this, 'missing-backup',
+      `it has no backup: add new FolderBackup(chart, '${name}-backup', `
+      + '{ folder, backup: { store: BackupStore.snapshots(), metrics: Metrics.prometheus() } })'));
   }
 
   /**

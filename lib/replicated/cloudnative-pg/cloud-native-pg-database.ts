@@ -174,7 +174,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
     const jobs = new OperatorPods(this, 'Jobs', `${name}-instances-and-jobs`, labels, identityOf(settings));
     jobs.allowTo(primary, [PORT]);
     const stores = storesOf(settings);
-    [...stores.flatMap(({ connections }) => connections), ...redirectingHosts(this, stores)].forEach((one) => jobs.reach(one));
+    [...stores.flatMap(({ connections }) => connections), ...redirectingHosts(this, stores)].forEach((one) => jobs.reach(one._ofStore));
     return jobs;
   }
 
@@ -185,6 +185,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
       name, product: PRODUCT, service, ports: [PORT], labels, networkPolicy, isPooler, withoutUri: isPooler, clientJdbc, clientEntries,
       // the operator's servers always offer TLS
       sslmode: 'require',
+      failsOver: settings.members > 1,
       poolsTransactions: isPooler && settings.props.pooler?.poolMode === PoolMode.TRANSACTION,
     };
     return new DatabaseConnections(this, settings, (login, legacyFolder) => loginConnection(this, server, login, legacyFolder));

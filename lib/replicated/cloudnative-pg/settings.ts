@@ -10,6 +10,7 @@ import { CNPG, PRODUCT, SCRATCH } from './cloudnative-pg';
 import type { CloudNativePgDatabaseProps } from './props';
 import { Roles, resolveRoles } from './roles';
 import { Server, resolveServer } from './server';
+import { warnOfOmissions, withDataDefaults } from '../data-defaults';
 
 /** The checked props with all defaults applied. */
 export interface Settings extends SettingsWithLogins, Roles {
@@ -35,7 +36,7 @@ export function resolveOperatorSettings(
   scope: Construct, id: string, given: CloudNativePgDatabaseProps, isSubclass: boolean,
 ): Settings {
   const check = new Check(scope);
-  const props = check.constructProps(given, 'CloudNativePgDatabaseProps', isSubclass);
+  const props = withDataDefaults(scope, check.constructProps(given, 'CloudNativePgDatabaseProps', isSubclass));
   const { metrics, metadata = {}, operatorPods = OPERATOR_PODS } = props;
   const [cluster, scheduling, imagePull, security] = check.all(
     () => resolveCluster(scope, id, props),
@@ -67,6 +68,7 @@ export function resolveOperatorSettings(
       `the label ${label} is reserved for CloudNativePG: rename it in metadata.labels or PatternDefaults`)),
   );
   warnAboutSingleMember(check, props);
+  warnOfOmissions(scope, props, cluster.members);
   return { ...cluster, props, operatorPods, scheduling, imagePull, metadata, security };
 }
 

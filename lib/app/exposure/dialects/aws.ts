@@ -1,6 +1,7 @@
 import { Check, quote } from '../../../core';
 import { AppProtocol } from '../../../pod';
 import type { Backend } from '../backend';
+import { useReadinessGate } from '../cloud-rollout';
 import type { AwsAlbOptions } from '../controller-options';
 import { LOAD_BALANCER_CONTROLLER, LoadBalancerController } from '../load-balancer-controller';
 import { PlainHttp } from '../plain-http';
@@ -99,6 +100,7 @@ function addTargetGroup({ backend, annotations }: IngressRequest): void {
   if (annotations.all[`${PREFIX}/target-type`] !== 'ip') {
     return;
   }
+  adaptRollout(backend);
   if (!annotations.has(...['healthcheck-path', 'healthcheck-port', 'success-codes'].map((key) => `${PREFIX}/${key}`))) {
     const { path, port, protocol, codes } = healthCheck(backend, annotations.all[`${PREFIX}/backend-protocol-version`]);
     add('healthcheck-path', path);
@@ -110,6 +112,11 @@ function addTargetGroup({ backend, annotations }: IngressRequest): void {
   if (!annotations.all[attributes]?.includes('stickiness.')) {
     annotations.addItems(attributes, stickiness(backend)?.map(({ key, value }) => `${key}=${value}`) ?? []);
   }
+}
+
+function adaptRollout(backend: Backend): void {
+  backend.useDraining('aws');
+  useReadinessGate(backend.scope);
 }
 
 function addListeners({ backend: { check, isH2c }, annotations, tls, plainHttp }: IngressRequest): void {
@@ -190,6 +197,7 @@ export const AWS_GATEWAY: GatewayDialect = {
     if (!isHttp) {
       warnOfAffinity(backend, NAME);
     }
+    adaptRollout(backend);
     const defaultConfiguration = { targetType: 'ip', ...isHttp ? httpTargetGroup(backend, kind === 'GRPCRoute' ? 'GRPC' : protocolVersion(backend)) : {} };
     backend.configure({
       reader: 'gateway.k8s.aws',

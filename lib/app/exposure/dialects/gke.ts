@@ -50,6 +50,7 @@ function configureService({ backend, timeoutSeconds }: IngressRequest): void {
   const protocols = backend.hasTls ? JSON.stringify({ [backend.portName ?? '']: 'HTTPS' }) : undefined;
   const spec = {
     timeoutSec: timeoutOf(backend, timeoutSeconds),
+    connectionDraining: connectionDraining(backend),
     healthCheck: health && { type: health.protocol, requestPath: health.path, port: health.isServingPort ? undefined : health.port },
     sessionAffinity: stickySeconds && { affinityType: 'GENERATED_COOKIE', affinityCookieTtlSec: stickySeconds },
   };
@@ -112,6 +113,12 @@ function certificate({ backend, annotations, tls, host, ingressClass }: IngressR
   return { tls: [] };
 }
 
+/** @see https://cloud.google.com/kubernetes-engine/docs/troubleshooting/load-balancing */
+function connectionDraining(backend: Backend): object | undefined {
+  const draining = backend.useDraining('gke');
+  return draining && { drainingTimeoutSec: draining.timeoutSeconds };
+}
+
 /** The default of 30 seconds also ends WebSockets that are in use. */
 function timeoutOf({ appProtocol }: Backend, given: number | undefined): number | undefined {
   return given ?? (appProtocol === AppProtocol.WS || appProtocol === AppProtocol.WSS ? MAX_TIMEOUT_SECONDS : undefined);
@@ -129,6 +136,7 @@ export const GKE_GATEWAY: GatewayDialect = {
       HealthCheckPolicy: { config: healthCheckConfig(backend) },
       GCPBackendPolicy: {
         timeoutSec: timeoutOf(backend, timeoutSeconds),
+        connectionDraining: connectionDraining(backend),
         sessionAffinity: stickySeconds && { type: 'GENERATED_COOKIE', cookieTtlSec: stickySeconds },
       },
     };

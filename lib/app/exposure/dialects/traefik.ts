@@ -1,5 +1,5 @@
 import { Chart } from 'cdk8s';
-import { Check, quote } from '../../../core';
+import { Check, Defaults, quote } from '../../../core';
 import { AppProtocol } from '../../../pod';
 import type { Annotations } from '../annotations';
 import type { Backend } from '../backend';
@@ -33,7 +33,8 @@ export class TraefikDialect implements IngressDialect {
       `expose: controller.httpsEntryPoint must be a name such as 'websecure', got ${quote(httpsEntryPoint)}`);
   }
 
-  public apply(request: IngressRequest): IngressChanges {
+  public apply(given: IngressRequest): IngressChanges {
+    const request = { ...given, plainHttp: given.plainHttp ?? defaultRedirect(given) };
     const { backend, annotations, plainHttp, stripPrefix, maxBodyKibibytes, path, host, tls } = request;
     const middleware = (prop: string, suffix: string, spec: object) => [this.emit(backend, prop, 'Middleware', `${backend.name}-${suffix}`, spec)];
     this.denyPlainHttp(request);
@@ -58,7 +59,7 @@ export class TraefikDialect implements IngressDialect {
   /** Selects the entry point. `router.tls` would discard the entry point's certificate resolver and TLS options. */
   private denyPlainHttp({ backend, annotations, tls, plainHttp }: IngressRequest): void {
     const { httpsEntryPoint = 'websecure' } = this.options;
-    const isTlsOnly = Object.keys(annotations.all).some((key) => key.startsWith(`${PREFIX}/router.tls`));
+    const isTlsOnly = hasRouterTls(annotations);
     if (plainHttp === PlainHttp.DENY) {
       annotations.addFor('plainHttp', ENTRY_POINTS, httpsEntryPoint);
     } else if (plainHttp !== undefined) {
@@ -122,6 +123,20 @@ export class TraefikDialect implements IngressDialect {
     backend.emit('traefik.io/v1alpha1', kind, name, spec);
     return `${this.options.safeNaming ? `${namespace}_${name}` : `${namespace}-${name}`.replace(/-+/g, '-')}@kubernetescrd`;
   }
+}
+
+function hasRouterTls(annotations: Annotations): boolean {
+  return Object.keys(annotations.all).some((key) => key.startsWith(`${PREFIX}/router.tls`));
+}
+
+/** The user's annotations may already decide about plain HTTP, and a Middleware needs a namespace. */
+function defaultRedirect({ backend: { scope }, annotations, tls }: IngressRequest): PlainHttp | undefined {
+  const isDecided = tls === 'none' || hasRouterTls(annotations) || annotations.has(ENTRY_POINTS, MIDDLEWARES, EDIT_IN_PLACE);
+  if (isDecided || Chart.of(scope).namespace === undefined || !Defaults.valueFor(scope, 'redirectToHttps')) {
+    return undefined;
+  }
+  Defaults.noteUse(scope, 'redirectToHttps', 'expose.plainHttp', PlainHttp.REDIRECT);
+  return PlainHttp.REDIRECT;
 }
 
 /** @see https://doc.traefik.io/traefik/reference/routing-configuration/kubernetes/gateway-api/ */

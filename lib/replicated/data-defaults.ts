@@ -1,0 +1,60 @@
+import type { Construct } from 'constructs';
+import { isDeepStrictEqual } from 'util';
+import type { ClusterBackup } from '../backup';
+import { Defaults, isRequired, warn } from '../core';
+import { BuiltInEngine, Engine } from '../engines';
+import type { Scheduling } from '../pod';
+import { hasZonalDisks, needsBackup } from '../pod/storage';
+import { Metrics, dataMetrics, warnOfMissingMetrics } from '../workload';
+
+/** The props of a database, a broker or a store that protect its data. */
+interface DataProps {
+  readonly engine: Engine;
+  readonly storage?: object;
+  readonly backup?: ClusterBackup;
+  readonly metrics?: Metrics;
+  readonly scheduling?: Scheduling;
+}
+
+const BACKUP_EXAMPLE = 'backup: { store: BackupStore.s3({ bucket: \'backups\', region: \'eu-central-1\', '
+  + 'credentials: AppSecret.existing(\'backups\', [\'access-key-id\', \'secret-access-key\']) }) }';
+
+/** Returns the props with `backup` and `metrics` of `PatternDefaults`. */
+export function withDataDefaults<T extends DataProps>(scope: Construct, props: T): T {
+  return { ...props, metrics: dataMetrics(scope, props.metrics), backup: backupOf(scope, props) };
+}
+
+/** Warns of the settings that data lacks. `props` have the defaults that the engine supports. */
+export function warnOfOmissions(scope: Construct, props: DataProps, members: number): void {
+  if (isCache(props)) {
+    return;
+  }
+  if (props.backup === undefined && needsBackup(scope)) {
+    const condition = props.engine instanceof BuiltInEngine ? '' : 'if its engine supports backups, ';
+    warn(scope, 'missing-backup', 'it has no backup, and replication copies a wrong deletion too: '
+      + `${condition}add ${BACKUP_EXAMPLE} here or in PatternDefaults`);
+  }
+  warnOfMissingMetrics(scope, props.metrics, 'here');
+  const zoneSpread = props.scheduling?.zoneSpread ?? Defaults.of(scope).each<Scheduling>('scheduling').zoneSpread;
+  if (members > 1 && zoneSpread === undefined && isRequired(scope, 'missing-zone-spread') && hasZonalDisks(scope)) {
+    warn(scope, 'missing-zone-spread',
+      'a majority of its members can start in one zone, where their disks keep them: '
+      + 'add scheduling: { zoneSpread: ZoneSpread.REQUIRED }, or PREFERRED if running members already share a zone');
+  }
+}
+
+function backupOf(scope: Construct, props: DataProps): ClusterBackup | undefined {
+  const [own, inherited] = [props.backup, Defaults.valueFor<ClusterBackup>(scope, 'backup')];
+  if (!inherited || isCache(props) || (own !== undefined && !isDeepStrictEqual(own?.store, inherited.store))) {
+    return own;
+  }
+  const stated = Object.fromEntries(Object.entries(own ?? {}).filter(([, value]) => value !== undefined));
+  const shown = { ...inherited, store: inherited.store.type, passphrase: inherited.passphrase?.name };
+  Object.entries(shown).filter(([field, value]) => value !== undefined && !(field in stated))
+    .forEach(([field, value]) => Defaults.noteUse(scope, 'backup', `backup.${field}`, value));
+  return { ...inherited, ...stated };
+}
+
+function isCache({ engine, storage }: DataProps): boolean {
+  return storage === undefined || (engine instanceof BuiltInEngine && engine.isCache);
+}

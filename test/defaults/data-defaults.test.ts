@@ -1,0 +1,127 @@
+import { Chart, Size } from 'cdk8s';
+import {
+  Account, AppSecret, BackupStore, CloudNativePgDatabase, ClusterProfile, Connection, DatabaseEngine, Edition,
+  FolderBackup, Metrics, MysqlVersion, PatternApp, PatternDefaults, PatternDefaultsProps, PersistentFolder, Stage,
+  ValkeyPurpose, ZoneSpread,
+} from '../../lib';
+import {
+  aBroker, aChart, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, mysql, objectsOf, postgresql, rabbitmq, valkey,
+  warningsOf,
+} from '../given';
+
+type Build = (chart: Chart, props?: any) => unknown;
+
+const keys = AppSecret.existing('backups', ['access-key-id', 'secret-access-key', 'passphrase']);
+const storeWith = (props = {}) => BackupStore.s3({ bucket: 'acme', region: 'eu-west-1', credentials: keys, ...props });
+const [store, metrics, size] = [storeWith(), Metrics.prometheus(), Size.gibibytes(10)];
+const PROTECTED = { backup: { store }, metrics };
+const SNAPSHOTS = { store: BackupStore.snapshots() };
+const decided = DatabaseEngine.mysql({ version: MysqlVersion.V9_7, tcpKeepalive: false });
+
+const CLUSTERS: [string, Build][] = [
+  ['PostgreSQL', aDatabase],
+  ['MySQL', (chart, props) => aDatabase(chart, { engine: decided, ...props })],
+  ['Valkey', aKeyValueStore],
+  ['RabbitMQ', (chart, props) => aBroker(chart, undefined, { engine: rabbitmq(), ...props })],
+  ['CloudNativePG', (chart, props) =>
+    new CloudNativePgDatabase(chart, 'orders', { engine: postgresql(), storage: { size }, ...props })],
+];
+const aCache: Build = (chart) => aKeyValueStore(chart, { engine: valkey({ purpose: ValkeyPurpose.CACHE }) });
+const aFolder = (chart: Chart) => new PersistentFolder(chart, 'uploads', { size });
+
+function inProduction(defaults: PatternDefaultsProps, build: Build, props?: object): any[] {
+  const app = new PatternApp();
+  PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.PRODUCTION, ...defaults });
+  build(aChart('shop', app), props);
+  return objectsOf(app);
+}
+
+function idsOf(defaults: PatternDefaultsProps, build: Build): string[] {
+  return warningsOf(() => inProduction({ strict: false, ...defaults }, build))
+    .map((line) => /acknowledge\('(.*)', reason/.exec(line)![1]).sort();
+}
+
+describe('backup and metrics of PatternDefaults', () => {
+  test.each(CLUSTERS)('are like the props of %s, which production asks for', (_, build) => {
+    expect(inProduction(PROTECTED, build)).toEqual(inProduction({}, build, PROTECTED));
+    expect(idsOf({}, build)).toEqual(['missing-backup', 'missing-metrics']);
+  });
+
+  test('give their other fields only to a backup with the same store', () => {
+    const backup = { store, passphrase: keys };
+    const [same, other] = [{ store: storeWith(), schedule: '0 * * * *' }, { store: storeWith({ prefix: 'b' }) }];
+    const render = (own: object, defaults = {}) => inProduction({ metrics, ...defaults }, aDatabase, { backup: own });
+    expect(render(same, { backup })).toEqual(render({ ...same, passphrase: keys }));
+    expect(render(other, { backup })).toEqual(render(other));
+  });
+
+  test.each<[string, Build, string[]]>([
+    ['a cache', aCache, ['PodMonitor jobs']],
+    ['a web app', aWebApp, []],
+    ['a StatefulApp', (chart) => aStatefulApp(chart, { backup: SNAPSHOTS }),
+      ['CronJob queue-backup', 'PodMonitor queue-backup-metrics']],
+    ['a folder', (chart) => new FolderBackup(chart, 'backup', { folder: aFolder(chart), backup: SNAPSHOTS }),
+      ['CronJob uploads-backup', 'PodMonitor uploads-backup-metrics']],
+  ])('give %s what it can use', (_, build, expected) => {
+    const names = inProduction(PROTECTED, build).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    expect(names.filter((name) => /^(CronJob|PodMonitor) /.test(name))).toEqual(expected);
+  });
+
+  test.each<[string, Build]>([
+    ['a custom engine', aBroker], ['a StatefulApp', aStatefulApp], ['a folder', aFolder],
+  ])('report %s that they can\'t back up, also without an edition', (_, build) => {
+    expect(idsOf({ ...PROTECTED, edition: undefined }, build)).toEqual(['missing-backup']);
+  });
+
+  test.each([
+    [{ store, path: 'all' }, 'PatternDefaults.backup has no \'path\''],
+    [{ store, differentialSchedule: '0 * * * *' }, 'PatternDefaults.backup has no \'differentialSchedule\''],
+    [SNAPSHOTS, 'PatternDefaults.backup.store must be an object store'],
+  ])('reject what only some constructs can have', (backup, message) => {
+    expect(() => inProduction({ backup }, aWebApp)).toThrow(message);
+  });
+});
+
+describe('with the edition, an omission', () => {
+  const cluster = ClusterProfile.gkeAutopilot();
+  const everything: Build = (chart) => [aDatabase(chart, { engine: mysql() }), aStatefulApp(chart), aFolder(chart)];
+
+  test('fails production together with all others, and names the line to add', () => {
+    const lines = [
+      'orders.*add tcpKeepalive: true', 'orders.*add backup: ', 'orders.*add metrics: ', 'orders.*add scheduling: ',
+      'queue.*add backup: ', 'queue.*add metrics: ', 'uploads.*add new FolderBackup',
+    ];
+    expect(() => inProduction({ cluster }, everything)).toThrow(new RegExp(lines.join('.*\n.*')));
+  });
+
+  test.each<[string, PatternDefaultsProps, Build]>([
+    ['in staging', { stage: Stage.STAGING, cluster }, everything],
+    ['without the edition', { edition: undefined, cluster }, everything],
+    ['of a cache', { cluster }, aCache],
+    ['that is decided', { ...PROTECTED, cluster, scheduling: { zoneSpread: ZoneSpread.PREFERRED } }, aDatabase],
+    ['that is acknowledged', { metrics }, (chart) =>
+      PatternDefaults.of(aDatabase(chart)).acknowledge('missing-backup', 'a copy')],
+  ])('%s is no finding', (_, defaults, build) => {
+    expect(idsOf(defaults, build)).toEqual([]);
+  });
+});
+
+describe('with the edition, a store with a host name', () => {
+  const WIDE = ['egress-to-all-public-addresses'];
+
+  test('needs no acknowledgement, and neither does its token service', () => {
+    const account = Account.aws('arn:aws:iam::123456789012:role/backups');
+    const backup = { store: storeWith({ credentials: undefined, account }) };
+    expect(idsOf({ backup, metrics }, aDatabase)).toEqual([]);
+  });
+
+  test('keeps its warning if the name is private, because the policy then blocks it', () => {
+    const backup = { store: storeWith({ endpoint: 'https://minio.acme.internal' }) };
+    expect(idsOf({ backup, metrics }, aDatabase)).toEqual(WIDE);
+  });
+
+  test('hides no warning of an app that connects to the same host', () => {
+    const bucket = Connection.external({ host: 'acme.s3.eu-west-1.amazonaws.com', ports: [443] });
+    expect(idsOf(PROTECTED, (chart) => [aDatabase(chart), aWebApp(chart).connectTo(bucket)])).toEqual(WIDE);
+  });
+});

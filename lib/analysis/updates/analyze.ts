@@ -11,6 +11,7 @@ import { ephemeralData } from './rules/ephemeral-data';
 import { duplicates, ignoredChanges } from './rules/ignored';
 import { irreversible } from './rules/irreversible';
 import { jobs } from './rules/jobs';
+import { memberSettings } from './rules/member-settings';
 import { openGates } from './rules/migrations';
 import { networkPolicies } from './rules/network-policies';
 import { rejections } from './rules/rejections';
@@ -32,7 +33,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
   rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
-  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups,
+  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings,
 ];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [

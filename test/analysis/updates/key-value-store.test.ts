@@ -25,7 +25,7 @@ describe('the errors and warnings for a changed KeyValueStore', () => {
     ['less memory', {}, SMALL, ['warning keys-lost']],
     ['less memory for a cache', CACHE, { ...CACHE, ...SMALL }, []],
     ['another database of an account', {}, { accounts: [{ name: 'jobs', database: 1 }] }, ['warning keys-lost']],
-    ['tls', {}, { engine: valkey({ tls }) }, ['warning rollout-blocked']],
+    ['tls', {}, { engine: valkey({ tls }) }, ['error tls-changed']],
   ])('%s', (_, before, after, expected) => {
     expect(verdict(render(before), render(after))).toEqual(expected);
   });

@@ -21,8 +21,8 @@ export function* backups({ type, after, status }: Change, update: Update): Itera
   const isSamePath = from && to && ['endpoint', 'bucket', 'path'].every((field) => from[field] === to[field]);
   if (mayHaveData && isSamePath && !from.passphraseFile !== !to.passphraseFile) {
     const change = to.passphraseFile ? 'added' : 'removed';
-    yield finding('change-ignored', after, `backup.passphrase is ${change}, and a path keeps its encryption, so backups stop`,
-      { solution: 'set another backup.path in the same apply' });
+    yield finding('backups-stopped', after, `backup.passphrase is ${change}, and a path keeps its encryption, so backups stop`,
+      { solution: 'set another backup.path, or another prefix of the store, in the same apply. Keep the old path as long as you may need its backups' });
   }
 }
 

@@ -1,7 +1,7 @@
 import { KubeObject, displayName, podTemplateOf, selects } from '../../objects';
 import {
-  ALL_PORTS, DIRECTIONS, Direction, Endpoint, EndpointPort, NAMESPACE_NAME, Network, RulePeer, decide, exampleLabels, formatSelector,
-  interruptedFlows, networkOf, requirementsOf,
+  ALL_PORTS, DIRECTIONS, Direction, Endpoint, EndpointPort, InterruptedFlow, NAMESPACE_NAME, Network, RulePeer, decide, exampleLabels,
+  formatSelector, interruptedFlows, networkOf, requirementsOf,
 } from '../../reachability';
 import { Finding, finding, kubectlIn } from '../finding';
 import { USAGE_SIDECAR, componentOf } from '../library-objects';
@@ -16,6 +16,9 @@ const LAST_BACKUP = 'if this is the previous object store, and it should have th
 /** Two peers that only a rule for everything selects. */
 const ANY_PEERS: Endpoint[] = [{ id: 'anywhere' }, { id: 'any pod', namespace: '*', labels: {} }];
 const [ANY_PORT, DNS_PORT] = [{ port: ALL_PORTS }, 53];
+const [HTTPS_PORT, API_PORT] = [443, 6443];
+/** The components with the user's programs, which may use the rule for the API server for other hosts. */
+const APPS = ['job', 'stateful', 'web', 'worker'];
 
 const isPolicy = ({ kind }: KubeObject) => kind.endsWith('NetworkPolicy');
 const nameOf = ({ id, manifest }: Endpoint) => manifest && !isPolicy(manifest) ? displayName(manifest) : id;
@@ -31,7 +34,7 @@ export function* networkPolicies(update: Update): Iterable<Finding> {
   const pods = podsOutside(update);
   const [before, after] = [update.before, update.after].map(({ all }) => networkOf(all, { pods, plugin: update.networkPlugin }));
   // the pods of an existing Job have usually finished, and a controller can do without the usage of volumes
-  const interrupted = (isAffected ? interruptedFlows(before, after) : [])
+  const interrupted = withoutApiServer(isAffected ? interruptedFlows(before, after) : [])
     .filter(({ from, port }) => from.manifest?.kind !== 'Job' && port.name !== USAGE_SIDECAR);
   for (const { from, to, port, cause, steps } of interrupted) {
     const object: KubeObject = to.manifest ?? from.manifest;
@@ -57,6 +60,14 @@ export function* networkPolicies(update: Update): Iterable<Finding> {
     });
   }
   yield* isolations(before, after, clients);
+}
+
+/** The library's own pods reach all addresses on both ports only until `apiServer` names those that they need. */
+function withoutApiServer(flows: InterruptedFlow[]): InterruptedFlow[] {
+  const isOwn = ({ manifest }: Endpoint) => manifest && ![undefined, ...APPS].includes(componentOf(manifest));
+  const wide = flows.filter(({ from, to, port }) => to.id === 'anywhere' && [HTTPS_PORT, API_PORT].includes(port.port) && isOwn(from));
+  const narrowed = wide.filter(({ port }) => port.port === API_PORT).map(({ from }) => from);
+  return flows.filter((flow) => !(wide.includes(flow) && narrowed.includes(flow.from)));
 }
 
 /** Stands in for the pods of policies that select no workload of the manifests, such as the pods of an operator. */

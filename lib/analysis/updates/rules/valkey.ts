@@ -17,7 +17,7 @@ export function* valkey({ type, after }: Change, update: Update): Iterable<Findi
   }
   if (old.tls !== next.tls) {
     const selector = Object.entries(after.spec.selector?.matchLabels ?? {}).map((pair) => pair.join('=')).join();
-    yield finding('rollout-blocked', after, `tls is ${next.tls ? 'added' : 'removed'}, and members with and without it can't connect`, {
+    yield finding('tls-changed', after, `tls is ${next.tls ? 'added' : 'removed'}, and members with and without it can't connect`, {
       solution: `delete all members at once after the apply${next.persistent ? '' : ', which empties the cache'}`,
       commands: [kubectlIn(after, 'delete', 'pods', '-l', selector)],
     });

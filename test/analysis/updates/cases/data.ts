@@ -12,13 +12,19 @@ const autoscaler = kind('autoscaling/v2', 'HorizontalPodAutoscaler', {
   spec: { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'my-app' }, minReplicas: 3, maxReplicas: 5 },
 });
 
-function store(persistent: boolean) {
+function store(persistent: boolean, tls = false) {
   const labels = { 'app.kubernetes.io/managed-by': 'cdk8s', 'app.kubernetes.io/component': 'key-value-store', 'app.kubernetes.io/name': 'valkey' };
   const metadata = { name: 'my-app-member-reloadable' };
   return [
     ...edit(statefulSet, {}, { 'metadata.labels': labels })[1],
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'config.json': JSON.stringify({ persistent }) } },
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'config.json': JSON.stringify({ persistent, tls }) } },
   ];
+}
+
+function backedUp(passphraseFile?: string) {
+  const [members] = store(true);
+  const data = { 'config.json': JSON.stringify({ backup: { location: { path: 'a', passphraseFile } } }) };
+  return [members, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...members.metadata, name: 'my-app-backup-config' }, data }];
 }
 
 /** Volumes, quorums and versions. */
@@ -81,6 +87,8 @@ export const DATA: UpdateCase[] = [
   ['the next series of RabbitMQ', ...images('rabbitmq:4.1.0', 'rabbitmq:4.2.0'), ['warning major-version', RESTART]],
   ['Valkey for Redis of the same version', ...images('redis:7.2.4', 'valkey/valkey:7.2.5'), [RESTART]],
   ['a store that becomes a cache', store(true), store(false), ['error keys-lost']],
+  ['a store that loses its TLS', store(true, true), store(true), ['error tls-changed']],
+  ['backups that lose their passphrase', backedUp('passphrase'), backedUp(), ['error backups-stopped']],
   ['a skipped series of etcd', ...images('etcd:v3.4.0', 'etcd:v3.6.0'), ['error major-version', RESTART]],
   ['a major version of an unknown program', ...images('app:1.9', 'app:2.0'), ['warning major-version', RESTART]],
   ['commit hashes as tags', ...images('app:1a2b3c4', 'app:22b3c4d'), [RESTART]],

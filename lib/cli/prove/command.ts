@@ -3,6 +3,7 @@ import { Command, ExitCode, InputError, Invocation } from '../command';
 import { SOURCES_HELP, readManifests } from '../input/read';
 import { KUBECTL_OPTIONS } from '../kubectl';
 import { connect, secondsOf, untilStopped } from '../session';
+import { certificatesFor } from './certificate';
 import { Instance, findMembers } from './instance';
 import { isolatedCopy } from './isolated-copy';
 import { loadObjects } from './load-pod';
@@ -83,7 +84,9 @@ async function planOf({ args, options, warn }: Invocation): Promise<Plan> {
     throw new InputError(`--namespace is '${namespace}', where the manifests deploy ${members.metadata.name}: name another one, or leave it out`);
   }
   const instance = isolatedCopy(manifests, members, { namespace, storageClass, image });
-  const supplied = suppliedObjects(instance, options.with.flatMap((source: string) => readManifests(source, warn).objects), namespace);
+  const given = options.with.flatMap((source: string) => readManifests(source, warn).objects);
+  instance.objects.unshift(...certificatesFor(members, manifests, given, namespace));
+  const supplied = suppliedObjects(instance, given, namespace);
   const objects = [...supplied, ...instance.objects, ...loadObjects(instance, perSecond, timeout)];
   const scenarios = Array(repeats).fill(scenariosFor(instance, options.scenario)).flat();
   return { namespace, instance, objects, scenarios, perSecond, ...limits };

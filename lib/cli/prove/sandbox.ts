@@ -1,5 +1,6 @@
 import type { KubeObject } from '../../analysis/objects';
 import { InputError } from '../command';
+import { issuedSecrets } from './certificate';
 import { Instance, partOf, wantOf } from './instance';
 import type { KubectlCall } from '../process';
 import { Waiting } from '../waiting';
@@ -124,7 +125,8 @@ export class Sandbox {
     if (this.state === 'created') {
       return this.remove('namespace', this.namespace);
     }
-    const generated = [`configmap/${this.instance.name}-founded`, ...wantOf(this.instance).secrets.map((secret: any) => `secret/${secret.name}`)];
+    const secrets = [...wantOf(this.instance).secrets.map(({ name }: any) => name), ...issuedSecrets(this.objects)];
+    const generated = [`configmap/${this.instance.name}-founded`, ...secrets.map((name) => `secret/${name}`)];
     return [
       ...await this.remove('persistentvolumeclaims,configmaps,services', selector),
       ...await this.remove(...this.objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`), ...generated, `configmap/${LOCK}`),

@@ -1,6 +1,7 @@
 import { randomBytes } from 'crypto';
 import { KubeObject, displayName, podTemplateOf } from '../../analysis/objects';
 import { InputError } from '../command';
+import { issuedSecrets } from './certificate';
 import { Instance, referencesOf, wantOf } from './instance';
 import { moved } from './isolated-copy';
 
@@ -13,6 +14,7 @@ export function suppliedObjects(instance: Instance, given: KubeObject[], namespa
   const known = new Set([
     'ConfigMap kube-root-ca.crt',
     ...[...instance.objects, ...given].map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+    ...issuedSecrets(instance.objects).map((name) => `Secret ${name}`),
     ...wantOf(instance).secrets.map(({ name }: any) => `Secret ${name}`),
   ]);
   const random = [...randomCredentials(instance)].filter(([name]) => !known.has(`Secret ${name}`));

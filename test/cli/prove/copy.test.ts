@@ -126,6 +126,16 @@ describe('the copy', () => {
     expect(ofKind(copy, 'StatefulSet')[0].spec.template.metadata.annotations).toEqual(kept);
   });
 
+  test('requests a certificate for its own names from a ClusterIssuer, unless --with has one', async () => {
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls: ServerTls.certManager('internal') });
+    const file = fileOf(objectsOf(aDatabase(aChart(), { engine })));
+    const [{ metadata: { namespace }, spec }] = ofKind(await copyOf(file), 'Certificate');
+    expect(spec.dnsNames).toEqual(expect.arrayContaining(['', `.${namespace}`, `.${namespace}.svc`].map((domain) => `orders-primary${domain}`)));
+    expect(spec.dnsNames.join()).not.toContain('shop');
+    const own = fileOf([{ apiVersion: 'v1', kind: 'Secret', metadata: { name: spec.secretName } }]);
+    expect(ofKind(await copyOf(file, '--with', own), 'Certificate')).toEqual([]);
+  });
+
   test('gets random passwords instead of existing Secrets, and certificates from --with, which a dry run doesn\'t print', async () => {
     const tls = ServerTls.fromSecret(AppSecret.existing('tls', ['tls.crt', 'tls.key', 'ca.crt']));
     const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V17, tls });

@@ -9,6 +9,7 @@ export interface CommandEntry {
 
 /** All subcommands, in the order of the help. */
 export const COMMANDS: CommandEntry[] = [
+  { name: 'init', summary: 'Writes a new project with an app and its database, for development and production', load: () => import('./init/command') },
   { name: 'deploy', summary: 'Checks and applies manifests, waits, and then prunes or rolls back', load: () => import('./deploy/command') },
   { name: 'status', summary: 'Shows whether an apply is done, and which prop to change if it has failed', load: () => import('./status/command') },
   { name: 'from-image', summary: 'Prints the construct for an image, with its user, port, probe and volumes', load: () => import('./from-image/command') },

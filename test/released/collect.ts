@@ -5,7 +5,9 @@ import * as cdk8s from 'cdk8s';
 import type { Programs } from './release';
 
 /** The entry points that are recorded, if a release has them. */
-const ENTRY_POINTS = ['apps/main.ts', 'apps/real/main.ts', 'apps/stages/main.ts', 'test/consumers/app.js', 'test/lint/render.ts'];
+const ENTRY_POINTS = [
+  'apps/main.ts', 'apps/real/main.ts', 'apps/stages/main.ts', 'apps/starter/main.ts', 'test/consumers/app.js', 'test/lint/render.ts',
+];
 /** The files that they import or read. */
 const SOURCES = /^(apps\/|test\/((backup\/|replicated\/cloudnative-pg\/)?given\.ts|everything\.ts|consumers\/app\.js|pod\/config\/files\/|(engines|lint)\/.*(?<!\.test)\.ts$))/;
 /** Replaces a file that the samples import, and that uses internals of the library. */

@@ -1,0 +1,2 @@
+language: typescript
+app: node -r ts-node/register main.ts

@@ -1,0 +1,7 @@
+const { expect, test } = require('@jest/globals');
+const { withProgramDigests } = require('cdk8s-patterns/jest');
+
+// Commit the snapshots: a pull request then shows each change of the manifests. `npm test -- -u` updates them.
+test.each(['development', 'production'])('the manifests of %s', (stage) => {
+  expect(withProgramDigests(`${__dirname}/dist/${stage}`)).toMatchSnapshot();
+});

@@ -1,11 +1,12 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PostgresVersion, RandomSecret, ReplicatedDatabase,
-  StatelessWebApp, Tls, ValkeyPurpose, ValkeyVersion, Variable,
+  DatabaseEngine, Edition, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PatternDefaults, PostgresVersion, RandomSecret,
+  ReplicatedDatabase, StatelessWebApp, Tls, ValkeyPurpose, ValkeyVersion, Variable,
 } from '../../lib';
 import { seaweedfs } from './seaweedfs';
 
 export function directus(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
@@ -26,9 +27,8 @@ export function directus(chart: Chart): void {
     expose: Expose.ingress({ host: 'cms.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
-    proxy: true,
     env: { DB_HOST: 'host', DB_PORT: 'port', DB_DATABASE: 'database', DB_USER: 'username', DB_PASSWORD: 'password' },
   });
-  web.connectTo(cache, { proxy: true, env: { REDIS: 'uri' } });
+  web.connectTo(cache, { env: { REDIS: 'uri' } });
   web.connectTo(seaweedfs(chart), { env: { STORAGE_S3_KEY: 'access-key-id', STORAGE_S3_SECRET: 'secret-access-key' } });
 }

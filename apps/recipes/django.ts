@@ -1,10 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, Migration, PostgresVersion, RandomSecret, ReplicatedDatabase, StatelessWebApp, Tls,
-  Variable,
+  DatabaseEngine, Edition, Expose, Health, IngressController, Migration, PatternDefaults, PostgresVersion, RandomSecret, ReplicatedDatabase,
+  StatelessWebApp, Tls, Variable,
 } from '../../lib';
 
 export function django(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
@@ -21,6 +22,6 @@ export function django(chart: Chart): void {
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   const migrate = new Migration(chart, 'migrate', { ...program, command: ['python', 'manage.py', 'migrate'], before: [web] });
-  web.connectTo(database, { proxy: true, env: { DATABASE_URL: 'uri' } });
+  web.connectTo(database, { env: { DATABASE_URL: 'uri' } });
   migrate.connectTo(database, { env: { DATABASE_URL: 'uri' } });
 }

@@ -1,9 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, MysqlVersion, PersistentFolder, ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Volume,
+  DatabaseEngine, Edition, Expose, Health, IngressController, MysqlVersion, PatternDefaults, PersistentFolder, ReplicatedDatabase, Rollout,
+  StatelessWebApp, Tls, Volume,
 } from '../../lib';
 
 export function ghost(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }),
     storage: { size: Size.gibibytes(10) },
@@ -19,7 +21,6 @@ export function ghost(chart: Chart): void {
     expose: Expose.ingress({ host: 'news.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
-    proxy: true,
     env: {
       database__connection__host: 'host', database__connection__database: 'database',
       database__connection__user: 'username', database__connection__password: 'password',

@@ -1,18 +1,18 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, Port, PostgresVersion, RandomSecret, ReplicatedDatabase,
-  Rollout, StatelessWebApp, TaintEffect, Tls, Toleration, ValkeyPurpose, ValkeyVersion, Variable, Worker,
+  DatabaseEngine, Edition, Expose, Health, IngressController, KeyValueEngine, KeyValueStore, PatternDefaults, Port, PostgresVersion, RandomSecret,
+  ReplicatedDatabase, Rollout, StatelessWebApp, TaintEffect, Tls, Toleration, ValkeyPurpose, ValkeyVersion, Variable, Worker,
 } from '../../lib';
 
 export function n8n(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
   });
   const queue = new KeyValueStore(chart, 'queue', {
     engine: KeyValueEngine.valkey({ version: ValkeyVersion.V9_1, purpose: ValkeyPurpose.DATA }),
-    storage: { size: Size.gibibytes(5) },
-    accounts: [{ name: 'default' }],
+    storage: { size: Size.gibibytes(5) }, accounts: [{ name: 'default' }],
   });
   const keys = new RandomSecret(chart, 'keys', { keys: ['encryption'] });
   const program = {
@@ -34,7 +34,7 @@ export function n8n(chart: Chart): void {
   const worker = new Worker(chart, 'worker', { ...program, args: ['worker'], ports: [Port.http('health', 5678)], replicas: 1 });
   for (const client of [web, worker]) {
     const env = { DB_POSTGRESDB_HOST: 'host', DB_POSTGRESDB_DATABASE: 'database', DB_POSTGRESDB_USER: 'username', DB_POSTGRESDB_PASSWORD: 'password' };
-    client.connectTo(database, { proxy: true, env });
-    client.connectTo(queue, { proxy: true, env: { QUEUE_BULL_REDIS_HOST: 'host', QUEUE_BULL_REDIS_PASSWORD: 'password' } });
+    client.connectTo(database, { env });
+    client.connectTo(queue, { env: { QUEUE_BULL_REDIS_HOST: 'host', QUEUE_BULL_REDIS_PASSWORD: 'password' } });
   }
 }

@@ -1,7 +1,10 @@
 import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, Expose, Health, IngressController, PostgresVersion, ReplicatedDatabase, StatelessWebApp, Tls } from '../../lib';
+import {
+  DatabaseEngine, Edition, Expose, Health, IngressController, PatternDefaults, PostgresVersion, ReplicatedDatabase, StatelessWebApp, Tls,
+} from '../../lib';
 
 export function nextjs(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
@@ -11,5 +14,5 @@ export function nextjs(chart: Chart): void {
     health: Health.single('/'),
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
-  web.connectTo(database, { proxy: true, env: { DATABASE_URL: 'uri' } });
+  web.connectTo(database, { env: { DATABASE_URL: 'uri' } });
 }

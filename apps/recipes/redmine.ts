@@ -1,10 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase, Rollout,
-  StatelessWebApp, Tls, Variable, Volume,
+  DatabaseEngine, Edition, Expose, Health, IngressController, PatternDefaults, PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase,
+  Rollout, StatelessWebApp, Tls, Variable, Volume,
 } from '../../lib';
 
 export function redmine(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
@@ -20,7 +21,6 @@ export function redmine(chart: Chart): void {
     expose: Expose.ingress({ host: 'issues.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
-    proxy: true,
     env: { REDMINE_DB_POSTGRES: 'host', REDMINE_DB_DATABASE: 'database', REDMINE_DB_USERNAME: 'username', REDMINE_DB_PASSWORD: 'password' },
   });
 }

@@ -1,7 +1,10 @@
 import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, Expose, Health, IngressController, PostgresVersion, ReplicatedDatabase, StatelessWebApp, Tls } from '../../lib';
+import {
+  DatabaseEngine, Edition, Expose, Health, IngressController, PatternDefaults, PostgresVersion, ReplicatedDatabase, StatelessWebApp, Tls,
+} from '../../lib';
 
 export function springBoot(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18 }),
     storage: { size: Size.gibibytes(10) },
@@ -12,7 +15,6 @@ export function springBoot(chart: Chart): void {
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
-    proxy: true,
     env: { SPRING_DATASOURCE_URL: 'jdbc', SPRING_DATASOURCE_USERNAME: 'username', SPRING_DATASOURCE_PASSWORD: 'password' },
   });
 }

@@ -1,10 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, FileSource, Health, IngressController, PersistentFolder, PostgresVersion, RandomSecret, ReplicatedDatabase, Rollout,
-  StatelessWebApp, Tls, Volume,
+  DatabaseEngine, Edition, Expose, FileSource, Health, IngressController, PatternDefaults, PersistentFolder, PostgresVersion, RandomSecret,
+  ReplicatedDatabase, Rollout, StatelessWebApp, Tls, Volume,
 } from '../../lib';
 
 export function synapse(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.postgresql({ version: PostgresVersion.V18, initdb: { encoding: 'UTF8', locale: 'C' } }),
     storage: { size: Size.gibibytes(10) },
@@ -27,7 +28,6 @@ export function synapse(chart: Chart): void {
     expose: Expose.ingress({ host: 'matrix.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
-    proxy: true,
     env: { PGHOST: 'host', PGDATABASE: 'database', PGUSER: 'username', PGPASSWORD: 'password' },
   });
 }

@@ -1,10 +1,11 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Expose, Health, IngressController, MysqlVersion, PersistentFolder, RandomSecret, ReplicatedDatabase, Rollout, StatelessWebApp,
-  Tls, Variable, Volume,
+  DatabaseEngine, Edition, Expose, Health, IngressController, MysqlVersion, PatternDefaults, PersistentFolder, RandomSecret, ReplicatedDatabase,
+  Rollout, StatelessWebApp, Tls, Variable, Volume,
 } from '../../lib';
 
 export function wordpress(chart: Chart): void {
+  PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
     engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }),
     storage: { size: Size.gibibytes(10) },
@@ -27,7 +28,6 @@ export function wordpress(chart: Chart): void {
     expose: Expose.ingress({ host: 'blog.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
   web.connectTo(database, {
-    proxy: true,
     env: { WORDPRESS_DB_HOST: 'host', WORDPRESS_DB_NAME: 'database', WORDPRESS_DB_USER: 'username', WORDPRESS_DB_PASSWORD: 'password' },
   });
 }

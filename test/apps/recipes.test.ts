@@ -33,7 +33,7 @@ describe.each(RECIPES)('the recipe %s', (name) => {
   });
 
   test('is in the manual as its scenario runs it', () => {
-    const [, body] = /^export function .*\n([^]+)^}/m.exec(source)!;
+    const [, body] = /^export function .*\n(?:.*Edition.*\n)?([^]+)^}/m.exec(source)!;
 
     expect(unindented(read('docs/how-to/applications.md'))).toContain(unindented(body));
     expect(existsSync(join(ROOT, `test/e2e/recipes/${name === 'seaweedfs' ? 'directus' : name}.test.ts`))).toBe(true);

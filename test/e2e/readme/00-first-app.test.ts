@@ -4,10 +4,11 @@
 import { ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { blocksOf } from '../../markdown';
-import { find, kubectl, list, run, waitFor } from '../helpers/cluster';
+import { find, kubectl, list, waitFor } from '../helpers/cluster';
 import { print } from '../helpers/scenario';
+import { shell, typeIn } from './user-shell';
 
 const ROOT = join(__dirname, '../../..');
 const NAMESPACE = 'news';
@@ -21,17 +22,7 @@ const address = /http:\/\/localhost:\d+/.exec(open)![0];
 
 const temporary = mkdtempSync(join(tmpdir(), 'readme-'));
 const [checkout, project] = [join(temporary, 'checkout'), join(temporary, 'news')];
-const PATH = [...process.env.KUBECTL ? [dirname(process.env.KUBECTL)] : [], process.env.PATH].join(delimiter);
-// a shell of the user has none of the variables that npm sets for this test
-const variables = Object.entries({ ...process.env, PATH }).filter(([name]) => !/^npm_(package_|command|config_local_prefix)/.test(name));
-const shell = (commands: string, folder: string): string[] =>
-  ['-i', ...variables.map((pair) => pair.join('=')), 'bash', '-euo', 'pipefail', '-c', `cd "$0"\n${commands}`, folder];
-
-async function type(commands: string, folder = project): Promise<string> {
-  const { code: status, stdout, stderr } = await run('env', shell(commands, folder), { seconds: 900 });
-  if (status !== 0) throw new Error(`exit ${status} of:\n${commands}\n${stdout.slice(-2000)}\n${stderr.slice(-2000)}`);
-  return stdout + stderr;
-}
+const type = (commands: string, folder = project): Promise<string> => typeIn(folder, commands);
 
 const members = () => list('pods', 'app.kubernetes.io/component=database', '-n', NAMESPACE);
 const primary = async () => (await members()).find(({ metadata }) => metadata.labels?.role === 'primary')?.metadata.name;
@@ -49,6 +40,14 @@ describe('the first app, by the code and the commands of the README, on one node
     const response = await fetch(`${address}/v1/categories`, { headers, signal, ...body && { method: 'POST', body: JSON.stringify(body) } });
     if (!response.ok) throw new Error(`${response.status}: ${await response.text()}`);
     return response.json();
+  }
+
+  async function forward(): Promise<void> {
+    forwarding = spawn('env', shell(open, project), { detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
+    let output = '';
+    forwarding.stdout!.on('data', (text) => output += text);
+    await waitFor('the forwarded port', 30, async () => output.includes('Forwarding from'));
+    [password] = output.split('\n');
   }
 
   beforeAll(async () => {
@@ -78,11 +77,7 @@ describe('the first app, by the code and the commands of the README, on one node
     // the first line names the cluster
     expect(printed).toEqual(expect.arrayContaining(shown.split('\n').slice(1)));
     expect(await list('pods', 'app.kubernetes.io/instance=web', '-n', NAMESPACE)).toMatchObject([{ status: { containerStatuses: [{ restartCount: 0 }] } }]);
-    forwarding = spawn('env', shell(open, project), { detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
-    let output = '';
-    forwarding.stdout!.on('data', (text) => output += text);
-    await waitFor('the forwarded port', 30, async () => output.includes('Forwarding from'));
-    [password] = output.split('\n');
+    await forward();
 
     expect(await (await fetch(address)).text()).toContain('<title>Sign In - Miniflux</title>');
     print(0, `from the synthesis to the sign-in page: ${((Date.now() - started) / 1000).toFixed(0)} s`);
@@ -92,7 +87,10 @@ describe('the first app, by the code and the commands of the README, on one node
   test('gets three members by the next step of the quickstart, and keeps its data when the primary is deleted', async () => {
     const side = (sign: string) => change.split('\n').filter((line) => line[0] === ' ' || line[0] === sign).map((line) => line.slice(1)).join('\n');
     writeFileSync(join(project, 'main.ts'), readFileSync(join(project, 'main.ts'), 'utf8').replace(side('-'), side('+')));
+    process.kill(-forwarding!.pid!);
+    forwarding = undefined;
     await type(scale);
+    await forward();
     const before = await primary();
 
     await type(fail);

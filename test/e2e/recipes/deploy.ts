@@ -32,6 +32,7 @@ export function manifestsOf({ recipe, name, port, offline = {} }: Deployed): str
     recipe(chart);
     (chart.node.findChild(name) as StatelessWebApp).networkPolicy.allowFrom(Peer.pods(LOAD_LABELS), [port]);
   }, {}));
+  list.items = list.items.filter(({ kind }: any) => kind !== 'Middleware');
   const containers = list.items.flatMap(({ spec }: any) => spec?.template?.spec.containers ?? []);
   for (const { env } of containers.filter(({ image }: any) => image.includes(name))) addVariables(env, offline);
   return JSON.stringify(list);

@@ -39,6 +39,19 @@ function steadyVisits(notBefore: number): Promise<Visit[]> {
   });
 }
 
+/** Repeats a request of a `Browser` while `body` runs, and returns the status or the error of each. */
+export async function outcomesDuring(request: string, body: () => Promise<unknown>): Promise<string[]> {
+  await startPod(POD, ['python3', '-c', PROGRAM, request], { labels: LOAD_LABELS, image: PYTHON });
+  await steadyVisits(0);
+  const since = Date.now();
+  await body();
+  const ended = Date.now();
+  const visits = await steadyVisits(ended + STEADY * 1000);
+  await stopPod(POD);
+  expect(visits[visits.length - 1].started).toBeGreaterThan(ended);
+  return visits.filter(({ started }) => started > since).map(({ outcome }) => outcome);
+}
+
 /** Repeats a request of a `Browser` while a node is lost. The node stays away until the application serves again. */
 export async function outageWithout(node: string, frozen: KubeObject[], request: string): Promise<Outage> {
   await startPod(POD, ['python3', '-c', PROGRAM, request], { labels: LOAD_LABELS, image: PYTHON, notOnNode: node });

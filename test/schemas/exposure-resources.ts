@@ -67,13 +67,18 @@ export const EXPOSURE_RESOURCES: { [kind: string]: any } = {
   // https://cloud.google.com/kubernetes-engine/docs/how-to/ingress-configuration
   'cloud.google.com/v1/BackendConfig': custom(strict({
     timeoutSec: INTEGER,
+    connectionDraining: strict({ drainingTimeoutSec: INTEGER }),
     healthCheck: strict({ type: { enum: ['HTTP', 'HTTPS', 'HTTP2'] }, requestPath: TEXT, port: PORT }),
     sessionAffinity: strict({ affinityType: { enum: ['CLIENT_IP', 'GENERATED_COOKIE'] }, affinityCookieTtlSec: INTEGER }),
   })),
   'networking.gke.io/v1beta1/FrontendConfig': custom(strict({ redirectToHttps: strict({ enabled: BOOLEAN }) })),
   'networking.gke.io/v1/ManagedCertificate': custom(strict({ domains: list(DNS_NAME) })),
   // https://cloud.google.com/kubernetes-engine/docs/how-to/configure-gateway-resources
-  'networking.gke.io/v1/GCPBackendPolicy': gkePolicy({ timeoutSec: INTEGER, sessionAffinity: strict({ type: TEXT, cookieTtlSec: INTEGER }) }),
+  'networking.gke.io/v1/GCPBackendPolicy': gkePolicy({
+    timeoutSec: INTEGER,
+    connectionDraining: strict({ drainingTimeoutSec: INTEGER }),
+    sessionAffinity: strict({ type: TEXT, cookieTtlSec: INTEGER }),
+  }),
   'networking.gke.io/v1/HealthCheckPolicy': gkePolicy({
     config: strict({
       type: { enum: ['TCP', 'HTTP', 'HTTPS', 'HTTP2', 'GRPC'] },

@@ -4,6 +4,7 @@ export * from './broker-engine';
 export * from './certificate';
 export * from './cluster';
 export * from './cluster-kind';
+export * from './data-defaults';
 export * from './data-import';
 export * from './database';
 export * from './database-connections';

@@ -34,7 +34,8 @@ function cloud(storageClass: string, needs: string, constants: Variant['constant
 }
 
 const ENFORCED = '// Enable NetworkPolicies in the production cluster, which ignores them by default.';
-const IDENTITY = 'for the ServiceAccounts that use the bucket (`docs/how-to/backup.md` of the library)';
+const IDENTITY = 'for the ServiceAccounts `database`, `database-backup` and `database-drill`, '
+  + 'and the same three of `valkey` if it is a queue';
 
 export const PROFILES: Variants = {
   generic: {},

@@ -4,13 +4,12 @@ import { Check, Labels } from '../../core';
 import { PostgresqlEngine } from '../../engines/postgresql';
 import { Peer } from '../../pod/network';
 import { ImagePull, Metadata, Scheduling, Security, USER_IDS, UserIds, checkPull, checkScheduling, checkSecurity, zonesOf } from '../../pod';
-import { DATABASE, SettingsWithLogins, resolveSettings, usesSnapshots, warnAboutSingleMember } from '..';
+import { DATABASE, SettingsWithLogins, resolveSettings, usesSnapshots, warnAboutSingleMember, warnOfOmissions, withDataDefaults } from '..';
 import { ClaimRetention, MemberStorage, Metrics, checkQuorumInZones } from '../../workload';
 import { CNPG, PRODUCT, SCRATCH } from './cloudnative-pg';
 import type { CloudNativePgDatabaseProps } from './props';
 import { Roles, resolveRoles } from './roles';
 import { Server, resolveServer } from './server';
-import { warnOfOmissions, withDataDefaults } from '../data-defaults';
 
 /** The checked props with all defaults applied. */
 export interface Settings extends SettingsWithLogins, Roles {

@@ -16,7 +16,7 @@ from cdk8s_patterns.backup.store import cloud_session
 from cdk8s_patterns.backup.store.object_store import Store
 
 KINDS = {'keys': 's3', 'irsa': 's3', 'pod-identity': 's3', 'google': 'gcs'}
-CONTENT, ROUNDS = [os.urandom(1 << 20)] * 128, 12
+CONTENT, ROUNDS = [os.urandom(1 << 20)] * 32, 12
 
 
 def transfer(identity: str) -> float:

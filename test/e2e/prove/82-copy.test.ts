@@ -73,6 +73,8 @@ describe('a backup path', () => {
   });
 
   scenarioWithStore('gets a first backup again after it has lost all its objects', async () => {
+    // the copy of a PostgreSQL would start on the empty path
+    await kubectl(['delete', 'statefulsets,deployments', '--all', '--cascade=foreground', ...IN_COPY]);
     const success = async () => (await status()).data?.['backup.success'];
     const [before, began] = [await success(), Date.now()];
     await deleteObjects(PREFIX);
@@ -83,7 +85,6 @@ describe('a backup path', () => {
   });
 
   scenarioWithStore('stays reserved while its cluster hibernates', async () => {
-    await kubectl(['delete', 'statefulsets,deployments', '--all', ...IN_COPY]);
     await apply(manifests(true));
     await waitFor('the last renewal', 120, async () => (await lease()).asleep);
     print(82, JSON.stringify(await lease()));

@@ -12,3 +12,8 @@ def system_identifier(folder: str) -> Optional[str]:
     except FileNotFoundError:
         return None
     return str(int.from_bytes(identifier, sys.byteorder)) if len(identifier) == 8 else None
+
+
+def checkpoint(folder: str) -> int:
+    """Returns the position of the last checkpoint. It follows the identifier, two versions, the state and a time."""
+    return int.from_bytes(Path(folder, 'global', 'pg_control').read_bytes()[32:40], sys.byteorder)

@@ -27,7 +27,18 @@ from ...engine.member import password_rotation, role_label, signals, supervise, 
 from ...engine.member.renewal import Renewal
 from .. import requirements
 from ..patroni_state import Store
-from . import memory_limit, other_volumes, parameter_trial, pre_promote, runtime_config, service_label, state_restore, system_passwords, watchdog
+from . import (
+    memory_limit,
+    other_volumes,
+    outdated_volume,
+    parameter_trial,
+    pre_promote,
+    runtime_config,
+    service_label,
+    state_restore,
+    system_passwords,
+    watchdog,
+)
 from .control_file import system_identifier
 from .force_deletion import step_down
 from .lost_sessions import LostSessions
@@ -222,6 +233,8 @@ def main():
         from ..backup.member import old_volume
         old_volume.hold(server, folder)
     restore_state(folder)
+    if not upgrade and not os.path.exists(STARTED):  # an upgrade can return to the previous data on purpose
+        outdated_volume.hold(Store(*cluster()), os.environ['PATRONI_NAME'], folder)
     await_other_volumes(folder)
     with open(STARTED, 'w'):
         pass

@@ -60,6 +60,7 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'StaticSiteProps.cacheForever': ['Cache-Control'],
   'Autoscaling.cpuUtilization': ['averageUtilization'],
   'PrometheusOptions.interval': ['scrape'],
+  'PrometheusOptions.alertLabels': ['Alertmanager'],
   'PrometheusOptions.alerts': ['PrometheusRule'],
   'PrometheusOptions.dashboard': ['Grafana'],
   'Right.clusterWide': ['ClusterRole'],

@@ -37,7 +37,7 @@ export const STRUCTS = {
     struct: { service: 'AdoptedService' },
   },
   Alert: {
-    props: ['name', 'expr', 'summary', 'pendingPeriod', 'lasting', 'severity'],
+    props: ['name', 'expr', 'summary', 'description', 'runbookUrl', 'pendingPeriod', 'lasting', 'severity'],
     required: ['name', 'expr', 'summary'],
     moved: { lasting: 'pendingPeriod' },
   },
@@ -592,7 +592,7 @@ export const STRUCTS = {
     moved: { pull: 'imagePull' },
   },
   PrometheusOptions: {
-    props: ['port', 'path', 'tls', 'interval', 'peer', 'labels', 'alerts', 'dashboard'],
+    props: ['port', 'path', 'tls', 'interval', 'peer', 'labels', 'alerts', 'alertLabels', 'dashboard'],
     struct: { tls: 'ScrapeTls', alerts: 'Alert' },
   },
   PrometheusTriggerProps: {

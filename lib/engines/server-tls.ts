@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { AppSecret, FileSource, IssuerOptions, issuerRefOf } from '../pod/config';
+import { AppSecret, FileSource, IssuerOptions, PlainText, issuerRefOf } from '../pod/config';
 import { Check, Slot, copyOf } from '../core';
 import { mountedCaFile } from '../pod/network';
 
@@ -118,4 +118,12 @@ export function checkServerTls(check: Check, tls: ServerTls | undefined, product
     check.instance('tls', tls, ServerTls, `${product === undefined ? 'ServerTls.selfSigned() or ' : ''}ServerTls.fromSecret()`);
     tls._check(check, 'tls', product);
   }
+}
+
+/** Returns the name of the Secret that `ServerTls.files` has added to the files of members. */
+export function certificateSecretOf(
+  scope: Construct, files: { [path: string]: FileSource }, plain: PlainText,
+): string | undefined {
+  const content = files[FOLDER]?._read(scope, 'tls', plain);
+  return content && 'secret' in content ? content.secret?.name : undefined;
 }

@@ -1,10 +1,7 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
-import { BACKUP_METRICS, MaximumAges, ResolvedSchedule, backupAlerts, longestInterval } from '../backup';
-import type { Labels } from '../core';
-import type { NetworkPolicy } from '../pod/network';
-import type { ContainerPort } from '../pod';
-import { ON_DEMAND_INTERVAL, Permission, onDemandName } from '../workload';
+import { MaximumAges, ResolvedSchedule, backupAlerts, longestInterval } from '../backup';
+import { Alert, ON_DEMAND_INTERVAL, Permission, onDemandName } from '../workload';
 import { isSuspended, statusName } from './backup-config';
 import type { Cluster } from './cluster';
 
@@ -13,7 +10,6 @@ const MAXIMUM_ARCHIVE_AGE = Duration.minutes(10);
 
 /** The part of the controller that reports the status of backups, and requests the first backup (backup_monitor.py). */
 export class BackupMonitor {
-  public readonly ports?: ContainerPort[];
   public readonly permissions: Permission[];
   /** The key `backupStatus` of the controller's configuration. */
   public readonly config: object;
@@ -21,12 +17,11 @@ export class BackupMonitor {
   private readonly schedule: ResolvedSchedule;
   private readonly ages: MaximumAges;
 
-  public constructor(private readonly cluster: Cluster) {
+  public constructor(cluster: Cluster) {
     const cronJob = `${cluster.name}-backup`;
     const store = cluster.backup?.facts.location;
     const { schedule, suspend, deadlineSeconds } = this.schedule = cluster.backup ?? cluster.snapshots.backup!;
     this.ages = store ? maximumAges(cluster) : { backup: longestInterval(schedule) + deadlineSeconds };
-    this.ports = cluster.metrics && [BACKUP_METRICS];
     this.permissions = [
       { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
       { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get'], names: [cronJob] },
@@ -42,15 +37,12 @@ export class BackupMonitor {
       maximumAgeSeconds: this.ages,
       drill: this.ages.drill !== undefined,
       archive: this.ages.archive !== undefined,
-      metricsPort: this.ports?.[0].port,
     };
   }
 
-  /** Creates the PodMonitor and the alerts of the controller, if the cluster has `metrics`. */
-  public emitMetrics(scope: Construct, name: string, labels: Labels, networkPolicy: NetworkPolicy): void {
-    const alerts = backupAlerts(scope, name, this.ages, Duration.seconds(this.schedule.deadlineSeconds));
-    const { metrics, isHibernated } = this.cluster;
-    metrics?._emitFor(scope, { name, labels, ports: [BACKUP_METRICS], networkPolicy, isHibernated }, alerts);
+  /** Returns the alerts on the metrics of the controller with this name. */
+  public alerts(scope: Construct, name: string): Alert[] {
+    return backupAlerts(scope, name, this.ages, Duration.seconds(this.schedule.deadlineSeconds));
   }
 }
 

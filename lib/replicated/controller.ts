@@ -14,6 +14,7 @@ import { accountWith, connectStores, reportsStatus, storesOf } from './backup-co
 import { scratchLimit } from './backup-job';
 import { BackupMonitor } from './backup-monitor';
 import { Cluster, deletesRemovedClaims, permissionsOf, toolPodOptions } from './cluster';
+import { ControllerMetrics } from './controller-metrics';
 import { addExporter, exporterPrograms } from './exporter';
 import { Login, inObjectName, isAdditionalUser } from './login';
 import type { Members } from './members';
@@ -44,6 +45,7 @@ export class Controller extends Construct {
   private readonly name: string;
   private readonly labels: Labels;
   private readonly backups?: BackupMonitor;
+  private readonly metrics?: ControllerMetrics;
   private readonly expansion?: ClaimExpansion;
 
   public constructor(scope: Construct, id: string, private readonly cluster: Cluster, members: Members, private readonly secrets: ProtectedSecret[]) {
@@ -55,6 +57,7 @@ export class Controller extends Construct {
     this.labels = new Labels(this, { instance: cluster.name, component: 'controller', product, partOf, extra });
     this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(cluster);
     const ofBackups = this.backups?.permissions ?? storesOf(cluster, 'controllerUsesStore').map(() => reportsStatus(cluster));
+    this.metrics = cluster.metrics && new ControllerMetrics(this, cluster);
     this.expansion = members.workload.expansion;
     this.permissions = [...this.allPermissions(), ...ofBackups, ...this.expansion?.permissions ?? []];
     const tool = new ToolPod(this, { name: this.name, labels: this.labels, product, process: 'controller', tools: cluster.tools, files: this.files() });
@@ -63,7 +66,7 @@ export class Controller extends Construct {
     this.allowTraffic(workload.networkPolicy, members.workload.networkPolicy);
     this.expansion?.allowTraffic(this.labels, workload.networkPolicy);
     connectStores(cluster, workload, storesOf(cluster, 'controllerUsesStore'));
-    this.backups?.emitMetrics(this, this.name, this.labels, workload.networkPolicy);
+    this.metrics?.emit(this.name, this.labels, workload, this.backups?.alerts(this, this.name) ?? []);
     addExporter(this, cluster, workload, tool, CONFIG_FILE);
   }
 
@@ -88,7 +91,7 @@ export class Controller extends Construct {
         ...tool.container('controller.py', `${tool.path}/${CONFIG_FILE}`),
         env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
         preStop: hook && { command: tool.container(hook.program, cluster.name).command },
-        ports: this.backups?.ports,
+        ports: this.metrics?.ports,
         resources: cluster.controllerResources,
       },
     });
@@ -105,6 +108,7 @@ export class Controller extends Construct {
       ...backups && optionalModules('backup/controller', 'backup_monitor'),
       ...this.expansion && optionalModules('expansion', 'volume_expansion'),
       ...recallsMembers(this.cluster) && optionalModules('engine/controller', 'recall'),
+      ...this.metrics?.programs,
       ...programs,
       [CONFIG_FILE]: `${JSON.stringify(this.config(), undefined, 2)}\n`,
     };
@@ -123,6 +127,7 @@ export class Controller extends Construct {
       secrets: this.secrets.map((secret) => ({ ...secret, renewable: secret.name !== systemSecret })),
       ...recallsMembers(this.cluster) && { recallsMembers: true },
       ...this.backups && { backupStatus: this.backups.config },
+      ...this.metrics && { controllerMetrics: this.metrics.config },
       ...this.expansion && { volumeExpansion: { ...this.expansion.config(this, true), scratch: scratchLimit(this.cluster) } },
     };
     const reserved = [...Object.keys(names), ...Object.keys(declared)];

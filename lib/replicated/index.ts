@@ -12,7 +12,7 @@ export * from './database-engine';
 export * from './database-interface';
 export * from './endpoint';
 export * from './engine-conformance';
-export * from './claim-alert';
+export * from './claim-alerts';
 export * from './import/source-server';
 export * from './key-value-account';
 export * from './key-value-engine';

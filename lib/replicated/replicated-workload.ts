@@ -7,7 +7,7 @@ import type { ConnectOptions, Connection, IConnectable, NetworkPolicy } from '..
 import { ExpansionController, StatefulWorkload, connectionTo, quorum } from '../workload';
 import { emitBackups, emitSnapshotBackup } from './backup-job';
 import { certifiedServices, emitServerCertificate } from './certificate';
-import { claimAlert } from './claim-alert';
+import { claimAlerts } from './claim-alerts';
 import { Cluster, toolPodOptions } from './cluster';
 import { kindOf } from './cluster-kind';
 import { Controller } from './controller';
@@ -74,7 +74,7 @@ export abstract class ReplicatedWorkload extends Construct implements IConnectab
     const { workload, workload: { statefulSet, networkPolicy } } = members;
     this.services = new Map(spec.endpoints.map((endpoint) => [endpoint.suffix, emitEndpoint(this, cluster, endpoint)]));
     emitMemberServices(this, cluster);
-    const ofClaims = cluster.storage.isEphemeral ? [] : [claimAlert(this, `${cluster.storage.claim.name}-${name}`)];
+    const ofClaims = cluster.storage.isEphemeral ? [] : claimAlerts(this, `${cluster.storage.claim.name}-${name}`);
     cluster.metrics?._emitForMembers(this, { name, labels, ports: spec.ports, networkPolicy, isHibernated }, spec.metrics!, ofClaims);
     const secrets = generateSecrets(this, cluster);
     const controller = spec.controller && new Controller(this, 'Controller', cluster, members, secrets);

@@ -13,6 +13,20 @@ export interface Alert {
   readonly summary: string;
 
   /**
+   * What to do first (the annotation `description`).
+   *
+   * @default - the command that shows the status of the workload
+   */
+  readonly description?: string;
+
+  /**
+   * The address of the page with all steps (the annotation `runbook_url`).
+   *
+   * @default - none
+   */
+  readonly runbookUrl?: string;
+
+  /**
    * How long `expr` must hold before the alert fires (`for`).
    *
    * @default Duration.minutes(5)
@@ -40,8 +54,8 @@ export interface AlertingRule {
   readonly alert: string;
   readonly expr: string;
   readonly for: string;
-  readonly labels: { readonly severity: string };
-  readonly annotations: { readonly summary: string };
+  readonly labels: { readonly [label: string]: string };
+  readonly annotations: { readonly summary: string; readonly description?: string; readonly runbook_url?: string };
 }
 
 const ALERT_NAME = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
@@ -53,11 +67,15 @@ export function rulesOf(check: Check, alerts: Alert[]): AlertingRule[] {
 }
 
 function rule(check: Check, prop: string, given: Alert): AlertingRule {
-  const { name, expr, summary, pendingPeriod = Duration.minutes(5), severity = 'warning' } = check.props(prop, given);
+  const {
+    name, expr, summary, description, runbookUrl, pendingPeriod = Duration.minutes(5), severity = 'warning',
+  } = check.props(prop, given);
   check.that(typeof name === 'string' && ALERT_NAME.test(name), () => `${prop}.name must be one word such as 'ApiErrors', got ${quote(name)}`);
-  for (const [field, value] of Object.entries({ expr, summary, severity })) {
+  const optional = Object.entries({ description, runbookUrl }).filter(([, value]) => value !== undefined);
+  for (const [field, value] of [...Object.entries({ expr, summary, severity }), ...optional]) {
     check.string(`${prop}.${field}`, value);
-    check.that(value.trim() !== '', `${prop}.${field} is empty, got ${quote(value)}: give it a value`);
+    check.that(value!.trim() !== '', `${prop}.${field} is empty, got ${quote(value)}: give it a value`);
   }
-  return { alert: name, expr, for: `${check.seconds(`${prop}.pendingPeriod`, pendingPeriod)}s`, labels: { severity }, annotations: { summary } };
+  const annotations = { summary, description, runbook_url: runbookUrl };
+  return { alert: name, expr, for: `${check.seconds(`${prop}.pendingPeriod`, pendingPeriod)}s`, labels: { severity }, annotations };
 }

@@ -80,7 +80,7 @@ describe('a cluster with backups', () => {
 
   test.each([['30 * * * *', 2], ['0 2 * * *', 25], ['0 2 * * 0', 169], ['0 2 1 * *', 745]])('with the schedule %s alerts after %d hours and the deadline', (schedule, hours) => {
     const { spec } = objectOf(aCluster({ backup: { store, schedule }, metrics: Metrics.prometheus() }), 'PrometheusRule', 'orders-controller');
-    expect(spec.groups[0].rules.find(({ alert }: any) => alert === 'BackupTooOld').expr).toMatch(new RegExp(`> ${(hours + 6) * 3600}$`));
+    expect(spec.groups[0].rules.find(({ alert }: any) => alert === 'BackupTooOld').expr).toContain(`> ${(hours + 6) * 3600}) unless`);
   });
 });
 

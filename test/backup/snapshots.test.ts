@@ -172,7 +172,7 @@ describe('a database with a snapshot store', () => {
 
   test('has the alerts of its controller', () => {
     const database = aDatabase(aChart(), { backup: { store, drill: { enabled: false }, autoRecover: false }, metrics: Metrics.prometheus() });
-    expect(alertsOf(Chart.of(database), 'orders-controller')).toEqual(BACKUP_ALERTS);
+    expect(alertsOf(Chart.of(database), 'orders-controller')).toEqual([...BACKUP_ALERTS, 'ControllerMissing']);
   });
 
   test('can be restored from an object store', () => {

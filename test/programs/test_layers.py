@@ -12,7 +12,7 @@ from programs import PROGRAMS
 PACKAGE = Path(PROGRAMS, 'cdk8s_patterns')
 # A subpackage may import only those before it.
 SHARED = [
-    'common', 'daemon', 'credentials', 'metrics', 'expansion',
+    'common', 'daemon', 'credentials', 'metrics', 'metrics.controller', 'expansion',
     'engine', 'engine.member', 'engine.controller',
     'backup', 'backup.store', 'backup.job', 'backup.snapshots', 'backup.controller',
 ]
@@ -68,7 +68,8 @@ class Layers(unittest.TestCase):
         for module, tree in TREES.items():
             for target in set(imported(module, ast.walk(tree))) - IMPORTS[module] - hook.get(module, set()):
                 self.assertIn(target, TREES)
-                self.assertRegex(target, r'^(expansion|backup|%s\.(backup|upgrade))\.|^engine\.controller\.recall$' % module.split('.')[0], module)
+                optional = r'^(expansion|metrics|backup|%s\.(backup|upgrade))\.|^engine\.controller\.recall$'
+                self.assertRegex(target, optional % module.split('.')[0], module)
 
     def test_init_files_have_no_code_because_pods_lack_them(self):
         for folder in {path.parent for path in PACKAGE.rglob('*.py')}:

@@ -22,12 +22,13 @@ const MYSQL_METRICS = [...catalogOf('mysql/member/metrics.py'), 'mysql_exporter_
 const EXPORTER = [...catalogOf('postgresql/exporter/metric_queries.py'), 'pg_scrape_collector_success'];
 const OF_CONTROLLER = [
   'Deployment orders-controller', 'NetworkPolicy orders-controller', 'ConfigMap postgresql-controller-programs',
+  'ConfigMap mysql-controller-programs', 'ConfigMap orders-controller', 'ConfigMap metrics-controller-python-programs',
   'ConfigMap metrics-python-programs', 'ConfigMap postgresql-exporter-python-programs',
 ];
 
 const ENGINES = [
   { what: 'PostgreSQL', engine: () => postgresql(), port: 'patroni', known: [...PATRONI, ...EXPORTER], ofExporter: OF_CONTROLLER },
-  { what: 'MySQL', engine: () => mysql(), port: 'actor', known: MYSQL_METRICS, ofExporter: [] },
+  { what: 'MySQL', engine: () => mysql(), port: 'actor', known: MYSQL_METRICS, ofExporter: OF_CONTROLLER },
 ];
 
 const rulesOf = (database: Construct): any[] => objectOf(database, 'PrometheusRule', 'orders').spec.groups[0].rules;
@@ -57,15 +58,17 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known, ofExporter })
   test('enabling them changes no other object than those that run an exporter, and restarts no member', () => {
     const rest = (database: ReplicatedDatabase) => objectsOf(database).filter(({ kind, metadata }) =>
       !['PodMonitor', 'PrometheusRule'].includes(kind) && !(kind === 'NetworkPolicy' && metadata.name === 'orders')
-      && !ofExporter.some((name) => `${kind} ${metadata.name}`.startsWith(name)));
+      && !ofExporter.some((name) => `${kind} ${metadata.name}`.startsWith(name)))
+      // the digest of the controller's configuration
+      .map((object) => JSON.stringify(object).replace(/(?<=\/declared":")\w+/, ''));
     expect(rest(aMonitored())).toEqual(rest(aDatabase(aChart(), { engine: engine() })));
   });
 
   test('alerts and panels use metrics that members have, of this database only', () => {
     const database = aMonitored({ metrics: Metrics.prometheus({ dashboard: true }) });
     const rules = rulesOf(database);
-    expect(rules.at(-1).expr).toBe('kube_persistentvolumeclaim_deletion_timestamp{namespace="shop",persistentvolumeclaim=~"data-orders-[0-9]+"} > 0');
-    for (const { expr } of [...rules.slice(0, -1), ...panelsOf(database).flatMap(({ targets }) => targets)]) {
+    expect(rules.at(-2).expr).toBe('kube_persistentvolumeclaim_deletion_timestamp{namespace="shop",persistentvolumeclaim=~"data-orders-[0-9]+"} > 0');
+    for (const { expr } of [...rules.slice(0, -2), ...panelsOf(database).flatMap(({ targets }) => targets)]) {
       const names: string[] = expr.match(/\b(?!mysql_user\b)(patroni|pg|mysql)_\w+/g);
       expect(names.length).toBeGreaterThan(0);
       expect(names.filter((name) => !known.includes(name))).toEqual([]);
@@ -75,8 +78,8 @@ describe.each(ENGINES)('metrics of $what', ({ engine, port, known, ofExporter })
 
   test('alerts detect a missing primary and missing members without any metrics', () => {
     const [primary, missing] = rulesOf(aMonitored({ members: 5 }));
-    expect(primary).toMatchObject({ alert: expect.stringMatching(/NoPrimary$/), expr: expect.stringMatching(/or vector\(0\)\) < 1$/), labels: { severity: 'critical' } });
-    expect(missing).toMatchObject({ alert: expect.stringMatching(/MemberMissing$/), expr: expect.stringMatching(/or vector\(0\)\) < 5$/) });
+    expect(primary).toMatchObject({ alert: expect.stringMatching(/NoPrimary$/), expr: expect.stringMatching(/vector\(0\)\) < 1\)/), labels: { severity: 'critical' } });
+    expect(missing).toMatchObject({ alert: expect.stringMatching(/MemberMissing$/), expr: expect.stringMatching(/vector\(0\)\) < 5\)/) });
   });
 
   test('custom alerts are added, and Prometheus can run in another namespace', () => {
@@ -106,7 +109,8 @@ describe('the exporter of PostgreSQL', () => {
 
   test('is open only to Prometheus, which keeps the members as the pods of its metrics', () => {
     const database = aDatabase(aChart(), { metrics });
-    expect(objectOf(database, 'NetworkPolicy', 'orders-controller').spec.ingress).toEqual([{ from: [PROMETHEUS], ports: [{ protocol: 'TCP', port: 9187 }] }]);
+    expect(objectOf(database, 'NetworkPolicy', 'orders-controller').spec.ingress)
+      .toEqual([9090, 9187].map((port) => ({ from: [PROMETHEUS], ports: [{ protocol: 'TCP', port }] })));
     expect(objectOf(database, 'PodMonitor', 'orders-controller-exporter')).toMatchObject({
       metadata: { labels: { release: 'prometheus' } }, spec: { podMetricsEndpoints: [{ port: 'exporter', honorLabels: true }] },
     });
@@ -118,7 +122,7 @@ describe('a standby cluster', () => {
     const restoreFrom = { store: aStore(), path: 'shop/old', standby: true };
     const [credentials, systemCredentials] = ['owner', 'system'].map((name) => Credentials.fromSecret(name));
     const database = aDatabase(aChart(), { metrics: Metrics.prometheus(), restoreFrom, systemCredentials, databases: [{ name: 'orders', credentials }] });
-    expect(rulesOf(database)[0].expr).toBe(`(sum(patroni_standby_leader${SELECTOR}}) or vector(0)) < 1`);
+    expect(rulesOf(database)[0].expr).toContain(`(patroni_standby_leader${SELECTOR}} * patroni_postgres_running`);
   });
 });
 
@@ -128,7 +132,7 @@ describe('CloudNativePG', () => {
     const missing = rulesOf(own).map(({ alert }) => alert).filter((name) => !rulesOf(operated).some(({ alert }) => alert === name));
     expect(missing).toEqual(['PostgresqlPendingRestart', 'PostgresqlStoreUnseen', 'PostgresqlPaused']);
     expect(panelsOf(operated).map(({ title }) => title)).toEqual(panelsOf(own).map(({ title }) => title));
-    expect(JSON.stringify([rulesOf(operated), panelsOf(operated)])).not.toMatch(/\b(pg_|patroni_|selector)/);
+    expect(JSON.stringify([rulesOf(operated).map(({ expr }) => expr), panelsOf(operated)])).not.toMatch(/\b(pg_|patroni_|selector)/);
   });
 });
 

@@ -61,7 +61,7 @@ export const CUSTOM_RESOURCES: { [kind: string]: any } = {
   'monitoring.coreos.com/v1/PrometheusRule': custom(strict({
     groups: list(strict({
       name: { type: 'string', minLength: 1 },
-      rules: list(strict({ alert: TEXT, expr: TEXT, for: DURATION, labels: { type: 'object', additionalProperties: TEXT }, annotations: { type: 'object', additionalProperties: TEXT } }, ['expr'])),
+      rules: list(strict({ alert: TEXT, record: TEXT, expr: TEXT, for: DURATION, labels: { type: 'object', additionalProperties: TEXT }, annotations: { type: 'object', additionalProperties: TEXT } }, ['expr'])),
     }, ['name'])),
   })),
   // https://github.com/kubernetes/autoscaler/blob/master/vertical-pod-autoscaler/deploy/vpa-v1-crd-gen.yaml

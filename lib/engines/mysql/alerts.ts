@@ -1,5 +1,7 @@
 import { Duration } from 'cdk8s';
-import type { Alert, Panel } from '../../workload';
+import {
+  Alert, FIRST_COMMAND, Panel, fewerThan, missingMemberAlert, outageAlert, recently, runbook,
+} from '../../workload';
 
 /** Transactions that a member with little CPU applies in a minute. A new primary runs no query before it has applied its queue. */
 const LONG_QUEUE = 5_000;
@@ -25,29 +27,34 @@ const COLLECTED = 'mysql_exporter_collector_success{selector}';
 const USED_IDS = 'max by (namespace, job, schema, table) '
   + '(mysql_info_schema_auto_increment_column{selector} / mysql_info_schema_auto_increment_column_max{selector})';
 
+const SECTION = 'mysql-sessions-and-tables';
+const SESSIONS = runbook(SECTION, FIRST_COMMAND.shell('-e \'show processlist\''));
+const INNODB = runbook(SECTION, FIRST_COMMAND.shell('-Ee \'show engine innodb status\''));
+
 /** Returns the alerting rules for a group of this size. The sidecar of each member exports the metrics (metrics.py). */
 export function alerts(members: number): Alert[] {
   return [
-    {
-      name: 'MysqlNoPrimary', severity: 'critical', pendingPeriod: Duration.minutes(1),
-      // without any series, sum() has no result and the alert wouldn't fire
-      expr: '(sum(mysql_group_primary{selector}) or vector(0)) < 1',
+    outageAlert({
+      name: 'MysqlNoPrimary',
+      expr: fewerThan(1, 'mysql_group_primary{selector}'),
       summary: 'there is no primary, so writes fail: the annotation cdk8s-patterns/why of the StatefulSet has the reason',
-    },
-    {
-      name: 'MysqlMemberMissing', severity: 'critical',
-      expr: `(sum(mysql_group_online{selector}) or vector(0)) < ${members}`,
+    }),
+    missingMemberAlert({
+      name: 'MysqlMemberMissing',
+      expr: fewerThan(members, recently('mysql_group_online{selector}')),
       summary: 'a member is down or isn\'t ONLINE: if another one fails, the group may lose its quorum and reject writes',
-    },
+    }),
     {
       name: 'MysqlApplierBehind', pendingPeriod: Duration.minutes(10),
       expr: `mysql_group_applier_queue{selector} > ${LONG_QUEUE} and deriv(mysql_group_applier_queue{selector}[10m]) > 0`,
       summary: 'the replication lag of a member is growing: its reads are stale, and a failover to it would wait until it has applied its queue',
+      ...runbook('replication-lag'),
     },
     {
       name: 'MysqlConnectionsNearlyFull',
       expr: `mysql_global_status_threads_connected{selector} / mysql_global_variables_max_connections{selector} > ${NEARLY_FULL}`,
       summary: 'max_connections is nearly exhausted on a member: new connections are about to be rejected',
+      ...SESSIONS,
     },
     ...SERVER_ALERTS,
   ];
@@ -58,31 +65,37 @@ const SERVER_ALERTS: Alert[] = [
     name: 'MysqlUserConnectionsNearlyFull',
     expr: `${BY_USER} / ignoring (mysql_user) group_left () (${USER_LIMIT} > 0) > ${NEARLY_FULL}`,
     summary: 'a user has nearly exhausted max_user_connections: its new connections are about to be rejected',
+    ...SESSIONS,
   },
   {
     name: 'MysqlLongTransaction', pendingPeriod: SOON,
     expr: `${OLDEST} > ${LONG_SECONDS}`,
     summary: 'a transaction has been open for an hour: it keeps its locks, and InnoDB can\'t purge old rows',
+    ...INNODB,
   },
   {
     name: 'MysqlHistoryListLong', pendingPeriod: Duration.minutes(15),
     expr: `${HISTORY} > ${LONG_HISTORY}`,
     summary: 'InnoDB\'s purge is behind, so reads slow down and undo logs grow: look for long transactions',
+    ...INNODB,
   },
   {
     name: 'MysqlAutoIncrementNearlyFull',
     expr: `${USED_IDS} > ${MOST_IDS}`,
     summary: 'an AUTO_INCREMENT column is running out of values, after which inserts fail: change it to a larger type',
+    ...runbook(SECTION, FIRST_COMMAND.shell('-e \'select * from sys.schema_auto_increment_columns limit 20\'')),
   },
   {
     name: 'MysqlDeadlocks', pendingPeriod: SOON,
     expr: `increase(${DEADLOCKS}[10m]) > ${MANY_DEADLOCKS}`,
     summary: 'transactions repeatedly fail with deadlocks: SHOW ENGINE INNODB STATUS has the last one',
+    ...INNODB,
   },
   {
     name: 'MysqlMetricsMissing', pendingPeriod: Duration.minutes(10),
     expr: `${COLLECTED} == 0 and ignoring (collector) mysql_group_online{selector} == 1`,
     summary: 'a query for metrics fails, so other alerts can\'t fire: the log of the container actor has the reason',
+    ...runbook(SECTION, FIRST_COMMAND.kubectl('logs {{ $labels.pod }} -c actor --tail=50')),
   },
 ];
 

@@ -22,6 +22,7 @@ const SERIES: ServerSeries = {
   walBytes: 'pg_wal_size_bytes{selector}',
   running: 'patroni_postgres_running{selector} == 1',
   collected: 'pg_scrape_collector_success{selector}',
+  exporter: 'deployment/{instance}-controller -c exporter',
 };
 
 /** Returns the metrics, alerts and dashboard of a cluster. `port`: that of Patroni. `lag`: the maximum replication lag. */

@@ -1,5 +1,5 @@
 import { Duration, Size } from 'cdk8s';
-import type { Alert, Panel } from '../../workload';
+import { Alert, FIRST_COMMAND, Panel, runbook } from '../../workload';
 
 /** The PromQL expressions for the statistics of a server, whose names depend on the exporter. */
 export interface ServerSeries {
@@ -22,6 +22,8 @@ export interface ServerSeries {
   readonly running: string;
   /** 1 for a query that succeeds, 0 for one that fails. */
   readonly collected: string;
+  /** The arguments of `kubectl logs` for the exporter. */
+  readonly exporter: string;
 }
 
 const SOON = Duration.minutes(1);
@@ -37,6 +39,11 @@ const WRAPAROUND_AGE = 1_500_000_000;
 const SLOT_SHARE = 0.25;
 /** In ten minutes. Apps retry after an occasional one. */
 const DEADLOCKS = 5;
+
+const psql = (query: string): string => FIRST_COMMAND.inPod(`psql -c '${query}'`);
+const SECTION = 'postgresql-sessions-slots-and-vacuum';
+const SESSIONS = runbook(SECTION, psql('select pid, usename, xact_start, query from pg_stat_activity order by 3'));
+const SLOTS = runbook(SECTION, psql('select slot_name, active, wal_status from pg_replication_slots'));
 
 /** It keeps the namespace, by which Alertmanager routes, and drops the address of the exporter, whose change would reset pending alerts. */
 const aggregation = (operator: string) => (series: string, ...labels: string[]): string =>
@@ -56,41 +63,49 @@ export function serverAlerts(series: ServerSeries, storage: Size): Alert[] {
       name: 'PostgresqlConnectionsNearlyFull',
       expr: `${sum(series.connections, 'pod')} / (${connectionLimit(series)}) > ${NEARLY_FULL}`,
       summary: 'max_connections is nearly exhausted on a member: new connections are about to be rejected',
+      ...SESSIONS,
     },
     {
       name: 'PostgresqlLongTransaction', pendingPeriod: SOON,
       expr: `${max(series.transactionSeconds, 'pod', 'datname', 'usename')} > ${LONG_SECONDS}`,
       summary: 'a transaction has been open for an hour: it keeps its locks, and VACUUM can\'t remove dead rows',
+      ...SESSIONS,
     },
     {
       name: 'PostgresqlVacuumBehind', pendingPeriod: Duration.hours(1),
       expr: `${xidAge} / on (namespace, pod) group_left ${max(series.setting('autovacuum_freeze_max_age'), 'pod')} > ${FREEZE_OVERDUE}`,
       summary: 'autovacuum doesn\'t freeze old rows in time: look for long transactions and unused replication slots',
+      ...SESSIONS,
     },
     {
       name: 'PostgresqlWraparound', severity: 'critical', pendingPeriod: SOON,
       expr: `${xidAge} > ${WRAPAROUND_AGE} or ${multixactAge} > ${WRAPAROUND_AGE}`,
       summary: 'transaction or multixact IDs are running out, after which writes fail: end long transactions, drop unused slots, and run VACUUM',
+      ...SESSIONS,
     },
     {
       name: 'PostgresqlSlotRetainsWal',
       expr: `${max(series.slotBytes, 'pod', 'slot_name')} > ${storage.toKibibytes() * 1024 * SLOT_SHARE}`,
       summary: 'a replication slot retains WAL of over a quarter of the volume: start its consumer, or drop the slot',
+      ...SLOTS,
     },
     {
       name: 'PostgresqlSlotLost', pendingPeriod: SOON,
       expr: `${count(series.lostSlots, 'pod', 'slot_name')} and on (namespace, pod) (${series.primary}) == 1`,
       summary: 'a logical replication slot is invalidated: drop it, and give its consumer a new snapshot',
+      ...SLOTS,
     },
     {
       name: 'PostgresqlDeadlocks', pendingPeriod: SOON,
       expr: `${sum(`increase(${series.counter('deadlocks')}[10m])`, 'pod', 'datname')} > ${DEADLOCKS}`,
       summary: 'transactions repeatedly fail with deadlocks: the log of the member has their statements',
+      ...runbook(SECTION, FIRST_COMMAND.kubectl('logs {{ $labels.pod }} --since=15m')),
     },
     {
       name: 'PostgresqlMetricsMissing', pendingPeriod: Duration.minutes(10),
       expr: `${max(series.running, 'pod')} unless ${min(series.collected, 'pod')} == 1`,
       summary: 'the exporter is down, or one of its queries fails, so other alerts can\'t fire: its log has the reason',
+      ...runbook(SECTION, FIRST_COMMAND.kubectl(`logs ${series.exporter} --tail=50`)),
     },
   ];
 }

@@ -1,48 +1,58 @@
 import { Duration } from 'cdk8s';
-import type { Alert, Panel } from '../../workload';
+import {
+  Alert, FIRST_COMMAND, Panel, afterStart, fewerThan, missingMemberAlert, outageAlert, recently, runbook,
+} from '../../workload';
 
 const SOON = Duration.minutes(1);
 /** The share of `maxmemory` and `maxclients` from which an alert fires. */
 const NEARLY_FULL = 0.8;
 /** cert-manager renews a certificate of 90 days when 30 remain. */
 const EXPIRY_SECONDS = Duration.days(7).toSeconds();
+const HEALTHY = `${recently('valkey_replica_link_up{selector}')} == 1 or ${recently('valkey_writable{selector}')}`;
+const LIMITS = 'valkey-memory-and-connections';
 
 /** Returns the Prometheus alerting rules of a store. The sidecar of each member exports the metrics. */
 export function alerts(members: number, isCache: boolean): Alert[] {
   return [
-    {
-      name: 'ValkeyNoPrimary', severity: 'critical', pendingPeriod: SOON,
-      // without any series, sum() has no result and the alert wouldn't fire
-      expr: '(sum(valkey_writable{selector}) or vector(0)) < 1',
+    outageAlert({
+      name: 'ValkeyNoPrimary',
+      expr: fewerThan(1, 'valkey_writable{selector}'),
       summary: 'no primary accepts writes: the annotation cdk8s-patterns/why of the StatefulSet has the reason',
-    },
-    ...members > 1 ? [{
-      name: 'ValkeyMemberMissing', severity: 'critical',
-      expr: `(sum(valkey_replica_link_up{selector}) or vector(0)) < ${members - 1}`,
+    }),
+    ...members > 1 ? [missingMemberAlert({
+      name: 'ValkeyMemberMissing',
+      expr: fewerThan(members, HEALTHY),
       summary: 'a replica is down or out of sync: if another member fails, writes may stop',
-    }, {
-      name: 'ValkeyNoFailover', severity: 'critical',
-      expr: '(max(valkey_sentinel_quorum{selector}) or vector(0)) < 1 or max(valkey_sentinel_tilt{selector}) > 0',
+    }), afterStart({
+      name: 'ValkeyNoFailover',
+      expr: fewerThan(1, 'valkey_sentinel_quorum{selector}')
+        + ' or max by (namespace) (valkey_sentinel_tilt{selector}) > 0',
       summary: 'the Sentinels lack a quorum, or one is stalled (TILT): a failover would fail or be late',
-    }] : [],
+      severity: 'critical',
+      ...runbook('no-automatic-failover'),
+    })] : [],
     ...isCache ? [] : [{
       name: 'ValkeyMemoryNearlyFull', pendingPeriod: SOON,
       expr: `valkey_memory_used_bytes{selector} / valkey_memory_max_bytes{selector} > ${NEARLY_FULL}`,
       summary: 'maxmemory is nearly exhausted, after which writes fail: delete keys, or raise resources.memory',
+      ...runbook(LIMITS, FIRST_COMMAND.shell('info memory')),
     }, {
       name: 'ValkeyPersistenceFailing', severity: 'critical', pendingPeriod: SOON,
       expr: 'valkey_aof_write_ok{selector} == 0 or valkey_aof_rewrite_ok{selector} == 0',
       summary: 'a member can\'t write its append-only file: check whether its volume is full',
+      ...runbook('filling-volume'),
     }],
     {
       name: 'ValkeyConnectionsNearlyFull',
       expr: `valkey_connected_clients{selector} / valkey_max_clients{selector} > ${NEARLY_FULL}`,
       summary: 'maxclients is nearly exhausted on a member: new connections are about to be rejected',
+      ...runbook(LIMITS, FIRST_COMMAND.shell('client list')),
     },
     {
       name: 'ValkeyCertificateExpiring',
       expr: `valkey_certificate_expiry_seconds{selector} < ${EXPIRY_SECONDS}`,
       summary: 'the certificate expires within a week, after which replication and clients fail: renew its Secret',
+      ...runbook('expiring-certificate', FIRST_COMMAND.kubectl('get secrets --field-selector type=kubernetes.io/tls')),
     },
   ];
 }

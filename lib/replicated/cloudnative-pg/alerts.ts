@@ -1,12 +1,15 @@
 import { Duration } from 'cdk8s';
 import { longestInterval } from '../../backup';
 import { ServerSeries, serverAlerts, serverPanels } from '../../engines/postgresql';
-import type { Alert, Panel } from '../../workload';
+import {
+  Alert, FIRST_COMMAND, Panel, fewerThan, missingMemberAlert, outageAlert, recently, runbook,
+} from '../../workload';
 import { capacityOf } from '../../pod/storage';
 import type { Settings } from './settings';
 
 const MAXIMUM_LAG_SECONDS = 120;
 const IN_RECOVERY = 'cnpg_pg_replication_in_recovery{selector}';
+const RUNBOOK = runbook('cloudnativepg', FIRST_COMMAND.kubectl('describe clusters.postgresql.cnpg.io {instance}'));
 const severity = 'critical';
 /** WAL senders don't count for `max_connections`. */
 const CLIENTS = '{selector,usename!="streaming_replica"}';
@@ -30,6 +33,7 @@ const SERIES: ServerSeries = {
   walBytes: 'cnpg_collector_pg_wal{selector,value="size"}',
   running: 'cnpg_collector_up{selector} == 1',
   collected: '1 - cnpg_last_error{selector}',
+  exporter: '{{ $labels.pod }}',
 };
 
 /** Returns the panels of the Grafana dashboard. */
@@ -39,22 +43,23 @@ export function panels({ members }: Settings): Panel[] {
 
 /** Returns the alerting rules on the operator's default metrics. @see https://cloudnative-pg.io/docs/devel/monitoring */
 export function alerts(settings: Settings): Alert[] {
-  const missing = {
-    name: 'PostgresqlMemberMissing', severity,
-    expr: `(count(cnpg_collector_up{selector} == 1) or vector(0)) < ${settings.members}`,
+  const missing = missingMemberAlert({
+    name: 'PostgresqlMemberMissing',
+    expr: fewerThan(settings.members, recently('cnpg_collector_up{selector}')),
     summary: 'an instance is missing or its server isn\'t running: after one more failure, no replica may be left to confirm writes',
-  };
+  });
   // a standby has no primary, and takes no backups
   const ofPrimary = settings.restoreFrom?.facts.standby ? [] : [...REPLICATION, ...backupAlerts(settings)];
-  return [missing, ...ofPrimary, ...serverAlerts(SERIES, capacityOf(settings.storage.claim).declared)];
+  const ofCluster = [missing, ...ofPrimary].map((alert) => ({ ...alert, ...RUNBOOK }));
+  return [...ofCluster, ...serverAlerts(SERIES, capacityOf(settings.storage.claim).declared)];
 }
 
 const REPLICATION: Alert[] = [
-  {
-    name: 'PostgresqlNoPrimary', severity, pendingPeriod: Duration.minutes(1),
-    expr: `(count(${IN_RECOVERY} == 0) or vector(0)) < 1`,
+  outageAlert({
+    name: 'PostgresqlNoPrimary',
+    expr: fewerThan(1, SERIES.primary),
     summary: 'there is no primary: the status of the Cluster has the reason',
-  },
+  }),
   {
     name: 'PostgresqlNotStreaming',
     expr: `${IN_RECOVERY} == 1 and cnpg_pg_replication_is_wal_receiver_up{selector} == 0`,
@@ -76,7 +81,11 @@ function backupAlerts({ backup }: Settings): Alert[] {
       expr: `time() - (${last('available')} or vector(0)) > ${longestInterval(backup.schedule)}`,
       summary: 'there is no backup, or the newest is older than its schedule allows',
     },
-    { name: 'BackupFailed', expr: `${last('failed')} > ${last('available')}`, summary: 'the last backup has failed' },
+    {
+      name: 'BackupFailed',
+      expr: `${last('failed')} > ${last('available')}`,
+      summary: 'the last backup has failed',
+    },
     {
       name: 'BackupArchiveStalled', severity,
       expr: `${archiver('failed')} > ${archiver('archived')} and ${IN_RECOVERY} == 0`,

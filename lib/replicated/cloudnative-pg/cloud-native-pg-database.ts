@@ -6,7 +6,7 @@ import { Check, Labels, checkScope } from '../../core';
 import { REQUESTED_CERTIFICATE } from '../../engines';
 import { clientSpec } from '../../engines/postgresql';
 import { Connection, NetworkPolicy, Peer } from '../../pod/network';
-import { DatabaseConnections, IDatabase, SOURCE_SERVER, claimAlert, databasesOf, emitServerCertificate, loginConnection, throughPooler } from '..';
+import { DatabaseConnections, IDatabase, SOURCE_SERVER, claimAlerts, databasesOf, emitServerCertificate, loginConnection, throughPooler } from '..';
 import { PoolMode } from '../pooler';
 import { alerts, panels } from './alerts';
 import { emitBackups, storesOf } from './backups';
@@ -81,7 +81,7 @@ export class CloudNativePgDatabase extends Construct implements IDatabase {
       () => props.pooler === undefined ? undefined : emitPooler(this, settings, props.pooler, primary),
       () => generateRoleSecrets(this, settings),
       () => props.metrics?._emitForMembers(this, { name, labels, ports: [METRICS], networkPolicy, isHibernated },
-        { port: METRICS.name, alerts: alerts(settings), panels: panels(settings) }, [claimAlert(this, name)]),
+        { port: METRICS.name, alerts: alerts(settings), panels: panels(settings) }, claimAlerts(this, name)),
     );
     this.databaseResources = emitDatabases(this, settings);
     keepDependencies(this, settings, [...Object.values(backups), instances, jobs]);

@@ -5,7 +5,7 @@ import { Check, Labels } from '../../core';
 import type { ImportSpec } from '../../engines';
 import { ContainerKind, resolveResources } from '../../pod';
 import { CA_CERTIFICATE, Connection, NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
-import { Alert, StatelessWorkload, ToolPod, annotatesStatefulSet, controllerWorkload } from '../../workload';
+import { Alert, StatelessWorkload, ToolPod, annotatesStatefulSet, controllerWorkload, runbook } from '../../workload';
 import { Cluster, toolPodOptions } from '../cluster';
 import { addressOf, clientConnection } from '../endpoint';
 
@@ -17,6 +17,7 @@ const STALLED: Alert = {
   pendingPeriod: Duration.minutes(15),
   expr: '(max(cdk8s_patterns_import_stalled{selector}) or vector(1)) == 1',
   summary: 'the import doesn\'t continue, and the source may retain WAL: the annotation cdk8s-patterns/import-status of the StatefulSet has the reason',
+  ...runbook('stalled-import'),
 };
 
 /** The Deployment `<name>-import`, which runs `dataImport`. It is no part of the controller, because a copy can take hours. */

@@ -7,11 +7,11 @@ import { NAMESPACE, run } from './cluster';
 const ROOT = join(__dirname, '../../..');
 const SOURCES = `-r ${require.resolve('ts-node/register/transpile-only')} ${ROOT}/lib/cli/main.ts`;
 /** `npx --no-install cdk8s-patterns`, from the sources or E2E_CLI. Commands get the namespace that a user has in the context. */
-const NPX = `npx() {
+const npx = (namespace: string): string => `npx() {
   shift 2
   case "$*" in
     *" -n "* | *--namespace*) ;;
-    status* | deploy* | shell* | *--now* | *--drill* | diff*--cluster*) set -- "$1" --namespace ${NAMESPACE} "\${@:2}" ;;
+    status* | deploy* | shell* | *--now* | *--drill* | diff*--cluster*) set -- "$1" --namespace ${namespace} "\${@:2}" ;;
   esac
   TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
 }`;
@@ -22,14 +22,16 @@ export function documentedCommands(page: string, heading: string): string[] {
 }
 
 /** Runs blocks as one script in a folder with `files`, with kubectl in the app's namespace. Returns the output, or throws at the first failure. */
-export async function runDocumented(blocks: string[], files: Record<string, string> = {}): Promise<string> {
+export async function runDocumented(
+  blocks: string[], files: Record<string, string> = {}, namespace = NAMESPACE,
+): Promise<string> {
   if (blocks.length === 0 || !blocks.every(Boolean)) throw new Error('the manual lacks a block of this scenario');
   const folder = mkdtempSync(join(tmpdir(), 'commands-'));
   Object.entries(files).forEach(([name, text]) => writeFileSync(join(folder, name), text));
   const prelude = `set -euo pipefail; cd "$0"; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
-    kubectl() { command "\${KUBECTL:-kubectl}" --namespace ${NAMESPACE} "$@"; }`;
+    kubectl() { command "\${KUBECTL:-kubectl}" --namespace ${namespace} "$@"; }`;
   try {
-    const { code, stdout, stderr } = await run('bash', ['-Ec', [prelude, NPX, ...blocks].join('\n'), folder], { seconds: 900 });
+    const { code, stdout, stderr } = await run('bash', ['-Ec', [prelude, npx(namespace), ...blocks].join('\n'), folder], { seconds: 900 });
     if (code !== 0) throw new Error(`exit ${code}: ${stderr.slice(-2000)}\n${stdout.slice(-2000)}`);
     return stdout;
   } finally {

@@ -26,7 +26,7 @@ async function request<T>(path: string): Promise<T> {
 
 /** Returns the rules of the app that Prometheus has loaded. */
 export async function loadedRules(): Promise<Rule[]> {
-  const { groups } = await request<{ groups: { rules: Rule[] }[] }>('rules');
+  const { groups } = await request<{ groups: { rules: Rule[] }[] }>('rules?type=alert');
   return groups.flatMap((group) => group.rules).filter(({ query }) => query.includes(`namespace="${NAMESPACE}"`));
 }
 

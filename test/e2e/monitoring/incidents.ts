@@ -27,7 +27,9 @@ export interface Incidents {
 
 /** More than the alerts tolerate. */
 export const DEADLOCKS = 8;
-export const [POSTGRESQL_COMMANDS, MYSQL_COMMANDS] = documentedCommands('how-to/metrics.md', 'Database alerts');
+export const [POSTGRESQL_COMMANDS, MYSQL_COMMANDS] = [
+  'PostgreSQL sessions, slots and vacuum', 'MySQL sessions and tables',
+].map((section) => `NAME=${engine.cluster}\n${documentedCommands('how-to/runbooks.md', section)[0]}`);
 
 /** Runs a shell script in the server's container, with the password of a database's owner as `$0`. */
 export async function withPassword(pod: string, database: string, script: string): Promise<string> {

@@ -142,7 +142,7 @@ describe('metrics', () => {
     expect(objectOf(broker, 'PodMonitor', 'events').spec.podMetricsEndpoints).toEqual([{ port: 'metrics', path: '/metrics', interval: '30s' }]);
     const { rules } = objectOf(broker, 'PrometheusRule', 'events').spec.groups[0];
     expect(rules.map(({ alert }: any) => alert)).toEqual(expect.arrayContaining(['RabbitmqMemberMissing', 'RabbitmqMemoryAlarm', 'OrdersWait']));
-    expect(rules[2].expr).toBe('max by (pod) (rabbitmq_alarms_memory_used_watermark{namespace="shop",pod=~"events-[0-9]+"}) > 0');
+    expect(rules[2].expr).toBe('max by (namespace, pod) (rabbitmq_alarms_memory_used_watermark{namespace="shop",pod=~"events-[0-9]+"}) > 0');
     expect(objectOf(broker, 'NetworkPolicy', 'events').spec.ingress.flatMap(({ ports }: any) => ports).map(({ port }: any) => port)).toContain(15692);
   });
 
@@ -150,7 +150,7 @@ describe('metrics', () => {
     const broker = aBroker({}, { members: 5, metrics: Metrics.prometheus() });
     const [{ alert, expr }] = objectOf(broker, 'PrometheusRule', 'events').spec.groups[0].rules;
     const metric = 'rabbitmq_unreachable_cluster_peers_count{namespace="shop",pod=~"events-[0-9]+"}';
-    expect([alert, expr]).toEqual(['RabbitmqNoMajority', `min(${metric}) > 2 or absent(${metric})`]);
+    expect([alert, expr]).toEqual(['RabbitmqNoMajority', expect.stringContaining(`(min by (namespace) (${metric}) > 2 or absent(${metric}))`)]);
   });
 
   test('a Grafana dashboard can be added', () => {

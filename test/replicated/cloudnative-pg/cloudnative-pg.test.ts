@@ -167,7 +167,7 @@ describe('backups', () => {
         plugins: [{ isWALArchiver: true, parameters: { barmanObjectName: 'orders-backup', serverName: 'orders' } }],
         serviceAccountTemplate: { metadata: { annotations: { 'eks.amazonaws.com/role-arn': role } } },
       },
-      PrometheusRule: { groups: [{ rules: expect.arrayContaining([expect.objectContaining({ alert: 'BackupTooOld' })]) }] },
+      PrometheusRule: { groups: [{ rules: expect.arrayContaining([expect.objectContaining({ alert: 'BackupTooOld' })]) }, { name: 'orders-start' }] },
     });
   });
 

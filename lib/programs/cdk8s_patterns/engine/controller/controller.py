@@ -96,6 +96,13 @@ class Controller:
     def status(self) -> StatusReport:
         return StatusReport(self.namespace, self.name + '-controller')
 
+    def serve_metrics(self) -> None:
+        with open(self.path) as file:
+            config = json.load(file).get('controllerMetrics')
+        if config:
+            from ...metrics.controller import controller_metrics  # only clusters with `metrics` have it
+            controller_metrics.serve(config, lambda: self.backups.metrics() if self.backups else '')
+
     def loop(self) -> float:
         """Reconciles once, and returns the pause. A loop that fails takes no step, so its error is the reason to wait."""
         self.pause = PAUSE_SECONDS
@@ -280,6 +287,7 @@ def main() -> None:
     namespace = kube_api.read('namespace')
     controller = Controller(sys.argv[1], namespace, Engine(namespace).as_hooks())
     controller.applied.serve()
+    controller.serve_metrics()
     main_loop.run(controller.loop)
 
 

@@ -109,7 +109,7 @@ async function noControllerAndMissingMember(): Promise<void> {
     repair: () => replicated.paged('PostgresqlMemberMissing', 'firing', since, 120).finally(() => replicated.apply()),
   }), replicated.survive({
     fault: 'a missing member', alert: 'PostgresqlMemberMissing', section: 'Missing member',
-    withinMinutes: 8, diagnosis: new RegExp(member),
+    withinMinutes: 8, diagnosis: new RegExp(`${member} +0/1`),
     cause: () => inMember(replicated,
       `cd ${VOLUME}/pgdata; rm -r pg_notify; kill -INT $(head -1 postmaster.pid)`, member),
     repair: () => replicated.run(newCopy.replace(/stock-2/g, member)),

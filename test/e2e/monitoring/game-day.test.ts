@@ -160,7 +160,8 @@ const terminatingClaim = () => neglected.survive({
     await neglected.apply({ hibernate: true });
     await neglected.kubectl('wait', '--for=delete', 'pvc/data-ledger-0');
     await patch({ claimRef: { uid: null, resourceVersion: null } });
-    await neglected.apply({ hibernate: false });
+    // a new claim needs a new first backup, so the backups can't remain suspended
+    await neglected.apply({ hibernate: false, backup: { store, path: 'moved' } });
     await neglected.ready();
     await patch({ persistentVolumeReclaimPolicy: 'Delete' });
   },

@@ -75,20 +75,6 @@ describe('the production stage of a new project, with the image of Django', () =
     expect([failed, await migrated()]).toEqual([[], '1']);
   });
 
-  scenarioIf(...CAN_LOSE_NODE, 'serves again from its other pods when the node of the primary is lost', async () => {
-    const lost = await primaryOf('database');
-    // the Service sends a share of the requests to the app's own lost pod until the node is NotReady
-    const { status } = (await podsOf('web', 'pod-template-hash'))
-      .find(({ metadata, spec }) => spec.nodeName !== lost.spec.nodeName && !metadata.deletionTimestamp)!;
-    const request = JSON.stringify({ ...JSON.parse(browser.request('GET', GROUPS)), service: `${status.podIP}:8000` });
-
-    const { seconds, summary } = await outageWithout(lost.spec.nodeName, [lost], request);
-
-    print(0, `without the primary's node, a remaining pod ${summary}`);
-    await project.command('status', '--wait');
-    expect(seconds).toBeLessThanOrEqual(SERVES_AGAIN_SECONDS);
-  });
-
   scenario('has its rows and its keys again after the namespace was deleted', async () => {
     await addGroup(browser, 'second-group');
     await inShell('valkey', 'set job waiting');
@@ -102,6 +88,20 @@ describe('the production stage of a new project, with the image of Django', () =
     print(0, `the deploy into an empty namespace took ${((Date.now() - started) / 1000).toFixed(0)} s`);
     expect(await browser.get(GROUPS)).toMatch(/first-group[^]*second-group/);
     expect(await inShell('valkey', 'get job')).toBe('waiting');
+  });
+
+  scenarioIf(...CAN_LOSE_NODE, 'serves again from its other pods when the node of the primary is lost', async () => {
+    const lost = await primaryOf('database');
+    // the Service sends a share of the requests to the app's own lost pod until the node is NotReady
+    const { status } = (await podsOf('web', 'pod-template-hash'))
+      .find(({ metadata, spec }) => spec.nodeName !== lost.spec.nodeName && !metadata.deletionTimestamp)!;
+    const request = JSON.stringify({ ...JSON.parse(browser.request('GET', GROUPS)), service: `${status.podIP}:8000` });
+
+    const { seconds, summary } = await outageWithout(lost.spec.nodeName, [lost], request);
+
+    print(0, `without the primary's node, a remaining pod ${summary}`);
+    await project.command('status', '--wait');
+    expect(seconds).toBeLessThanOrEqual(SERVES_AGAIN_SECONDS);
   });
 
   scenario('is restored to a time with three members, and serves meanwhile', async () => {

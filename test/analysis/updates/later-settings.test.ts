@@ -67,7 +67,7 @@ describe('a setting that is added to a running system', () => {
 
   test('restarts only the clients if it is the edition, and announces the second run of a migration', () => {
     expect(findingsOf({ edition: undefined, backup }, { edition: Edition.V2027 })).toMatchObject([
-      { rule: 'job-runs', message: expect.stringMatching(/^it runs the image and the command of migrate-\w+ again/) },
+      { rule: 'job-runs', message: expect.stringContaining('so it runs, even if its command has run before') },
       { rule: 'restart', object: { metadata: { name: 'api' } } },
     ]);
   });

@@ -1,12 +1,15 @@
-import { KubeObject, containersOf, typeOf } from '../../objects';
+import { typeOf } from '../../objects';
 import { Finding, finding } from '../finding';
 import { componentOf } from '../library-objects';
-import { namespaceOf } from '../object-set';
 import { Update, runsInUpdate } from '../update';
+
+/** A `Migration` or a `OneOffJob` is named by its whole pod, so even a new default runs it. */
+const NEW_POD = 'its pod is new or has changed, so it runs, even if its command has run before';
 
 /** Jobs that an apply starts. */
 export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): Iterable<Finding> {
-  yield* added.filter((object) => typeOf(object) === 'Job' && !object.spec.suspend).map((job) => newJob(job, removed));
+  yield* added.filter((object) => typeOf(object) === 'Job' && !object.spec.suspend)
+    .map((job) => finding('job-runs', job, componentOf(job) === 'job' ? NEW_POD : 'the Job is new, and runs'));
   // Argo CD and Flux don't apply unchanged manifests
   if (!hooksChange && added.length + removed.length === 0 && changes.every(({ fields }) => fields.length === 0)) {
     return;
@@ -21,19 +24,4 @@ export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): 
       yield finding('job-runs', after, 'a scheduled time since the last run counts as missed, so a Job can start at once', { solution: 'limit this with startingDeadlineSeconds' });
     }
   }
-}
-
-/** A `Migration` or a `OneOffJob` is named by its whole pod, so a new default runs the same command again. */
-function newJob(job: KubeObject, removed: KubeObject[]): Finding {
-  const previous = removed.find((old) => typeOf(old) === 'Job' && componentOf(old) === 'job' && workOf(old) === workOf(job));
-  return previous === undefined
-    ? finding('job-runs', job, 'the Job is new, and runs')
-    : finding('job-runs', job, `it runs the image and the command of ${previous.metadata.name} again, because its pod has changed`,
-        { solution: 'make sure that a second run is harmless, or remove a Job whose work is done' });
-}
-
-function workOf(job: KubeObject): string {
-  const instance = job.metadata.labels?.['app.kubernetes.io/instance'];
-  const { image, command, args } = containersOf(job.spec.template?.spec).find(({ name }) => name === instance) ?? {};
-  return JSON.stringify([namespaceOf(job), instance, image, command, args]);
 }

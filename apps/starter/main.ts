@@ -27,7 +27,8 @@ const metrics = Metrics.prometheus({ labels: { release: 'prometheus' } });
 const production = { cluster, metrics, backup: { store, passphrase: keys, autoRecover: true } };
 
 for (const stage of [Stage.DEVELOPMENT, Stage.PRODUCTION]) {
-  const inProduction = <T>(value: T): T | undefined => stage === Stage.PRODUCTION ? value : undefined;
+  // Development is for a laptop. If you add Stage.STAGING, it gets the settings of production: give it another host.
+  const inProduction = <T>(value: T): T | undefined => stage === Stage.DEVELOPMENT ? undefined : value;
   const app = new PatternApp({ outdir: `${process.env.CDK8S_OUTDIR ?? 'dist'}/${stage}` });
   PatternDefaults.of(app).set({ edition: Edition.V2027, stage, ...inProduction(production) });
   const chart = new Chart(app, 'starter', { namespace: `starter-${stage}` });
@@ -35,7 +36,7 @@ for (const stage of [Stage.DEVELOPMENT, Stage.PRODUCTION]) {
   new k8s.KubeNamespace(chart, 'namespace', { metadata: { name: chart.namespace, labels } });
 
   // On a full cluster, pods with data take the place of other pods.
-  const priority = inProduction(chart) && new k8s.KubePriorityClass(chart, 'data', { value: 1000 });
+  const priority = inProduction(chart) && new k8s.KubePriorityClass(chart, stage, { value: 1000 });
   // If the nodes are in several zones, add `zoneSpread: ZoneSpread.REQUIRED` before the first deploy.
   const scheduling = inProduction({ priorityClass: priority?.name });
   // Each volume grows before it is full, if its StorageClass allows that. Only manual steps change the class later.

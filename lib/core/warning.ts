@@ -31,8 +31,12 @@ export function warnNow(scope: IConstruct, id: WarningId, message: string): void
 
 /** Whether the omission of a setting causes this warning, which it can only in production. */
 export function isRequired(scope: IConstruct, id: WarningId): boolean {
-  const required = Defaults.valueFor<WarningId[]>(scope, 'omissionsInProduction') ?? [];
-  return required.includes(id) && Defaults.valueFor<string>(scope, 'stage') === 'production';
+  return isOfProduction(scope, id) && Defaults.valueFor<string>(scope, 'stage') === 'production';
+}
+
+/** Whether a scope would require the setting of this warning if it were in production. */
+export function isOfProduction(scope: IConstruct, id: WarningId): boolean {
+  return Defaults.valueFor<WarningId[]>(scope, 'omissionsInProduction')?.includes(id) ?? false;
 }
 
 /** Runs a check during the synthesis, when all constructs and patches are known. It reports by `warnNow`. */

@@ -29,6 +29,8 @@ interface EditionDefaults {
   readonly redirectToHttps: boolean;
   /** Whether pods with a cloud identity reach its token service, or get a warning. */
   readonly tokenService: boolean;
+  /** Whether `storageClass` is `StorageClass.awsEbs()` on EKS, which has no default class. */
+  readonly ebsClass: boolean;
   /** Whether `egress-to-all-public-addresses` is accepted for a backup store. */
   readonly storeByHostName: boolean;
   /** The warnings for settings that production must not leave out. */
@@ -47,6 +49,7 @@ export const EDITIONS: { readonly [edition in Edition]: EditionDefaults } = {
     readinessGate: true,
     redirectToHttps: true,
     tokenService: true,
+    ebsClass: true,
     storeByHostName: true,
     omissionsInProduction: ['missing-backup', 'missing-metrics', 'missing-tcp-keepalive', 'missing-zone-spread'],
   },

@@ -1,6 +1,8 @@
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { Check, Slot, WARNING_IDS, WarningId, Warnings, attempt, closest, quote } from '../core';
+import {
+  Check, Slot, WARNING_IDS, WarningId, Warnings, attempt, closest, isOfProduction, isRequired, quote,
+} from '../core';
 import { Names, isEmitted, throwErrors } from '../core/manifest';
 
 const REVIEW = new Slot<WarningReview>('warning-review');
@@ -46,7 +48,9 @@ export class WarningReview {
     // no error by itself, because a later release may stop warning
     const report = warnings.reporter(`acknowledge: no construct in this scope has the warning '${id}': `
       + 'remove the call, or move it to the construct that the warning names', NARROWED.includes(id));
-    scope.node.addValidation({ validate: () => !this.warnings.areComplete || warnings.includes(id) ? [] : report() });
+    // all stages usually share their code
+    const isUsed = () => warnings.includes(id) || (isOfProduction(scope, id) && !isRequired(scope, id));
+    scope.node.addValidation({ validate: () => !this.warnings.areComplete || isUsed() ? [] : report() });
   }
 
   private run(constructs: IConstruct[]): void {

@@ -2,7 +2,7 @@ import { Chart, Size } from 'cdk8s';
 import {
   Account, AppSecret, BackupStore, CloudNativePgDatabase, ClusterProfile, Connection, DatabaseEngine, Edition,
   FolderBackup, Metrics, MysqlVersion, PatternApp, PatternDefaults, PatternDefaultsProps, PersistentFolder, Stage,
-  ValkeyPurpose, ZoneSpread,
+  StorageClass, ValkeyPurpose, ZoneSpread,
 } from '../../lib';
 import {
   aBroker, aChart, aDatabase, aKeyValueStore, aStatefulApp, aWebApp, mysql, objectsOf, postgresql, rabbitmq, valkey,
@@ -94,11 +94,21 @@ describe('with the edition, an omission', () => {
     expect(() => inProduction({ cluster }, everything)).toThrow(new RegExp(lines.join('.*\n.*')));
   });
 
+  test('of the StorageClass gives EKS its preset, and so hides no other finding', () => {
+    const eks = { cluster: ClusterProfile.eks().withFacts({ networkPoliciesEnforced: true }) };
+    const complete = { ...eks, ...PROTECTED, scheduling: { zoneSpread: ZoneSpread.REQUIRED } };
+    expect(idsOf(eks, aDatabase)).toEqual(['missing-backup', 'missing-metrics', 'missing-zone-spread']);
+    expect(inProduction(complete, aDatabase))
+      .toEqual(inProduction({ ...complete, storageClass: StorageClass.awsEbs() }, aDatabase));
+  });
+
   test.each<[string, PatternDefaultsProps, Build]>([
     ['in staging', { stage: Stage.STAGING, cluster }, everything],
     ['without the edition', { edition: undefined, cluster }, everything],
     ['of a cache', { cluster }, aCache],
     ['that is decided', { ...PROTECTED, cluster, scheduling: { zoneSpread: ZoneSpread.PREFERRED } }, aDatabase],
+    ['that another stage acknowledges too', { stage: Stage.DEVELOPMENT }, (chart) =>
+      PatternDefaults.of(aDatabase(chart)).acknowledge('missing-metrics', 'another monitoring')],
     ['that is acknowledged', { metrics }, (chart) =>
       PatternDefaults.of(aDatabase(chart)).acknowledge('missing-backup', 'a copy')],
   ])('%s is no finding', (_, defaults, build) => {

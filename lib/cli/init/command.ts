@@ -28,14 +28,17 @@ export const command: Command = {
       throw new InputError(`init takes one folder, got '${folder}' and '${more[0]}': give the image with --image`);
     }
     const tarball = `vendor/cdk8s-patterns-${packageInfo().version}.tgz`;
+    const { name, image } = checkedNames(folder, options);
     const files = filesOf({
-      ...checkedNames(folder, options),
+      name,
+      image,
       library: options.library || `file:${tarball}`,
       variants: [PROFILES[options.profile], ENGINES[options.engine], CACHES[options.cache]],
     });
     const all = options.library ? files : { ...files, [tarball]: packedLibrary() };
     write(folder, all);
     print(`Wrote ${Object.keys(all).sort().join(', ')} to ${resolve(folder)}.`);
+    print(`Its namespaces are ${name}-development and ${name}-production, which --name would change.`);
     print('Go through the comments in main.ts, and then follow README.md.');
     return ExitCode.OK;
   },

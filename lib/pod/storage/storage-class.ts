@@ -116,6 +116,10 @@ export class StorageClass {
   public _emit(scope: Construct, needs: ClaimNeeds = {}): string | undefined {
     const check = new Check(scope);
     if (this.isDefault) {
+      const fallback = needs.isBound || needs.isShared ? undefined : fallbackClass(scope);
+      if (fallback !== undefined) {
+        return fallback._emit(scope, needs);
+      }
       checkDefaultClass(scope, needs);
       return undefined;
     }
@@ -149,13 +153,23 @@ export class StorageClass {
     if (!this.isDefault || CLUSTER_STORAGE.of(scope).hasDefaultClass !== false) {
       return this._emit(scope);
     }
-    const { storageClass } = Defaults.of(scope).each<{ storageClass?: StorageClass }>('storageClass');
+    const { storageClass = fallbackClass(scope) } = Defaults.of(scope).each<{ storageClass?: StorageClass }>('storageClass');
     const [check, preset] = [new Check(scope), storageClass?.preset];
     check.that(preset !== undefined, `${prop} is missing, and the cluster has no default StorageClass: name a class with the reclaim policy Delete`);
     const name = `${resolvePreset(check, preset!).name}-temporary`;
     CLUSTER_STORAGE.note(scope, prop, name);
     return new StorageClass({ ...preset!, options: { ...preset!.options, name, retain: false } })._emit(scope);
   }
+}
+
+/** Returns the class for a cluster with the EBS driver and no default class, as EKS is, if the defaults ask for it. */
+function fallbackClass(scope: Construct): StorageClass | undefined {
+  const { hasDefaultClass = true, drivers = [] } = CLUSTER_STORAGE.of(scope);
+  if (hasDefaultClass || !drivers.some((driver) => driver.startsWith('ebs.csi.')) || !Defaults.valueFor(scope, 'ebsClass')) {
+    return undefined;
+  }
+  Defaults.noteUse(scope, 'ebsClass', 'the default StorageClass', 'awsEbs');
+  return StorageClass.awsEbs();
 }
 
 function render({ driver, parameters, reclaimPolicy, zones, zoneKey }: ResolvedClass): Fields<k8s.KubeStorageClassProps> {

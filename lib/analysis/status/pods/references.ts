@@ -101,7 +101,7 @@ function solutionFor(pod: KubeObject, { type, name, key }: Missing): Solution {
   }
   const parts = targetsOfPod(pod.spec).filter((target) => target.type === type && target.name === name).flatMap(({ part }) => part ?? []);
   const keys = [...new Set(parts)].map((part) => part.replace('key ', ''));
-  const create = `kubectl -n ${namespaceOf(pod)} create secret generic ${name}${keys.map((one) => ` --from-file=${one}=FILE`).join('')}`;
+  const create = `kubectl -n ${namespaceOf(pod)} create secret generic ${name}${keys.map((one) => ` --from-file=${one}=FILE`).join('') || ' --from-env-file=FILE'}`;
   return {
     prop: 'AppSecret.existing',
     code: `AppSecret.existing(${literal(key ? name : '<name>')}, [${keys.map((one) => literal(one === key ? '<key>' : one)).join(', ')}])`,

@@ -7,4 +7,4 @@ export * from './status';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
 export { DECLARED, OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';
-export { isError } from './logs/log-lines';
+export { isError, linesOf } from './logs/log-lines';

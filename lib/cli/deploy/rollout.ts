@@ -10,7 +10,7 @@ import { forTerminal } from '../escape';
 import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
 import type { Reading } from '../status/reader';
-import { reportOf } from '../status/text';
+import { logsOfFailure, reportOf } from '../status/text';
 import { POLL_MS, failedIn, waitForResult } from '../status/wait';
 import { mark } from './marking';
 import { patiently } from './patience';
@@ -29,6 +29,8 @@ export class Rollout {
   /** The objects as their last apply in this run has returned them, by their identity. */
   private readonly applied = new Map<string, KubeObject>();
   private readonly failed = new Set<string>();
+  /** Those of the failed pods, which a rollback deletes. */
+  private logs: string[] = [];
   private probes?: ProbeWatch;
 
   constructor(
@@ -90,6 +92,7 @@ export class Rollout {
       const ways = previous.workloads.length > 0 ? [WAY_ON, WAY_BACK] : [WAY_ON];
       return ['Failed, and not rolled back:', ...reasons, ...ways].join('\n');
     }
+    this.logs.forEach((line) => warn(line));
     warn('rolling back to what ran before this deploy. To inspect the failed pods, deploy with --no-rollback');
     const { before } = this.approved;
     const charts = this.site.charts.map((chart, i) => chartBefore(chart, before.own[i], before, previous));
@@ -224,6 +227,7 @@ export class Rollout {
   private report({ status, snapshot }: Reading): State {
     this.invocation.print(reportOf(status, snapshot.now).join('\n'));
     failedIn(status).forEach((name) => this.failed.add(name));
+    this.logs = logsOfFailure(status, snapshot);
     return status.state;
   }
 

@@ -1,4 +1,4 @@
-import { ConstructStatus, Diagnosis, Solution, Status, grouped } from '../../analysis/status';
+import { ConstructStatus, Diagnosis, Snapshot, Solution, Status, grouped, linesOf } from '../../analysis/status';
 import { forTerminal } from '../escape';
 import { textTable } from '../topology/table';
 
@@ -74,4 +74,12 @@ function solutionLines({ advice, prop, code, isGuess }: Solution, index: number)
 function listOf(objects: string[]): string {
   return [...grouped(objects, (object) => object.split(' ')[0])]
     .flatMap(([kind, ofKind]) => ofKind.length > MAX_NAMES ? `${ofKind.length} of the kind ${kind}` : ofKind).join(', ');
+}
+
+/** Returns the logs that were read of the pods that a failure names, without credentials. */
+export function logsOfFailure({ constructs }: Status, { logs }: Snapshot): string[] {
+  const named = constructs.flatMap(({ diagnoses }) => diagnoses).filter(({ state }) => state === 'failed').map(({ object }) => object);
+  const byText = new Map(Object.entries(logs).filter(([key, log]) => log && named.includes(`Pod ${key.split('/')[1]}`))
+    .map(([key, log]) => [log, key]));
+  return [...byText].flatMap(([log, key]) => [`the end of the log ${key}:`, ...linesOf(log).map((line) => `  ${line}`)]);
 }

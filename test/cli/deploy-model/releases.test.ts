@@ -29,6 +29,13 @@ test.each<[string, Build]>([
   await deploy(release(web(MISSING), other), 1, ROLLED_BACK);
 });
 
+test('a rollback first prints the log of the pod that it deletes, without credentials', async () => {
+  await deploy(release(web()));
+
+  const printed = /the end of the log shop\/api.*\n +starting with password=\*\*\*\nrolling back/;
+  await deploy(release(web(migrates(9999))), 1, printed);
+});
+
 test.each<[string, object, string[], string, object]>([
   ['503 for 240 s', migrates(240), [], 'Deployed.', NEW],
   ['503 for good', migrates(9999), [], ROLLED_BACK, OLD],

@@ -49,7 +49,7 @@ export class SimulatedCluster {
       case 'api-resources':
         return result(this.resources.join('\n'));
       case 'logs':
-        return result('');
+        return result('starting with password=hunter2\n');
       case 'get':
         return result(words.length > 0 ? this.list(words[0], args.find((word) => word.startsWith('--namespace='))!)
           : { items: given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []) });

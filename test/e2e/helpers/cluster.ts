@@ -12,7 +12,7 @@ export const NAMESPACE = process.env.E2E_NAMESPACE ?? 'shop';
 /** The namespace for pods that Pod Security rejects in the app's: those that send signals to processes, and unrelated clients. */
 export const OUTSIDE = `${NAMESPACE}-outside`;
 
-const OWNED = 'cdk8s-patterns/e2e';
+export const OWNED = 'cdk8s-patterns/e2e';
 const waiting = new Waiting(Number(process.env.E2E_POLL_MS ?? 250));
 
 /** The fields of a Kubernetes object that the suite reads. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NAMESPACE } from '../helpers/cluster';
+import { NAMESPACE, OWNED } from '../helpers/cluster';
 import { STORE, STORE_POD_PORT } from '../helpers/object-store';
 import { typeIn } from '../readme/user-shell';
 
@@ -30,6 +30,7 @@ export class Project {
       [`['bin/nightly']`, `['python', 'manage.py', 'clearsessions']`],
       [`['bin/migrate']`, FIRST_MIGRATION],
       ['`shop-${stage}`', `'${NAMESPACE}'`],
+      ['const labels = {', `$& '${OWNED}': 'true',`],
       [`Tls.certManager('letsencrypt')`, 'Tls.fromController()'],
       [`existing('backups'`, `existing('object-store'`],
       [/bucket: .*'eu-central-1'/, `...${store}, pods: ${pods}, caConfigMap: 'kube-root-ca.crt'`],

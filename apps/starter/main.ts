@@ -8,7 +8,7 @@ import {
 
 // Your image, and the memory above which its containers are killed.
 const program = { image: 'registry.example.com/starter:1.0.0', resources: { memory: Size.mebibytes(512) },
-  // Each key of the Secret `settings` becomes a variable, and `env` takes those that aren't secret.
+  // All keys that the Secret `settings` has become variables. A missing key is no error. `env` takes plain values.
   envFrom: [EnvFrom.secret(AppSecret.existing('settings', ['SECRET_KEY']))], env: {} };
 // The paths for readiness and liveness. The second must not query the database. Health.single('/') takes one page.
 const health = Health.http('/readyz', '/healthz');

@@ -16,8 +16,10 @@ interface DataProps {
   readonly scheduling?: Scheduling;
 }
 
-const BACKUP_EXAMPLE = 'backup: { store: BackupStore.s3({ bucket: \'backups\', region: \'eu-central-1\', '
-  + 'credentials: AppSecret.existing(\'backups\', [\'access-key-id\', \'secret-access-key\']) }) }';
+/** With a passphrase, which would later need a new path. */
+const BACKUP_EXAMPLE = `backup: { store: BackupStore.s3({ bucket: 'backups', region: 'eu-central-1', `
+  + `credentials: AppSecret.existing('backups', ['access-key-id', 'secret-access-key']) }), `
+  + `passphrase: AppSecret.existing('backups', ['passphrase']) }`;
 
 /** Returns the props with `backup` and `metrics` of `PatternDefaults`. */
 export function withDataDefaults<T extends DataProps>(scope: Construct, props: T): T {
@@ -32,7 +34,7 @@ export function warnOfOmissions(scope: Construct, props: DataProps, members: num
   if (props.backup === undefined && needsBackup(scope)) {
     const condition = props.engine instanceof BuiltInEngine ? '' : 'if its engine supports backups, ';
     warn(scope, 'missing-backup', 'it has no backup, and replication copies a wrong deletion too: '
-      + `${condition}add ${BACKUP_EXAMPLE} here or in PatternDefaults`);
+      + `${condition}add ${BACKUP_EXAMPLE} here or in PatternDefaults, or another store of docs/how-to/backup.md`);
   }
   warnOfMissingMetrics(scope, props.metrics, 'here');
   const zoneSpread = props.scheduling?.zoneSpread ?? Defaults.of(scope).each<Scheduling>('scheduling').zoneSpread;

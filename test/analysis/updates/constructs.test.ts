@@ -88,7 +88,7 @@ describe('the findings for the backups of an existing database', () => {
     ['a promotion', source({ standby: true }), source(), ['irreversible', 'config-reloaded']],
     ['autoRecover', { backup: { store } }, { backup: { store, autoRecover: true } }, ['config-reloaded']],
     ['a passphrase', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE } }, ['backups-stopped', 'restart']],
-    ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart']],
+    ['a passphrase with a path', { backup: { store } }, { backup: { store, passphrase: PASSPHRASE, path: 'new' } }, ['restart', 'backup-missing']],
   ], 3))('%s', (_, before, after, expected) => {
     expect(rulesOf(database(before), database(after))).toEqual(expected);
   });

@@ -19,6 +19,10 @@ export function* backups({ type, after, status }: Change, update: Update): Itera
   }
   const [from, to] = [old, next].map(({ backup }) => backup?.location);
   const isSamePath = from && to && ['endpoint', 'bucket', 'path'].every((field) => from[field] === to[field]);
+  if (mayHaveData && from && to && !isSamePath) {
+    yield finding('backup-missing', after, 'the backups move to another place, and autoRecover no longer finds the earlier backups',
+      { severity: 'note', solution: 'keep the previous place until the new one has all the backups that you need' });
+  }
   if (mayHaveData && isSamePath && !from.passphraseFile !== !to.passphraseFile) {
     const change = to.passphraseFile ? 'added' : 'removed';
     yield finding('backups-stopped', after, `backup.passphrase is ${change}, and a path keeps its encryption, so backups stop`,

@@ -317,7 +317,7 @@ describe('a change by another client', () => {
     await deploy(shop(app('api'), app('old')));
     mockWorld.confirm = jest.fn(() => mockWorld.kubectl('apply', app(name, { version: 2 })).then(() => true));
 
-    await deploy(shop(app('api', { fault: 'crash' }), app('new', { fault: 'crash' })), 1, 'and rolled back');
+    await deploy(shop(app('api', { version: 3, fault: 'crash' }), app('new', { fault: 'crash' })), 1, 'and rolled back');
     expect(versionOf(live(`Deployment/one/${name}`))).toBe(2);
     expect(mockWorld.confirm).toHaveBeenCalledTimes(prompts);
   });

@@ -56,7 +56,7 @@ describe('backup and metrics of PatternDefaults', () => {
   });
 
   test.each<[string, Build, string[]]>([
-    ['a cache', aCache, ['PodMonitor jobs']],
+    ['a cache', aCache, ['PodMonitor jobs', 'PodMonitor jobs-controller']],
     ['a web app', aWebApp, []],
     ['a StatefulApp', (chart) => aStatefulApp(chart, { backup: SNAPSHOTS }),
       ['CronJob queue-backup', 'PodMonitor queue-backup-metrics']],

@@ -1,6 +1,5 @@
 import type { IConstruct } from 'constructs';
 import { setOwn } from './collections';
-import { nearest } from './scope';
 import { Slot } from './slot';
 
 const SCOPE_DEFAULTS = new Slot<ScopeDefaults>('defaults');
@@ -141,9 +140,9 @@ export class Defaults {
 
 /** Returns the defaults of all scopes, the nearest first, and last those of the nearest edition. */
 function inheritedBy(construct: IConstruct): ScopeDefaults[] {
-  const stated = construct.node.scopes.flatMap((scope) => SCOPE_DEFAULTS.get(scope) ?? []).reverse();
-  const withEdition = nearest(construct, (scope) => EDITION.has(scope));
-  return withEdition === undefined ? stated : [...stated, EDITION.get(withEdition)!];
+  const { scopes } = construct.node;
+  const [stated, editions] = [SCOPE_DEFAULTS, EDITION].map((slot) => scopes.flatMap((scope) => slot.get(scope) ?? []).reverse());
+  return [...stated, ...editions.slice(0, 1)];
 }
 
 /** Like `Object.assign`, but a field that is `undefined` must not override a default. */

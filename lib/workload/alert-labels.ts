@@ -2,7 +2,7 @@ import { Check, Labels, quote } from '../core';
 import type { AlertingRule } from './alert';
 import { STATUS_DESCRIPTION, describedFor } from './runbook';
 
-type AlertLabels = AlertingRule['labels'];
+type AlertLabels = { [label: string]: string };
 
 /** As Prometheus spells the label of Kubernetes. Its own `instance` is the address of a pod. */
 const INSTANCE = 'app_kubernetes_io_instance';

@@ -26,7 +26,7 @@ export function afterStart(alert: Alert, unhealthy = alert.expr): Alert {
 
 /** Returns the expression of an alert, and the rules that it reads. If they record nothing, the alert doesn't wait. */
 export function withStartPeriod(
-  name: string, given: string, identity: RecordingRule['labels'],
+  name: string, given: string, identity: { [label: string]: string },
 ): { expr: string; records: RecordingRule[] } {
   const [expr, unhealthy] = given.split(STARTING);
   if (unhealthy === undefined) {

@@ -55,10 +55,10 @@ describeWithPython('a pod has exactly the modules that its entry points import',
 
   // the last column has the imports of the features that are off
   describe.each(sampleOf<[string, () => any[], RegExp]>([
-    ['all constructs and features', () => OBJECTS, /^$/],
-    ['required props', () => allEngines({}), /backup|expansion|upgrade_agent/],
+    ['all constructs and features', () => OBJECTS, /controller_metrics/],
+    ['required props', () => allEngines({}), /backup|expansion|upgrade_agent|controller_metrics/],
     ['backup and metrics', () => allEngines({ backup: { store }, metrics: Metrics.prometheus() }), /expansion|upgrade_agent|import path_history/],
-    ['restoreFrom', () => allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor/],
+    ['restoreFrom', () => allEngines({ restoreFrom: { store, path: 'old' } }), /expansion|upgrade_agent|backup_monitor|controller_metrics/],
   ], 4))('with %s', (_, objects, isOff) => {
     test.each(sampleOf(volumesOf(objects()), 7))('in $workload', ({ workload, files, named }) => {
       const { missing, unused } = importAll(files);

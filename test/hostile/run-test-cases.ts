@@ -133,6 +133,7 @@ function clusterFactsOf(chart: Chart): library.ClusterFacts {
 /** Constructs with pods, volumes and access to the API server. */
 function createWorkloads(chart: Chart): void {
   aWebApp(chart);
+  aDatabase(chart);
   aBroker(chart, () => ({ rights: [{ resource: 'pods', verbs: ['get'] }] }));
 }
 

@@ -88,7 +88,8 @@ describeWithShell.each([
   const commands = (): string[][] => objectsOf(create()).flatMap((object) => containersOf(podTemplateOf(object)?.spec))
     .filter((container) => container.image.includes(image)).map(({ command }) => command);
   const run = ([, ...args]: string[]) => spawnSync('/bin/sh', args.map((word) => word.replace(/\/dev\/(termination-log|shm)/g, (_, name) =>
-    name === 'shm' ? folder : join(folder, 'log'))), { env: { PATH: folder }, encoding: 'utf8' });
+    name === 'shm' ? folder : join(folder, 'log')).replace('/usr/lib/mysqlsh', folder)),
+  { env: { PATH: folder }, encoding: 'utf8' });
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'image-'));

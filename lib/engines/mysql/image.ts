@@ -84,7 +84,16 @@ except ModuleNotFoundError as error:
     sys.exit(message)
 `;
 
+/**
+ * The Python that Oracle's packages of MySQL Shell contain. It starts without the shell's plugins, which take about
+ * 100 MiB and seconds of CPU. Its path isn't documented, so it is used only if it starts and finds its libraries.
+ */
+const PLAIN_PYTHON = `for python in /usr/lib/mysqlsh/bin/python3.*; do
+  "$python" -c 'import ssl, zlib' > /dev/null 2>&1 && exec "$python" "$@"
+done`;
+
 const SHELL = [
+  PLAIN_PYTHON,
   requireInImage('mysqlsh', 'command -v mysqlsh'),
   'RUNNER=$(mktemp -p /dev/shm) && PROGRAM=$(printf "%s\\n" "$@") && export RUNNER PROGRAM MYSQLSH_USER_CONFIG_HOME=/dev/shm',
   `printf '%s' '${RUNNER}' > "$RUNNER" && exec mysqlsh --no-defaults --py --file="$RUNNER"`,

@@ -8,8 +8,8 @@ import { amountOf } from './parameter-check';
  * connections.
  */
 const OVERHEAD = 640;
-/** MiB that the buffer pool leaves to process 1 and the preStop hook, each of which is a mysqlsh in the server's container. */
-const SHELLS = 128;
+/** MiB that the buffer pool leaves to process 1 and the preStop hook, which run in the server's container. */
+const PROGRAMS = 128;
 /**
  * The cache of messages that other members may have missed. MySQL's default is 1 GiB, regardless of the memory.
  *
@@ -79,7 +79,7 @@ export function tune({ memory: given, storage, cpuLimit }: MemberResources, over
   const memory = given.toMebibytes({ rounding: 1 });
   const disk = storage.toMebibytes({ rounding: 1 });
   const messages = shareOf(memory, MESSAGE_CACHE);
-  const pool = Math.max(BUFFER_POOL.min, Math.floor((memory - OVERHEAD - SHELLS - messages) * BUFFER_POOL.share));
+  const pool = Math.max(BUFFER_POOL.min, Math.floor((memory - OVERHEAD - PROGRAMS - messages) * BUFFER_POOL.share));
   return {
     innodb_buffer_pool_size: mebibytes(pool),
     innodb_redo_log_capacity: mebibytes(Math.max(REDO_LOG.min, Math.min(pool, Math.floor(disk * REDO_LOG.share), REDO_LOG.max))),

@@ -1,8 +1,13 @@
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Size } from 'cdk8s';
 import { PatternDefaults, ReplicatedDatabaseProps } from '../../../lib';
 import { containersOf, podTemplateOf } from '../../../lib/analysis/objects';
+import { INTERPRETER } from '../../../lib/engines/mysql/image';
 import { aStore } from '../../backup/given';
 import { aChart, aDatabase, mysql, objectsOf } from '../../given';
+import { inFolder } from '../../output';
 
 const small = { memory: Size.mebibytes(64) };
 
@@ -12,6 +17,26 @@ function containersWith(props: Partial<ReplicatedDatabaseProps>, defaults?: obje
   aDatabase(chart, { engine: mysql(), backup: { store: aStore() }, ...props });
   return objectsOf(chart).flatMap((object) => containersOf(podTemplateOf(object)?.spec));
 }
+
+(process.platform === 'linux' ? describe : describe.skip)('a program', () => {
+  const [works, broken] = ['echo "python $2"; [ "$1" = -c ] || exit 7', 'echo no libssl >&2; exit 1'];
+
+  test.each([
+    ['the shell\'s own Python', { 'python3.13': works }, 'python a b\n', 7],
+    ['the first Python that starts', { 'python3.13-config': broken, 'python3.14': works }, 'python a b\n', 7],
+    ['mysqlsh if that Python doesn\'t start', { 'python3.13': broken }, 'shell\n', 0],
+    ['mysqlsh if there is no such Python', {}, 'shell\n', 0],
+  ])('runs once, in %s', (_, pythons, stdout, status) => inFolder((folder) => {
+    for (const [name, script] of Object.entries({ ...pythons, mysqlsh: 'echo shell' })) {
+      writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    }
+    const [shell, ...args] = INTERPRETER.map((word) => word.replace(/\/usr\/lib\/mysqlsh\/bin|\/dev\/shm/g, folder));
+    const env = { PATH: `${folder}:${process.env.PATH}` };
+
+    expect(spawnSync(shell, [...args, 'start.py', 'a b'], { env, encoding: 'utf8' }))
+      .toMatchObject({ stdout, status, stderr: '' });
+  }));
+});
 
 describe('programs in mysqlsh', () => {
   test('ignore the socket in the option file of the official image', () => {

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
 
 /** The pages of the manual, relative to the repository. */
-export const MANUAL = ['tutorial', 'how-to', 'reference', 'explanation'].flatMap((part) =>
+export const MANUAL = ['guide', 'how-to', 'reference', 'explanation'].flatMap((part) =>
   readdirSync(join(__dirname, '../docs', part)).filter((file) => file.endsWith('.md')).sort().map((file) => `docs/${part}/${file}`));
 
 /** Returns the code blocks in a language below a second-level heading. `page` is relative to the repository. */

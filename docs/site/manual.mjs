@@ -37,6 +37,6 @@ function partOf(folder) {
 }
 
 export const HOME = pageOf('README.md');
-export const PARTS = ['tutorial', 'how-to', 'reference', 'explanation'].map((part) => partOf(`docs/${part}`));
+export const PARTS = ['guide', 'how-to', 'reference', 'explanation'].map((part) => partOf(`docs/${part}`));
 export const PROJECT = { title: 'Project', pages: ['CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map(pageOf) };
 export const PAGES = [HOME, ...[...PARTS, PROJECT].flatMap(({ pages }) => pages)];

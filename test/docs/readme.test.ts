@@ -54,9 +54,9 @@ describe('the first app of the README', () => {
     expect(open.sort()).toEqual(roles.flatMap((name) => [`${name} 443`, `${name} 6443`]).sort());
   });
 
-  test('has no right that the table of the quickstart omits', () => {
+  test('has no right that the table of its permissions omits', () => {
     const verbs: any = { 'get': 'read', 'watch': 'list', 'patch': 'change', 'patch status': 'annotate', 'patch scale': 'scale', 'create eviction': 'evict' };
-    const rows = read('docs/tutorial/quickstart.md').toLowerCase().split('\n').filter((line) => line.startsWith('|'));
+    const rows = read('docs/how-to/install.md').toLowerCase().split('\n').filter((line) => line.startsWith('|'));
     const isListed = (role: string, verb: string, resource: string) => {
       const [kind, part] = resource.split('/');
       const action = part ? `${verb} ${part}` : verb;
@@ -84,7 +84,7 @@ test('the README begins with lines of the first app, and their picture', () => {
   const [, excerpt] = /^```typescript\n(.*?)^```/ms.exec(readme)!;
   const known = { ...library, Size: cdk8s.Size, news: new cdk8s.Chart(new cdk8s.App(), 'news', { namespace: 'news' }) };
   new Function('known', `const { ${Object.keys(known).filter((name) => excerpt.includes(name))} } = known; ${excerpt}`)(known);
-  const [picture, file] = [library.Picture.of(known.news).toSvg(), 'docs/tutorial/app-with-database.svg'];
+  const [picture, file] = [library.Picture.of(known.news).toSvg(), 'docs/guide/app-with-database.svg'];
   if (process.argv.includes('-u')) writeFileSync(join(ROOT, file), picture);
 
   expect(blocksOf('README.md', 'Your first app', 'ts')[0].split('\n')).toEqual(expect.arrayContaining(excerpt.split('\n')));

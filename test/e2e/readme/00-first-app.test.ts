@@ -12,12 +12,14 @@ import { shell, typeIn } from './user-shell';
 
 const ROOT = join(__dirname, '../../..');
 const NAMESPACE = 'news';
-const [install, deploy, open] = blocksOf('README.md', 'Your first app', 'sh');
+const [install, deploy, open, remove] = blocksOf('README.md', 'Your first app', 'sh');
 const [code] = blocksOf('README.md', 'Your first app', 'ts');
 const [shown] = blocksOf('README.md', 'Your first app', 'text');
-const [change] = blocksOf('docs/tutorial/quickstart.md', 'Three members, and a failover', 'diff');
-const [scale, fail] = blocksOf('docs/tutorial/quickstart.md', 'Three members, and a failover', 'sh');
-const [remove] = blocksOf('docs/tutorial/quickstart.md', 'Remove the app', 'sh');
+// the guide's commands, with the names of this app
+const [scale, fail] = ['Add two members', 'Delete the primary']
+  .map((heading) => blocksOf('docs/guide/failover.md', heading, 'sh')[0]
+    .replace('npm run synth', 'npx tsx main.ts').replace('dist/development', 'dist')
+    .replace(/myapp-development/g, NAMESPACE).replace('instance=database', 'instance=feeds'));
 const address = /http:\/\/localhost:\d+/.exec(open)![0];
 
 const temporary = mkdtempSync(join(tmpdir(), 'readme-'));
@@ -84,9 +86,8 @@ describe('the first app, by the code and the commands of the README, on one node
     expect(await categories({ title: 'before the failover' })).toMatchObject({ title: 'before the failover' });
   });
 
-  test('gets three members by the next step of the quickstart, and keeps its data when the primary is deleted', async () => {
-    const side = (sign: string) => change.split('\n').filter((line) => line[0] === ' ' || line[0] === sign).map((line) => line.slice(1)).join('\n');
-    writeFileSync(join(project, 'main.ts'), readFileSync(join(project, 'main.ts'), 'utf8').replace(side('-'), side('+')));
+  test('gets three members by the steps of the guide, and keeps its data when the primary is deleted', async () => {
+    writeFileSync(join(project, 'main.ts'), code.replace('  storage:', '  members: 3,\n$&'));
     process.kill(-forwarding!.pid!);
     forwarding = undefined;
     await type(scale);

@@ -40,6 +40,7 @@ function names(module: object): string {
 }
 
 const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...MANUAL];
+const OF_TESTS = ['test/simulation/README.md', 'test/programs/clean-ups.md'];
 const sourceFiles = readdirSync(join(ROOT, 'lib'), { recursive: true }).map((file) => `lib/${file}`).filter((file) => file.endsWith('.ts'));
 const examples = sampleOf([...pages.flatMap(examplesOf), ...sourceFiles.flatMap(docstringExamplesOf)], 7);
 
@@ -50,7 +51,7 @@ function anchorsOf(page: string): string[] {
 }
 
 describe('links of the docs', () => {
-  test.each(pages)('%s links to files and headings that exist', (page) => {
+  test.each([...pages, ...OF_TESTS])('%s links to files and headings that exist', (page) => {
     const text = readFileSync(join(ROOT, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
     const links = [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].map(([, file, anchor]) => ({ file: file ? join(ROOT, dirname(page), file) : join(ROOT, page), anchor }));
     const dead = links.filter(({ file, anchor }) => !existsSync(file) || (anchor !== undefined && !anchorsOf(file).includes(anchor)));

@@ -1,4 +1,4 @@
-"""docs/explanation/data-deletion.md has a row for everything that deletes data."""
+"""docs/explanation/data-deletion.md has a row for everything that deletes data, and clean-ups.md for the rest."""
 import ast
 import os
 import re
@@ -11,6 +11,7 @@ from cdk8s_patterns.rabbitmq.controller import engine as rabbitmq
 from programs import LIB
 
 PAGE = os.path.join(LIB, '..', 'docs', 'explanation', 'data-deletion.md')
+CLEAN_UPS = os.path.join(os.path.dirname(__file__), 'clean-ups.md')
 ENGINES = (mysql.Engine, postgresql.Engine, rabbitmq.Engine)
 # Functions that delete their arguments, and requests, statements and commands that delete.
 CALLS = {'remove', 'unlink', 'rmtree', 'rmdir', 'rename', 'truncate', 'delete'}
@@ -64,9 +65,9 @@ def found():
 
 class DataDeletionPage(unittest.TestCase):
     def setUp(self):
-        with open(PAGE) as page:
+        with open(PAGE) as page, open(CLEAN_UPS) as clean_ups:
             self.text = text = page.read()
-        self.documented = set(re.findall(r'`([^`\n]+)`', text))
+            self.documented = set(re.findall(r'`([^`\n]+)`', text + clean_ups.read()))
         # the last column of each table
         self.rows = {name: row for row in text.splitlines() if row.startswith('|') for name in re.findall(r'`([^`]+)`', row.split('|')[-2])}
 

@@ -1,1 +1,1 @@
-"""A deterministic simulation of the controllers: docs/explanation/simulation.md."""
+"""A deterministic simulation of the controllers: see README.md."""

@@ -7,7 +7,7 @@ from typing import NamedTuple
 class Allowance(NamedTuple):
     """A row of `ALLOWANCES` in a model's `allowances.py`. `Ledger.forgive` and `World.end` take its name."""
 
-    # simulation.md has a line with it.
+    # README.md has a line with it.
     name: str
     # The words of durability.md that tell users.
     documented: str

@@ -62,8 +62,8 @@ def random_histories(engine: str) -> Iterator[Result]:
 def allowances(engine: str, used: dict[str, int], histories: int) -> Iterator[Result]:
     for name, allowance in tables.allowances(engine).items():
         count, bound = used.get(name, 0), int(allowance.max_share * histories)
-        pages = {'durability.md': allowance.documented, 'simulation.md': name}
-        missing = ''.join('; %s lacks %r' % (page, words) for page, words in pages.items() if words not in (DOCS / page).read_text())
+        pages = {DOCS / 'durability.md': allowance.documented, ROOT / 'test/simulation/README.md': name}
+        missing = ''.join('; %s lacks %r' % (page, words) for page, words in pages.items() if words not in page.read_text())
         yield count <= bound and not missing, 'forgiven in %d of %d histories, at most %d: %s%s' % (count, histories, bound, name, missing)
 
 

@@ -25,7 +25,7 @@ class Model:
     WEIGHTS: dict[str, float] = {}
     # Those of its own faults that are only applies.
     ORDINARY: tuple[str, ...] = ()
-    # The manual steps that only a user can decide on, because they dispose of data (simulation.md). They are counted apart.
+    # The manual steps that only a user can decide on, because they dispose of data (README.md). They are counted apart.
     DECISIONS: tuple[str, ...] = ()
     # The props in variants.ts that no fault changes.
     FIXED: tuple[str, ...] = ()

@@ -13,7 +13,7 @@ import { PAGES, PARTS, REPOSITORY, ROOT, urlOf } from './manual.mjs';
 const SEARCHES = {
   'point-in-time recovery': 'restore', 'backup': 'backup', 'nodeSelector': 'pods', 'readiness probe': 'health',
   'Ingress': 'exposure', 'NetworkPolicy': 'connections', 'rollback': 'updates', 'failover': 'failover',
-  'scrape': 'metrics', 'securityContext': 'recipes', 'imagePullSecrets': 'recipes', 'CronJob': 'worker-and-jobs',
+  'scrape': 'metrics', 'securityContext': 'pods', 'imagePullSecrets': 'defaults', 'CronJob': 'worker-and-jobs',
   'pg_dump': 'connect-dump-inspect', 'WordPress': 'applications',
   'StatelessWebAppProps': 'api/typescript/apps', 'node_selector': 'api/python/pods',
 };
@@ -121,7 +121,7 @@ test('all diagrams are drawn, and are legible on a phone', async (t) => {
 });
 
 test('an example can be switched to Python', async (t) => {
-  const webApp = PAGES.find(({ file }) => file.endsWith('/web-app.md'));
+  const webApp = PAGES.find(({ file }) => file.endsWith('/health.md'));
   const example = (await open(t, urlOf(webApp))).locator('.vp-code-group').first();
   await example.locator('label', { hasText: 'Python' }).click();
   assert.match(await example.locator('.active code').innerText(), /^from cdk8s_patterns import .*StatelessWebApp/m);

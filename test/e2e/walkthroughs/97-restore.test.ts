@@ -44,7 +44,7 @@ describe('the steps of the manual', () => {
     expect(await follow([failing('npx --no-install cdk8s-patterns status --name orders')])).toContain('has the backups of an earlier cluster');
 
     await applyDatabase('orders', { ...common, backup: { ...backup, autoRecover: true } });
-    const output = await follow(steps('Disaster recovery: the namespace is lost').slice(1));
+    const output = await follow(steps('Disaster recovery: the namespace is lost'));
 
     expect(output).toContain('customers');
     expect(output).not.toContain('invoices');

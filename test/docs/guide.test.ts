@@ -45,7 +45,7 @@ function synthesized(program: string): string {
 }
 
 describe('the guide', () => {
-  test.each(sampleOf(STARTS, 2))('leads from %s to a restore that diff accepts', async (start) => {
+  test.each(sampleOf(STARTS, 2))('continues from %s to a restore that diff accepts', async (start) => {
     const [before, restored, moved] = (await programsFrom(start)).map(synthesized);
 
     expect(await invoke('diff', before, restored)).toMatchObject({ code: 0 });

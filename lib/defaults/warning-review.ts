@@ -7,7 +7,7 @@ import { Names, isEmitted, throwErrors } from '../core/manifest';
 
 const REVIEW = new Slot<WarningReview>('warning-review');
 /** A release gave these warnings for more inputs, so its strict programs may have acknowledgements that match none now. */
-const NARROWED: WarningId[] = ['default-memory-limit', 'image-needs-settings'];
+const NARROWED: WarningId[] = ['default-memory-limit', 'image-needs-settings', 'newer-series'];
 
 /**
  * Raises all warnings of an app before its constructs are validated. Some arise only in validations or while objects

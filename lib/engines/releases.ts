@@ -20,6 +20,17 @@ export class Releases {
     return typeof version === 'string' ? version.split('.').slice(0, this.parts - 1).join('.') : '';
   }
 
+  /** Returns the series whose settings a version gets: its own, or the newest known one if it is newer than that. */
+  public knownSeriesOf(release: Release): string {
+    const [series, newest] = [this.seriesOf(release), this.supported[this.supported.length - 1]];
+    return /^[1-9]\d*(\.\d+)?$/.test(series) && !isReleaseAtLeast({ version: newest }, series) ? newest : series;
+  }
+
+  /** Whether the series is a known one, or newer than all of them. */
+  public accepts(release: Release): boolean {
+    return this.supported.includes(this.knownSeriesOf(release));
+  }
+
   /** Returns the image tag of a version. Invalid versions are refused later, by `checkImageVersion`. */
   public tagOf(release: Release): string {
     return release instanceof this.example.constructor ? quote(release.version).slice(1, -1) : '';
@@ -31,6 +42,10 @@ export class Releases {
     check.given(`${factory}: version`, release, `use one such as ${this.constant}`);
     check.instance(`the version of ${this.product}`, release, type, `${type.name}.of(), or one such as ${this.constant}`);
     this.checkSupported(check, release);
+    const [series, known] = [this.seriesOf(release), this.knownSeriesOf(release)];
+    check.should(series === known, 'newer-series',
+      `${this.product} ${series} is newer than this library knows, so it gets the settings of ${known}: `
+      + 'check that its image exists, and try a failover and a restore before you rely on it');
   }
 
   /** Checks that an image has the version of the engine. `image`: the version that the image was selected by, if any. */
@@ -53,7 +68,7 @@ export class Releases {
     check.that(typeof version === 'string' && /^\d+(\.\d+)+$/.test(version) && version.split('.').length === this.parts,
       `the version of ${this.product} must be ${format} such as '${this.example.version}', got ${quote(version)}`);
     const series = this.seriesOf(release);
-    check.that(this.supported.includes(series), `${this.product} ${series} isn't supported, got version '${version}': use one of ${this.supported.join(', ')}`);
+    check.that(this.accepts(release), `${this.product} ${series} isn't supported, got version '${version}': use one of ${this.supported.join(', ')}`);
   }
 
   private get parts(): number {

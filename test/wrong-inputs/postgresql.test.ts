@@ -24,8 +24,6 @@ testRejected('invalid parameters and versions', [
     '[shop/orders] parameters: max_connections must be a string, got 200: put it in quotes'],
   ['a version that is no longer supported', version('15.9'),
     '[shop/orders] PostgreSQL 15 isn\'t supported, got version \'15.9\': use one of 16, 17, 18'],
-  ['a version that isn\'t supported yet', version('19.1'),
-    '[shop/orders] PostgreSQL 19 isn\'t supported, got version \'19.1\': use one of 16, 17, 18'],
   ['a version without a minor', version('17'), '[shop/orders] the version of PostgreSQL must be a major and a minor such as \'17.12\', got \'17\''],
   ['a version with a letter', version('17.x'),
     '[shop/orders] the version of PostgreSQL must be a major and a minor such as \'17.12\', got \'17.x\''],

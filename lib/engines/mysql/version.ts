@@ -9,7 +9,7 @@ export class MysqlVersion {
   /** MySQL 9.7 LTS. */
   public static readonly V9_7 = MysqlVersion.of('9.7.4');
 
-  /** Another release of a supported series: `9.7.3`. */
+  /** Another release of a supported series: `9.7.3`. A series that is newer than the constants causes a warning. */
   public static of(version: string): MysqlVersion {
     return new MysqlVersion(version);
   }

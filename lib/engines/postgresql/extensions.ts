@@ -1,6 +1,7 @@
 import type { Parameters } from '..';
 import { Check, checkUnique, quote } from '../../core';
 import { checkDeclaredDatabase, checkIdentifier, checkLibraryName } from './identifier';
+import { PERCONA_POSTGIS } from './percona';
 
 /** An extension that the controller installs with `CREATE EXTENSION`. It is never dropped. */
 export interface PostgresExtension {
@@ -52,7 +53,8 @@ export function resolveExtensions(check: Check, extensions: PostgresExtension[],
     const { name, databases = declared, schema, version, preloadLibrary } = check.props(prop, extension, 'PostgresExtension');
     checkLibraryName(check, `${prop}.name`, name);
     check.that(available?.includes(name) ?? true,
-      `${prop}: the image has no extension ${quote(name)}: use PostgresImage.of() with an image that has it, or one of ${available?.join(', ')}`);
+      `${prop}: the image has no extension ${quote(name)}: use PostgresImage.of() with an image that has it, `
+      + (name.startsWith('postgis') ? `such as ${PERCONA_POSTGIS}` : `or one of ${available?.join(', ')}`));
     check.list(`${prop}.databases`, databases, (element, database) => checkDeclaredDatabase(check, element, database, declared));
     check.that(databases.length > 0, `${prop}.databases is empty: name a database, or leave it out`);
     if (schema !== undefined) checkIdentifier(check, `${prop}.schema`, schema);

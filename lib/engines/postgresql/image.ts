@@ -108,7 +108,8 @@ export class PostgresImage {
    *
    * @internal
    */
-  public _extensions({ major }: PostgresVersion): string[] | undefined {
+  public _extensions(version: PostgresVersion): string[] | undefined {
+    const major = RELEASES.knownSeriesOf(version);
     return this.options.extensions && [...this.options.extensions, ...CONTRIB, ...CONTRIB_OF_MAJOR[major]];
   }
 }

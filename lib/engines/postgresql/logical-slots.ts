@@ -42,7 +42,7 @@ export interface ResolvedSlot extends PostgresLogicalSlot {
 
 const ANCHOR = '_anchor';
 const BUILT_IN_PLUGINS = ['pgoutput', 'test_decoding'];
-/** Minor releases from which other plugins must be listed in `output_plugin_libraries`. */
+/** Minor releases from which other plugins must be listed in `output_plugin_libraries`. In later majors, all. */
 const LISTS_PLUGINS: { [major: string]: number } = { 16: 15, 17: 11, 18: 5 };
 /** Patroni's default of `max_replication_slots` and `max_wal_senders`, which is left to members and undeclared slots. */
 const DEFAULT_CAPACITY = 10;
@@ -88,7 +88,8 @@ export function slotParameters(check: Check, slots: ResolvedSlot[], given: Param
     check.that(Number(given[name] ?? min) >= min, `parameters: ${name} must be at least ${min} for the members and logicalSlots, got ${quote(given[name])}: leave it out`);
   }
   const plugins = [...new Set([...BUILT_IN_PLUGINS, ...slots.map(({ plugin }) => plugin)])];
-  const listsPlugins = plugins.length > BUILT_IN_PLUGINS.length && Number(version.version.split('.')[1]) >= LISTS_PLUGINS[version.major];
+  const listsPlugins = plugins.length > BUILT_IN_PLUGINS.length
+    && Number(version.version.split('.')[1]) >= (LISTS_PLUGINS[version.major] ?? 0);
   // in steps, because a change restarts the members
   const capacity = String(DEFAULT_CAPACITY * (1 + Math.ceil(count / DEFAULT_CAPACITY)));
   return {

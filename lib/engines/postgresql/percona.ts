@@ -18,6 +18,10 @@ const SINCE = new Map<string, { readonly [major: string]: Since }>([
 /** The extensions of the newest images. */
 export const PERCONA_EXTENSIONS = ['pg_cron', 'pg_repack', 'pg_stat_monitor', 'pg_tde', 'pgaudit', 'set_user', 'vector'];
 
+/** The variant with PostGIS, and what `PostgresImage.of()` needs to know about it. */
+export const PERCONA_POSTGIS =
+  'docker.io/percona/percona-distribution-postgresql-with-postgis (user 26, programs in /usr/pgsql-<major>/bin)';
+
 /** Warns of a release whose image lacks Patroni or an extension, or may lack it. A mirror or a patch can replace the image. */
 export function checkInPercona(check: Check, part: string, { version, major }: PostgresVersion): void {
   const minor = Number(version.split('.')[1]);

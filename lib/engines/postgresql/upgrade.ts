@@ -28,7 +28,7 @@ export function checkUpgrade(check: Check, props: UpgradeProps, { restoreFrom }:
     return;
   }
   check.instance('upgradeFrom', upgradeFrom, PostgresVersion, 'PostgresVersion.of(), or one such as PostgresVersion.V17');
-  check.that(RELEASES.supported.includes(upgradeFrom.major) && Number(upgradeFrom.major) < Number(version.major),
+  check.that(RELEASES.accepts(upgradeFrom) && Number(upgradeFrom.major) < Number(version.major),
     `upgradeFrom must be a supported major version below ${version.major}, got ${quote(upgradeFrom.version)}: give the version that the cluster runs now`);
   check.that(!restoreFrom?.standby,
     'upgradeFrom can\'t upgrade a standby cluster, which replays the WAL of its source: upgrade the source, and create the standby again');

@@ -11,7 +11,7 @@ export class PostgresVersion {
   /** PostgreSQL 18. */
   public static readonly V18 = PostgresVersion.of('18.7');
 
-  /** Any minor release of a supported major version: `17.11`. */
+  /** Any minor release: `17.11`. A major version that is newer than the constants causes a warning. */
   public static of(version: string): PostgresVersion {
     return new PostgresVersion(version);
   }

@@ -11,7 +11,7 @@ export class RabbitmqVersion {
   /** RabbitMQ 4.4. */
   public static readonly V4_4 = RabbitmqVersion.of('4.4.1');
 
-  /** Another release of a supported series: `4.3.7`. */
+  /** Another release of a supported series: `4.3.7`. A series that is newer than the constants causes a warning. */
   public static of(version: string): RabbitmqVersion {
     return new RabbitmqVersion(version);
   }

@@ -7,7 +7,7 @@ export class ValkeyVersion {
   /** Valkey 9.1. */
   public static readonly V9_1 = ValkeyVersion.of('9.1.4');
 
-  /** Another release of a supported series: `9.1.3`. */
+  /** Another release of a supported series: `9.1.3`. A series that is newer than the constants causes a warning. */
   public static of(version: string): ValkeyVersion {
     return new ValkeyVersion(version);
   }

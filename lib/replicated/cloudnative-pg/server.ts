@@ -86,7 +86,7 @@ function standardImage({ version, major }: PostgresVersion): PostgresImage {
 
 function defaultImage(check: Check, version: PostgresVersion): string {
   const { image } = standardImage(version).options;
-  const first = FIRST_RELEASES[version.major];
+  const first = FIRST_RELEASES[RELEASES.knownSeriesOf(version)];
   if (!isReleaseAtLeast(version, first)) {
     check.warn('image-lacks-part', `there is no image ${image}: use PostgreSQL ${first} or newer, or set imageName`);
   }

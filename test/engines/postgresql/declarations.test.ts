@@ -79,6 +79,7 @@ describe('the memory limit of a process', () => {
 describe('invalid declarations', () => {
   test.each<[string, Props]>([
     ["the image has no extension 'pgvector'", { extensions: [{ name: 'pgvector' }] }],
+    ['such as docker.io/percona/percona-distribution-postgresql-with-postgis', { extensions: [{ name: 'postgis' }] }],
     ["the image has no extension 'vector'", { image: PostgresImage.of({ ...IMAGE, extensions: [] }), extensions: [{ name: 'vector' }] }],
     ['pg_cron can be installed in only one database, got a, b', { extensions: [{ name: 'pg_cron' }] }],
     ['cron.database_name must be the database of pg_cron (b)', { extensions: [CRON], parameters: { 'cron.database_name': 'a' } }],

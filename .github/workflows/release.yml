@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 20, package-manager-cache: false }
+        with: { node-version: 24, package-manager-cache: false }
       - name: Check that package.json and CHANGELOG.md have the version of the tag
         run: |
           test "v$(node -p 'require("./package.json").version')" = "$GITHUB_REF_NAME"
@@ -66,10 +66,10 @@ jobs:
         with: { node-version: 24, registry-url: 'https://registry.npmjs.org' }
       - uses: actions/download-artifact@v5
         with: { name: packages }
-      - run: npm publish ./js/*.tgz --provenance --access public
-        env:
-          # only for the first release: npm takes a trusted publisher only for a package that exists
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+      # the first version is published by hand: npm takes a trusted publisher only for a package that exists
+      - run: |
+          test -n "$(npm view "cdk8s-patterns@${GITHUB_REF_NAME#v}" version)" ||
+            npm publish ./js/*.tgz --provenance --access public
 
   pypi:
     needs: npm

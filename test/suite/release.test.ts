@@ -1,60 +1,40 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Inputs } from '../e2e/runner/inputs';
 import { ROOT, plan } from '../e2e/runner/plan';
-import { checkNoFailureIsLost, readRecord, stateOf } from '../e2e/runner/record';
+import { checkNoFailureIsLost } from '../e2e/runner/record';
 import { obstacles } from '../e2e/runner/release';
 
 const ALL = plan();
-const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c', digest: 'old' };
-const [ORDINARY, SMOKE, NETBOX] = ['mysql-9.7 06-outage', 'mysql-9.7 01-up', 'postgresql-18 real/36-netbox'];
-const CANDIDATE = { version: '1.0.0', digest: () => 'now', isUnchangedSince: (commit: string) => commit === 'c' };
+const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c' };
+const [ORDINARY, SMOKE, UPGRADE] = ['mysql-9.7 06-outage', 'mysql-9.7 01-up', 'mysql-9.7 33-upgrade'];
+const CANDIDATE = { previous: 'last', isCurrent: (_: unknown, commit: string) => commit === 'c' };
 
 test.each([
-  [ORDINARY, {}, []],
-  [ORDINARY, { passed: 0 }, []],
+  [ORDINARY, { version: '0.9.0', commit: 'b' }, []],
+  [ORDINARY, { skipped: ['x'] }, []],
   [ORDINARY, { failed: ['x'] }, ['failed']],
   [ORDINARY, { unexplained: ['x'] }, ['flaky']],
-  [ORDINARY, { skipped: ['x'] }, ['never run']],
-  [ORDINARY, { version: '0.9.0' }, ['from 0.9.0']],
-  [ORDINARY, { commit: 'c-dirty' }, ['uncommitted']],
-  [ORDINARY, { version: '0.9.0', digest: 'now' }, []],
-  [ORDINARY, { commit: 'b' }, ['stale']],
-  [ORDINARY, { settings: ['E2E_REPEATS=3'] }, []],
-  [ORDINARY, { settings: ['E2E_BEFORE=HEAD'], digest: 'now' }, ['other settings']],
-  [SMOKE, {}, ['stale']],
-  [SMOKE, { digest: 'now' }, []],
-  [NETBOX, { skipped: ['x'] }, []],
-  [NETBOX, { failed: ['x'] }, ['failed']],
-  [NETBOX, { skipped: ['x'], unexplained: ['x'] }, ['never run']],
+  [SMOKE, { settings: ['E2E_REPEATS=3'] }, []],
+  [SMOKE, { commit: 'b' }, ['stale']],
+  [SMOKE, { skipped: ['x'] }, ['never run']],
+  [SMOKE, { passed: 0 }, ['not applicable']],
+  [SMOKE, { settings: ['E2E_MYSQL_IMAGE=mysql:9'] }, ['other settings']],
+  [UPGRADE, {}, []],
+  [UPGRADE, { commit: 'b' }, ['stale']],
+  [UPGRADE, { settings: ['E2E_BEFORE=last'] }, []],
+  [UPGRADE, { settings: ['E2E_BEFORE=HEAD'] }, ['other settings']],
 ])('%s with %j prevents the release as %j', (name, change, reasons) => {
   const lines = obstacles(ALL.filter((run) => run.name === name), { [name]: { ...PASSED, ...change } }, CANDIDATE);
 
   expect(lines.map((line) => line.replace(name, '').trim())).toEqual(reasons);
 });
 
-test('only the six files without stand-ins need no result', () => {
-  expect(obstacles(ALL, {}, CANDIDATE)).toHaveLength(ALL.length - 6);
-});
+test('a release needs the start of each series that has a stand-in, and the upgrade of each engine', () => {
+  const missing = obstacles(ALL, {}, CANDIDATE).map((line) => line.replace(/^never run +/, ''));
 
-test('no file has stopped applying to an engine, which the release would accept', () => {
-  const results = readRecord();
-
-  expect(Object.keys(results).filter((name) => stateOf(results[name]) === 'not applicable'))
-    .toEqual(['valkey-9.1 45-documented-commands', 'valkey-9.1 46-incomplete-image']);
-});
-
-test('the scenarios of a file include those that it imports', () => {
-  const inputs = new Inputs(new Map(Object.entries({
-    'test/e2e/wrapper.test.ts': 'import \'./life\'; import \'./helper\';',
-    'test/e2e/life.ts': 'import \'./update\';\n  scenario(title, body);',
-    'test/e2e/update.ts': 'scenarioIf(condition, reason, title, body);',
-    'test/e2e/helper.ts': 'export const seconds = 1;',
-    'test/e2e/other.ts': 'scenario(title, body);',
-  })));
-
-  expect(inputs.scenarioFiles({ ...ALL[0], file: 'wrapper.test.ts' }))
-    .toEqual(['test/e2e/wrapper.test.ts', 'test/e2e/life.ts', 'test/e2e/update.ts']);
+  expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up',
+    ...['postgresql-18', 'mysql-9.7', 'rabbitmq-4.3', 'valkey-9.1'].map((target) => `${target} 33-upgrade`)]));
+  expect(missing.filter((name) => name === ORDINARY || name.startsWith('rabbitmq-4.4'))).toEqual([]);
 });
 
 test('a file that is gone takes no unexplained failure with it', () => {

@@ -2,9 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { alertState } from '../e2e/helpers/prometheus';
-import { copyCheckout } from '../e2e/runner/copy-checkout';
-import { Inputs } from '../e2e/runner/inputs';
-import { isUnchangedSince, originOf } from '../e2e/runner/origin';
+import { copyCheckout, filesOf } from '../e2e/runner/copy-checkout';
+import { comparedWith, originOf } from '../e2e/runner/origin';
 import { PAGE, withResults } from '../e2e/runner/page';
 import { ROOT, plan } from '../e2e/runner/plan';
 import { Outcome, Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
@@ -12,7 +11,7 @@ import { due, round } from '../e2e/runner/round';
 import { inFolder } from '../output';
 
 const ALL = plan();
-const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c', digest: 'now' };
+const PASSED = { passed: 1, failed: [], skipped: [], seconds: 100, version: '1.0.0', commit: 'c' };
 const FAILED = { ...PASSED, failed: ['loses no row'] };
 const runsOf = (results: Results) => Object.keys(results).map((name) => ({ ...ALL[0], name }));
 
@@ -46,8 +45,8 @@ describe('the result of a file', () => {
     expect(stateOf({ ...PASSED, ...outcome })).toBe('never run');
   });
 
-  test('stays flaky with other inputs too, until the cause is named', () => {
-    const flaky = following(following(following(undefined, FAILED), PASSED), { ...PASSED, digest: 'next' });
+  test('stays flaky at another commit too, until the cause is named', () => {
+    const flaky = following(following(following(undefined, FAILED), PASSED), { ...PASSED, commit: 'd' });
     const explained = following(withCause({ flaky }, runsOf({ flaky }), 'a race').flaky, PASSED);
 
     expect([stateOf(flaky), flaky.unexplained]).toEqual(['flaky', ['c: loses no row']]);
@@ -65,17 +64,14 @@ describe('the result of a file', () => {
 
     expect(() => withCause(results, ALL, 'a race')).toThrow(`got ${files}`);
   });
-
-  test('is stale if its tree had uncommitted changes', () => {
-    expect(stateOf({ ...PASSED, commit: 'c-dirty' }, 'now')).toBe('stale');
-  });
 });
 
 describe('a round', () => {
   test('continues with what has failed, has never run, is stale, and has lacked a requirement', () => {
-    const results = { passed: PASSED, partial: { ...PASSED, skipped: ['x'] }, stale: { ...PASSED, digest: 'old' }, never: undefined, failed: FAILED };
+    const results = { passed: PASSED, partial: { ...PASSED, skipped: ['x'] }, stale: { ...PASSED, commit: 'old' }, never: undefined, failed: FAILED };
 
-    expect(due(runsOf(results), results, () => 'now').map(({ name }) => name)).toEqual(['failed', 'never', 'stale', 'partial']);
+    expect(due(runsOf(results), results, (_, commit) => commit === 'c').map(({ name }) => name))
+      .toEqual(['failed', 'never', 'stale', 'partial']);
   });
 
   /** Each file takes 200 seconds. */
@@ -83,7 +79,6 @@ describe('a round', () => {
     let time = 0;
     const { postponed } = await round(runsOf(results), seconds, {
       origin: { version: '1.0.0', commit: 'd' },
-      digest: () => 'next',
       now: () => time,
       prepare: async ({ name }) => name !== 'unprovided',
       execute: async () => {
@@ -107,7 +102,7 @@ describe('a round', () => {
   test('starts nothing that doesn\'t fit or lacks a need', async () => {
     const long = { ...PASSED, seconds: 900 };
     const results = { first: PASSED, long, unprovided: PASSED, second: PASSED, late: PASSED };
-    const failed = { ...FAILED, seconds: 200, commit: 'd', digest: 'next', unexplained: ['d: loses no row'] };
+    const failed = { ...FAILED, seconds: 200, commit: 'd', unexplained: ['d: loses no row'] };
 
     expect(await roundOf(results, 450, () => FAILED)).toEqual(['long', 'late']);
     expect(results).toEqual({ first: failed, long, unprovided: PASSED, second: failed, late: PASSED });
@@ -125,39 +120,12 @@ describe('a round', () => {
   });
 });
 
-describe('the digest of a run', () => {
-  const files = {
-    'test/e2e/04-lost-primary.test.ts': 'import { a } from \'./helpers/a\';',
-    'test/e2e/helpers/a.ts': 'import \'../../given\'; documentedCommands(\'how-to/used.md\'); read(\'program.py\')',
-  };
-  const run = { ...ALL.find(({ name }) => name === 'mysql-8.4 04-lost-primary')!, setUp: 'real/set-up.ts' };
-  const digestWith = (name: string, text: string) => new Inputs(new Map(Object.entries({ ...files, [name]: text }))).digest(run);
-
-  test.each([
-    ...[...Object.keys(files), 'test/given.ts', 'test/e2e/helpers/program.py', 'docs/how-to/used.md', 'test/e2e/series/mysql-8.4.image',
-      'test/e2e/real/set-up.ts', 'test/e2e/helpers/before-each-file.ts', 'package-lock.json',
-      'test/e2e/real/sql/unnamed.sql', 'test/e2e/series/mysql/etc/my.cnf', 'test/e2e/jest.config.js', '.ci/provide',
-      'lib/engines/mysql/config.ts', 'lib/programs/cdk8s_patterns/common/x.py', 'apps/blog/blog.ts'].map((name) => [name, true] as const),
-    ...['lib/engines/valkey/config.ts', 'lib/programs/cdk8s_patterns/postgresql/x.py', 'test/e2e/05-partition.test.ts', 'docs/how-to/other.md',
-      'test/e2e/drivers/clients/client.py', 'test/e2e/README.md', 'test/e2e/record.json'].map((name) => [name, false] as const),
-  ])('depends on %s: %s', (name, depends) => {
-    expect(digestWith(name, 'one') !== digestWith(name, 'two')).toBe(depends);
-  });
-
-  test('depends on the scripts if it needs the build', () => {
-    const [one, two] = ['one', 'two']
-      .map((text) => new Inputs(new Map([['scripts/bundle.mjs', text]])).digest({ ...run, needs: ['build'] }));
-
-    expect(one).not.toBe(two);
-  });
-});
-
 // `npm test` also runs in an archive of the sources, and without git
 const IS_CHECKOUT = spawnSync('git', ['ls-files', '--error-unmatch', 'package.json'], { cwd: ROOT }).status === 0;
 const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com commit -m';
 
-(IS_CHECKOUT ? test : test.skip)('the inputs of a checkout include a symbolic link to a folder', () => {
-  expect(Inputs.ofCheckout().files.get('test/programs/cdk8s_patterns')).toBe('../../lib/programs/cdk8s_patterns');
+(IS_CHECKOUT ? test : test.skip)('the files of a checkout include a symbolic link to a folder', () => {
+  expect(filesOf(ROOT)).toContain('test/programs/cdk8s_patterns');
 });
 
 (IS_CHECKOUT ? test : test.skip)('a new file is an uncommitted change, and the record is none', () => inFolder((folder) => {
@@ -170,10 +138,18 @@ const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com comm
   });
 
   expect(after).toEqual({ version: '2.0.0', commit: `${before.commit}-dirty` });
+}));
 
-  spawnSync('git', ['add', '.'], { cwd: folder });
-  expect([[before.commit, 'other.ts'], [before.commit, 'new.ts'], ['00000000', 'other.ts']]
-    .map(([commit, file]) => isUnchangedSince(commit, [`test/e2e/${file}`], folder))).toEqual([true, false, false]);
+(IS_CHECKOUT ? test : test.skip).each([
+  ['lib/a.ts', false], ['apps/a.ts', false], ['package-lock.json', false], [`test/e2e/${ALL[0].file}`, false],
+  ['CHANGELOG.md', true], ['test/e2e/record.json', true], ['test/e2e/other.test.ts', true],
+])('after a change of %s, a result is current: %s', (name, expected) => inFolder((cwd) => {
+  const change = `echo >> ${name} && ${COMMIT} Change`;
+  spawnSync(`git init && mkdir -p lib apps test/e2e && ${change} && ${change}`, { cwd, shell: true });
+  const isCurrent = comparedWith(cwd);
+
+  expect(['HEAD~', 'HEAD', 'HEAD-dirty', '00000000'].map((commit) => isCurrent(ALL[0], commit)))
+    .toEqual([expected, true, false, false]);
 }));
 
 (IS_CHECKOUT ? test : test.skip)('the copy of a checkout sees no later edit or commit', () => inFolder((folder) => {

@@ -1,22 +1,22 @@
 // The command line of .ci/suite.
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { RELEASES } from '../../released/release';
+import { filesOf } from './copy-checkout';
 import { FrozenCopy, keepLog } from './frozen-copy';
-import { Inputs } from './inputs';
 import { listing } from './listing';
-import { isUnchangedSince, isUncommitted, originOf } from './origin';
+import { comparedWith, isUncommitted, originOf } from './origin';
 import { PAGE, withResults } from './page';
-import { Run, plan } from './plan';
+import { ROOT, Run, plan } from './plan';
 import {
   Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, resultsOf, stateOf, withCause, writeRecord,
 } from './record';
-import { obstacles } from './release';
+import { isRequired, obstacles } from './release';
 import { replaceFile } from './replace-file';
 import { due, round } from './round';
 import { select, shardOf } from './select';
 
-const [ALL, inputs] = [plan(), Inputs.ofCheckout()];
-const digest = (run: Run): string => inputs.digest(run);
+const [ALL, isCurrent] = [plan(), comparedWith()];
 
 function publish(results: Results): void {
   writeRecord(results);
@@ -25,34 +25,28 @@ function publish(results: Results): void {
 
 /** Returns whether nothing is due or flaky. */
 function printStatus(runs: Run[], results: Results): boolean {
-  const states = runs.map((run) => stateOf(results[run.name], digest(run)));
+  const states = runs.map((run) => stateOf(results[run.name], (commit) => isCurrent(run, commit)));
   runs.forEach(({ name }, index) => console.log(`${states[index].padEnd(15)}${name}`));
   console.log(STATES.map((state) => `${states.filter((one) => one === state).length} ${state}`).join(', '));
-  return due(runs, results, digest).length === 0 && !states.includes('flaky');
+  return due(runs, results, isCurrent).length === 0 && !states.includes('flaky');
 }
 
 /** Returns whether the results allow a release. */
 function printObstacles(runs: Run[], results: Results): boolean {
-  const lines = obstacles(runs, results, {
-    version: originOf().version,
-    digest,
-    isUnchangedSince: (commit, run) => isUnchangedSince(commit, inputs.scenarioFiles(run)),
-  });
-  const stale = runs.filter((run) => stateOf(results[run.name], digest(run)) === 'stale');
+  const lines = obstacles(runs, results, { previous: RELEASES[RELEASES.length - 1], isCurrent });
   lines.forEach((line) => console.log(line));
-  console.log(`of ${runs.length} results, ${stale.length} are stale, and ${lines.length} prevent the release`);
+  console.log(`a release needs ${runs.filter(isRequired).length} results, and ${lines.length} prevent it`);
   return lines.length === 0;
 }
 
 /** Returns whether something has run, if anything was due, and nothing has failed or lacked the time. */
 async function runAll(runs: Run[], minutes: number): Promise<boolean> {
-  const copy = await FrozenCopy.of(inputs.files.keys());
+  const copy = await FrozenCopy.of(filesOf(ROOT));
   // the checkout may have changed while it was copied
-  const [origin, copied] = [originOf(copy.folder), Inputs.ofCheckout(copy.folder)];
+  const origin = originOf(copy.folder);
   if (isUncommitted(origin)) console.log('the tree has uncommitted changes: its results are marked, and remain due');
   const { obtained, postponed } = await round(runs, minutes * 60, {
     origin,
-    digest: (run) => copied.digest(run),
     now: () => performance.now() / 1000,
     prepare: (run) => copy.prepare(run),
     execute: (run) => copy.execute(run),
@@ -102,7 +96,7 @@ async function main(): Promise<boolean> {
   if (values.status) return printStatus(runs, results);
   runs.filter(({ name }) => stateOf(results[name]) === 'flaky')
     .forEach(({ name }) => console.log(`${name} is flaky until you name the cause of its failure with --cause`));
-  return runAll(values.again ? runs : due(runs, results, digest), minutes);
+  return runAll(values.again ? runs : due(runs, results, isCurrent), minutes);
 }
 
 main().then((isFine) => process.exit(isFine ? 0 : 1), (error: Error) => {

@@ -1,10 +1,13 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ROOT } from './plan';
+import { ROOT, Run } from './plan';
 
 /** What the runner itself writes is no change of the tree. */
 const OUTPUTS = ['test/e2e/record.json', 'docs/reference/what-is-tested.md'];
+
+/** The library with its build and its packages, and the example apps. */
+const CODE = /^(lib|apps|imports|scripts)\/|^package(-lock)?\.json$/;
 
 /** The variables that change what a scenario shows. */
 const SETTINGS =
@@ -34,8 +37,18 @@ export function originOf(checkout = ROOT, env = process.env): Origin {
   };
 }
 
-/** Whether the commit is in the history of the checkout, and has the same content in these files. */
-export function isUnchangedSince(commit: string, files: string[], checkout = ROOT): boolean {
-  const git = (...words: string[]): boolean => spawnSync('git', words, { cwd: checkout }).status === 0;
-  return git('merge-base', '--is-ancestor', commit, 'HEAD') && git('diff', '--quiet', commit, '--', ...files);
+/** Whether a run at this commit had the code that the checkout has now. */
+export type IsCurrent = (run: Run, commit: string) => boolean;
+
+/** Compares the code and the run's own file. A commit that git doesn't know, such as a `-dirty` one, isn't current. */
+export function comparedWith(checkout = ROOT): IsCurrent {
+  const changes = new Map<string, string[] | undefined>();
+  return ({ file }, commit) => {
+    if (!changes.has(commit)) {
+      const { status, stdout } =
+        spawnSync('git', ['diff', '--name-only', '--no-renames', commit, '--'], { cwd: checkout, encoding: 'utf8' });
+      changes.set(commit, status === 0 ? stdout.split('\n') : undefined);
+    }
+    return changes.get(commit)?.every((name) => !CODE.test(name) && name !== `test/e2e/${file}`) ?? false;
+  };
 }

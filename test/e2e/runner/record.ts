@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Pauses } from '../helpers/pause-log';
-import { Origin, isUncommitted } from './origin';
+import { Origin } from './origin';
 import { ROOT, Run } from './plan';
 import { replaceFile } from './replace-file';
 
@@ -21,7 +21,6 @@ export interface Outcome {
 /** The latest result of a run. */
 export interface Result extends Outcome, Origin {
   readonly seconds: number;
-  readonly digest: string;
   /** The failures of this and of earlier runs whose cause isn't named, each with its commit. */
   readonly unexplained?: string[];
   /** The named causes of earlier failures. */
@@ -34,11 +33,10 @@ export type Results = Record<string, Result | undefined>;
 export const STATES = ['failed', 'never run', 'stale', 'flaky', 'passed', 'not applicable'] as const;
 export type State = typeof STATES[number];
 
-/** Without `digest`, no result is stale. With it, so is one from an uncommitted tree. */
-export function stateOf(result: Result | undefined, digest?: string): State {
+export function stateOf(result: Result | undefined, isCurrent = (_commit: string) => true): State {
   if (result?.failed.length) return 'failed';
   if (result === undefined || result.skipped.length) return 'never run';
-  if (digest && (result.digest !== digest || isUncommitted(result))) return 'stale';
+  if (!isCurrent(result.commit)) return 'stale';
   if (result.unexplained) return 'flaky';
   return result.passed ? 'passed' : 'not applicable';
 }

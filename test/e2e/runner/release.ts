@@ -1,30 +1,29 @@
-import { isUncommitted } from './origin';
+import { IsCurrent } from './origin';
 import { Run } from './plan';
 import { Result, Results, stateOf } from './record';
 
 /** The checkout that is to be released. */
 export interface Candidate {
-  readonly version: string;
-  digest(run: Run): string;
-  /** Whether this commit is in its history, and has the same scenarios. */
-  isUnchangedSince(commit: string, run: Run): boolean;
+  /** The commit of the release before it. */
+  readonly previous: string;
+  readonly isCurrent: IsCurrent;
 }
 
 /** With these settings, a file tests something other than this version with its defaults. */
 const SUBSTITUTES = /^E2E_(CLI|BEFORE|MEMBERS|\w+_IMAGE)=/;
 
-/** These have no stand-ins, so only the workflows on kind can run them. */
-const needsRegistry = ({ target, file }: Run): boolean => target === 'rabbitmq-4.4' || file.includes('netbox');
+/** RabbitMQ 4.4 has no stand-in, so only the workflows on kind can run it. */
+export const isRequired = ({ isSmoke, file, target }: Run): boolean =>
+  (isSmoke || file === '33-upgrade.test.ts') && target !== 'rabbitmq-4.4';
 
-function obstacle(run: Run, result: Result | undefined, candidate: Candidate): string | undefined {
-  const state = stateOf(result);
-  if (state === 'never run' && needsRegistry(run) && !result?.unexplained) return undefined;
-  if (!result || !['passed', 'not applicable'].includes(state)) return state;
-  if (isUncommitted(result)) return 'uncommitted';
-  if (result.settings?.some((setting) => SUBSTITUTES.test(setting))) return 'other settings';
-  if (result.digest === candidate.digest(run)) return undefined;
-  if (result.version !== candidate.version) return `from ${result.version}`;
-  return run.isSmoke || !candidate.isUnchangedSince(result.commit, run) ? 'stale' : undefined;
+function obstacle(run: Run, result: Result | undefined, { previous, isCurrent }: Candidate): string | undefined {
+  if (result?.failed.length) return 'failed';
+  if (result?.unexplained) return 'flaky';
+  if (!isRequired(run)) return undefined;
+  const isSubstitute = (setting: string): boolean => SUBSTITUTES.test(setting) && setting !== `E2E_BEFORE=${previous}`;
+  if (result?.settings?.some(isSubstitute)) return 'other settings';
+  const state = stateOf(result, (commit) => isCurrent(run, commit));
+  return state === 'passed' ? undefined : state;
 }
 
 /** Returns a line for each run whose result prevents the release. */

@@ -1,4 +1,4 @@
-import { Origin } from './origin';
+import { IsCurrent, Origin } from './origin';
 import { Run } from './plan';
 import { Outcome, Result, Results, STATES, following, stateOf } from './record';
 
@@ -8,7 +8,6 @@ const UNKNOWN_SECONDS = 240;
 /** What a round needs from the outside. */
 export interface Surroundings {
   readonly origin: Origin;
-  digest(run: Run): string;
   /** In seconds. */
   now(): number;
   /** Returns whether the cluster has what the run needs. */
@@ -20,8 +19,9 @@ export interface Surroundings {
 }
 
 /** The runs that have failed, never run or are stale, in this order. Those that have lacked a requirement are last, so that a round gets ahead. */
-export function due(runs: Run[], results: Results, digest: (run: Run) => string): Run[] {
-  const ranked = runs.map((run) => ({ run, rank: STATES.indexOf(stateOf(results[run.name], digest(run))) }));
+export function due(runs: Run[], results: Results, isCurrent: IsCurrent): Run[] {
+  const ranked = runs.map((run) =>
+    ({ run, rank: STATES.indexOf(stateOf(results[run.name], (commit) => isCurrent(run, commit))) }));
   const isPartial = ({ run }: { run: Run }): number => Number(Boolean(results[run.name]?.skipped.length) && !results[run.name]?.failed.length);
   return ranked.filter(({ rank }) => rank <= STATES.indexOf('stale'))
     .sort((a, b) => isPartial(a) - isPartial(b) || a.rank - b.rank).map(({ run }) => run);
@@ -45,7 +45,7 @@ export async function round(runs: Run[], seconds: number, outside: Surroundings)
     }
     const began = outside.now();
     const outcome = await outside.execute(run);
-    const measured = { seconds: Math.round(outside.now() - began), ...outside.origin, digest: outside.digest(run) };
+    const measured = { seconds: Math.round(outside.now() - began), ...outside.origin };
     const result = following(outside.recorded(run), { ...outcome, ...measured });
     obtained.push(result);
     outside.save(run, result);

@@ -1,4 +1,5 @@
 import { createHash } from 'crypto';
+import { setOwn } from './collections';
 
 /** The pod annotation with the digest of the configuration: a change of the content causes a rollout. */
 export const CONTENT = 'cdk8s-patterns/config';
@@ -25,8 +26,14 @@ function canonical(value: any): unknown {
   if (typeof value === 'string') {
     return value.length > MAX_INLINE_LENGTH ? HASHES_OF_PROGRAMS.get(value) ?? sha256(value) : value;
   }
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  return isObject ? Object.fromEntries(Object.keys(value).sort().map((key) => [key, value[key]])) : value;
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return value;
+  }
+  const sorted = {};
+  for (const key of Object.keys(value).sort()) {
+    setOwn(sorted, key, value[key]);
+  }
+  return sorted;
 }
 
 function sha256(text: string): string {

@@ -23,7 +23,8 @@ export class Releases {
   /** Returns the series whose settings a version gets: its own, or the newest known one if it is newer than that. */
   public knownSeriesOf(release: Release): string {
     const [series, newest] = [this.seriesOf(release), this.supported[this.supported.length - 1]];
-    return /^[1-9]\d*(\.\d+)?$/.test(series) && !isReleaseAtLeast({ version: newest }, series) ? newest : series;
+    const isUnknown = !this.supported.includes(series) && /^[1-9]\d*(\.\d+)?$/.test(series);
+    return isUnknown && !isReleaseAtLeast({ version: newest }, series) ? newest : series;
   }
 
   /** Whether the series is a known one, or newer than all of them. */

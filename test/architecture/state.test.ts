@@ -29,6 +29,10 @@ describe('no state outlives its app', () => {
     const found = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
       .flatMap((file) => [...readFileSync(join(LIB, file), 'utf8').matchAll(STATE)]
         .map(([, variable, collection]) => `${file}: ${variable ?? collection}`));
-    expect(found.sort()).toEqual(['core/digest.ts: HASHES_OF_PROGRAMS', 'pod/config/program-source.ts: READ_FOLDERS']);
+    expect(found.sort()).toEqual([
+      'core/digest.ts: HASHES_OF_PROGRAMS',
+      'pod/config/program-source.ts: READ_FOLDERS',
+      'pod/config/program-source.ts: READ_MODULES',
+    ]);
   });
 });

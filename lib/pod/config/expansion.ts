@@ -39,5 +39,5 @@ export function escapeReferences(text: string): string {
 
 /** Returns the names that a value refers to as `$(NAME)`. */
 export function referencesIn(text: string): string[] {
-  return [...text.matchAll(TOKEN)].flatMap(([, name]) => name ?? []);
+  return text.includes('$(') ? [...text.matchAll(TOKEN)].flatMap(([, name]) => name ?? []) : [];
 }

@@ -1,10 +1,12 @@
 import { existsSync, readFileSync } from 'fs';
-import { ensureEntry, pickBy, rememberPrograms } from '../../core';
+import { ensureEntry, rememberPrograms, setOwn } from '../../core';
 import type { Files } from './files';
 import { COMPILED_FOLDER, PYTHON_PACKAGE, ProgramFolder, compileFolder, dotted } from './program-folder';
 
 /** The installed programs of each folder that has been read. Nothing of an app is in it. */
 const READ_FOLDERS = new Map<string, ProgramFolder>();
+/** The modules in these folders, by file name. Each workload looks up hundreds of them. */
+const READ_MODULES = new Map<string, { readonly subpackage: string; readonly folder: ProgramFolder }>();
 /** The name of loader.py in pods. */
 const LOADER = 'cdk8s_patterns.py';
 const ENTRY_POINT = /^import cdk8s_patterns\ncdk8s_patterns.load\(globals\(\), '([\w.]+)'\)\n$/;
@@ -32,7 +34,7 @@ export function withImports(files: Files): Files {
   const needed = new Set(Object.entries(files).flatMap(([file, content]) => targetOf(content) ?? (isModule(file, content) ? file : [])));
   const modules: { [file: string]: string } = {};
   for (const file of needed) {
-    const folder = folderOf(subpackageOf(file));
+    const folder = READ_MODULES.get(file)?.folder ?? folderOf(subpackageOf(file));
     modules[file] = folder.files[file];
     folder.imports[file].forEach((imported) => needed.add(imported));
   }
@@ -47,7 +49,7 @@ export function targetOf(content: string): string | undefined {
 
 /** Returns the subpackage that ships a file, or '' for a script or an entry point. */
 export function subpackageOf(file: string): string {
-  return file === LOADER ? 'common' : file.split('.').slice(0, -2).join('/');
+  return file === LOADER ? 'common' : READ_MODULES.get(file)?.subpackage ?? file.split('.').slice(0, -2).join('/');
 }
 
 export function filesOfSubpackage(subpackage: string): Files {
@@ -57,7 +59,11 @@ export function filesOfSubpackage(subpackage: string): Files {
 
 /** Separates the library's programs from the other files of an engine, which may have the same names. */
 export function splitPrograms(files: Files): { readonly programs: Files; readonly others: Files } {
-  return { programs: pickBy(files, isProgram), others: pickBy(files, (file, content) => !isProgram(file, content)) };
+  const [programs, others] = [{}, {}];
+  for (const file of Object.keys(files)) {
+    setOwn(isProgram(file, files[file]) ? programs : others, file, files[file]);
+  }
+  return { programs, others };
 }
 
 function isProgram(file: string, content: string): boolean {
@@ -68,8 +74,8 @@ function isProgram(file: string, content: string): boolean {
 }
 
 function isModule(file: string, content: string): boolean {
-  const files = READ_FOLDERS.get(`${PYTHON_PACKAGE}/${subpackageOf(file)}`)?.files;
-  return files?.[file] !== undefined && files[file] === content;
+  const module = READ_MODULES.get(file);
+  return module !== undefined && module.folder.files[file] === content;
 }
 
 function loader(): string {
@@ -88,6 +94,9 @@ function read(folder: string): ProgramFolder {
     const compiled = `${folder}/${COMPILED_FOLDER}`;
     const programs: ProgramFolder = existsSync(compiled) ? JSON.parse(readFileSync(compiled, 'utf8')) : compileFolder(folder);
     rememberPrograms(Object.values(programs.files));
+    for (const file of Object.keys(programs.files).filter(subpackageOf)) {
+      READ_MODULES.set(file, { subpackage: subpackageOf(file), folder: programs });
+    }
     return programs;
   });
 }

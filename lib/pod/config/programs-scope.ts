@@ -16,7 +16,7 @@ export function scopeOfPrograms(user: Construct): Construct {
 
 /** Returns the children of both scopes that can have the programs of a chart. */
 export function programsOfChart(chart: Chart): IConstruct[] {
-  return [chart.node.tryFindChild(ID), ProgramsChart.find(chart)].flatMap((scope) => scope?.node.children ?? []);
+  return [...chart.node.tryFindChild(ID)?.node.children ?? [], ...ProgramsChart.find(chart)?.node.children ?? []];
 }
 
 /** Returns the scope whose objects cdk8s writes at the end of a chart, also after objects that are added later. */

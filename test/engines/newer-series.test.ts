@@ -47,7 +47,7 @@ describe('a series that is newer than the library knows', () => {
     ['PostgreSQL', '977.0', PostgresVersion.V18.version, operator],
     ['MySQL', '26.7.0', MysqlVersion.V9_7.version, mysql],
     ['RabbitMQ', '4.10.0', RabbitmqVersion.V4_4.version, rabbitmq],
-    ['Valkey', '9.2.1', ValkeyVersion.V9_1.version, valkey],
+    ['Valkey', '9.77.1', ValkeyVersion.V9_1.version, valkey],
   ])('such as %s %s gets one warning, its own image, and the objects of %s', (product, version, newest, create) => {
     const [series, known] = [version, newest].map((one) => one.replace(/\.\d+$/, ''));
 

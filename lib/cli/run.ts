@@ -3,6 +3,7 @@ import { Command, ExitCode, InputError, Invocation, Terminal } from './command';
 import { COMMANDS, CommandEntry } from './commands';
 import { helpOf, overview } from './help';
 import { packageInfo } from './package-info';
+import { adviceOnRights } from './missing-rights';
 
 const HELP = ['--help', '-h'];
 
@@ -12,7 +13,8 @@ export async function run(argv: string[], terminal: Terminal, commands = COMMAND
     return await dispatch(argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv, terminal, commands);
   } catch (error: any) {
     const lines = error instanceof InputError ? [`error: ${error.message}`] : `unexpected error: ${error?.stack ?? error}`.split('\n');
-    lines.forEach((line) => terminal.warn(line));
+    // `prove` names the rights that it needs itself
+    [...lines, ...argv[0] === 'prove' ? [] : adviceOnRights(lines[0])].forEach((line) => terminal.warn(line));
     return ExitCode.ERROR;
   }
 }

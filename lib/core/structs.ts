@@ -506,7 +506,8 @@ export const STRUCTS = {
   PatternDefaultsProps: {
     props: [
       'edition', 'backup', 'metrics', 'stage', 'registryMirrors', 'toolsImage', 'imagePull', 'pull', 'labels', 'requiredLabels',
-      'scheduling', 'resources', 'sizes', 'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'cluster', 'strict',
+      'scheduling', 'resources', 'sizes', 'security', 'storageClass', 'apiServer', 'ordering', 'separatePrograms', 'namespaceAdmin',
+      'cluster', 'strict',
     ],
     struct: {
       backup: 'ClusterBackup', imagePull: 'ImagePull', pull: 'ImagePull', scheduling: 'Scheduling', resources: 'ResourceDefaults',

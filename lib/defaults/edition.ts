@@ -15,6 +15,8 @@ interface EditionDefaults {
   readonly strict: boolean;
   /** The prop of `PatternDefaults`. */
   readonly separatePrograms: boolean;
+  /** The prop of `PatternDefaults`. */
+  readonly namespaceAdmin: boolean;
   /** The prop of a `Migration` or a `OneOffJob`. */
   readonly runtimeDefaults: boolean;
   /** Their `toolsImage`. Other pods follow the library, but these would run again with each new image. */
@@ -42,6 +44,7 @@ export const EDITIONS: { readonly [edition in Edition]: EditionDefaults } = {
   [Edition.V2027]: {
     strict: true,
     separatePrograms: true,
+    namespaceAdmin: true,
     runtimeDefaults: true,
     jobToolsImage: 'docker.io/library/python:3.13.18-alpine3.24',
     proxy: true,

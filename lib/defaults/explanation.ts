@@ -69,7 +69,7 @@ export class Explanation {
 
 /** The defaults of an edition that apply to its scope as a whole, and not to single constructs. */
 function editionOrigins(scope: Construct): Origin[] {
-  return Defaults.setOn(scope, 'edition') ? ['strict', 'separatePrograms'].flatMap((name) => Defaults.originOf(scope, name) ?? []) : [];
+  return Defaults.setOn(scope, 'edition') ? ['strict', 'separatePrograms', 'namespaceAdmin'].flatMap((name) => Defaults.originOf(scope, name) ?? []) : [];
 }
 
 function explained(path: string, { prop, value, from, scope, fact, edition }: Origin): ExplainedValue {

@@ -54,6 +54,8 @@ const READERS: { readonly [prop in CurrentProp]: Reader } = {
   security: (check, prop, value) => ({ security: checkFields(check, prop, checkSecurity(check, prop, value), SECURITY) }),
   separatePrograms: (check, prop, value) =>
     ({ separatePrograms: { separatePrograms: checked(value, () => check.boolean(prop, value)) } }),
+  namespaceAdmin: (check, prop, value) =>
+    ({ namespaceAdmin: { namespaceAdmin: checked(value, () => check.boolean(prop, value)) } }),
   storageClass: (check, prop, value) => ({ storageClass: { storageClass: checked(value, () => StorageClass._check(check, prop, value)) } }),
   apiServer: (check, prop, value) => ({ apiServer: checkFields(check, prop, checkApiServer(check, prop, value), API_SERVER) }),
   ordering: (check, prop, value) => ({ ordering: { ordering: checked(value, () => Ordering._check(check, prop, value)) } }),

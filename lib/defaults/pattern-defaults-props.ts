@@ -183,6 +183,15 @@ export interface PatternDefaultsProps {
   readonly separatePrograms?: boolean;
 
   /**
+   * Whether the controllers use only rights of the built-in ClusterRole `admin`, so that the administrator of a
+   * namespace can deploy them. They then report in the ConfigMap `<name>-status`, and not in annotations.
+   *
+   * @default - false; true with an edition
+   * @see https://kubernetes.io/docs/reference/access-authn-authz/rbac/#user-facing-roles
+   */
+  readonly namespaceAdmin?: boolean;
+
+  /**
    * The kind of cluster: OpenShift, EKS, GKE, AKS, k3s, kind, or your own facts. It replaces the profile of an enclosing scope completely.
    *
    * @default ClusterProfile.of()

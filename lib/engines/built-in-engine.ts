@@ -27,6 +27,8 @@ export abstract class BuiltInEngine<Props extends { readonly version: Release; r
   public readonly props: Props;
   /** The preStop hook of the controller: one of its programs, which gets the name of the cluster. */
   public readonly controllerHook?: { readonly program: string; readonly timeout: Duration };
+  /** Whether the members need the controller's record of recalled members. */
+  public readonly membersReadReports?: boolean;
 
   public constructor(props: Props) {
     super();

@@ -5,7 +5,7 @@ import { Kube, emit } from '../core/manifest';
 import { BuiltInEngine } from '../engines';
 import type { IConnectable } from '../pod/network';
 import type { PodTemplate } from '../pod';
-import { Permission, ResolvedAccount, memberHosts } from '../workload';
+import { Permission, ResolvedAccount, isForNamespaceAdmin, memberHosts } from '../workload';
 import type { Cluster } from './cluster';
 
 const configName = ({ name }: Cluster): string => `${name}-backup-config`;
@@ -19,6 +19,11 @@ export function storesOf({ backup, restoreFrom, spec }: Cluster, user: 'membersU
 /** Whether the CronJobs are suspended. A standby has nothing of its own to back up. */
 export function isSuspended({ backup, restoreFrom, isHibernated }: Cluster): boolean {
   return backup!.suspend || isHibernated || restoreFrom?.facts.standby === true;
+}
+
+/** Whether a ReplicaSet starts the first backup. A custom engine's Job and a snapshot need a CronJob for that. */
+export function hasBackupPod(scope: Construct, { backup, engine }: Cluster): boolean {
+  return isForNamespaceAdmin(scope) && backup !== undefined && engine instanceof BuiltInEngine;
 }
 
 /** Returns the content of `config.json`, which the backup programs read. */

@@ -9,7 +9,8 @@ import { NetworkPolicy, Peer } from '../pod/network';
 import { capacityOf } from '../pod/storage';
 import { ContainerKind, PodTemplate, ResolvedResources, Volumes, defaultGroups, mountConfigurations, resolveHelpers, resolveResources } from '../pod';
 import { Account, JobWorkload, MIN_TOOL_MEMORY, ToolPod } from '../workload';
-import { accountWith, connectStores, emitBackupConfig, isSuspended, reportsStatus } from './backup-config';
+import { accountWith, connectStores, emitBackupConfig, hasBackupPod, isSuspended, reportsStatus, statusName } from './backup-config';
+import { emitBackupPod } from './backup-pod';
 import { Cluster, toolPodOptions } from './cluster';
 
 interface BackupJobProps {
@@ -98,7 +99,9 @@ class BackupJob extends Construct {
     this.mountScratch(workload.pod);
     connectStores(cluster, workload, [cluster.backup!.access]);
     this.allowTraffic(workload.networkPolicy, ofMembers);
-    if (props.type === 'full' && cluster.spec.controller !== undefined) {
+    if (props.type === 'full' && hasBackupPod(this, cluster)) {
+      emitBackupPod(workload, workload.job, this.labels, statusName(cluster));
+    } else if (props.type === 'full' && cluster.spec.controller !== undefined) {
       workload.addOnDemand();
     }
     this.cronJob = workload.job;

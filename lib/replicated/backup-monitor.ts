@@ -1,8 +1,9 @@
 import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { MaximumAges, ResolvedSchedule, backupAlerts, longestInterval } from '../backup';
+import { Files, optionalModules } from '../pod/config';
 import { Alert, ON_DEMAND_INTERVAL, Permission, onDemandName } from '../workload';
-import { isSuspended, statusName } from './backup-config';
+import { hasBackupPod, isSuspended, statusName } from './backup-config';
 import type { Cluster } from './cluster';
 
 /** A mark is written every minute, so the archive of an idle database advances too. */
@@ -13,27 +14,31 @@ export class BackupMonitor {
   public readonly permissions: Permission[];
   /** The key `backupStatus` of the controller's configuration. */
   public readonly config: object;
+  public readonly programs: Files;
 
   private readonly schedule: ResolvedSchedule;
   private readonly ages: MaximumAges;
 
-  public constructor(cluster: Cluster) {
+  public constructor(scope: Construct, cluster: Cluster) {
     const cronJob = `${cluster.name}-backup`;
     const store = cluster.backup?.facts.location;
     const { schedule, suspend, deadlineSeconds } = this.schedule = cluster.backup ?? cluster.snapshots.backup!;
     this.ages = store ? maximumAges(cluster) : { backup: longestInterval(schedule) + deadlineSeconds };
+    const [onDemand, hasPod] = [onDemandName(cronJob), hasBackupPod(scope, cluster)];
+    this.programs = optionalModules('backup/controller', 'backup_monitor', ...hasPod ? ['backup_pod'] : []);
+    const trigger = hasPod ? { apiGroup: 'apps', resource: 'replicasets/scale' } : { apiGroup: 'batch', resource: 'cronjobs/status' };
     this.permissions = [
       { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
       { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get'], names: [cronJob] },
-      // an earlier lastScheduleTime starts a run. With permission to create Jobs instead, the controller could mount any Secret
-      { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get', 'patch'], names: [onDemandName(cronJob)] },
+      // starts a run from a fixed template. With permission to create Jobs instead, the controller could mount any Secret
+      { ...trigger, verbs: ['get', 'patch'], names: [onDemand] },
     ];
     this.config = {
       cronJob,
       // a new location clears the results, and starts a backup
       location: store ? `${store.endpoint}/${store.bucket}/${store.path}` : 'volume snapshots',
       suspended: store ? isSuspended(cluster) : suspend,
-      onDemand: { cronJob: onDemandName(cronJob), intervalSeconds: ON_DEMAND_INTERVAL.toSeconds() },
+      onDemand: hasPod ? { replicaSet: onDemand } : { cronJob: onDemand, intervalSeconds: ON_DEMAND_INTERVAL.toSeconds() },
       maximumAgeSeconds: this.ages,
       drill: this.ages.drill !== undefined,
       archive: this.ages.archive !== undefined,

@@ -7,8 +7,8 @@ import { BuiltInEngine, ControllerSpec, MOST_MEMBERS, controllerAliases } from '
 import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, volumeName } from '../pod';
 import {
-  AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, ToolPod, annotatesStatefulSet, controllerWorkload, memberHosts,
-  memberNames,
+  AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, ToolPod, controllerWorkload, memberHosts,
+  memberNames, writesReports,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { scratchLimit } from './backup-job';
@@ -55,7 +55,7 @@ export class Controller extends Construct {
     this.spec = cluster.spec.controller!;
     this.name = `${cluster.name}-controller`;
     this.labels = new Labels(this, { instance: cluster.name, component: 'controller', product, partOf, extra });
-    this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(cluster);
+    this.backups = (cluster.backup ?? cluster.snapshots.backup) && new BackupMonitor(this, cluster);
     const ofBackups = this.backups?.permissions ?? storesOf(cluster, 'controllerUsesStore').map(() => reportsStatus(cluster));
     this.metrics = cluster.metrics && new ControllerMetrics(this, cluster);
     this.expansion = members.workload.expansion;
@@ -105,7 +105,7 @@ export class Controller extends Construct {
     return {
       ...engine instanceof BuiltInEngine ? {} : { ...controllerAliases(), ...backups && entryPoints('backup', 'backup_metrics', 'backup_status') },
       ...entryPoints('engine/controller', 'controller'),
-      ...backups && optionalModules('backup/controller', 'backup_monitor'),
+      ...backups?.programs,
       ...this.expansion && optionalModules('expansion', 'volume_expansion'),
       ...recallsMembers(this.cluster) && optionalModules('engine/controller', 'recall'),
       ...this.metrics?.programs,
@@ -179,7 +179,7 @@ export class Controller extends Construct {
     const pods = memberNames(cluster.name, cluster.members);
     const removedClaims = deletesRemovedClaims(cluster) ? claimNames(cluster.name, MOST_MEMBERS).slice(cluster.members) : [];
     return [
-      ...annotatesStatefulSet(cluster.name),
+      ...writesReports(this, cluster.name),
       // starts removed members again while a scale-down needs their data
       ...(recallsMembers(cluster) ? [{ apiGroup: 'apps', resource: 'statefulsets/scale', verbs: ['patch'], names: [cluster.name] }] : []),
       // creates the same report as an Event, and reads why the StatefulSet can't create pods

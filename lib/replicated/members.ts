@@ -8,7 +8,7 @@ import type { SecretEntries } from '../pod/network';
 import {
   ContainerOptions, HostSpread, Mount, ResolvedHelper, Volumes, checkCommand, checkProbes, defaultGroups, mountConfigurations, resolveHelpers,
 } from '../pod';
-import { ResolvedAccount, StatefulWorkload, disruptionsOf } from '../workload';
+import { ResolvedAccount, StatefulWorkload, disruptionsOf, isForNamespaceAdmin, readsReports } from '../workload';
 import { accountWith, connectStores, storesOf } from './backup-config';
 import { Cluster, deletesRemovedClaims, permissionsOf } from './cluster';
 import { MemberFiles } from './member-files';
@@ -42,7 +42,10 @@ export class Members {
     this.check = new Check(scope);
     this.reserveConfigMaps();
     const stores = storesOf(cluster, 'membersUseStore');
-    this.account = accountWith(cluster, permissionsOf(this.check, 'engine', spec.rights), stores);
+    const { engine } = cluster;
+    const needsReports = engine instanceof BuiltInEngine && engine.membersReadReports && isForNamespaceAdmin(scope);
+    const permissions = [...permissionsOf(this.check, 'engine', spec.rights), ...needsReports ? [readsReports(name)] : []];
+    this.account = accountWith(cluster, permissions, stores);
     this.configuration = new Configuration(scope, { name: `${name}-files`, labels }, spec, plain, 'engine.');
     this.volumes = new Volumes(scope, true);
     this.mounts = this.volumeMounts();

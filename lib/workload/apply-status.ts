@@ -1,12 +1,13 @@
 import { ApiObject, Duration } from 'cdk8s';
+import { DECLARATION, DECLARED } from '../analysis/objects';
 import { EXPANSION } from '../analysis/updates';
 import { MAX_INT32, digest, tidy } from '../core';
 import { changeLate } from '../core/manifest';
 import { ContainerOptions, Probe } from '../pod';
+import { isForNamespaceAdmin } from './reports';
 import { ROLLING, ResolvedRollout } from './rollout';
 
-/** The annotation with the digest of an apply. It, the variable and the port are those of apply_status.py. */
-const DECLARED = 'cdk8s-patterns/declared';
+/** The variable with the digest of an apply. It and the port are those of apply_status.py. */
 const VARIABLE = 'CDK8S_PATTERNS_DECLARED';
 const PORT = { name: 'applied', port: 18480 };
 const WAVE = 'argocd.argoproj.io/sync-wave';
@@ -34,14 +35,15 @@ export function withApplyProbe(container: ContainerOptions): ContainerOptions {
 
 /** Puts the digest of the declaration on the StatefulSet and on the pod template of its controller, after all patches. */
 export function annotateDeclaration(controller: ApiObject, { statefulSet, declaration }: AwaitedApply): void {
+  const key = isForNamespaceAdmin(controller) ? DECLARATION : DECLARED;
   changeLate(statefulSet, (manifest) => {
     const sizes = manifest.metadata?.annotations?.[EXPANSION];
-    annotate(manifest, DECLARED, digest([declaration(manifest.spec?.template), manifest.spec?.volumeClaimTemplates, sizes]));
+    annotate(manifest, key, digest([declaration(manifest.spec?.template), manifest.spec?.volumeClaimTemplates, sizes]));
   });
   changeLate(controller, (manifest) => {
     const { annotations } = statefulSet.toJson().metadata;
     if (manifest.spec?.template) {
-      annotate(manifest.spec.template, DECLARED, annotations[DECLARED]);
+      annotate(manifest.spec.template, DECLARED, annotations[key]);
     }
     // in an earlier wave, Argo CD would wait for the controller forever
     const wave = annotations[WAVE] ?? '0';

@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { Probe, resolveSecurity } from '../pod';
 import { AwaitedApply, WITHOUT_DEADLINE, annotateDeclaration, withApplyProbe } from './apply-status';
 import type { ProgramPodProps } from './program-pod';
-import type { Permission } from './service-account';
+import { emitReports, isForNamespaceAdmin } from './reports';
 import { StatelessWorkload } from './stateless-workload';
 import type { ToolPod } from './tool-pod';
 
@@ -51,14 +51,9 @@ export function controllerWorkload(scope: Construct, given: ControllerWorkloadPr
   tool.mountIn(workload.pod);
   if (awaits) {
     annotateDeclaration(workload.deployment, awaits);
+    if (isForNamespaceAdmin(scope)) {
+      emitReports(scope, awaits.statefulSet.name, labels);
+    }
   }
   return workload;
-}
-
-/** Returns the rules for reports in the annotations of a StatefulSet. The subresource can't change its pod template. */
-export function annotatesStatefulSet(name: string): Permission[] {
-  return [
-    { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
-    { apiGroup: 'apps', resource: 'statefulsets/status', verbs: ['patch'], names: [name] },
-  ];
 }

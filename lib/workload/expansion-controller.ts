@@ -4,7 +4,8 @@ import { Labels } from '../core';
 import { ContainerKind, Metadata, PodOptions, resolveResources } from '../pod';
 import { entryPoints } from '../pod/config';
 import { ClaimExpansion } from './claim-expansion';
-import { annotatesStatefulSet, controllerWorkload } from './controller-workload';
+import { controllerWorkload } from './controller-workload';
+import { writesReports } from './reports';
 import { ToolPod } from './tool-pod';
 
 export interface ExpansionControllerProps {
@@ -26,7 +27,7 @@ export class ExpansionController extends Construct {
     const { expansion, expansion: { target: { name } }, metadata: { partOf, labels: extra } = {} } = props;
     const labels = new Labels(this, { instance: name, component: 'expansion', partOf, extra });
     const permissions = [
-      ...annotatesStatefulSet(name),
+      ...writesReports(this, name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
       ...expansion.permissions,
     ];

@@ -50,3 +50,4 @@ export * from './scaling/vertical-scaling';
 export * from './tool-pod';
 export * from './tools-image';
 export * from './workload';
+export * from './reports';

@@ -4,7 +4,7 @@ import * as ts from 'typescript';
 import * as library from '../../lib';
 import { containersOf, parseQuantity, podTemplateOf } from '../../lib/analysis/objects';
 import { CACHES, ENGINES, PROFILES } from '../../lib/cli/init/variants';
-import { objectsOf } from '../given';
+import { objectsOf, warningsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { sampleOf, testIfFull } from '../sweep';
 import { folderWith, invoke } from './invoke';
@@ -50,6 +50,8 @@ describe('the project of init', () => {
     expect(program.split('\n').filter((line) => line.length > 120 || line.includes('acknowledge'))).toEqual([]);
     // the library itself renders no PriorityClass, so there is no schema for it
     expect([...development, ...production].filter(({ kind }) => kind !== 'PriorityClass')
+      // a Deployment has all fields of a ReplicaSet
+      .map((one) => one.kind === 'ReplicaSet' ? { ...one, kind: 'Deployment' } : one)
       .flatMap((one) => schemaErrors(one, KUBERNETES_MINORS[0]))).toEqual([]);
     expect(names).toEqual(expect.arrayContaining([
       'Namespace my-shop-production', 'Ingress web', 'CronJob database-backup', 'PrometheusRule database',
@@ -59,13 +61,24 @@ describe('the project of init', () => {
     expect(new Set(readme.match(/(?<=--from-literal=)[\w-]+/g))).toEqual(new Set(keys));
   });
 
+  test.each(sampleOf(Object.keys(PROFILES), 2))('has only objects of a namespace with --namespace-only on %s', async (profile) => {
+    const { 'main.ts': program, 'README.md': readme } = await project(`--namespace-only --profile=${profile}`);
+    let objects: any[] = [];
+    const warnings = warningsOf(() => objects = stagesOf(program).flat());
+
+    expect(objects.filter(({ metadata }) => metadata.namespace === undefined)).toEqual([]);
+    expect(warnings).toEqual(profile === 'eks' ? [expect.stringContaining('readiness')] : []);
+    expect(readme).not.toContain('create namespace');
+  });
+
   test('is quiet with the choices of its comments too', async () => {
     const [, production] = stagesOf(withChoices((await project('--profile=eks'))['main.ts']));
     expect(production.filter(({ kind }) => kind === 'Certificate')).toHaveLength(1);
   });
 
   testIfFull('compiles with all flags', async () => {
-    const programs = await Promise.all(FLAGS.map(async (flags) => withChoices((await project(flags))['main.ts'])));
+    const programs = await Promise.all([...FLAGS, '--namespace-only --profile=gke'].map(async (flags) =>
+      withChoices((await project(flags))['main.ts'])));
     const sources = new Map(programs.map((text, i) =>
       [join(__dirname, `main-${i}.ts`), text.replace('\'cdk8s-patterns\'', '\'../../lib\'')]));
     const { compilerOptions } = JSON.parse((await project('--cache=none'))['tsconfig.json']);

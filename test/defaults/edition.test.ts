@@ -45,7 +45,7 @@ describe('an edition', () => {
     };
     const toolsImage = 'docker.io/library/python:3.13.18-alpine3.24';
     const props = { plainHttp: PlainHttp.REDIRECT, proxy: true, runtimeDefaults: true, toolsImage };
-    expect(render({}, {})).toEqual(render({ edition: undefined, separatePrograms: true }, props));
+    expect(render({}, {})).toEqual(render({ edition: undefined, separatePrograms: true, namespaceAdmin: true }, props));
   });
 
   test('is strict, unless any scope says otherwise', () => {
@@ -68,6 +68,7 @@ describe('an edition', () => {
     aWebApp(chart).connectTo(aDatabase(chart));
     expect(PatternDefaults.explain(chart.node.root).text.split('\n').filter((line) => /edition/.test(line))).toEqual([
       ': strict is true, from the edition 2027 of the app',
+      ': namespaceAdmin is true, from the edition 2027 of the app',
       'shop/api: proxy for orders is true, from the edition 2027 of the app',
     ]);
   });

@@ -83,8 +83,17 @@ function accountOf(name: string, objects: any[]): ServiceAccount {
 export const OBJECTS = render();
 
 /** The ServiceAccounts of the library's own pods, and those of apps that get a Role. */
-export const ACCOUNTS: ServiceAccount[] = OBJECTS.filter(({ kind }) => kind === 'ServiceAccount')
+export const accountsIn = (objects: any[]): ServiceAccount[] => objects.filter(({ kind }) => kind === 'ServiceAccount')
   .map(({ metadata }) => metadata.name).sort()
-  .filter((name) => OBJECTS.some((object) => podTemplateOf(object)?.spec.serviceAccountName === name))
-  .map((name) => accountOf(name, OBJECTS))
+  .filter((name) => objects.some((object) => podTemplateOf(object)?.spec.serviceAccountName === name))
+  .map((name) => accountOf(name, objects))
   .filter(({ name, grants }) => grants.length > 0 || name === 'rabbitmq');
+
+export const ACCOUNTS = accountsIn(OBJECTS);
+
+/** Like `render`, for the administrator of a namespace. */
+export function renderForAdmin(): any[] {
+  const chart = aChart();
+  PatternDefaults.of(chart).set({ namespaceAdmin: true });
+  return render(chart);
+}

@@ -2,7 +2,7 @@ import { execFileSync } from 'child_process';
 import { join } from 'path';
 import { describeWithPython } from '../python';
 import { sampleOf } from '../sweep';
-import { ACCOUNTS, Grant, OBJECTS, ServiceAccount } from './accounts';
+import { ACCOUNTS, Grant, OBJECTS, ServiceAccount, accountsIn, renderForAdmin } from './accounts';
 
 /** What RBAC checks for a request. `name` has `*` for the parts that are only known at run time. */
 interface Request extends Omit<Grant, 'names'> {
@@ -55,7 +55,9 @@ describe.each(ACCOUNTS.map((account) => [account.name, account] as const))('the 
 });
 
 describeWithPython('compared with the requests of its programs,', () => {
-  const accounts = sampleOf(ACCOUNTS, 7);
+  // the programs have the requests for both values of `namespaceAdmin`
+  const forAdmin = accountsIn(renderForAdmin());
+  const accounts = sampleOf(ACCOUNTS.map(({ grants }, i) => ({ ...forAdmin[i], grants: [...grants, ...forAdmin[i].grants] })), 7);
   let calls: Call[][];
   beforeAll(() => {
     calls = callsOf(accounts);

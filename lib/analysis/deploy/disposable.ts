@@ -5,7 +5,7 @@ import { ROUTES } from '../updates';
 const STATELESS = [
   'BackendTLSPolicy', 'ConfigMap', 'CronJob', 'DaemonSet', 'Deployment', 'Gateway', 'HorizontalPodAutoscaler', 'Ingress', 'Job', 'LimitRange',
   'ListenerSet', 'NetworkPolicy', 'PodDisruptionBudget', 'ReferenceGrant', 'ResourceQuota', 'Role', 'RoleBinding', 'Service', 'ServiceAccount',
-  'VerticalPodAutoscaler', 'Pooler.postgresql.cnpg.io', ...ROUTES,
+  'ReplicaSet', 'VerticalPodAutoscaler', 'Pooler.postgresql.cnpg.io', ...ROUTES,
 ];
 /** The API groups of routing, policies, certificates, scaling and monitoring. */
 const STATELESS_GROUP = /\.(cert-manager\.io|cilium\.io|keda\.sh|traefik\.io|networking\.(gke\.io|k8s\.aws)|gateway\.k8s\.aws)$/;

@@ -7,3 +7,4 @@ export * from './merge-keys';
 export * from './origin';
 export * from './parse-quantity';
 export * from './pod-template';
+export * from './reports';

@@ -15,10 +15,10 @@ export function containersOf(pod: any): any[] {
   return [...pod?.initContainers ?? [], ...pod?.containers ?? []];
 }
 
-/** Leaves out the CronJobs `<name>-now`, by which the library's programs start the Job of the CronJob `<name>`. */
+/** Leaves out the CronJobs and ReplicaSets `<name>-now`, by which the library's programs start the Job of the CronJob `<name>`. */
 export function withoutOnDemand<T extends KubeObject>(objects: T[]): T[] {
   const cronJobs = objects.filter(({ kind }) => kind === 'CronJob');
-  const isCopy = ({ metadata, spec }: T) => /^@every /.test(spec?.schedule)
+  const isCopy = ({ kind, metadata, spec }: T) => (kind === 'ReplicaSet' || (kind === 'CronJob' && /^@every /.test(spec?.schedule)))
     && cronJobs.some((one) => `${one.metadata.name}-now` === metadata.name && one.metadata.namespace === metadata.namespace);
-  return objects.filter((object) => object.kind !== 'CronJob' || !isCopy(object));
+  return objects.filter((object) => !isCopy(object));
 }

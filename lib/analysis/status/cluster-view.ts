@@ -1,4 +1,4 @@
-import type { KubeObject } from '../objects';
+import { KubeObject, reportsName, reportsOf } from '../objects';
 import { Network, networkOf } from '../reachability';
 import { ObjectSet, Provider, idFor, namespaceOf, providersIn } from '../updates';
 
@@ -102,6 +102,11 @@ export class ClusterView {
   /** Returns the objects of a type in the namespace of another. */
   public list(type: string, beside: KubeObject): KubeObject[] {
     return this.live.ofType(type).filter((object) => namespaceOf(object) === namespaceOf(beside));
+  }
+
+  /** Returns what the controller of a workload reports. */
+  public reportsOf(workload: KubeObject): { [annotation: string]: string } {
+    return reportsOf(workload, this.find('ConfigMap', reportsName(workload.metadata.name), workload));
   }
 
   public ownedBy(owner: KubeObject, kind: string): KubeObject[] {

@@ -6,5 +6,5 @@ export * from './solutions';
 export * from './status';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
-export { DECLARED, OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';
+export { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';
 export { isError, linesOf } from './logs/log-lines';

@@ -1,13 +1,11 @@
-import { KubeObject, typeOf } from '../objects';
+import { DECLARED, KubeObject, typeOf } from '../objects';
 import { componentOf } from '../updates';
 import { ClusterView, conditionOf } from './cluster-view';
 import { hasEnded, isReady } from './pods/pod-state';
 
 /** The type of a database of CloudNativePG. */
 export const OPERATOR_CLUSTER = 'Cluster.postgresql.cnpg.io';
-/** The annotation of a StatefulSet with the digest of what was applied. */
-export const DECLARED = 'cdk8s-patterns/declared';
-/** The annotation in which a controller confirms that digest and the generation. */
+/** The annotation in which a controller confirms the digest of an apply and the generation. */
 const APPLIED = 'cdk8s-patterns/applied';
 const REVISION = 'deployment.kubernetes.io/revision';
 
@@ -35,7 +33,8 @@ export const hasFailed = (job: KubeObject): boolean => ['Failed', 'FailureTarget
 export const isRunningJob = (job: KubeObject): boolean => !hasFailed(job) && conditionOf(job, 'Complete')?.status !== 'True';
 
 /** Whether the controller of a StatefulSet has finished the latest apply, or there is no such controller. */
-export function isConfirmed({ metadata: { annotations = {}, generation } }: KubeObject): boolean {
+export function isConfirmed(view: ClusterView, set: KubeObject): boolean {
+  const [annotations, { generation }] = [view.reportsOf(set), set.metadata];
   return annotations[DECLARED] === undefined || annotations[APPLIED] === `${annotations[DECLARED]}/${generation}`;
 }
 
@@ -68,19 +67,19 @@ function ofDeployment(view: ClusterView, deployment: KubeObject): Progress {
 }
 
 function ofStatefulSet(view: ClusterView, set: KubeObject): Progress {
-  const { metadata, spec: { replicas: wanted, updateStrategy, ordinals }, status } = set;
+  const { spec: { replicas: wanted, updateStrategy, ordinals }, status } = set;
   const all = view.ownedBy(set, 'Pod');
   const ordinalOf = (pod: KubeObject): number => Number(pod.metadata.name.split('-').pop()) - (ordinals?.start ?? 0);
   const members = staying(all).filter((pod) => ordinalOf(pod) < wanted);
-  const isControlled = updateStrategy?.type === 'OnDelete' && metadata.annotations?.[DECLARED] !== undefined && componentOf(set) !== 'stateful';
-  const pods = members.filter((pod) => (isControlled && isConfirmed(set)) || ordinalOf(pod) < (updateStrategy?.rollingUpdate?.partition ?? 0)
+  const isControlled = updateStrategy?.type === 'OnDelete' && view.reportsOf(set)[DECLARED] !== undefined && componentOf(set) !== 'stateful';
+  const pods = members.filter((pod) => (isControlled && isConfirmed(view, set)) || ordinalOf(pod) < (updateStrategy?.rollingUpdate?.partition ?? 0)
     || pod.metadata.labels?.['controller-revision-hash'] === status.updateRevision);
   const ready = members.filter(isReady).length;
   const pending = short(ready, wanted, 'ready')
     ?? short(pods.length, wanted, updateStrategy?.type === 'OnDelete' && !isControlled ? 'updated, and the others when they are deleted' : 'updated')
     ?? (all.length > wanted ? 'surplus pods are being removed' : undefined)
     ?? short(status.availableReplicas ?? 0, wanted, 'ready for minReadySeconds')
-    ?? (wanted === 0 || isConfirmed(set) ? undefined : 'the controller hasn\'t finished this apply');
+    ?? (wanted === 0 || isConfirmed(view, set) ? undefined : 'the controller hasn\'t finished this apply');
   return { pods, ready, wanted, pending, creator: all.length < wanted ? set : undefined };
 }
 

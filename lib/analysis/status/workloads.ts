@@ -1,11 +1,11 @@
-import type { KubeObject } from '../objects';
+import { DECLARED, KubeObject } from '../objects';
 import { isOfMembers } from '../updates';
 import { ClusterView, parsed } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';
 import { evictionProblem } from './pods/eviction';
 import { hasEnded } from './pods/pod-state';
-import { DECLARED, isConfirmed, progressOf } from './progress';
+import { isConfirmed, progressOf } from './progress';
 import { rejectionProblem } from './rejections';
 import { weakCheck } from './remarks';
 import { withoutFalseAlarms } from './routine';
@@ -35,12 +35,12 @@ export function diagnoseWorkload(view: ClusterView, workload: KubeObject): Diagn
 }
 
 function reportsOfController(view: ClusterView, workload: KubeObject, isPending: boolean): Diagnosis[] {
-  const { annotations = {} } = workload.metadata;
+  const annotations = view.reportsOf(workload);
   const failure = parsed(annotations['cdk8s-patterns/apply-failed']);
   if (workload.spec.replicas === 0) {
     return [];
   }
-  if (failure?.declared === annotations[DECLARED] && !isConfirmed(workload)) {
+  if (failure?.declared === annotations[DECLARED] && !isConfirmed(view, workload)) {
     const prop = PROPS.get(failure.reason);
     const solutions = prop === undefined ? [] : [{ prop, advice: `correct ${prop} as the controller reports` }];
     return [{ state: 'failed', cause: 'apply-failed', message: `the controller reports ${failure.reason}`, evidence: [failure.message], solutions }];

@@ -1,6 +1,7 @@
 import type { KubeObject } from '../objects';
 import { EFFECTS } from './catalog';
 import { Finding, withoutContent } from './finding';
+import { isBackupPod } from './library-objects';
 import { idOf } from './object-set';
 import { backups } from './rules/backups';
 import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
@@ -60,7 +61,7 @@ export function analyzeUpdate(previous: KubeObject[], manifests: KubeObject[], o
   const findings = [
     ...update.changes.flatMap((change) => OBJECT_RULES.flatMap((rule) => [...rule(change, update)])),
     ...SET_RULES.flatMap((rule) => [...rule(update)]),
-  ];
+  ].filter(({ object, effect }) => effect === 'rejected' || !isBackupPod(object));
   findings.push(...ephemeralData(findings, update), ...terminatingClaims([...previous, ...options.others ?? []], findings, update));
   const unique = sortedBy([...new Map(findings.map((found) => [JSON.stringify(found), found])).values()], ({ object }) => idOf(object));
   const entry = (action: ObjectChange['action'], object: KubeObject, fields: string[] = []) => ({ action, object: withoutContent(object), fields });

@@ -71,3 +71,8 @@ export function generatedSecretNames(configMap: KubeObject): string[] {
     return [];
   }
 }
+
+/** Whether an object is the ReplicaSet that runs a first backup. It repeats a CronJob, and serves no client. */
+export function isBackupPod({ kind, metadata }: KubeObject): boolean {
+  return kind === 'ReplicaSet' && /-backup-now$/.test(metadata.name);
+}

@@ -63,7 +63,10 @@ async function listPermitted(cluster: ClusterReader, resources: string[], scope:
     if (resources.length > 1) {
       return inTurn(resources, (resource) => listPermitted(cluster, [resource], scope));
     }
-    scope.warn(`warning: listing ${resources[0]} in ${scope.namespace} is forbidden, so only those in the manifests are compared`);
+    // the administrator of a namespace can't remove objects of the cluster either
+    if (!cluster.isClusterWide(resources[0])) {
+      scope.warn(`warning: listing ${resources[0]} in ${scope.namespace} is forbidden, so only those in the manifests are compared`);
+    }
     return [];
   }
 }

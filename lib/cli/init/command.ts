@@ -4,7 +4,7 @@ import { Command, ExitCode, InputError, Invocation } from '../command';
 import { packageInfo } from '../package-info';
 import { packedLibrary } from './packed-library';
 import { filesOf } from './project';
-import { CACHES, ENGINES, PROFILES } from './variants';
+import { CACHES, ENGINES, PROFILES, namespaceOnly } from './variants';
 
 /** It leaves room for the suffixes of the namespaces and the bucket. */
 const NAME = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
@@ -21,6 +21,7 @@ export const command: Command = {
     cache: { choices: Object.keys(CACHES), default: 'queue', description: 'The purpose of Valkey' },
     profile: { choices: Object.keys(PROFILES), default: 'generic', description: 'The production cluster' },
     name: { value: 'NAME', description: 'The start of the namespaces, instead of the name of the folder' },
+    'namespace-only': { description: 'Declares nothing that needs the cluster\'s administrator' },
     library: { value: 'SPEC', description: 'The npm dependency on this library, instead of a copy in vendor/' },
   },
   run({ args: [folder = '.', ...more], options, print }) {
@@ -33,7 +34,10 @@ export const command: Command = {
       name,
       image,
       library: options.library || `file:${tarball}`,
-      variants: [PROFILES[options.profile], ENGINES[options.engine], CACHES[options.cache]],
+      variants: [
+        PROFILES[options.profile], ENGINES[options.engine], CACHES[options.cache],
+        options['namespace-only'] ? namespaceOnly(options.profile) : {},
+      ],
     });
     const all = options.library ? files : { ...files, [tarball]: packedLibrary() };
     write(folder, all);

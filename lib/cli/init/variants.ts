@@ -103,3 +103,35 @@ export const CACHES: Variants = {
   },
   none: { constants: { valkey: [] }, edits: { 'main.ts': [[/.*connectTo\(valkey.*\n/, '']] } },
 };
+
+/** Classes that a cloud's clusters have, or that its documentation suggests. */
+const CLOUD_CLASSES: { readonly [profile: string]: string | undefined } = { eks: 'gp3', gke: 'standard-rwo' };
+
+/** For a team that gets its namespaces from the cluster's administrator. It follows the variant of the profile. */
+export function namespaceOnly(profile: string): Variant {
+  const name = CLOUD_CLASSES[profile];
+  const storage: [RegExp, string] = [/storageClass: StorageClass\.\w+\(\),/,
+    `// Ask the cluster's administrator for the name of the class.\n  storageClass: StorageClass.existing('${name}'),`];
+  return {
+    constants: {
+      labels: [],
+      chart: [
+        '// An existing namespace, in which you have the ClusterRole admin.',
+        'const chart = new Chart(app, \'starter\', { namespace: `starter-${stage}` });',
+      ],
+      priority: [
+        '// With the name of a PriorityClass, pods with data take the place of other pods on a full cluster.',
+        'const priorityClass: string | undefined = undefined;',
+      ],
+    },
+    edits: {
+      'main.ts': [
+        [/import \{ k8s \}.*\n/, ''], [/.*KubeNamespace.*\n/, ''], [': priority?.name', ''], ...name ? [storage] : [],
+      ],
+      'README.md': [
+        [/kubectl (create|label) namespace .*\n/g, ''],
+        ['the Prometheus Operator', 'the Prometheus Operator with your right to create its PodMonitors and rules'],
+      ],
+    },
+  };
+}

@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, podTemplateOf, withOrigin } from '../../analysis/objects';
+import { KubeObject, containersOf, podTemplateOf, reportsName, withOrigin } from '../../analysis/objects';
 import { InputError } from '../command';
 import { Instance, labelOf, productOf, referencesOf } from './instance';
 import { WANT, editFile } from './products';
@@ -36,7 +36,7 @@ export function isolatedCopy(all: KubeObject[], members: KubeObject, options: Co
   const { image } = members.spec.template.spec.containers[0];
   pods.flatMap(containersOf).filter((container) => container.image === image).forEach((container) => container.image = options.image ?? image);
   const used = pods.flatMap(referencesOf).filter(({ type }) => type === 'ConfigMap').map((reference) => reference.name);
-  const configMaps = neighbours.filter(({ kind, metadata }) => kind === 'ConfigMap' && used.includes(metadata.name))
+  const configMaps = neighbours.filter(({ kind, metadata }) => kind === 'ConfigMap' && [...used, reportsName(name)].includes(metadata.name))
     .map((object) => moved(object, options.namespace));
   for (const { data = {} } of configMaps) {
     editFile(data, WANT, (want) => [...BACKUP.config, 'imported'].forEach((key) => delete want[key]));

@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../analysis/objects';
-import { DECLARED, isReady, reportedReason } from '../../analysis/status';
+import { DECLARED, KubeObject, reportsName, reportsOf } from '../../analysis/objects';
+import { isReady, reportedReason } from '../../analysis/status';
 import { Instance, partOf } from './instance';
 import type { KubectlCall } from '../process';
 
@@ -17,7 +17,11 @@ export async function readyMembers(kubectl: KubectlCall, instance: Instance): Pr
       .map((pod) => `${pod.metadata.name}: ${reportedReason(pod)}`),
   ];
   if (problems.length > 0) {
-    throw new Error([...problems, ...objects.flatMap(({ metadata }) => metadata.annotations?.['cdk8s-patterns/why'] || [])].join('; '));
+    const name = reportsName(instance.name);
+    const status = instance.objects.some(({ metadata }) => metadata.name === name)
+      ? JSON.parse(await kubectl(['get', `configmap/${name}`, '--output=json'])) : undefined;
+    const reasons = objects.flatMap((object) => reportsOf(object, status)['cdk8s-patterns/why'] || []);
+    throw new Error([...problems, ...reasons].join('; '));
   }
   return members;
 }

@@ -10,6 +10,10 @@ import type { Report, ScenarioResult } from './report';
 import { Sandbox } from './sandbox';
 import { SCENARIOS, Situation } from './scenarios';
 import { Waiting } from '../waiting';
+import { InputError } from '../command';
+
+const NEEDED_RIGHTS = 'prove needs more than the ClusterRole admin. It creates a namespace or lists all objects of an empty one, '
+  + 'and it lists StorageClasses and PersistentVolumes. Ask the cluster\'s administrator to run it';
 
 /** The settings of a run. */
 export interface Plan {
@@ -59,7 +63,8 @@ export class Proof {
 
   public async run(): Promise<Report> {
     const began = Date.now();
-    await this.sandbox.open();
+    await this.sandbox.open().catch((error) =>
+      Promise.reject(/\(Forbidden\)/.test(error.message) ? new InputError(`${NEEDED_RIGHTS}: ${error.message}`) : error));
     const error = await this.runScenarios().then(() => undefined, (cause) => (this.signal.reason ?? cause).message as string);
     this.log('deleting the instance and its volumes');
     const leftovers = await this.sandbox.close();

@@ -16,6 +16,7 @@ export const Kube = {
   NetworkPolicy: kindOf<k8s.KubeNetworkPolicyProps>('networking.k8s.io/v1', 'NetworkPolicy'),
   PersistentVolumeClaim: kindOf<k8s.KubePersistentVolumeClaimProps>('v1', 'PersistentVolumeClaim'),
   PodDisruptionBudget: kindOf<k8s.KubePodDisruptionBudgetProps>('policy/v1', 'PodDisruptionBudget'),
+  ReplicaSet: kindOf<k8s.KubeReplicaSetProps>('apps/v1', 'ReplicaSet'),
   Role: kindOf<k8s.KubeRoleProps>('rbac.authorization.k8s.io/v1', 'Role'),
   RoleBinding: kindOf<k8s.KubeRoleBindingProps>('rbac.authorization.k8s.io/v1', 'RoleBinding'),
   Secret: kindOf<k8s.KubeSecretProps>('v1', 'Secret'),

@@ -78,6 +78,7 @@ const DATABASES = 16;
 /** @internal */
 export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
   public readonly product = 'valkey';
+  public override readonly membersReadReports = true;
 
   /** Replication is asynchronous, and no setting changes that. */
   public override get durabilities(): Durability[] {

@@ -5,7 +5,7 @@ import { Check, Labels } from '../../core';
 import type { ImportSpec } from '../../engines';
 import { ContainerKind, resolveResources } from '../../pod';
 import { CA_CERTIFICATE, Connection, NetworkPolicy, SERVICE_BINDING_ROOT } from '../../pod/network';
-import { Alert, StatelessWorkload, ToolPod, annotatesStatefulSet, controllerWorkload, runbook } from '../../workload';
+import { Alert, StatelessWorkload, ToolPod, controllerWorkload, runbook, writesReports } from '../../workload';
 import { Cluster, toolPodOptions } from '../cluster';
 import { addressOf, clientConnection } from '../endpoint';
 
@@ -40,7 +40,7 @@ export class Importer extends Construct {
     const { cluster, cluster: { tools, engine: { product } } } = this;
     const tool = new ToolPod(this, { name, labels, tools, product, process: 'import', volume: 'programs', files: this.spec.programs });
     const permissions = [
-      ...annotatesStatefulSet(cluster.name),
+      ...writesReports(this, cluster.name),
       { apiGroup: '', resource: 'events', verbs: ['create'] },
     ];
     return controllerWorkload(this, {

@@ -1,6 +1,8 @@
 // The controllers and the kubelet of the simulated cluster. A container's manifest says how it behaves.
-import { KubeObject, containersOf, podTemplateOf } from '../../../lib/analysis/objects';
-import { DECLARED, gatesOf } from '../../../lib/analysis/status';
+import {
+  DECLARATION, DECLARED, KubeObject, containersOf, podTemplateOf, reportsName,
+} from '../../../lib/analysis/objects';
+import { gatesOf } from '../../../lib/analysis/status';
 import { NO_PROGRAM, isMissing } from './items';
 
 const RETRY_MS = 2000;
@@ -27,6 +29,15 @@ export function observed(object: KubeObject, start: Start, jobs: KubeObject[]): 
   }
   const status = { conditions: CONDITIONS, parents: [{ conditions: CONDITIONS }], loadBalancer: { ingress: [{}] } };
   return [{ ...object, status: object.status ?? status }];
+}
+
+/** Returns the ConfigMap of a controller's reports with a finished apply, and other objects as they are. */
+export function withReports(object: KubeObject, all: KubeObject[]): KubeObject {
+  const set = object.kind === 'ConfigMap' && all.find(({ metadata }) => metadata.annotations?.[DECLARATION]
+    && reportsName(metadata.name) === object.metadata.name && metadata.namespace === object.metadata.namespace);
+  if (!set) return object;
+  const { uid, annotations } = set.metadata;
+  return { ...object, data: { 'statefulset-uid': uid, 'applied': `${annotations[DECLARATION]}/1` } };
 }
 
 /** Returns a Job with its result, or only its last event if it has no time to live. */

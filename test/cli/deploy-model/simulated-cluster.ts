@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, idOf } from '../../../lib/analysis/updates';
 import type { CommandResult } from '../../../lib/cli/process';
-import { Start, observed } from './controllers';
+import { Start, observed, withReports } from './controllers';
 
 const RESOURCES = [
   'namespaces v1 false Namespace', 'pods v1 true Pod', 'events v1 true Event', 'secrets v1 true Secret',
@@ -101,6 +101,7 @@ export class SimulatedCluster {
     return [...this.objects.values()]
       .filter(({ kind }) => (kind === 'Secret') === (kinds === 'Secret'))
       .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
+      .map((object) => withReports(object, [...this.objects.values()]))
       .flatMap((object) => observed(object, this.starts.get(object.metadata.uid)!, jobs));
   }
 }

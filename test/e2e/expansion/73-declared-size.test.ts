@@ -2,7 +2,7 @@
 // @needs snapshots
 // @needs(postgresql-18) readme postgresql-17
 // @set-up real/set-up.ts
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { Health, StatefulApp, StorageClass, Volume, VolumeExpansion } from '../../../lib';
 import { NAMESPACE, apply, get, kubectl, resetNamespaces } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
@@ -15,6 +15,7 @@ import { startManifests } from '../helpers/start-app';
 import { NO_PAUSE } from '../helpers/time-budgets';
 import { SHARED_CLASS, deleteWithClaim } from '../helpers/volumes';
 import { waitForCapacities, waitForNoProblem, waitForProblem } from './claims';
+import { newApp } from '../helpers/new-app';
 
 /** A copy of a class whose driver expands volumes, so that the test can forbid that. */
 const CLASS = `${NAMESPACE}-e2e-expandable`;
@@ -84,7 +85,7 @@ describe('the volumes of a cluster under load', () => {
 
 describe('the volumes of a StatefulApp', () => {
   function synth(members: number, expansion?: VolumeExpansion): string {
-    const app = new App();
+    const app = newApp();
     new StatefulApp(new Chart(app, 'queue', { namespace: NAMESPACE }), 'queue', {
       image: LOAD_IMAGE,
       command: ['node', '-e', 'process.on("SIGTERM", process.exit); setInterval(() => {}, 1000)'],

@@ -1,4 +1,4 @@
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { NatsEngine } from '../../../apps/events/nats-engine';
 import {
   BrokerEngine, DatabaseEngine, HostSpread, KeyValueEngine, KeyValueStore, MessageBroker, Peer, ReplicatedDatabase,
@@ -10,6 +10,7 @@ import {
   MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION, VALKEY_IMAGE, VALKEY_VERSION,
 } from '../engines/images';
 import { LOAD_LABELS } from './load';
+import { newApp } from './new-app';
 
 /** `parameters` are for databases. */
 type Props = Omit<ReplicatedDatabaseProps, 'engine'> & { tls?: ServerTls; parameters?: Record<string, string> };
@@ -34,7 +35,7 @@ const CLUSTERS: Record<string, (chart: Chart, props: Props) => ReplicatedWorkloa
 
 /** The manifests of the engine's cluster alone, without an app. `extend` can add clients. */
 export function synthCluster(props: Partial<Props>, extend?: (cluster: ReplicatedWorkload) => void): string {
-  const app = new App();
+  const app = newApp();
   const cluster = CLUSTERS[engine.clients.driver](new Chart(app, 'alone', { namespace: NAMESPACE }), {
     storage: { size: Size.gibibytes(10) }, resources: { cpu: '50m' }, scheduling: { hostSpread: HostSpread.PREFERRED }, ...props,
   });

@@ -1,3 +1,4 @@
+import { DECLARATION, reportsName, reportsOf } from '../../../lib/analysis/objects';
 import { isReady } from '../../../lib/cli/prove/members';
 import { CommandResult, RunOptions, run } from '../../../lib/cli/process';
 import { Condition, Waiting } from '../../../lib/cli/waiting';
@@ -11,6 +12,11 @@ export type { CommandResult, RunOptions };
 export const NAMESPACE = process.env.E2E_NAMESPACE ?? 'shop';
 /** The namespace for pods that Pod Security rejects in the app's: those that send signals to processes, and unrelated clients. */
 export const OUTSIDE = `${NAMESPACE}-outside`;
+
+/** Whether databases and brokers are applied by a user who has only the ClusterRole `admin` in their namespace. */
+export const AS_NAMESPACE_ADMIN = process.env.E2E === 'smoke' || process.env.E2E_NAMESPACE_ADMIN === '1';
+/** That user, whom the suite impersonates. */
+export const TEAM = 'e2e-team';
 
 export const OWNED = 'cdk8s-patterns/e2e';
 const waiting = new Waiting(Number(process.env.E2E_POLL_MS ?? 250));
@@ -57,8 +63,11 @@ export async function kubectl(args: string[], options: RunOptions = {}): Promise
 /** All minor releases of the PostgreSQL under test, also those of earlier versions of the library. One image replaces them. */
 const POSTGRES = new RegExp(`docker\\.io/percona/percona-distribution-postgresql:${POSTGRES_VERSION.major}\\.\\d+`, 'g');
 
+const HAS_DECLARATION = new RegExp(`${DECLARATION}"?:`);
+
 export const apply = (yaml: string, ...args: string[]): Promise<string> =>
-  kubectl(['apply', '-f', '-', ...args], { input: yaml.replace(POSTGRES, IMAGES.postgresql) });
+  kubectl(['apply', '-f', '-', ...AS_NAMESPACE_ADMIN && HAS_DECLARATION.test(yaml) ? [`--as=${TEAM}`] : [], ...args],
+    { input: yaml.replace(POSTGRES, IMAGES.postgresql) });
 
 /** Runs a command in a container. */
 export const exec = (pod: string, command: string[], options: RunOptions & { container?: string; namespace?: string } = {}): Promise<string> =>
@@ -72,8 +81,17 @@ export async function get(name: string, ...args: string[]): Promise<KubeObject> 
   return found;
 }
 
-/** One object; undefined if it doesn't exist. */
+/** One object; undefined if it doesn't exist. A StatefulSet always has its controller's reports as annotations. */
 export async function find(name: string, ...args: string[]): Promise<KubeObject | undefined> {
+  const found: any = await findStored(name, ...args);
+  if (found?.metadata.annotations?.[DECLARATION]) {
+    const reports: any = await findStored(`configmap/${reportsName(found.metadata.name)}`, ...args);
+    Object.assign(found.metadata.annotations, reportsOf(found, reports));
+  }
+  return found;
+}
+
+async function findStored(name: string, ...args: string[]): Promise<KubeObject | undefined> {
   const [resource, own] = name.split('/');
   const items = own && await withoutKubectl(resource, args, { fieldSelector: `metadata.name=${own}` });
   if (items) return items[0];
@@ -99,6 +117,7 @@ async function createNamespace(name: string, level: string): Promise<void> {
     kind: 'Namespace',
     metadata: { name, labels: { [OWNED]: 'true', 'pod-security.kubernetes.io/enforce': level } },
   }));
+  if (AS_NAMESPACE_ADMIN) await kubectl(['-n', name, 'create', 'rolebinding', TEAM, '--clusterrole=admin', `--user=${TEAM}`]);
 }
 
 /** Creates the app's namespace with Pod Security `restricted`, and the outside one with `privileged`. */

@@ -1,4 +1,4 @@
-import { App, Size } from 'cdk8s';
+import { Size } from 'cdk8s';
 import { Shop } from '../../../apps/shop/shop';
 import { Database, Durability, HostSpread, ImagePullPolicy, Peer, StorageClass } from '../../../lib';
 import { transformManifests } from './transform';
@@ -6,6 +6,7 @@ import { NAMESPACE } from './cluster';
 import type { AppOptions } from './engine-under-test';
 import { POSTGRES_VERSION } from '../engines/images';
 import { LOAD_LABELS } from './load';
+import { newApp } from './new-app';
 
 /**
  * Options of the shop.
@@ -31,7 +32,7 @@ const LOAD = Peer.pods(LOAD_LABELS);
  * The shop's manifests, ready for `kubectl apply -f -`.
  */
 export function synth(options: ShopOptions): string {
-  const app = new App();
+  const app = newApp();
   const shop = new Shop(app, 'shop', {
     apiVersion: options.apiImage?.split(':').pop(),
     // the images are on the nodes

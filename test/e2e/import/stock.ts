@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { App, Chart, Duration, Size } from 'cdk8s';
+import { Chart, Duration, Size } from 'cdk8s';
 import {
   DataImport, DatabaseEngine, DatabasePrivileges, Health, IConnectable, PostgresImage, PostgresVersion, Probe, ReplicatedDatabase, Worker,
 } from '../../../lib';
 import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
+import { newApp } from '../helpers/new-app';
 
 export const [OLD, NEW] = ['stock', 'stock-v18'];
 export const FIRST_ROWS = 200_000;
@@ -22,7 +23,7 @@ export interface Step extends Omit<DataImport, 'sources'> {
 }
 
 export function applyStep({ members, parameters, source, cutOver, offline, withNew = true, usesNew = cutOver }: Step): Promise<string> {
-  const chart = new Chart(new App(), 'stock', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'stock', { namespace: NAMESPACE });
   const shared = {
     members,
     storage: { size: Size.gibibytes(5) },

@@ -1,4 +1,4 @@
-import { App, Size } from 'cdk8s';
+import { Size } from 'cdk8s';
 import { Blog } from '../../../apps/blog/blog';
 import { AppSecret, Database, DatabaseEngine, HostSpread, Peer, ReplicatedDatabaseProps, ServerTls, StorageClass } from '../../../lib';
 import { transformManifests } from '../helpers/transform';
@@ -6,6 +6,7 @@ import { NAMESPACE } from '../helpers/cluster';
 import type { AppOptions } from '../helpers/engine-under-test';
 import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
 import { LOAD_LABELS } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 
 /** Options of the blog. */
 export interface BlogOptions extends AppOptions, Pick<ReplicatedDatabaseProps, 'backup' | 'restoreFrom'> {
@@ -24,7 +25,7 @@ export const BLOG_IMAGE = 'ghcr.io/cdk8s-patterns/blog:1.0.0';
 export function synth(options: BlogOptions): string {
   const { members, memoryMi = 1024, storageClass, databases, parameters, lowerCaseTableNames, tls, backup, restoreFrom, change } = options;
   const certificates = tls === undefined ? undefined : ServerTls.fromSecret(AppSecret.existing(tls, ['tls.crt', 'tls.key', 'ca.crt']));
-  const app = new App();
+  const app = newApp();
   const { posts, web } = new Blog(app, 'blog', {
     namespace: NAMESPACE,
     members,

@@ -1,10 +1,11 @@
-import { App, Size } from 'cdk8s';
+import { Size } from 'cdk8s';
 import { Events } from '../../../apps/events/events';
 import { Durability, HostSpread, Peer, StorageClass } from '../../../lib';
 import { transformManifests } from '../helpers/transform';
 import { NAMESPACE } from '../helpers/cluster';
 import type { AppOptions } from '../helpers/engine-under-test';
 import { LOAD_LABELS, LOAD_IMAGE } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 
 /** Options of the app with events. */
 export interface NatsOptions extends AppOptions {
@@ -13,7 +14,7 @@ export interface NatsOptions extends AppOptions {
 
 /** The manifests of the example's broker and worker. */
 export function synth({ members, memoryMi = 256, storageClass, durability, change }: NatsOptions): string {
-  const app = new App();
+  const app = newApp();
   const { broker } = new Events(app, 'events', {
     namespace: NAMESPACE,
     members,

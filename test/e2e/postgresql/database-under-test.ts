@@ -1,16 +1,17 @@
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { DatabaseEngine, HostSpread, Peer, PostgresqlEngineProps, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
 import { decoded, entries } from '../helpers/accounts';
 import { NAMESPACE, exec, get, list } from '../helpers/cluster';
 import { POSTGRES_VERSION } from '../engines/images';
 import { LOAD_LABELS, startPod } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 
 /** A client pod with the programs of the members' image. */
 export const TOOLS = 'e2e-tools';
 
 /** The manifests of the shop's database with other props, or of another database. */
 export function synthDatabase(engine: Partial<PostgresqlEngineProps>, props: Partial<ReplicatedDatabaseProps> = {}, name = 'orders'): string {
-  const app = new App();
+  const app = newApp();
   new ReplicatedDatabase(new Chart(app, 'shop', { namespace: NAMESPACE }), name, {
     engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, ...engine }),
     databases: [{ name: 'orders' }],

@@ -1,4 +1,4 @@
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { Pipeline } from '../../../apps/pipeline/pipeline';
 import {
   BrokerEngine, HostSpread, MessageBroker, MessageBrokerProps, Peer, RabbitmqEngineProps, StorageClass,
@@ -8,6 +8,7 @@ import { NAMESPACE } from '../helpers/cluster';
 import type { AppOptions } from '../helpers/engine-under-test';
 import { LOAD_LABELS } from '../helpers/load';
 import { RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
+import { newApp } from '../helpers/new-app';
 
 /** The image of the pipeline, which has a RabbitMQ client. */
 export const PIPELINE_IMAGE = 'ghcr.io/cdk8s-patterns/pipeline:1.0.0';
@@ -17,7 +18,7 @@ const MEMORY_MI = 640;
 
 /** The manifests of the pipeline. Scenarios test its broker; its database has one member. */
 export function synth({ members, memoryMi = MEMORY_MI, storageClass, change }: AppOptions): string {
-  const app = new App();
+  const app = newApp();
   const { events, web } = new Pipeline(app, 'pipeline', {
     namespace: NAMESPACE,
     members,
@@ -38,7 +39,7 @@ export function synth({ members, memoryMi = MEMORY_MI, storageClass, change }: A
 
 /** The manifests of the pipeline's broker alone, with other props. */
 export function synthBroker(engine: Partial<RabbitmqEngineProps>, props: Partial<MessageBrokerProps> = {}, name = 'events'): string {
-  const app = new App();
+  const app = newApp();
   const broker = new MessageBroker(new Chart(app, 'pipeline', { namespace: NAMESPACE }), name, {
     engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE, ...engine }),
     storage: { size: Size.gibibytes(10) },

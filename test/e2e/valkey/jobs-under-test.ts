@@ -1,4 +1,4 @@
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { Jobs } from '../../../apps/jobs/jobs';
 import {
   HostSpread, KeyValueEngine, KeyValueStore, KeyValueStoreProps, Peer, StorageClass, ValkeyEngineProps, ValkeyPurpose,
@@ -9,6 +9,7 @@ import { VALKEY_IMAGE, VALKEY_VERSION } from '../engines/images';
 import { LOAD_LABELS } from '../helpers/load';
 import { transformManifests } from '../helpers/transform';
 import { PORT, SENTINEL_PORT } from './members';
+import { newApp } from '../helpers/new-app';
 
 /** The image of the example's worker, which has ioredis and BullMQ. */
 export const JOBS_IMAGE = 'ghcr.io/cdk8s-patterns/jobs:1.0.0';
@@ -23,7 +24,7 @@ export interface JobsOptions extends AppOptions {
 
 /** The manifests of the example's store and worker. */
 export function synth({ members, memoryMi = MEMORY_MI, storageClass, parameters, change }: JobsOptions): string {
-  const app = new App();
+  const app = newApp();
   const { store } = new Jobs(app, 'jobs', {
     namespace: NAMESPACE,
     members,
@@ -41,7 +42,7 @@ export function synth({ members, memoryMi = MEMORY_MI, storageClass, parameters,
 
 /** The manifests of the example's store alone, with other props. */
 export function synthStore(engine: Partial<ValkeyEngineProps>, props: Partial<KeyValueStoreProps> = {}): string {
-  const app = new App();
+  const app = newApp();
   const store = new KeyValueStore(new Chart(app, 'jobs', { namespace: NAMESPACE }), 'jobs', {
     engine: KeyValueEngine.valkey({ version: VALKEY_VERSION, image: VALKEY_IMAGE, purpose: ValkeyPurpose.DATA,
       ...engine }),

@@ -4,7 +4,7 @@ import io
 import unittest
 from unittest import mock
 
-from cdk8s_patterns.backup import backup_status
+from cdk8s_patterns.backup import backup_metrics, backup_status
 from cdk8s_patterns.backup.controller import backup_monitor
 from cdk8s_patterns.backup.job import backup_job
 from cdk8s_patterns.common import http_client, kube_api
@@ -57,7 +57,7 @@ class BackupStatus(unittest.TestCase):
         self.assertEqual(('', []), (self.monitor.metrics(), self.problems()))
         self.assertEqual((0, [], []), (self.run_job('backup', '3 MiB'), self.problems(), self.problems()))
         self.event.assert_called_once_with('BackupSucceeded', '1970-01-01T00:16:40Z: 3 MiB')
-        with backup_monitor.serve(0, self.monitor.metrics) as server:
+        with backup_metrics.serve(0, self.monitor.metrics) as server:
             metrics = http_client.request('GET', 'http://127.0.0.1:%d/metrics' % server.server_address[1])
             server.shutdown()
         self.assertIn('\ncdk8s_patterns_backup_last_success_timestamp_seconds 1000\n', metrics)

@@ -1,4 +1,4 @@
-"""Reports why the controller waits: in an annotation of the StatefulSet, and as Events.
+"""Reports why the controller waits: in an annotation of the StatefulSet (reports.py), and as Events.
 
 A reason is reported when two consecutive loops find it, because most waits are over by then. If it keeps changing, the latest one is
 reported every few loops. The annotation also keeps a restarted controller from repeating it. It is in no manifest and no pod template, so an
@@ -9,7 +9,7 @@ import secrets
 import time
 from typing import Any, Callable, Dict, Mapping, Optional, Sequence, Tuple
 
-from ..common import kube_api
+from ..common import kube_api, reports
 
 # kubectl get statefulset -o custom-columns=NAME:.metadata.name,WHY:.metadata.annotations.cdk8s-patterns/why
 ANNOTATION = 'cdk8s-patterns/why'
@@ -93,15 +93,7 @@ class StatusReport:
 
 
 def annotate(namespace: str, statefulset: str, key: str, value: Optional[str], call: Callable) -> None:
-    """Patches the subresource `status`, which accepts annotations and ignores `spec`.
-
-    With the permission to patch the StatefulSet itself, the controller could mount any Secret in the members.
-    """
-    path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (namespace, statefulset)
-    stored = call('PATCH', path, {'metadata': {'annotations': {key: value}}}, kube_api.MERGE_PATCH)
-    # the subresources of newer kinds drop metadata without an error, and so can a mutating webhook
-    if stored and (stored['metadata'].get('annotations') or {}).get(key) != value:
-        raise OSError('the API server has dropped the change of the annotation %s of statefulsets/status' % key)
+    reports.write(namespace, statefulset, {key: value}, call)
 
 
 def timestamp(seconds: float) -> str:

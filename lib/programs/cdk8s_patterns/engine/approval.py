@@ -8,6 +8,8 @@ import json
 
 REQUIRED = 'cdk8s-patterns/confirm-data-deletion'
 APPROVED = 'cdk8s-patterns/approved-data-deletion'
+# The last confirmation that was used. It changes the value of the next one.
+USED = 'cdk8s-patterns/used-approval'
 DIGEST_LENGTH = 8
 # Flux removes the fields of kubectl's own field managers.
 KEPT_BY_FLUX = '--field-manager=flux-client-side-apply'
@@ -19,6 +21,8 @@ def request(statefulset, loss, subject, *evidence):
     `statefulset` is the object's metadata, `loss` what is deleted, `subject` the member or the step, and `evidence` any JSON values.
     """
     annotations = statefulset.get('annotations') or {}
+    if USED in annotations:
+        evidence = (*evidence, annotations[USED])
     value = '%s.%s' % (subject, hashlib.sha256(json.dumps(evidence).encode()).hexdigest()[:DIGEST_LENGTH])
     if annotations.get(REQUIRED) != 'true' or annotations.get(APPROVED) == value:
         return None

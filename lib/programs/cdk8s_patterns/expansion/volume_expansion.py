@@ -9,7 +9,7 @@ import json
 import time
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple
 
-from ..common import http_client, kube_api, logger
+from ..common import http_client, kube_api, logger, reports
 from ..daemon.apply_status import Failure
 from ..daemon.status_report import StatusReport
 from .expansion_plan import GROWN_AT, Claim, Limits, Usage, claim_of, limits_of, next_size, obstacle, quantity, scratch_problem
@@ -59,8 +59,7 @@ class VolumeExpansion:
 
     def reconcile(self) -> List[Problem]:
         """Requests the expansions that are due, and returns what isn't as declared."""
-        path = '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, self.name)
-        self.statefulset = kube_api.call('GET', path)
+        self.statefulset = reports.read(self.namespace, self.name)
         declared = json.loads((self.statefulset['metadata'].get('annotations') or {}).get(ANNOTATION, '{}'))
         limits = {template: limits_of(one) for template, one in declared.items()}
         if limits != self.limits:

@@ -4,7 +4,7 @@ from typing import Callable, Dict, List, Optional
 
 from ...daemon.status_report import timestamp
 from ...engine.hooks import Problem
-from ..backup_metrics import exposition, gauges, is_alive, serve
+from ..backup_metrics import exposition, gauges, is_alive
 from . import archive_backlog
 from .first_backup import FirstBackup, is_ready
 from .status_scope import StatusScope
@@ -23,13 +23,14 @@ class BackupMonitor:
     def __init__(self, cluster: str, config: dict) -> None:
         self.scope, self.config = StatusScope(cluster), config
         self.first = FirstBackup(config['cronJob'], config['onDemand'])
+        if 'replicaSet' in config['onDemand']:
+            from .backup_pod import BackupPod  # only clusters with `namespaceAdmin` have it
+            self.first = BackupPod(cluster, config['cronJob'], config['onDemand'])
         self.tasks = [task for task in SUBJECTS if task == 'backup' or config.get(task)]
         self.recorded: Optional[Status] = None
         # what the engine reported last: it knows nothing during a failover
         self.observed: Status = {}
         self.backlogs: archive_backlog.Backlogs = {}
-        if config.get('metricsPort'):
-            serve(config['metricsPort'], self.metrics)
 
     def check(self, seen: dict, event: Callable[[str, str], None]) -> List[Problem]:
         """Returns the problems, and calls `event(reason, message)` for each new success. A failure here must not stop the reconcile loop."""
@@ -53,6 +54,7 @@ class BackupMonitor:
         return [Problem('BackupLeaseFailed', message % failure['message'])] if failure else []
 
     def ensure_backup(self, seen: dict, previous: Status) -> None:
+        self.first.clean_up(self.recorded or {})
         success = self.entry('backup', 'success')
         if success or previous.get('claims') != (self.recorded or {}).get('claims'):
             self.first.reset()
@@ -90,7 +92,7 @@ class BackupMonitor:
         if success and limit and time.time() - success['at'] > limit:
             return OVERDUE[task] % timestamp(success['at'])
         if task == 'backup' and not success and not self.is_running(task) and self.first.is_late():
-            return 'there is no backup yet: check the Jobs, or start one by kubectl create job --from=cronjob/%s now' % self.config['cronJob']
+            return 'there is no backup yet: check the backup\'s pods, or start one by kubectl create job --from=cronjob/%s now' % self.config['cronJob']
         return None
 
     def metrics(self) -> str:

@@ -30,27 +30,35 @@ class FirstBackup:
         if now < self.next_request:
             return
         self.first_request = self.first_request or now
+        if self.start(now):
+            logger.info('requested the first backup')
+            self.next_request = now + min(RETRY_SECONDS * 2**self.attempts, MAX_RETRY_SECONDS)
+            self.attempts += 1
+
+    def start(self, now: float) -> bool:
         try:
             cron_jobs = [kube_api.call('GET', status_path(name)) for name in (self.cron_job, self.on_demand['cronJob'])]
         except OSError as error:
             if getattr(error, 'code', None) == 404:
-                return  # Argo CD creates CronJobs in its last wave
+                return False  # Argo CD creates CronJobs in its last wave
             raise
         statuses = [one.get('status', {}) for one in cron_jobs]
         if any(status.get('active') for status in statuses) or cron_jobs[0].get('spec', {}).get('suspend'):
-            return
+            return False
         # a Job is named after its minute, so Kubernetes would take the finished one for this run
         if statuses[1].get('lastScheduleTime', '').startswith(timestamp(now).rpartition(':')[0]):
-            return
+            return False
         successes = [status.get('lastSuccessfulTime') for status in statuses]
         # the Job of a custom engine may succeed without recording it
         if self.attempts and successes != self.last_successes:
-            return
+            return False
         status = {'lastScheduleTime': timestamp(now - self.on_demand['intervalSeconds'])}
         kube_api.call('PATCH', status_path(self.on_demand['cronJob']), {'status': status}, kube_api.MERGE_PATCH)
-        logger.info('requested the first backup')
-        self.next_request = now + min(RETRY_SECONDS * 2**self.attempts, MAX_RETRY_SECONDS)
-        self.attempts, self.last_successes = self.attempts + 1, successes
+        self.last_successes = successes
+        return True
+
+    def clean_up(self, status: dict) -> None:
+        """A Job ends by itself."""
 
     def is_late(self) -> bool:
         return self.first_request is not None and time.time() - self.first_request > RETRY_SECONDS

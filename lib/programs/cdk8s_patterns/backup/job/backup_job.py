@@ -13,12 +13,16 @@ from .. import backup_status
 
 API_ATTEMPTS = 20
 CONFIG = '/etc/backup/config.json'
+# Only the pod of the ReplicaSet `<name>-backup-now` has these variables (backup_pod.py).
+DEADLINE, REQUEST = 'BACKUP_DEADLINE_SECONDS', 'BACKUP_REQUEST'
 
 
 def run(cluster: str, task: str, work: Callable[[], Optional[str]]) -> NoReturn:
     """`work` returns a summary, or raises. Exits with 0 after a success, otherwise with 1."""
     # process 1 has no default handler. The exception aborts an upload, and is recorded.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit('the pod was terminated'))
+    if DEADLINE in os.environ:
+        take_request(cluster)
     location = configured_location()
     try:
         with heartbeats(cluster, task):
@@ -30,6 +34,17 @@ def run(cluster: str, task: str, work: Callable[[], Optional[str]]) -> NoReturn:
     logger.info('%s succeeded: %s' % (task, summary))
     record(cluster, task, summary=summary, location=location)
     sys.exit(0)
+
+
+def take_request(cluster: str) -> None:
+    """The kubelet restarts the container after its run, and then finds no request for the variable."""
+    if REQUEST not in os.environ:
+        logger.info('no backup is requested, so the controller will remove this pod')
+        threading.Event().wait()
+    running = backup_status.entry(os.environ.get('HOSTNAME', ''))
+    retry(lambda: backup_status.patch(cluster, 'backup', request=None, running=running), attempts=API_ATTEMPTS)
+    signal.signal(signal.SIGALRM, lambda *_: sys.exit('it took longer than backup.deadline'))
+    signal.alarm(int(os.environ[DEADLINE]))
 
 
 def configured_location() -> Optional[str]:

@@ -1,7 +1,7 @@
 """The annotations in which an import records its state (importer.py). That of a removed import must not count for the next."""
 from typing import Dict, Optional
 
-from ...common import kube_api, logger
+from ...common import kube_api, logger, reports
 
 PHASE = 'cdk8s-patterns/import'
 STATUS = 'cdk8s-patterns/import-status'
@@ -19,8 +19,7 @@ def update(is_declared: bool, metadata: dict) -> None:
     annotations = changes(is_declared, metadata.get('annotations') or {})
     if not annotations:
         return
-    path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (metadata['namespace'], metadata['name'])
     try:
-        kube_api.call('PATCH', path, {'metadata': {'annotations': annotations}}, kube_api.MERGE_PATCH)
+        reports.write(metadata['namespace'], metadata['name'], annotations, kube_api.call)
     except OSError as error:
         logger.warning('can\'t update the state of the import: %s' % error)

@@ -2,10 +2,10 @@
 import urllib.parse
 from typing import Dict, Iterable, List, Optional, Tuple, cast
 
-from ...common import kube_api
+from ...common import kube_api, reports
 from ...daemon import status_report
 from .. import image_check
-from ..approval import APPROVED
+from ..approval import APPROVED, USED
 from ..objects import find
 from ..scheduling import SELECTED_NODE, has_volume, needs_own_node
 from .revisions import Revisions
@@ -40,7 +40,7 @@ class Pods:
             'declared': statefulset['spec']['replicas'], 'pods': pods, 'refused': self.rejections(want, pods)})
 
     def get_statefulset(self, name: str) -> dict:
-        return kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, name))
+        return reports.read(self.namespace, name)
 
     def statefulset_for_report(self, name: str) -> dict:
         """If the StatefulSet can't be read, it may still be annotated. Its annotations are then unknown."""
@@ -84,8 +84,11 @@ class Pods:
             kube_api.call('DELETE', '%s/%s' % (self.core, path), {'preconditions': {'uid': uid}})
 
     def withdraw_approval(self) -> None:
-        """Removes the confirmation of a deletion, which is valid only once."""
-        self.annotate(APPROVED, None)
+        """A confirmation is valid only once. A controller that can't remove it records it as used."""
+        if not self.annotation(reports.DECLARATION):
+            self.annotate(APPROVED, None)
+        elif self.annotation(APPROVED):
+            self.annotate(USED, self.annotation(APPROVED))
 
     def annotation(self, key: str) -> Optional[str]:
         return (self.statefulset['metadata'].get('annotations') or {}).get(key)

@@ -8,7 +8,7 @@ import time
 from typing import Optional
 
 from ...backup import backup_metrics
-from ...common import kube_api
+from ...common import kube_api, reports
 from ...common.log_once import LogOnce
 from ...daemon import main_loop
 from ...daemon.status_report import MAX_LENGTH, StatusReport, annotate
@@ -67,7 +67,7 @@ class Importer:
         return min((one.step.phase for one in self.imports.values()), key=PHASES.index)
 
     def statefulset(self) -> dict:
-        return kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (self.namespace, self.name))
+        return reports.read(self.namespace, self.name)
 
     def recall(self) -> None:
         """Tells a restart of this pod from a new import."""

@@ -9,7 +9,7 @@ import json
 import time
 from typing import Any, Iterable, Optional
 
-from ...common import kube_api
+from ...common import kube_api, reports
 from ...engine import objects, recall_record
 from ...engine.member import displacement, peers
 from ...engine.password_rules import MIN_LENGTH, violation
@@ -55,7 +55,7 @@ class Desired:
         self.config = own_limit.read_config() or self.config
         try:
             statefulset = peers.find_statefulset(self.name)
-            recalled = recall_record.recalled(statefulset)
+            recalled = recall_record.recalled(statefulset and reports.added_to(statefulset))
             # with zero replicas, all members stop together
             declared = recalled.start or peers.members_of(self.name, statefulset) or self.declared
             if declared > self.declared:

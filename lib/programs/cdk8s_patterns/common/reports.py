@@ -1,0 +1,101 @@
+"""Reads and writes what controllers record about their StatefulSet, such as the reason for a wait.
+
+Programs see the reports as annotations of the StatefulSet. They are stored there, or with `namespaceAdmin` in the
+ConfigMap `<name>-status`, because the ClusterRole `admin` can't grant `statefulsets/status`. A controller must not
+patch the StatefulSet itself: it could then mount any Secret in the members.
+"""
+import time
+import urllib.error
+from typing import Callable, Dict, Mapping, NamedTuple, Optional
+
+from . import kube_api
+
+PREFIX = 'cdk8s-patterns/'
+DECLARED = PREFIX + 'declared'
+# Replaces DECLARED where the reports are in the ConfigMap, so that no health check waits for an annotation.
+DECLARATION = PREFIX + 'declaration'
+KEYS = ('why', 'applied', 'apply-failed', 'import', 'import-status', 'import-removed', 'recalled', 'counted-members',
+        'when-scaled-members', 'system-passwords-validated', 'used-approval')
+# The key with the UID of the StatefulSet. Like annotations, the reports don't count for its successor.
+OWNER = 'statefulset-uid'
+# While the last apply is done, no program waits for the report of another.
+REREAD_SECONDS = 30
+
+
+class Copy(NamedTuple):
+    uid: str
+    data: Dict[str, str]
+    read_at: float
+    # that of the ConfigMap, until it has the reports of this StatefulSet
+    version: Optional[str]
+
+
+copies: Dict[str, Copy] = {}
+
+
+def read(namespace: str, name: str) -> dict:
+    """Returns a StatefulSet with its reports."""
+    return added_to(kube_api.call('GET', '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (namespace, name)))
+
+
+def added_to(statefulset: dict) -> dict:
+    metadata = statefulset['metadata']
+    annotations = metadata.get('annotations') or {}
+    if DECLARATION not in annotations:
+        copies.pop(metadata.get('name'), None)
+        return statefulset
+    if not is_current(copies.get(metadata['name']), metadata):
+        copies[metadata['name']] = read_copy(metadata)
+    data = copies[metadata['name']].data
+    merged = {**annotations, **{PREFIX + key: data.get(key) for key in KEYS}, DECLARED: annotations[DECLARATION]}
+    present = {key: value for key, value in merged.items() if value is not None}
+    return {**statefulset, 'metadata': {**metadata, 'annotations': present}}
+
+
+def is_current(copy: Optional[Copy], metadata: dict) -> bool:
+    done = '%s/%d' % (metadata['annotations'][DECLARATION], metadata['generation'])
+    return copy is not None and copy.uid == metadata['uid'] and copy.data.get('applied') == done \
+        and time.monotonic() - copy.read_at < REREAD_SECONDS
+
+
+def read_copy(metadata: dict) -> Copy:
+    """A new ConfigMap continues with what an earlier controller has left on the StatefulSet."""
+    try:
+        found = kube_api.call('GET', config_map_path(metadata['namespace'], metadata['name']))
+    except urllib.error.HTTPError as error:
+        if error.code != 404:
+            raise
+        found = {'metadata': {'resourceVersion': ''}}  # the next apply creates it, and healing must not wait for that
+    if (found.get('data') or {}).get(OWNER) == metadata['uid']:
+        return Copy(metadata['uid'], found['data'], time.monotonic(), None)
+    left = {key: metadata['annotations'][PREFIX + key] for key in KEYS if PREFIX + key in metadata['annotations']}
+    return Copy(metadata['uid'], left, time.monotonic(), found['metadata']['resourceVersion'])
+
+
+def write(namespace: str, name: str, changes: Mapping[str, Optional[str]], call: Callable) -> None:
+    """Changes the reports of a StatefulSet that this process has read. None removes one."""
+    if name in copies:
+        write_config_map(namespace, name, changes, call)
+        return
+    # this subresource accepts annotations and ignores `spec`
+    path = '/apis/apps/v1/namespaces/%s/statefulsets/%s/status' % (namespace, name)
+    stored = call('PATCH', path, {'metadata': {'annotations': changes}}, kube_api.MERGE_PATCH)
+    # the subresources of newer kinds drop metadata without an error, and so can a mutating webhook
+    for key, value in changes.items():
+        if stored and (stored['metadata'].get('annotations') or {}).get(key) != value:
+            raise OSError('the API server has dropped the change of the annotation %s of statefulsets/status' % key)
+
+
+def write_config_map(namespace: str, name: str, changes: Mapping[str, Optional[str]], call: Callable) -> None:
+    # a request that times out may have had its effect
+    copy = copies[name] = copies[name]._replace(read_at=float('-inf'))
+    patch: dict = {'data': {key[len(PREFIX):]: value for key, value in changes.items()}}
+    if copy.version is not None:
+        data = {**{key: copy.data.get(key) for key in KEYS}, **patch['data'], OWNER: copy.uid}
+        patch = {'metadata': {'resourceVersion': copy.version}, 'data': data}
+    call('PATCH', config_map_path(namespace, name), patch, kube_api.MERGE_PATCH)
+    copies[name] = copy._replace(version=None)
+
+
+def config_map_path(namespace: str, name: str) -> str:
+    return '/api/v1/namespaces/%s/configmaps/%s-status' % (namespace, name)

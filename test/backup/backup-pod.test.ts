@@ -1,0 +1,40 @@
+import { JsonPatch } from 'cdk8s';
+import { PatternDefaults } from '../../lib';
+import { analyzeUpdate } from '../../lib/analysis/updates';
+import { aChart, aDatabase, objectOf, objectsOf } from '../given';
+import { aStore } from './given';
+
+function database(props: object = {}, namespaceAdmin = true) {
+  const chart = aChart();
+  PatternDefaults.of(chart).set({ namespaceAdmin });
+  return aDatabase(chart, { backup: { store: aStore() }, ...props });
+}
+
+describe('the ReplicaSet of the first backup', () => {
+  test('has the pod of the patched CronJob, and selects no other pod of backups', () => {
+    const orders = database();
+    const cronJob: any = orders.node.findAll().find((one: any) => one.kind === 'CronJob');
+    cronJob.addJsonPatch(JsonPatch.add('/spec/jobTemplate/spec/template/spec/subdomain', 'jobs'));
+    const { metadata, spec } = cronJob.toJson().spec.jobTemplate.spec.template;
+    const { selector, template } = objectOf(orders, 'ReplicaSet').spec;
+    const [container] = spec.containers;
+
+    expect(template.spec).toEqual({
+      ...spec, restartPolicy: 'Always', containers: [{ ...container, env: expect.arrayContaining(container.env) }],
+    });
+    expect(template.metadata.labels).toMatchObject({ ...metadata.labels, ...selector.matchLabels });
+    expect(metadata.labels).not.toMatchObject(selector.matchLabels);
+  });
+
+  test('leaves its number to the controller, unless that hibernates', () => {
+    expect([false, true].map((hibernate) => objectOf(database({ hibernate }), 'ReplicaSet').spec.replicas))
+      .toEqual([undefined, 0]);
+  });
+
+  test.each([true, false])('comes and goes with a restart of only the controller (%s)', (isAdded) => {
+    const { findings } = analyzeUpdate(objectsOf(database({}, !isAdded)), objectsOf(database({}, isAdded)));
+
+    expect(findings.map(({ rule, object }) => `${rule} ${object.metadata.name}`))
+      .toEqual(['restart orders-controller']);
+  });
+});

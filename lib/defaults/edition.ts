@@ -35,6 +35,8 @@ interface EditionDefaults {
   readonly ebsClass: boolean;
   /** Whether `egress-to-all-public-addresses` is accepted for a backup store. */
   readonly storeByHostName: boolean;
+  /** Whether the ExternalSecret of a password derives `uri`, instead of an init container. */
+  readonly uriByExternalSecret: boolean;
   /** The warnings for settings that production must not leave out. */
   readonly omissionsInProduction: WarningId[];
 }
@@ -54,6 +56,7 @@ export const EDITIONS: { readonly [edition in Edition]: EditionDefaults } = {
     tokenService: true,
     ebsClass: true,
     storeByHostName: true,
+    uriByExternalSecret: true,
     omissionsInProduction: ['missing-backup', 'missing-metrics', 'missing-tcp-keepalive', 'missing-zone-spread'],
   },
 };

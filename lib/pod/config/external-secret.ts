@@ -2,6 +2,7 @@ import { Duration } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { EmittedKind, Names, emitShared } from '../../core/manifest';
+import { acceptDerivedKeys } from './derived-keys';
 import { applyRequiredType } from './secret-type';
 
 /** A value in a secret store (`remoteRef`). */
@@ -87,6 +88,7 @@ export function emitExternalSecret(scope: Construct, prop: string, name: string,
     onCreated: (object) => {
       Names.of(object).claim(object, { kind: 'core/Secret', name, creator: 'External Secrets creates' });
       applyRequiredType(object);
+      acceptDerivedKeys(object);
     },
   });
 }

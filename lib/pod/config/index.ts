@@ -3,6 +3,7 @@ export * from './app-secret';
 export * from './cert-manager';
 export * from './configuration';
 export * from './credentials';
+export * from './derived-keys';
 export * from './env-from';
 export * from './expansion';
 export * from './external-secret';

@@ -1,8 +1,10 @@
 import type { k8s } from 'cdk8s-plus-28';
+import type { Construct } from 'constructs';
 import { Check, Slot, quote } from '../../core';
-import { escapeReferences } from '../config';
+import { derivedKeysOf, escapeReferences } from '../config';
 import { BindingContent, CA_CERTIFICATE, SERVICE_BINDING_ROOT, entryNames, mountedCaFile } from './binding';
 import { derivedEntries, hasPlaceholder } from './derived-entries';
+import { derivedByOperator } from './operator-derived';
 
 /** The name of the workload of a public construct. It is set before the construct's variables are rendered. */
 export const WORKLOAD_NAME = new Slot<string>('workload-name');
@@ -12,6 +14,8 @@ const LOGIN_KEYS = { username: /user(-?name)?$/, password: /(pass|passwd|passwor
 
 /** The binding of one workload. */
 export interface BindingOfClient {
+  /** The public construct. */
+  readonly client: Construct;
   readonly workload: string;
   readonly folder: string;
   readonly facts: BindingContent;
@@ -23,9 +27,10 @@ export function bindingName({ workload, folder }: BindingOfClient): string {
 }
 
 /** Whether the pods derive or fetch an entry when they start. */
-export function isKnownAtStart(facts: BindingContent, entry: string): boolean {
+export function isKnownAtStart(binding: BindingOfClient, entry: string): boolean {
+  const { client, facts } = binding;
   const derived = new Map(Object.entries(derivedEntries(facts, '')));
-  return facts.sharedBy !== undefined || hasPlaceholder(derived.get(entry) ?? '');
+  return facts.sharedBy !== undefined || (hasPlaceholder(derived.get(entry) ?? '') && !derivedByOperator(client, binding, entry));
 }
 
 /** Returns a variable with the value of one entry. */
@@ -39,7 +44,13 @@ export function bindingVariable(check: Check, binding: BindingOfClient, name: st
   if (entry === 'uri' && derived.uri !== undefined) {
     checkLogin(check, name, binding);
   }
-  if (isKnownAtStart(facts, entry)) {
+  const ofOperator = derivedByOperator(binding.client, binding, entry);
+  if (ofOperator !== undefined) {
+    const key = `${bindingName(binding)}.${entry}`;
+    derivedKeysOf(binding.client, ofOperator.secret)!.set(key, ofOperator.template);
+    return { name, valueFrom: { secretKeyRef: { name: ofOperator.secret, key } } };
+  }
+  if (isKnownAtStart(binding, entry)) {
     check.dataKey(`the entry of ${name}`, entry);
     return { name, valueFrom: { secretKeyRef: { name: bindingName(binding), key: entry } } };
   }

@@ -137,7 +137,7 @@ export class Connection implements IConnectable {
       check.that(facts !== undefined, () => `${prop}: the connection '${this.name}' has no kind, and therefore no binding: set one, such as { kind: 'kafka' }`);
       checkConnected(client, this.name, prop);
       checkLoginVariable(client, facts!, name, entry);
-      const variable = bindingVariable(check, { workload: WORKLOAD_NAME.get(client) ?? '', folder: this.name, facts: facts! }, name, entry);
+      const variable = bindingVariable(check, { client, workload: WORKLOAD_NAME.get(client) ?? '', folder: this.name, facts: facts! }, name, entry);
       if (facts!.sharedBy !== undefined || !entryNames(facts!).includes(entry)) {
         requestEntry(client, prop, { folder: this.name, facts: facts!, entry, isBound: false });
       }

@@ -21,7 +21,7 @@ interface Parts {
   readonly caFile?: string;
 }
 
-const PLACEHOLDER = /\{([a-z-]+)\}/g;
+export const PLACEHOLDER = /\{([a-z-]+)\}/g;
 
 /** Whether a template has a value that is only known in the cluster. */
 export const hasPlaceholder = (template: string): boolean => template.search(PLACEHOLDER) >= 0;

@@ -4,7 +4,7 @@ import { Slot } from '../../core';
 import { BindingOfClient, WORKLOAD_NAME } from './binding-variable';
 
 /** A derived entry that `Connection.variable()` has used before the workload has the binding. */
-interface Request extends Omit<BindingOfClient, 'workload'> {
+interface Request extends Omit<BindingOfClient, 'client' | 'workload'> {
   readonly entry: string;
   isBound: boolean;
 }

@@ -18,9 +18,10 @@ export interface Refusal extends Clue {
 /** Names the source of the user or the password that a server has rejected. */
 export function rejectedLogin({ context, line, server, login }: Refusal): Solution[] {
   const ofServer = ({ valueFrom }: any): boolean =>
-    server.secret !== undefined && valueFrom?.secretKeyRef?.name === server.secret;
+    server.secret !== undefined && [server.secret, server.binding].includes(valueFrom?.secretKeyRef?.name ?? '');
   const passed = (...keys: string[]): string[] => (context.container.env ?? [])
-    .filter((one: any) => ofServer(one) && keys.includes(one.valueFrom.secretKeyRef.key)).map(({ name }: any) => name);
+    .filter((one: any) => ofServer(one) && keys.includes(one.valueFrom.secretKeyRef.key.split('.').pop()))
+    .map(({ name }: any) => name);
   const [[ofUser], [ofPassword]] = ['username', 'password'].map((entry) => variablesFor(context, server, entry));
   const both = { [ofUser?.name ?? '<USER>']: 'username', [ofPassword?.name ?? '<PASSWORD>']: 'password' };
   const user = nameAfter('user|credentials for', line) ?? ofUser?.value;

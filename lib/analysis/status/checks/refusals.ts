@@ -7,6 +7,7 @@ import { literal, propSolution } from '../solutions';
 import type { Clue } from './clue';
 import { Refusal, lacksTls, needsTls, rejectedLogin, unverified } from './logins';
 import { serviceAt } from './policies';
+import { passwordOfStart } from './rotation';
 import { Server, isServerPort, passEntries, serversAround, variablesFor } from './servers';
 import { mentions } from './settings';
 
@@ -47,6 +48,7 @@ const REFUSALS: { [type: string]: Rule[] } = {
     [/no permissions to (access|run the)/i, account],
   ],
   rabbitmq: [
+    [/ACCESS_REFUSED - Login was refused/, rejectedLogin],
     [/vhost \S+ not found|access to .* refused for user/, virtualHost],
   ],
 };
@@ -55,19 +57,22 @@ const REFUSALS: { [type: string]: Rule[] } = {
 export function checkRefusal(context: ContainerContext, { line, nearby }: Clue): Solution[] {
   return Object.entries(REFUSALS).flatMap(([type, refusals]) => {
     const explain = refusals.find(([message]) => message.test(line))?.[1];
+    const rotation = explain === rejectedLogin ? passwordOfStart(context, type) : [];
     const servers = explain ? serversAround(context).filter((one) => one.type === type && one.isConnected) : [];
     const isNamed = ({ entries, logins, secret }: Server): boolean =>
       [entries.host, logins.find(({ secretName }) => secretName === secret)?.name]
         .some((name) => name !== undefined && mentions(line, name));
     const meant = servers.some(isNamed) ? servers.filter(isNamed) : servers;
     if (new Set(meant.map(({ name }) => name)).size !== 1 || namesOtherHost(context, line, meant)) {
-      return [];
+      return rotation;
     }
     const [server] = meant;
     const login = server.logins.find(({ secretName }) => secretName === server.secret);
     // the other solutions are props of the library's own servers
     const applies = server.declared !== undefined || explain === rejectedLogin;
-    return applies ? explain!({ context, line, nearby, server, login }) : [];
+    const solutions = applies ? explain!({ context, line, nearby, server, login }) : [];
+    // a solution with code has found a wrong variable
+    return solutions.some(({ code }) => code) ? [...solutions, ...rotation] : [...rotation, ...solutions];
   });
 }
 

@@ -33,6 +33,8 @@ export interface Server {
   readonly entries: { readonly [entry: string]: string };
   /** The Secret of the pod's binding. */
   readonly secret?: string;
+  /** The ConfigMap of the pod's binding. The Secret with its derived entries has the same name. */
+  readonly binding?: string;
   /** What its controller reconciles. Only the library's own servers have it, and `logins`. */
   readonly declared?: any;
   readonly logins: Login[];
@@ -54,7 +56,7 @@ export function serversAround({ view, workload, pod }: ContainerContext): Server
     const secret = sourceOf('secret');
     const server = own.find(({ logins }) => logins.some(({ secretName }) => secretName === secret));
     const other = { name: name.replace('binding-', ''), type: entries.type, logins: [] };
-    return { ...server ?? other, isConnected: true, entries, secret };
+    return { ...server ?? other, isConnected: true, entries, secret, binding: sourceOf('configMap') };
   });
   return [...bound, ...own.filter(({ name }) => !bound.some((server) => server.name === name))];
 }

@@ -37,6 +37,8 @@ interface EditionDefaults {
   readonly storeByHostName: boolean;
   /** Whether the ExternalSecret of a password derives `uri`, instead of an init container. */
   readonly uriByExternalSecret: boolean;
+  /** Whether a shared account that can delete the owner's queues or keys is a warning. */
+  readonly limitedSharing: boolean;
   /** The warnings for settings that production must not leave out. */
   readonly omissionsInProduction: WarningId[];
 }
@@ -57,6 +59,7 @@ export const EDITIONS: { readonly [edition in Edition]: EditionDefaults } = {
     ebsClass: true,
     storeByHostName: true,
     uriByExternalSecret: true,
+    limitedSharing: true,
     omissionsInProduction: ['missing-backup', 'missing-metrics', 'missing-tcp-keepalive', 'missing-zone-spread'],
   },
 };

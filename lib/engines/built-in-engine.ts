@@ -22,6 +22,14 @@ export const HELD_SECONDS = 480;
  */
 export const STARTS_WITHIN_A_DAY = { period: Duration.seconds(5), failureThreshold: Duration.days(1).toSeconds() / 5 };
 
+/** What an engine knows about one account. */
+export interface AccountReach {
+  /** The virtual hosts that a limited account may use. Its `uri` has the first. */
+  readonly virtualHosts?: string[];
+  /** What it can delete of other accounts, and how to limit it. */
+  readonly harm?: string;
+}
+
 /** The base of the library's engines. Their props are checked in `bind()`, where errors can name the path of the cluster. */
 export abstract class BuiltInEngine<Props extends { readonly version: Release; readonly tls?: ServerTls }> extends Engine {
   public readonly props: Props;
@@ -46,6 +54,11 @@ export abstract class BuiltInEngine<Props extends { readonly version: Release; r
 
   /** The kernel parameters of the members' pods. */
   public get sysctls(): { [name: string]: string } {
+    return {};
+  }
+
+  /** Called after `bind()` has checked the props. */
+  public reachOf(_username: string, _cluster: ClusterFacts): AccountReach {
     return {};
   }
 

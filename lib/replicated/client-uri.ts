@@ -1,5 +1,5 @@
 import type { Check } from '../core';
-import type { ClientAccount } from '../engines';
+import type { AccountReach, ClientAccount } from '../engines';
 
 /** A placeholder in `clientUri` or `clientJdbc` of an engine. */
 const PLACEHOLDER = /\{([^{}]*)\}/g;
@@ -42,6 +42,16 @@ export function hasDatabases(uri: string | undefined): boolean {
 /** Returns the entry `database` of a login, and the values of the placeholders for it. */
 export function databaseOf({ database, databaseNumber = 0 }: Pick<ClientAccount, 'database' | 'databaseNumber'>, uri = '') {
   return uri.includes(`{${NUMBER}}`) ? { database: String(databaseNumber), [NUMBER]: String(databaseNumber) } : { database };
+}
+
+/** Returns the paths that the URI of an account can have, if it is limited to some virtual hosts. */
+export function pathsOf({ virtualHosts }: AccountReach): string[] | undefined {
+  return virtualHosts?.map((name) => `/${encodeURIComponent(name)}`);
+}
+
+/** Returns the template of a URI with the first of these paths. */
+export function uriFor(account: AccountReach, uri: string): string {
+  return uri.replace(/\/[^/]*$/, (path) => pathsOf(account)?.[0] ?? path);
 }
 
 /** Returns the key of a URI in the Secret of a client. Each has its own, so that running pods keep theirs during a rollout. */

@@ -6,7 +6,7 @@ import { Labels, exemptionAnnotations } from '../core';
 import { BuiltInEngine, EndpointSpec, EngineSpec, MemberPort, REQUESTED_CERTIFICATE } from '../engines';
 import { Connection, NetworkPolicy, serviceEntries } from '../pod/network';
 import { emitPodService, memberNames, serviceHost } from '../workload';
-import { databaseOf, fillPlaceholders, uriKeyOf } from './client-uri';
+import { databaseOf, fillPlaceholders, uriFor, uriKeyOf } from './client-uri';
 import type { Cluster } from './cluster';
 import { Login, inObjectName } from './login';
 
@@ -130,8 +130,9 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
       server: scope,
       proxied: server.refersToMembers ? undefined : proxied,
       failsOver: server.failsOver,
-      uriTemplate: uri && fillPlaceholders(uri, { host, port: String(port), ...databaseOf(login!, uri) }),
+      uriTemplate: uri && fillPlaceholders(uriFor(login!, uri), { host, port: String(port), ...databaseOf(login!, uri) }),
       isPooled: server.isPooler,
+      harm: login?.harm && `the account '${login.username}', which can ${login.harm}`,
       keyPrefixes: login?.keyPrefixes,
       requiredUsername: product === 'redis' && login?.username !== 'default' ? login?.username : undefined,
       poolsTransactions: server.poolsTransactions,
@@ -142,6 +143,7 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
         ...(clientJdbc === undefined ? {} : { jdbc: fillPlaceholders(clientJdbc, { host, port: String(port), database }) }),
         ...isImplied && { sslmode },
         ...clientEntries,
+        ...login?.virtualHosts && { 'virtual-host': login.virtualHosts[0] },
       },
       secret: login && { name: login.secretName, generated: login.generated, withoutUri, uriKey },
       caSecret: clientCa?.name,

@@ -1,10 +1,10 @@
 import type { Construct } from 'constructs';
 import { AppSecret, Credentials } from '../pod/config';
 import { Check, quote } from '../core';
-import type { ClientAccount } from '../engines';
+import type { AccountReach, ClientAccount } from '../engines';
 
 /** A user that clients log in as: the owner of a database, an additional user, or an account of a broker or store. */
-export interface Login extends Omit<ClientAccount, 'secret'> {
+export interface Login extends Omit<ClientAccount, 'secret'>, AccountReach {
   /** The name by which apps select it: for an owner that of the database, otherwise `username`. */
   readonly name: string;
   /** The Secret with `username` and `password`. */

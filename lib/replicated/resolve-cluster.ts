@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { resolveBackup, resolveRestore } from '../backup';
 import { Credentials, PlainText } from '../pod/config';
 import { Check, Defaults, Labels, attempt, isLabelValue, isPlain, quote } from '../core';
-import { ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
+import { BuiltInEngine, ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
 import {
   CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, ToolsImage, checkQuorumInZones, checkStorageSize, pythonOf,
@@ -145,7 +145,8 @@ function bindEngine(scope: Construct, props: Props, kind: ClusterKind, settings:
   // a custom engine may choose its version in bind()
   const hasVersion = settings.labels.all['app.kubernetes.io/version'] === engine.version;
   const labels = hasVersion ? settings.labels : labelsOf(scope, settings.name, props, kind, engine.version);
-  const logins = spec.clientUri === undefined ? [] : settings.logins;
+  const logins = spec.clientUri === undefined ? []
+    : settings.logins.map((login) => ({ ...login, ...engine instanceof BuiltInEngine && engine.reachOf(login.username, facts) }));
   return { ...settings, spec, plain, systemPasswords, labels, logins };
 }
 

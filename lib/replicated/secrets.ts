@@ -1,7 +1,7 @@
 import type { Construct } from 'constructs';
 import { serviceEntries } from '../pod/network';
 import { GeneratedSecret, GeneratedSecrets, ProtectedSecret } from '../workload';
-import { databaseOf, fillPlaceholders, uriKeyOf } from './client-uri';
+import { databaseOf, fillPlaceholders, pathsOf, uriFor, uriKeyOf } from './client-uri';
 import { Cluster, toolPodOptions } from './cluster';
 import { addressOf } from './endpoint';
 import type { Login } from './login';
@@ -44,7 +44,7 @@ export function loginSecret({ product, service, port, uri, verifyingUri, pooler 
   const urisOf = (name: string, isPooler: boolean): { [key: string]: string } => {
     const values = { username, host: hostOf(name), port: String(port), database, ...number };
     return {
-      [uriKeyOf({ isPooler })]: fillPlaceholders(uri, values),
+      [uriKeyOf({ isPooler })]: fillPlaceholders(uriFor(login, uri), values),
       ...verifyingUri && { [uriKeyOf({ isPooler, verifies: true })]: fillPlaceholders(verifyingUri, values) },
     };
   };
@@ -52,6 +52,7 @@ export function loginSecret({ product, service, port, uri, verifyingUri, pooler 
     name: secretName,
     type: `servicebinding.io/${product}`,
     passwords: ['password'],
+    uriPaths: pathsOf(login),
     strings: {
       ...serviceEntries(product, hostOf(service), port),
       username,

@@ -22,6 +22,8 @@ export interface GeneratedSecret {
   readonly length?: number;
   /** A value of `SecretFormat`. Defaults to URL-safe characters. */
   readonly format?: string;
+  /** The paths that work in `uri`. An existing Secret with another path gets the first. */
+  readonly uriPaths?: string[];
   /** The other keys; `{key}` stands for a password, `{namespace}` for the namespace. */
   readonly strings: { [key: string]: string };
   /** The labels by which an operator watches the Secret. */

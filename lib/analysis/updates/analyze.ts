@@ -12,6 +12,7 @@ import { ephemeralData } from './rules/ephemeral-data';
 import { duplicates, ignoredChanges } from './rules/ignored';
 import { irreversible } from './rules/irreversible';
 import { jobs } from './rules/jobs';
+import { remainingLogins } from './rules/logins';
 import { memberSettings } from './rules/member-settings';
 import { openGates } from './rules/migrations';
 import { networkPolicies } from './rules/network-policies';
@@ -24,6 +25,7 @@ import { routes } from './rules/routes';
 import { autoscalerLimits, disruptionBudgets, scaling } from './rules/scaling';
 import { unservedVersions } from './rules/served-versions';
 import { services } from './rules/services';
+import { simultaneousRestarts } from './rules/simultaneous-restarts';
 import { terminatingClaims } from './rules/terminating-claims';
 import { invalidObjects } from './rules/validity';
 import { valkey } from './rules/valkey';
@@ -34,7 +36,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
   rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
-  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings,
+  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings, remainingLogins,
 ];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [
@@ -63,6 +65,7 @@ export function analyzeUpdate(previous: KubeObject[], manifests: KubeObject[], o
     ...SET_RULES.flatMap((rule) => [...rule(update)]),
   ].filter(({ object, effect }) => effect === 'rejected' || !isBackupPod(object));
   findings.push(...ephemeralData(findings, update), ...terminatingClaims([...previous, ...options.others ?? []], findings, update));
+  findings.push(...simultaneousRestarts(findings, update));
   const unique = sortedBy([...new Map(findings.map((found) => [JSON.stringify(found), found])).values()], ({ object }) => idOf(object));
   const entry = (action: ObjectChange['action'], object: KubeObject, fields: string[] = []) => ({ action, object: withoutContent(object), fields });
   return {

@@ -59,6 +59,8 @@ export const RULES = {
   'recreated': rule('recreate', 'warning', 'An object is replaced by a new object'),
   'job-runs': rule('recreate', 'note', 'A Job is created, and runs'),
   'restart': rule('restart', 'note', 'Pods are replaced in a rolling update'),
+  'simultaneous-restarts': rule('restart', 'note', 'Several databases, brokers or stores restart at the same time'),
+  'login-remains': rule('other', 'warning', 'A user that leaves the props can still log in'),
   'restart-deferred': rule('other', 'note', 'Only future pods get the new template'),
   'config-reloaded': rule('other', 'note', 'Running pods get new configuration files'),
   'scaled': rule('other', 'note', 'The number of pods changes'),

@@ -29,6 +29,8 @@ import { Protocols, RabbitmqProtocol, checkProtocols, withImplied } from './prot
 import { ADMINISTRATOR, RESERVED_ACCOUNTS } from './system-users';
 import { tune } from './tuning';
 import { RELEASES, RabbitmqVersion } from './version';
+import { AccountReach } from '../built-in-engine';
+import { reachIn } from './definitions/reach';
 
 const PRODUCT = 'rabbitmq';
 /** How long a scaled-down member waits until the other members no longer need it. */
@@ -86,7 +88,7 @@ export interface RabbitmqEngineProps {
   readonly access?: RabbitmqAccess[];
 
   /**
-   * The virtual host in the `uri` and in the binding of clients.
+   * The virtual host in the `uri` and in the binding of clients. An account without permissions in it gets the first of its own.
    *
    * @default - the first that is declared, or `/`
    */
@@ -155,7 +157,7 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
     const check = new Check(scope);
     this.check(check, cluster);
     const accounts = accessConfig(this.access, accountsOf(cluster), this.virtualHosts.map(({ name }) => name));
-    checkUndeclared(scope, this.virtualHosts, this.virtualHost, accounts);
+    checkUndeclared(scope, this.virtualHosts, accounts);
     const { options: { image }, user } = this.image;
     const secret = cluster.passwords([ADMINISTRATOR, 'cookie']);
     const { protocols, protocols: { ports: [client, ...others] } } = this;
@@ -242,6 +244,11 @@ export class RabbitmqEngine extends BuiltInEngine<RabbitmqEngineProps> {
         ...usesBackups && { usesBackups },
       }),
     };
+  }
+
+  public override reachOf(username: string, cluster: ClusterFacts): AccountReach {
+    const names = this.virtualHosts.map(({ name }) => name);
+    return reachIn(accessConfig(this.access, accountsOf(cluster), names), username, this.virtualHost, names);
   }
 
   private get image(): RabbitmqImage {

@@ -13,6 +13,7 @@ import { AGENT, CONFIG_PATH, SENTINEL, SERVER, containers, rights } from './cont
 import { ValkeyImage } from './image';
 import { checkParameters } from './parameters';
 import { RELEASES, ValkeyVersion } from './version';
+import { AccountReach } from '../built-in-engine';
 
 /** The purpose of a Valkey store, which decides eviction and persistence. */
 export enum ValkeyPurpose {
@@ -83,6 +84,14 @@ export class ValkeyEngine extends BuiltInEngine<ValkeyEngineProps> {
   /** Replication is asynchronous, and no setting changes that. */
   public override get durabilities(): Durability[] {
     return [Durability.BEST_EFFORT];
+  }
+
+  /** The number of a database keeps no account out of the others. */
+  public override reachOf(username: string, { accounts }: ClusterFacts): AccountReach {
+    const { readOnly, keyPrefixes } = accounts.find((one) => one.username === username)!;
+    const ofOthers = accounts.filter((one) => one.username !== username && !one.readOnly).flatMap((one) => one.keyPrefixes ?? []);
+    const overlaps = keyPrefixes?.some((own) => ofOthers.some((other) => other.startsWith(own))) ?? true;
+    return overlaps && !readOnly ? { harm: 'delete the keys of others, in any database: give it keyPrefixes of its own, or readOnly' } : {};
   }
 
   public override get isCache(): boolean {

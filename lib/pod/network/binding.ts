@@ -15,6 +15,8 @@ export interface BindingContent {
   readonly secrets: SecretEntries[];
   /** The prefixes of the keys that the login can access, if it is restricted. Not an entry. */
   readonly keyPrefixes?: string[];
+  /** A description of the account, if it can delete the data of others. Not an entry. */
+  readonly harm?: string;
   /** The account of a server whose clients often send only a password, unless it accepts that. Not an entry. */
   readonly requiredUsername?: string;
   /** Whether a pooler shares each server connection between clients. Not an entry. */

@@ -35,11 +35,11 @@ const MAX_QUEUE_NAME_BYTES = 255;
 
 /** Reports a queue that a broker doesn't declare. */
 type QueueCheck = (check: Check, prop: string, queue: string) => void;
-const QUEUE_CHECKS = new Slot<QueueCheck>('queue-check');
+const QUEUE_CHECKS = new Slot<Map<string, QueueCheck>>('queue-check');
 
 /** Registers the check for the queues that workers are scaled by. `broker` is the public construct. */
-export function setQueueCheck(broker: Construct, queueCheck: QueueCheck): void {
-  QUEUE_CHECKS.set(broker, queueCheck);
+export function setQueueCheck(broker: Construct, virtualHost: string, queueCheck: QueueCheck): void {
+  QUEUE_CHECKS.ensure(broker, () => new Map()).set(virtualHost, queueCheck);
 }
 
 /** Checks the settings and applies the defaults. `emitQueueScaling` checks the broker. */
@@ -81,7 +81,8 @@ export function emitQueueScaling(scope: Construct, { name, labels }: ScaleTarget
   checkConnected(scope, connection.name, 'queueScaling.broker', 'call connectTo()');
   const policy = targetSide?.networkPolicy;
   if (Construct.isConstruct(policy)) {
-    policy.node.scopes.forEach((owner) => QUEUE_CHECKS.get(owner)?.(check, 'queueScaling.queue', scaling.queue));
+    policy.node.scopes.forEach((owner) =>
+      QUEUE_CHECKS.get(owner)?.get(facts!.entries['virtual-host'])?.(check, 'queueScaling.queue', scaling.queue));
   }
   targetSide?.networkPolicy._allow('from', scaling.keda, [ports[0]]);
   const metadata = { name, labels: labels.all };

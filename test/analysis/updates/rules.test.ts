@@ -6,10 +6,11 @@ import { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, RULES, UpdateOptions, analyzeUpdate } from '../../../lib/analysis/updates';
 import { runs } from '../../sweep';
 import { UPDATES as APPLICABLE } from './cases/all';
+import { NEIGHBOURS } from './cases/neighbours';
 import { CLAIM, MAIN, SIZE, claim, deployment, edit, labelled, statefulSet } from './cases/objects';
 import { TERMINATING_CLAIMS } from './cases/terminating-claims';
 
-const UPDATES = [...APPLICABLE, ...TERMINATING_CLAIMS];
+const UPDATES = [...APPLICABLE, ...TERMINATING_CLAIMS, ...NEIGHBOURS];
 
 const verdict = (before: KubeObject[], after: KubeObject[], options?: UpdateOptions) =>
   analyzeUpdate(before, after, options).findings.map(({ severity, rule }) => `${severity} ${rule}`).sort();

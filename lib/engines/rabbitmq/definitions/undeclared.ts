@@ -4,11 +4,8 @@ import { setQueueCheck } from '../../../workload';
 import type { AccessConfig } from './access';
 import type { RabbitmqVirtualHost } from './virtual-host';
 
-/**
- * Warns of dead-letter exchanges, and queues of `queueScaling`, that aren't declared. `clientHost` is the virtual host
- * of clients.
- */
-export function checkUndeclared(broker: Construct, virtualHosts: RabbitmqVirtualHost[], clientHost: string, access: AccessConfig): void {
+/** Warns of dead-letter exchanges, and queues of `queueScaling`, that aren't declared. */
+export function checkUndeclared(broker: Construct, virtualHosts: RabbitmqVirtualHost[], access: AccessConfig): void {
   for (const { name: host, queues = [], exchanges = [], policies = [] } of virtualHosts) {
     const report = (check: Check, prop: string, name: string, declared: { readonly name: string }[]): void => {
       const names = declared.map((one) => one.name);
@@ -25,10 +22,9 @@ export function checkUndeclared(broker: Construct, virtualHosts: RabbitmqVirtual
     ];
     targets.filter(([, exchange]) => typeof exchange === 'string' && exchange !== '' && !exchange.startsWith('amq.'))
       .forEach(([prop, exchange]) => report(new Check(broker), prop, exchange, exchanges));
-    if (host === clientHost) {
-      // without declared queues, clients declare all of them
-      setQueueCheck(broker, (check, prop, queue) => (queues.length === 0 && canDeclare(access, host, queue)) || report(check, prop, queue, queues));
-    }
+    // without declared queues, clients declare all of them
+    setQueueCheck(broker, host, (check, prop, queue) =>
+      (queues.length === 0 && canDeclare(access, host, queue)) || report(check, prop, queue, queues));
   }
 }
 

@@ -1,6 +1,6 @@
 """Keys of a Secret that contain its password, such as `uri`. Pure functions."""
 import re
-from typing import Dict
+from typing import Dict, Sequence
 from urllib.parse import quote, unquote
 
 # Where a URI can have the password of a user. Each pattern has the groups `user` and `password`.
@@ -36,16 +36,19 @@ def stale(entries: Dict[str, str], templates: Dict[str, str], namespace: str) ->
     return {key: value for key, value in updated.items() if value != entries.get(key)}
 
 
-def moved(entries: Dict[str, str], declared: Dict[str, str]) -> Dict[str, str]:
+def moved(entries: Dict[str, str], declared: Dict[str, str], paths: Sequence[str] = ()) -> Dict[str, str]:
     """Returns the new port, database and `uri` of a generated Secret, after TLS or another database was declared.
 
     `uri` keeps its query. It keeps its port and its path too, unless they are the keys `port` and `database`.
+    `paths` are the only ones that work for the account, if it is limited.
     """
     updated = {key: declared[key] for key in ('port', 'database') if key in entries and key in declared}
     old, new = (URI.fullmatch(one.get('uri', '')) for one in (entries, declared))
     if old and new and (old['host'], old['port']) == (new['host'], entries.get('port')):
         is_tls_variant = old['scheme'].rstrip('s') == new['scheme'].rstrip('s')
         path = new['path'] if 'database' in updated and old['path'] == '/' + entries['database'] else old['path']
+        if paths and unquote(path) not in map(unquote, paths):
+            path = new['path']
         updated['uri'] = '%s://%s@%s:%s%s%s' % (
             (new if is_tls_variant else old)['scheme'], old['login'], old['host'], new['port'], path, old['query'])
     return {key: value for key, value in updated.items() if value != entries[key]}

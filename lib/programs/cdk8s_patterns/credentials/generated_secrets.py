@@ -49,7 +49,7 @@ def updates(spec: dict, namespace: str, data: Dict[str, str]) -> Dict[str, str]:
         return {}
     declared = contents(spec, namespace, {key: entries[key] for key in spec['passwords']})
     if entries.get('username') == spec['strings']['username']:
-        moved = derived_keys.moved(entries, declared)
+        moved = derived_keys.moved(entries, declared, spec.get('uriPaths', ()))
         return {**moved, **derived_keys.stale({**entries, **moved}, spec['strings'], namespace)}
     return {key: value for key, value in declared.items() if entries.get(key) != value}
 

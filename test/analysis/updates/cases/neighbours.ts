@@ -1,0 +1,32 @@
+import { Size } from 'cdk8s';
+import { DatabasePrivileges, MessageBroker, RabbitmqRemoval } from '../../../../lib';
+import { aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq } from '../../../given';
+import { RESTART, UpdateCase } from './objects';
+
+/** Without the programs and the generated Secrets, which have cases of their own. */
+const essential = (scope: any) => objectsOf(scope)
+  .filter(({ kind, data }) => ['Deployment', 'StatefulSet'].includes(kind) || data?.['want.json']);
+const database = (props: object, ...names: string[]) => essential(aDatabase(aChart(), {
+  ...props,
+  databases: [{ name: 'a', users: names.map((name) => ({ name, privileges: DatabasePrivileges.READ_ONLY })) }],
+}));
+const accounts = (names: string[]) => ({ accounts: ['a', ...names].map((name) => ({ name })) });
+const broker = (props: object, ...names: string[]) => essential(new MessageBroker(aChart(), 'events',
+  { engine: rabbitmq(props), storage: { size: Size.gibibytes(10) }, ...accounts(names) }));
+const store = (...names: string[]) => essential(aKeyValueStore(aChart(), accounts(names)));
+const sized = (...cpus: string[]) =>
+  cpus.flatMap((cpu, i) => essential(aDatabase(aChart(), { resources: { cpu } }, `db${i}`)));
+const REMAINS = ['warning login-remains', RESTART];
+
+/** Users that are removed, and clusters that restart together. */
+export const NEIGHBOURS: UpdateCase[] = [
+  ['a removed user of PostgreSQL', database({}, 'b'), database({}), REMAINS],
+  ['a removed user of MySQL', database({ engine: mysql() }, 'b'), database({ engine: mysql() }), REMAINS],
+  ['a removed account of RabbitMQ', broker({}, 'b'), broker({}), REMAINS],
+  ['an account in `removed`', broker({}, 'b'), broker({ removed: [RabbitmqRemoval.account('b')] }),
+    ['warning irreversible', RESTART]],
+  ['a removed account of Valkey', store('b'), store(), [RESTART]],
+  ['one of two databases restarts', sized('100m', '100m'), sized('100m', '200m'), [RESTART, RESTART]],
+  ['both restart', sized('100m', '100m'), sized('200m', '200m'),
+    ['note simultaneous-restarts', ...Array(4).fill(RESTART)]],
+];

@@ -4,6 +4,8 @@ import { analyzeUpdate } from '../../lib/analysis/updates';
 import { aChart, aDatabase, objectOf, objectsOf } from '../given';
 import { aStore } from './given';
 
+const NAME = 'orders-backup-now';
+
 function database(props: object = {}, namespaceAdmin = true) {
   const chart = aChart();
   PatternDefaults.of(chart).set({ namespaceAdmin });
@@ -16,7 +18,7 @@ describe('the ReplicaSet of the first backup', () => {
     const cronJob: any = orders.node.findAll().find((one: any) => one.kind === 'CronJob');
     cronJob.addJsonPatch(JsonPatch.add('/spec/jobTemplate/spec/template/spec/subdomain', 'jobs'));
     const { metadata, spec } = cronJob.toJson().spec.jobTemplate.spec.template;
-    const { selector, template } = objectOf(orders, 'ReplicaSet').spec;
+    const { selector, template } = objectOf(orders, 'ReplicaSet', NAME).spec;
     const [container] = spec.containers;
 
     expect(template.spec).toEqual({
@@ -27,7 +29,7 @@ describe('the ReplicaSet of the first backup', () => {
   });
 
   test('leaves its number to the controller, unless that hibernates', () => {
-    expect([false, true].map((hibernate) => objectOf(database({ hibernate }), 'ReplicaSet').spec.replicas))
+    expect([false, true].map((hibernate) => objectOf(database({ hibernate }), 'ReplicaSet', NAME).spec.replicas))
       .toEqual([undefined, 0]);
   });
 

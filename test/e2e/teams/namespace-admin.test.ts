@@ -3,8 +3,8 @@
 // @set-up deploy/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import {
-  BrokerEngine, DatabaseEngine, DatabasePrivileges, KeyValueEngine, KeyValueStore, MessageBroker, ReplicatedDatabase,
-  ValkeyPurpose,
+  BrokerEngine, DatabaseEngine, DatabasePrivileges, Engine, KeyValueEngine, KeyValueStore, MessageBroker,
+  ReplicatedDatabase, ValkeyPurpose,
 } from '../../../lib';
 import { MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_VERSION, VALKEY_VERSION } from '../engines/images';
 import { get, list, sleep, tryKubectl, waitFor } from '../helpers/cluster';
@@ -22,7 +22,7 @@ const props = {
   backup: { store: backupStore(prefix) },
 };
 const accounts = (guests: string[]) => ({ ...props, accounts: ['shop', ...guests].map((name) => ({ name })) });
-const database = (server: DatabaseEngine) => (chart: Chart, guests: string[]) => {
+const database = (server: Engine) => (chart: Chart, guests: string[]) => {
   const users = guests.map((name) => ({ name, privileges: DatabasePrivileges.READ_ONLY }));
   return new ReplicatedDatabase(chart, cluster, { ...props, engine: server, databases: [{ name: 'shop', users }] });
 };

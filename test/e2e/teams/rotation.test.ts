@@ -66,7 +66,7 @@ describe('after a rotation, an app that exits at a rejected login', () => {
     await kubectl(['patch', 'secret/orders-db-orders', '-p', '{"stringData":{"password":"a rotated one"}}']);
     const advice = await waitFor('the advice', 400, async () => /After a rotation.*/.exec(await team.run(1, 'status')));
 
-    await team.follow(advice[0], 'restart');
+    await team.follow(advice![0], 'restart');
 
     await logsIn('shared');
   });

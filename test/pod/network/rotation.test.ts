@@ -1,5 +1,5 @@
 import { AppSecret, Connection, Credentials, Edition, PatternDefaults } from '../../../lib';
-import { crashed, diagnosisOf, running } from '../../analysis/status/failing-app';
+import { crashed, running } from '../../analysis/status/failing-app';
 import { aChart, aDatabase, aWorker, objectOf } from '../../given';
 
 const env = { DATABASE_URL: 'uri' };
@@ -12,14 +12,15 @@ const existing = AppSecret.existing('login', ['password']);
 function workerWith(secret: AppSecret, edition?: Edition) {
   const chart = aChart();
   PatternDefaults.of(chart).set({ edition, apiServer: { cidrs: ['10.96.0.1/32'] } });
-  aWorker(chart, { variables: { SAME: managed(secret).variable('uri') } }).connectTo(managed(secret), { env });
-  return { chart, pod: objectOf(chart, 'Deployment').spec.template.spec };
+  const worker = aWorker(chart, { variables: { SAME: managed(secret).variable('uri') } });
+  worker.connectTo(managed(secret), { env });
+  return { chart, pod: worker.deployment.toJson().spec.template.spec };
 }
 
 describe('a derived uri', () => {
   test('is rendered by the ExternalSecret of its password with the edition, so a restart reads the new one', () => {
     const { chart, pod } = workerWith(external, Edition.V2027);
-    const { data, mergePolicy } = objectOf(chart, 'ExternalSecret').spec.target.template;
+    const { data, mergePolicy } = objectOf(chart, 'ExternalSecret', 'login').spec.target.template;
     const sources = pod.containers[0].env.flatMap(({ valueFrom }: any) => valueFrom?.secretKeyRef ?? []);
     const uri = 'postgresql://a%20b:{{ index . "password" | urlquery | replace "+" "%20" }}@db.example.com:5432/a';
 
@@ -27,8 +28,8 @@ describe('a derived uri', () => {
     expect(sources.map(({ name, key }: any) => [name, data[key]])).toEqual([['login', uri], ['login', uri]]);
   });
 
-  test.each([[external, undefined], [existing, Edition.V2027]])('otherwise needs init (%#)', (...given) => {
-    expect(workerWith(...given).pod.initContainers).toHaveLength(1);
+  test.each([[external, undefined], [existing, Edition.V2027]])('otherwise needs init (%#)', (secret, edition) => {
+    expect(workerWith(secret, edition).pod.initContainers).toHaveLength(1);
   });
 });
 
@@ -37,10 +38,10 @@ describe('after a rotation, status names the command that replaces the pods', ()
   const shared = () => Connection.shared('orders', 'other');
   const own = (chart: any) =>
     aDatabase(chart, { databases: [{ name: 'orders', credentials: Credentials.fromSecret('login') }] });
-  const solutionsOf = (target: (chart: any) => any, line: string) => diagnosisOf(crashed(running({}, (app, chart) => {
+  const solutionsOf = (target: (chart: any) => any, line: string) => crashed(running({}, (app, chart) => {
     if (target !== aDatabase) PatternDefaults.of(chart).acknowledge('api-server-unknown', 'no cluster');
     app.connectTo(target(chart), { env });
-  }), line)).solutions?.map(({ advice }) => advice).join('\n') ?? '';
+  }), line).solutions?.map(({ advice }) => advice).join('\n') ?? '';
 
   test.each([
     [shared, POSTGRES],

@@ -37,7 +37,7 @@ export function alerts(members: number): Alert[] {
     outageAlert({
       name: 'MysqlNoPrimary',
       expr: fewerThan(1, 'mysql_group_primary{selector}'),
-      summary: 'there is no primary, so writes fail: the annotation cdk8s-patterns/why of the StatefulSet has the reason',
+      summary: 'there is no primary, so writes fail: the controller reports the reason',
     }),
     missingMemberAlert({
       name: 'MysqlMemberMissing',

@@ -17,7 +17,7 @@ export function alerts(members: number, lag: Size, primary: string): Alert[] {
       name: 'PostgresqlNoPrimary',
       // Patroni keeps reporting the role of a server that has stopped
       expr: fewerThan(1, `${primary} * ${RUNNING}`),
-      summary: 'there is no primary: the annotation cdk8s-patterns/why of the StatefulSet has the reason',
+      summary: 'there is no primary: the controller reports the reason',
     }),
     missingMemberAlert({
       name: 'PostgresqlMemberMissing',

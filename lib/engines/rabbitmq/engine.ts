@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import {
   BuiltInEngine, ClusterFacts, Durability, EngineSpec, STARTS_WITHIN_A_DAY, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
   checkedInterpreter,
+  AccountReach,
 } from '..';
 import { FileSource, PodField, Variable, scriptsIn } from '../../pod/config';
 import { checkClientStores } from '../../backup';
@@ -29,7 +30,6 @@ import { Protocols, RabbitmqProtocol, checkProtocols, withImplied } from './prot
 import { ADMINISTRATOR, RESERVED_ACCOUNTS } from './system-users';
 import { tune } from './tuning';
 import { RELEASES, RabbitmqVersion } from './version';
-import { AccountReach } from '../built-in-engine';
 import { reachIn } from './definitions/reach';
 
 const PRODUCT = 'rabbitmq';

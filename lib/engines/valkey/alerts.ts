@@ -17,7 +17,7 @@ export function alerts(members: number, isCache: boolean): Alert[] {
     outageAlert({
       name: 'ValkeyNoPrimary',
       expr: fewerThan(1, 'valkey_writable{selector}'),
-      summary: 'no primary accepts writes: the annotation cdk8s-patterns/why of the StatefulSet has the reason',
+      summary: 'no primary accepts writes: the controller reports the reason',
     }),
     ...members > 1 ? [missingMemberAlert({
       name: 'ValkeyMemberMissing',

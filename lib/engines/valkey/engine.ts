@@ -2,6 +2,7 @@ import { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
   BuiltInEngine, ClusterFacts, Durability, EndpointSpec, EnginePrograms, EngineSpec, ServerTls, checkMinimum, checkReservedNames, checkServerTls,
+  AccountReach,
 } from '..';
 import { checkClientStores } from '../../backup';
 import { Check } from '../../core';
@@ -13,7 +14,6 @@ import { AGENT, CONFIG_PATH, SENTINEL, SERVER, containers, rights } from './cont
 import { ValkeyImage } from './image';
 import { checkParameters } from './parameters';
 import { RELEASES, ValkeyVersion } from './version';
-import { AccountReach } from '../built-in-engine';
 
 /** The purpose of a Valkey store, which decides eviction and persistence. */
 export enum ValkeyPurpose {

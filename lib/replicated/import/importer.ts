@@ -16,7 +16,7 @@ const STALLED: Alert = {
   name: 'PostgresqlImportStalled',
   pendingPeriod: Duration.minutes(15),
   expr: '(max(cdk8s_patterns_import_stalled{selector}) or vector(1)) == 1',
-  summary: 'the import doesn\'t continue, and the source may retain WAL: the annotation cdk8s-patterns/import-status of the StatefulSet has the reason',
+  summary: 'the import doesn\'t continue, and the source may retain WAL: cdk8s-patterns status shows the reason',
   ...runbook('stalled-import'),
 };
 

@@ -12,6 +12,7 @@ import { mayHaveBeenKilled } from './liveness';
 import { ContainerContext, containerEvents, hasEnded, isOnProbation, isReady, secondsOfRun, statusesOf } from './pod-state';
 import { failedProbe } from './probes';
 import { isOwnFault, isWorthNote, mayEndAgain, wasLost } from './restarts';
+import { AFTER_ROTATION } from '../checks/rotation';
 
 /** The kubelet's delays between restarts. It starts anew after a run of `reset` seconds. */
 const BACK_OFF = { first: 10, longest: 300, reset: 600 };
@@ -56,7 +57,8 @@ export function crashProblem(context: ContainerContext): Diagnosis | undefined {
     return { state: 'waiting', cause: 'crash', message, evidence: log.evidence };
   }
   if (pending.length > 0 && !hasFailed(workload)) {
-    const solutions = log.solutions.filter(({ prop }) => /volumes|security|memory/.test(prop ?? ''));
+    // the client of a shared server may never be allowed to read its state
+    const solutions = log.solutions.filter(({ prop, advice }) => /volumes|security|memory/.test(prop ?? '') || advice.includes(AFTER_ROTATION));
     const message = `the container ${name} restarts while it waits for ${pending.join(', ')}`;
     return { state: 'waiting', cause: 'dependency-pending', message, ...solutions.length > 0 && { evidence: log.evidence, solutions } };
   }

@@ -13,6 +13,7 @@ import { responseCommands } from './further-evidence';
 import { isLivenessUnproven } from './liveness';
 import { ContainerContext, containerEvents, isReady } from './pod-state';
 import { DEFAULT_PATHS, REFUSED, probeSolutions, rejectionIn } from './probe-solutions';
+import { AFTER_ROTATION, foldersFromStart } from '../checks/rotation';
 
 /** How long a probe is rejected before that is a failure. */
 const REJECTED_SECONDS = 20;
@@ -43,7 +44,10 @@ export function probeProblem(context: ContainerContext): Diagnosis | undefined {
   }
   const { pending, doneAt } = prerequisitesOf(view, workload);
   if (pending.length > 0) {
-    return waiting('dependency-pending', `the container ${container.name} runs, and waits for ${pending.join(', ')}`);
+    const solutions = foldersFromStart(context).length === 0 ? []
+      : readLog(context).solutions.filter(({ advice }) => advice.includes(AFTER_ROTATION));
+    const found = waiting('dependency-pending', `the container ${container.name} runs, and waits for ${pending.join(', ')}`);
+    return solutions.length > 0 ? { ...found, solutions } : found;
   }
   const log = readLog(context);
   const kind = status.started ? 'readiness' : 'startup';

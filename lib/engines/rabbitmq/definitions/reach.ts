@@ -1,5 +1,5 @@
 import { attempt, quote } from '../../../core';
-import type { AccountReach } from '../../built-in-engine';
+import type { AccountReach } from '../..';
 import type { AccessConfig } from './access';
 
 /** A pattern that matches this name is meant for all queues. */

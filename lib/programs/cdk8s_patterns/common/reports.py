@@ -19,7 +19,7 @@ KEYS = ('why', 'applied', 'apply-failed', 'import', 'import-status', 'import-rem
 # The key with the UID of the StatefulSet. Like annotations, the reports don't count for its successor.
 OWNER = 'statefulset-uid'
 # While the last apply is done, no program waits for the report of another.
-REREAD_SECONDS = 30
+REREAD_SECONDS = 60
 
 
 class Copy(NamedTuple):

@@ -22,7 +22,7 @@ const LEVEL = /(?<![\w/.-])(?:(debug|info|notice|warn(?:ing)?|inf|wrn)|err(?:or)
 /** The level is among the first fields of a line. */
 const LEVEL_COLUMNS = 80;
 /** A program says that it continues without something. */
-export const GOES_ON = /ignor(ed|ing)|continuing|skipping|falling back|using (the )?default|deprecat|\boptional\b(?![.[<])|non-fatal|is disabled|creating (it|one)/i;
+export const GOES_ON = /ignor(ed|ing)|continuing|skipping|falling back|using (the )?default|deprecat|\boptional\b(?![.[<])|non-fatal|(?<!or user )is disabled|creating (it|one)/i;
 const BUG = /\b(Syntax|Indentation|Name|Reference|Attribute|ZeroDivision|NoMethod|Parse) ?Error\b|nil pointer|NullPointer/i;
 /** A line of a stack trace. */
 export const STACK_FRAME = /^\s+(at |from |File "|(errno|code|syscall): |\.\.\. \d+ )|^#\d+ |^\S+\.rb:\d+:in [`'][^']*'$/;

@@ -28,7 +28,7 @@ export class BackupMonitor {
     this.programs = optionalModules('backup/controller', 'backup_monitor', ...hasPod ? ['backup_pod'] : []);
     const trigger = hasPod ? { apiGroup: 'apps', resource: 'replicasets/scale' } : { apiGroup: 'batch', resource: 'cronjobs/status' };
     this.permissions = [
-      { apiGroup: '', resource: 'configmaps', verbs: ['get', 'patch'], names: [statusName(cluster)] },
+      { apiGroup: '', resource: 'configmaps', verbs: ['get', 'watch', 'patch'], names: [statusName(cluster)] },
       { apiGroup: 'batch', resource: 'cronjobs/status', verbs: ['get'], names: [cronJob] },
       // starts a run from a fixed template. With permission to create Jobs instead, the controller could mount any Secret
       { ...trigger, verbs: ['get', 'patch'], names: [onDemand] },

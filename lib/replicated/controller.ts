@@ -184,7 +184,7 @@ export class Controller extends Construct {
       ...(recallsMembers(cluster) ? [{ apiGroup: 'apps', resource: 'statefulsets/scale', verbs: ['patch'], names: [cluster.name] }] : []),
       // creates the same report as an Event, and reads why the StatefulSet can't create pods
       { apiGroup: '', resource: 'events', verbs: ['create', 'list'] },
-      ...(secrets.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['get'], names: secrets }] : []),
+      ...(secrets.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['get', 'watch'], names: secrets }] : []),
       // recreates deleted Secrets
       ...(generated.length > 0 ? [{ apiGroup: '', resource: 'secrets', verbs: ['create', 'patch'], names: generated }] : []),
       // `uri` is rewritten when the password changes

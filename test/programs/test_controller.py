@@ -6,6 +6,7 @@ import tempfile
 import unittest
 from unittest import mock
 
+from cdk8s_patterns.common.watches import Watches
 from cdk8s_patterns.engine import hooks
 from cdk8s_patterns.engine.controller import controller
 from cdk8s_patterns.postgresql.controller import engine
@@ -60,6 +61,18 @@ class ReconcileLoop(unittest.TestCase):
             with mock.patch.object(hooks.Engine, 'IDLE_PAUSE_SECONDS', idle):
                 self.loops(*steps)
             self.assertEqual(expected, self.pauses)
+
+    def test_watches_are_used_only_after_several_loops_without_a_step_a_wait_or_an_error(self):
+        for other in (('wait', 'a'), ('evict', 'orders-1'), OSError('no')):
+            with mock.patch.object(Watches, 'begin_loop') as begin:
+                self.loops(*[('done', None)] * 4, other, ('done', None))
+            self.assertEqual([False] * 4 + [True, False], [call[0][0] for call in begin.call_args_list])
+
+    def test_an_outdated_answer_leads_to_no_step_and_completes_no_apply(self):
+        with mock.patch.object(Watches, 'are_current', return_value=False):
+            self.assertEqual(([], []), self.loops(*((step, 'orders-1') for step in ('wait', *controller.STEPS))))
+            with mock.patch.object(controller.ApplyStatus, 'is_pending', return_value=True):
+                self.assertEqual(([], []), self.loops(('done', None)))
 
     def test_a_failed_step_hides_no_other_reason(self):
         runs, problems = controller.Controller('want.json', 'ns', hooks.Engine('ns')), [hooks.Problem('Reason', 'a problem')]

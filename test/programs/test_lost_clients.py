@@ -67,6 +67,15 @@ class LostClients(unittest.TestCase):
         lines = [line('192.0.2.1', 4000, *LOST['retransmitting']), line('192.0.2.2', 4000, *LIVING['idle'])]
         self.assertEqual(killed_by_pooler(lines, [4000]), '')
 
+    def test_the_tables_are_read_after_a_retransmission_or_a_lost_client_without_counters_and_each_minute(self):
+        for counters, found, reads in ((['1'] * 12, [], 1), (['1'] * 13, [], 2), (['1', '2', '2', '3'], [], 3),
+                                       ([None] * 3, [], 3), (['1'] * 3, [('192.0.2.1', 4000)], 3)):
+            find = mock.Mock(return_value=found)
+            with mock.patch.multiple(lost_clients, find=find, repetitions=mock.Mock(side_effect=counters),
+                                     logger=mock.Mock(), PAUSE_SECONDS=0), self.assertRaises(StopIteration):
+                lost_clients.watch(PORT, mock.Mock())
+            self.assertEqual(reads, find.call_count, counters)
+
     @unittest.skipUnless(os.path.exists(lost_clients.TABLES[0]), 'needs Linux')
     def test_a_real_client_that_does_not_read_is_in_the_table_and_is_not_lost(self):
         with socket.create_server(('127.0.0.1', 0)) as server, socket.create_connection(server.getsockname()) as client:

@@ -136,7 +136,9 @@ class Programs:
         """Yields the method, the path, whether it is a server-side apply, and the file."""
         for unit, call in self.calls:
             method = getattr(call.args[0], 'value', None) if len(call.args) > 1 else None
-            if method in METHODS:
+            if last_name(call.func) == 'watched':
+                yield from (('WATCH', path, False, unit.module + '.py') for path in self.values(unit, call.args[0], {}, 0))
+            elif method in METHODS:
                 is_sender = last_name(call.func) in SENDERS and re.search('kube_api|objects', self.sources[unit.module])
                 for path in self.values(unit, call.args[1], {}, 0):
                     if is_sender or re.match('/api/v1/|/apis/', path):

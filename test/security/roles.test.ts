@@ -23,7 +23,9 @@ const PATRONI: Request[] = [
 ].map((request) => ({ ...request, group: '', file: 'Patroni' }));
 
 const PATH = /^\/(?:api|apis\/([^/]+))\/v1\/namespaces\/\*\/([a-z]+)(?:\/([^/?]+))?(?:\/([a-z]+))?(?:\?|$)/;
-const VERBS: Record<string, string> = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' };
+const VERBS: Record<string, string> = {
+  GET: 'get', WATCH: 'watch', POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete',
+};
 
 /** The calls that the programs of each account can make. */
 function callsOf(accounts: ServiceAccount[]): Call[][] {

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from typing import Any, Callable
 
-from simulation import shortcuts
+from simulation import shortcuts, watch
 from simulation.api_server import NAMESPACE
 from simulation.loader import MutatedModule, Mutation
 from simulation.world import EPOCH, World
@@ -28,6 +28,8 @@ def install(engine: str, mutation: Mutation | None) -> None:
     replace(os, environ={})
     replace(importlib.import_module('cdk8s_patterns.common.logger'), write=log)
     replace(importlib.import_module('cdk8s_patterns.common.kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
+    watches = importlib.import_module('cdk8s_patterns.common.watches')
+    replace(watches.Watch, launch=watch.launch, is_unchanged=watch.is_unchanged)
     replace(importlib.import_module('cdk8s_patterns.engine.member.peers'), own_uid=own_uid)
     scale_down = importlib.import_module('cdk8s_patterns.engine.scale_down')
     replace(scale_down, is_force_deleted=functools.partial(check_force_deletion, scale_down.is_force_deleted))

@@ -24,7 +24,7 @@ export function controllerSpec(
     },
     passwords: passwordKeys(['actor', 'provisioner']),
     rights: [
-      { resource: 'configmaps', verbs: ['get'], names: [marker] },
+      { resource: 'configmaps', verbs: ['get', 'watch'], names: [marker] },
       // to bootstrap again when all data is gone
       { resource: 'configmaps', verbs: ['delete'], names: [marker] },
       // to record that restored users have their new passwords

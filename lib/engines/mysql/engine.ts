@@ -242,15 +242,15 @@ function membersOf({ memberNames, memberHosts }: ClusterFacts): string {
 
 function rights({ name, possibleMemberNames, backup, restoreFrom }: ClusterFacts, marker: string, systemSecret: string): Right[] {
   return [
-    { resource: 'pods', verbs: ['list'] },
+    { resource: 'pods', verbs: ['list', 'watch'] },
     // independent of the number of members: a scaled-down primary moves its label to its successor
     { resource: 'pods', verbs: ['patch'], names: possibleMemberNames },
     // server-side apply creates the marker, so `create` can be limited to its name
-    { resource: 'configmaps', verbs: ['get', 'create', 'patch'], names: [marker] },
+    { resource: 'configmaps', verbs: ['get', 'watch', 'create', 'patch'], names: [marker] },
     // the results of archiving and of a restore
     ...backup ?? restoreFrom ? [{ resource: 'configmaps', verbs: ['patch'], names: [`${name}-backup-status`] }] : [],
     // the sidecar applies changed passwords
-    { resource: 'secrets', verbs: ['get'], names: [systemSecret] },
+    { resource: 'secrets', verbs: ['get', 'watch'], names: [systemSecret] },
     // an empty member doesn't bootstrap beside the claim of a removed one
     { resource: 'persistentvolumeclaims', verbs: ['get'], names: possibleMemberNames.map((one) => `data-${one}`) },
     // a terminating member checks whether it was scaled down

@@ -173,6 +173,8 @@ function localConfig(options: PatroniConfigOptions): object {
   const { selector, programs, declared, isEncrypted, confirmDataDeletion } = options;
   const host = isEncrypted ? 'hostssl' : 'host';
   return {
+    // an unchanged state is logged once instead of in each loop. Older versions of Patroni ignore it
+    log: { deduplicate_heartbeat_logs: true },
     kubernetes: {
       use_endpoints: false,
       labels: { 'app.kubernetes.io/component': selector['app.kubernetes.io/component'] },

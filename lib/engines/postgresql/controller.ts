@@ -42,6 +42,7 @@ export function controllerSpec(patroni: PatroniConfigOptions, { extensions, slot
     rights: [
       // Patroni's dynamic configuration, sync state and last known members
       { resource: 'configmaps', verbs: ['get'], names: [`${name}-config`, `${name}-sync`, `${name}-leader`] },
+      { resource: 'configmaps', verbs: ['watch'], names: [`${name}-config`, `${name}-sync`] },
       // the bootstrap marker of a cluster that has lost all data
       { resource: 'configmaps', verbs: ['delete'], names: patroniConfigMaps(name) },
     ],

@@ -324,6 +324,6 @@ function rights({ name, possibleMemberNames }: ClusterFacts, systemSecret: strin
     // an empty member doesn't bootstrap while another claim may have data, and the own claim limits the retained WAL
     { resource: 'persistentvolumeclaims', verbs: ['get'], names: possibleMemberNames.map((one) => `data-${one}`) },
     // a member applies changed system passwords without a restart
-    { resource: 'secrets', verbs: ['get'], names: [systemSecret] },
+    { resource: 'secrets', verbs: ['get', 'watch'], names: [systemSecret] },
   ];
 }

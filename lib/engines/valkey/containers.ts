@@ -58,15 +58,15 @@ export function containers({ memory }: ClusterFacts, { image, interpreter = [] }
 export function rights({ name, possibleMemberNames, accounts, hasClaims }: ClusterFacts, systemSecret: string): Right[] {
   const claims = possibleMemberNames.map((one) => `data-${one}`);
   return [
-    { resource: 'pods', verbs: ['list'] },
+    { resource: 'pods', verbs: ['list', 'watch'] },
     // the role label
     { resource: 'pods', verbs: ['patch'], names: possibleMemberNames },
     // the addresses of the members, without DNS
-    { resource: 'services', verbs: ['get'], names: possibleMemberNames },
+    { resource: 'services', verbs: ['get', 'watch'], names: possibleMemberNames },
     // ACLs aren't replicated, so each member applies the passwords itself
-    { resource: 'secrets', verbs: ['get'], names: [systemSecret, ...accounts.map(({ secret }) => secret.name)] },
+    { resource: 'secrets', verbs: ['get', 'watch'], names: [systemSecret, ...accounts.map(({ secret }) => secret.name)] },
     // the number of members
-    { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get'], names: [name] },
+    { apiGroup: 'apps', resource: 'statefulsets', verbs: ['get', 'watch'], names: [name] },
     // an empty member doesn't bootstrap beside the claim of a removed one
     ...hasClaims ? [{ resource: 'persistentvolumeclaims', verbs: ['get'], names: claims }] : [],
   ];

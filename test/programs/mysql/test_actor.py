@@ -275,11 +275,31 @@ class RoleLabels(ActorTest):
         super().setUp()
         self.found = MARK
 
-    def test_are_set_at_once_and_repeated_periodically(self):
+    def check(self, mine, labels, view=PRIMARY['view'], marker=MARK):
+        """The periodic check, which finds these labels and this marker."""
+        pods = {'shop-%d' % i: {'metadata': {'labels': {'role': label}, 'annotations': {roles.VIEW: view}}}
+                for i, label in enumerate(labels)}
+        self.now += role_publisher.REFRESH_SECONDS
+        self.actor.marker.data = marker
+        with mock.patch.object(actor.peers, 'watched_pods', return_value=pods), \
+                mock.patch.object(self.actor.label.watches, 'watched', return_value=marker and {'data': marker}):
+            return self.round(mine)
+
+    def test_the_primary_publishes_again_only_after_a_change_of_a_label_or_the_marker(self):
+        correct = ['replica', 'primary', 'replica']
+        self.round(PRIMARY)
+        self.assertEqual([], self.check(PRIMARY, correct))
+        for change in ({'labels': ['replica', None, 'replica']}, {'labels': ['primary', 'primary', 'replica']},
+                       {'labels': [*correct, 'replica']}, {'view': '1:1'}, {'marker': None}, {'marker': YOUNG},
+                       {'marker': dict(MARK, restarts='shop-0')}):
+            self.assertEqual(['shop-1 is primary'], self.check(PRIMARY, **{'labels': correct, **change}), change)
+
+    def test_are_set_at_once_and_repaired_periodically(self):
         self.assertEqual(['shop-1 is replica'], self.round(online()))
         self.assertEqual([], self.round(online()))
-        self.now += role_publisher.REFRESH_SECONDS
-        self.assertEqual(['shop-1 is replica'], self.round(online()))
+        self.assertEqual([], self.check(online(), ['primary', 'replica']))
+        for wrong in (None, 'primary'):
+            self.assertEqual(['shop-1 is replica'], self.check(online(), ['primary', wrong]))
         self.assertEqual(['shop-1 is primary'], self.round(PRIMARY))
 
     def test_remain_for_a_while_if_the_server_does_not_respond(self):

@@ -12,6 +12,10 @@ def read(file: str) -> str:
     return {'namespace': 'shop'}[file]
 
 
+def connect() -> None:
+    raise OSError('files have no watches')
+
+
 def call(method: str, path: str, body: Any = None, *_: Any, **__: Any) -> Any:
     folder = Path(os.environ['OBJECTS'])
     key, _separator, query = path.split('/namespaces/shop/')[1].partition('?')

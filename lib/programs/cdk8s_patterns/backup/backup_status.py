@@ -28,7 +28,11 @@ def heartbeat(cluster: str, task: str, pod: str) -> None:
 
 
 def read(cluster: str) -> Dict[str, Any]:
-    return {key: json.loads(value) for key, value in (kube_api.call('GET', path(cluster)).get('data') or {}).items()}
+    return entries(kube_api.call('GET', path(cluster)))
+
+
+def entries(config_map: dict) -> Dict[str, Any]:
+    return {key: json.loads(value) for key, value in (config_map.get('data') or {}).items()}
 
 
 def write(cluster: str, values: Dict[str, Any]) -> None:

@@ -6,7 +6,10 @@ Hooks that act can be interrupted at any time: a step is complete when its effec
 
 The programs run in the engine's image, and need only Python 3.8 and its standard library.
 """
+import functools
 from typing import Any, Dict, Generic, List, Mapping, NamedTuple, Optional, Tuple, TypeVar
+
+from ..common.watches import Watches
 
 # The name of a step and its argument: ('evict', 'orders-2'), or ('wait', reason).
 Step = Tuple[str, Any]
@@ -50,6 +53,11 @@ class Engine(Generic[Want, Seen]):
 
     def __init__(self, namespace: str) -> None:
         self.namespace = namespace
+
+    @functools.cached_property
+    def _watches(self) -> Watches:
+        """Shared with the controller, which checks their answers before each step. No part of the contract."""
+        return Watches()
 
     def lacking_in_image(self, want: Want) -> List[str]:
         """Returns what members need and the controller's image lacks, if they share it. Then no member is replaced. Called once."""

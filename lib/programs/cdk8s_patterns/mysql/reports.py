@@ -1,6 +1,6 @@
 """Problems that only a member can see. Its sidecar puts them into an annotation of its pod, and the controller reports them."""
 import json
-import urllib.parse
+from typing import Any
 
 from ..common import kube_api
 
@@ -16,8 +16,6 @@ def publish(namespace: str, pod: str, problems: dict[str, str]) -> None:
                   {'metadata': {'annotations': {ANNOTATION: json.dumps(problems) if problems else None}}}, 'application/merge-patch+json')
 
 
-def read(namespace: str, cluster: str) -> dict[str, dict[str, str]]:
-    """Returns the problems of each pod."""
-    selector = urllib.parse.quote('app.kubernetes.io/instance=' + cluster)
-    pods = kube_api.call('GET', '/api/v1/namespaces/%s/pods?labelSelector=%s' % (namespace, selector))['items']
-    return {pod['metadata']['name']: json.loads(pod['metadata'].get('annotations', {}).get(ANNOTATION, '{}')) for pod in pods}
+def read(pods: dict[str, Any]) -> dict[str, dict[str, str]]:
+    """Returns the problems of each pod that the controller has observed."""
+    return {name: json.loads(pod['problems'] or '{}') for name, pod in pods.items()}

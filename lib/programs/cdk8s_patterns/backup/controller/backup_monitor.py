@@ -2,6 +2,7 @@
 import time
 from typing import Callable, Dict, List, Optional
 
+from ...common.watches import Watches
 from ...daemon.status_report import timestamp
 from ...engine.hooks import Problem
 from ..backup_metrics import exposition, gauges, is_alive
@@ -20,8 +21,8 @@ Status = Dict[str, Optional[dict]]
 
 
 class BackupMonitor:
-    def __init__(self, cluster: str, config: dict) -> None:
-        self.scope, self.config = StatusScope(cluster), config
+    def __init__(self, cluster: str, config: dict, watches: Optional[Watches] = None) -> None:
+        self.scope, self.config = StatusScope(cluster, watches or Watches()), config
         self.first = FirstBackup(config['cronJob'], config['onDemand'])
         if 'replicaSet' in config['onDemand']:
             from .backup_pod import BackupPod  # only clusters with `namespaceAdmin` have it

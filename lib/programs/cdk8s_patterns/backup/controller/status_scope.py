@@ -1,20 +1,33 @@
 """Keeps only the results that are about the current store, path and data. Without a successful backup among them, the controller starts one."""
-from typing import Dict, Optional, Set
+from typing import Dict, Optional, Set, Tuple
 
 from ...common import kube_api
+from ...common.watches import Watches
 from ...engine.controller.pods import claimed
 from .. import backup_status
 from .first_backup import is_ready
 
 
 class StatusScope:
-    def __init__(self, cluster: str) -> None:
-        self.cluster = cluster
+    def __init__(self, cluster: str, watches: Watches) -> None:
+        self.cluster, self.watches = cluster, watches
         self.pod_uids: Set[str] = set()
         self.claims: Dict[str, str] = {}
 
     def read(self, location: str, seen: dict) -> dict:
-        stored = backup_status.read(self.cluster)
+        if self.watches.is_idle:
+            path = backup_status.path(self.cluster)
+            found = self.watches.watched(path, lambda: kube_api.call('GET', path))
+            status, changes = self.scoped(backup_status.entries(found), location, seen)
+            if not changes:
+                return status
+        status, changes = self.scoped(backup_status.read(self.cluster), location, seen)
+        if changes:
+            backup_status.write(self.cluster, changes)
+        return status
+
+    def scoped(self, stored: dict, location: str, seen: dict) -> Tuple[dict, dict]:
+        """Returns the status, and its differences from the stored one."""
         claims = self.current_claims(seen) if is_ready(seen) else stored.get('claims')
         # after a major upgrade, the new version can't restore the earlier backups
         major = seen.get('major') or stored.get('major')
@@ -25,9 +38,7 @@ class StatusScope:
         status.update({'location': location, 'claims': claims, 'major': major,
                        'backup.first': status.get('backup.first') or status.get('backup.success')})
         changes = {key: status.get(key) for key in {*stored, *status} if status.get(key) != stored.get(key)}
-        if changes:
-            backup_status.write(self.cluster, changes)
-        return status
+        return status, changes
 
     def current_claims(self, seen: dict) -> Dict[str, str]:
         """Returns the creation time of each member's claim, which changes only with its pod."""

@@ -35,7 +35,8 @@ from .volumes import Volumes
 PAUSE_SECONDS = 3
 # While clients wait for the first provisioning, and how often one process pauses so briefly.
 SHORT_PAUSE_SECONDS, MAX_SHORT_PAUSES = 0.4, 25
-# After so many loops without anything to do, the engine's IDLE_PAUSE_SECONDS applies.
+# After so many loops without anything to do, the engine's IDLE_PAUSE_SECONDS applies, and Secrets and ConfigMaps are
+# watched. The StatefulSet, the pods and the members are read in every loop.
 IDLE_LOOPS = 3
 # After provisioning has failed. Other steps run in the meantime, and may remove the cause.
 PROVISION_RETRY_SECONDS = 15
@@ -69,7 +70,8 @@ class Controller:
         self.pods, self.volumes = Pods(namespace), Volumes(namespace)
         self.removed_claims = RemovedClaims(self.pods)
         self.deleted_claims = DeletedClaims(namespace)
-        self.secrets = SecretStore(namespace, is_valid_password)
+        self.watches = engine._watches
+        self.secrets = SecretStore(namespace, is_valid_password, watches=self.watches)
         self.uris, self.system_secret = SecretUris(self.secrets), SystemSecret(engine.MAX_PASSWORD_BYTES)
         self.applied = ApplyStatus(namespace, kube_api.call)
         self.log = LogOnce()
@@ -120,6 +122,8 @@ class Controller:
 
     def reconcile(self) -> None:
         """Observes the cluster, runs one step, and reports the status."""
+        idle_loops, self.idle_loops = self.idle_loops, 0
+        self.watches.begin_loop(idle_loops > IDLE_LOOPS)
         self.secrets.refresh()
         want = declared(self.path, self.secrets.entries)
         self.volumes.reconcile(want)
@@ -135,6 +139,8 @@ class Controller:
         step, argument = decide(self.engine, want, seen, problems, self.provision_error(want))
         if self.has_new_revision() and step == 'evict':
             return
+        if (step != 'done' or self.applied.is_pending()) and not self.watches.are_current():
+            return
         decided = step
         step, argument = self.run(want, step, argument)
         if step != decided:
@@ -143,7 +149,7 @@ class Controller:
         self.status.observe(seen, bool(problems or self.failed_step))
         self.report(step, argument)
         self.status.problems(self.pods.statefulset, problems)
-        self.idle_loops = self.idle_loops + 1 if step == 'done' else 0
+        self.idle_loops = idle_loops + 1 if step == 'done' else 0
         if self.idle_loops > IDLE_LOOPS:
             self.pause = self.engine.IDLE_PAUSE_SECONDS or PAUSE_SECONDS
         if self.short_pauses < MAX_SHORT_PAUSES and self.engine.is_starting(seen):
@@ -225,7 +231,7 @@ class Controller:
         if 'backupStatus' not in want:
             return []
         from ...backup.controller.backup_monitor import BackupMonitor  # only clusters with backups have it
-        self.backups = self.backups or BackupMonitor(want['name'], want['backupStatus'])
+        self.backups = self.backups or BackupMonitor(want['name'], want['backupStatus'], self.watches)
         return self.backups.check(seen, lambda reason, message: self.status.event(self.pods.statefulset, 'Normal', reason, message))
 
     def observe(self, want: Want) -> Seen:

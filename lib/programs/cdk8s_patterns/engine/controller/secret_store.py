@@ -10,6 +10,7 @@ import urllib.error
 from typing import Callable, Dict, List, Optional, Tuple
 
 from ...common import kube_api
+from ...common.watches import Watches
 from ...credentials import generated_secrets
 from .state import GeneratedSecret
 
@@ -22,9 +23,11 @@ Entries = Dict[str, bytes]
 
 
 class SecretStore:
-    def __init__(self, namespace: str, is_valid: Callable[[bytes], bool], call: Callable = kube_api.call, now: Callable = time.monotonic) -> None:
+    def __init__(self, namespace: str, is_valid: Callable[[bytes], bool], call: Callable = kube_api.call, now: Callable = time.monotonic,
+                 watches: Optional[Watches] = None) -> None:
         """`is_valid` says whether a value can be used as a password."""
         self.namespace, self.is_valid, self.call, self.now = namespace, is_valid, call, now
+        self.watches = watches or Watches()
         self.cache: Dict[str, Optional[dict]] = {}
         self.passwords: Dict[str, Dict[str, str]] = {}
         self.rejections: Dict[str, Tuple[float, str]] = {}
@@ -36,13 +39,16 @@ class SecretStore:
     def get(self, name: str) -> Optional[dict]:
         """Returns a Secret from the API server, or None if it doesn't exist."""
         if name not in self.cache:
-            try:
-                self.cache[name] = self.call('GET', self.path(name))
-            except urllib.error.HTTPError as error:
-                if error.code != 404:
-                    raise
-                self.cache[name] = None
+            self.cache[name] = self.watches.watched(self.path(name), lambda: self.fetch(name))
         return self.cache[name]
+
+    def fetch(self, name: str) -> Optional[dict]:
+        try:
+            return self.call('GET', self.path(name))
+        except urllib.error.HTTPError as error:
+            if error.code != 404:
+                raise
+            return None
 
     def entries(self, name: str) -> Optional[Entries]:
         secret = self.get(name)

@@ -5,9 +5,10 @@ the session keeps its locks. TCP_USER_TIMEOUT would also cut a living client tha
 """
 import contextlib
 import ipaddress
+import itertools
 import struct
 import time
-from typing import Callable, Iterable, Iterator, List, Tuple
+from typing import Callable, Dict, Iterable, Iterator, List, Optional, Tuple
 
 from ...common import logger
 from ...common.log_once import LogOnce
@@ -16,8 +17,12 @@ TABLES = ('/proc/net/tcp', '/proc/net/tcp6')
 ESTABLISHED = '01'
 # Retransmissions or window probes in a row. Their pauses double from at least 0.2 s, so they take at least 25 s.
 UNANSWERED = 7
-# Each read of a table visits all sockets of the node.
 PAUSE_SECONDS = 5
+# Each read of a table visits all sockets of the node. It is skipped while these counters of the pod show that nothing
+# was sent again, but not for more than a minute, because a sandbox's kernel may not keep them.
+COUNTER_FILES = ('/proc/net/snmp', '/proc/net/netstat')
+COUNTERS = ('RetransSegs', 'TCPTimeouts', 'TCPRetransFail', 'TCPWinProbe')
+CHECKS_PER_READ = 12
 
 # An IP address and a port.
 Client = Tuple[str, int]
@@ -26,10 +31,16 @@ Client = Tuple[str, int]
 def watch(port: int, disconnect: Callable[[List[Client]], None]) -> None:
     """Ends the sessions of lost clients, and never returns."""
     log = LogOnce('WARNING')
-    while True:
+    # the counters before the last read, if that found no client
+    cleared = None
+    for check in itertools.count():
         time.sleep(PAUSE_SECONDS)
+        counted = repetitions()
+        if counted and counted == cleared and check % CHECKS_PER_READ:
+            continue
         try:
             clients = find(port)
+            cleared = None if clients else counted
             if clients:
                 addresses = ', '.join(sorted({address for address, _ in clients}))
                 logger.warning('ending the sessions of %s that acknowledge no reply' % addresses)
@@ -37,6 +48,19 @@ def watch(port: int, disconnect: Callable[[List[Client]], None]) -> None:
             log(None)
         except OSError as error:
             log('can\'t disconnect a lost client: %s' % error)
+
+
+def repetitions() -> Optional[List[str]]:
+    """Returns the COUNTERS, or None if the kernel lacks one. Lines of names and of values alternate."""
+    found: Dict[str, str] = {}
+    try:
+        for file in COUNTER_FILES:
+            with open(file, encoding='ascii') as lines:
+                for names, values in zip(lines, lines):
+                    found.update(zip(names.split(), values.split()))
+        return [found[name] for name in COUNTERS]
+    except (OSError, KeyError):
+        return None
 
 
 def find(port: int) -> List[Client]:

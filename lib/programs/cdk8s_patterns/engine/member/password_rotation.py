@@ -2,7 +2,8 @@
 
 Environment variables are fixed when a container starts, and the kubelet updates a mounted Secret up to 90 seconds later on one node than on
 another. Members with different passwords can't open connections to each other. So all members read the Secret from the API server at the same
-moments, and each applies it to its own server. This needs the permission to get the Secret.
+moments, and each applies it to its own server. This needs the permission to get the Secret. With that to watch it, an unchanged
+Secret takes no request.
 
 The passwords in effect are kept in memory-backed files, for the other processes of the pod. `variables` maps environment variables to keys of the
 Secret.
@@ -21,6 +22,7 @@ from typing import Callable, Dict, Optional
 
 from ...common import kube_api, logger
 from ...common.log_once import LogOnce
+from ...common.watches import Watches
 from ..password_rules import violation
 
 FOLDER = '/dev/shm/system-passwords'
@@ -37,9 +39,10 @@ SHORT_PAUSE_SECONDS, SHORT_PAUSES = 0.2, 50
 Passwords = Dict[str, str]
 
 
-def fetch(secret_name: str) -> Dict[str, bytes]:
+def fetch(secret_name: str, watches: Optional[Watches] = None) -> Dict[str, bytes]:
     path = '/api/v1/namespaces/%s/secrets/%s' % (kube_api.read('namespace'), secret_name)
-    data = kube_api.call('GET', path, timeout=TIMEOUT_SECONDS).get('data') or {}
+    watches = watches or Watches()
+    data = watches.watched(path, lambda: kube_api.call('GET', path, timeout=TIMEOUT_SECONDS)).get('data') or {}
     return {key: base64.b64decode(value) for key, value in data.items()}
 
 
@@ -111,6 +114,7 @@ class Rotation:
         self.secret_name, self.variables, self.apply, self.max_bytes = secret_name, variables, apply, max_bytes or {}
         self.period: Optional[float] = None
         self.incomplete = False
+        self.watches = Watches()
         self.log = LogOnce('WARNING')
 
     def start(self) -> None:
@@ -136,10 +140,13 @@ class Rotation:
     def rotate(self) -> None:
         load(self.variables)
         old = {variable: os.fsencode(os.environ[variable]).decode(errors='surrogateescape') for variable in self.variables}
+        self.watches.begin_loop(not self.incomplete)
         new = {**old, **self.read()}
         # a failed attempt may have changed some passwords, so it is repeated even if the Secret was reverted
         if new == old and not self.incomplete:
             self.repair_if_due(new)
+            return
+        if not self.watches.are_current():
             return
         self.incomplete = True
         self.apply(old, new)
@@ -160,7 +167,7 @@ class Rotation:
 
     def read(self) -> Passwords:
         """Returns the valid passwords of the Secret. The controller reports the others."""
-        entries = fetch(self.secret_name)
+        entries = fetch(self.secret_name, self.watches)
         values = {key: entries.get(key, b'') for key in self.variables.values()}
         return {variable: values[key].decode() for variable, key in self.variables.items()
                 if not violation(values[key], max_bytes=self.max_bytes.get(key))}

@@ -5,6 +5,7 @@ import urllib.parse
 from typing import Optional
 
 from ...common import kube_api
+from ...common.watches import Watches
 from ..objects import find
 from ..scale_down import is_scaled_down
 from ..scheduling import has_volume
@@ -24,7 +25,11 @@ def statefulset(me):
 
 def find_statefulset(me):
     """Returns the StatefulSet of a member, or None."""
-    return find('/apis/apps/v1/namespaces/%s/statefulsets/%s' % (kube_api.read('namespace'), statefulset(me)))
+    return find(statefulset_path(me))
+
+
+def statefulset_path(me: str) -> str:
+    return '/apis/apps/v1/namespaces/%s/statefulsets/%s' % (kube_api.read('namespace'), statefulset(me))
 
 
 def declared_members(me):
@@ -57,10 +62,19 @@ def own_uid() -> Optional[str]:
 
 def pods(me: str) -> dict:
     """Returns the pods of the StatefulSet, by name."""
+    return {pod['metadata']['name']: pod for pod in kube_api.call('GET', pods_path(me))['items']}
+
+
+def pods_path(me: str) -> str:
     # only pods of StatefulSets have the second label
     scope = urllib.parse.quote('app.kubernetes.io/instance=%s,statefulset.kubernetes.io/pod-name' % statefulset(me))
-    path = '/api/v1/namespaces/%s/pods?labelSelector=%s' % (kube_api.read('namespace'), scope)
-    return {pod['metadata']['name']: pod for pod in kube_api.call('GET', path)['items']}
+    return '/api/v1/namespaces/%s/pods?labelSelector=%s' % (kube_api.read('namespace'), scope)
+
+
+def watched_pods(me: str, watches: Watches, timeout: float = 5) -> dict:
+    """Like `pods`, for a periodic check that nothing is to be done."""
+    found = watches.watched(pods_path(me), lambda: kube_api.call('GET', pods_path(me), timeout=timeout))
+    return {pod['metadata']['name']: pod for pod in found['items']}
 
 
 def see(me):

@@ -3,14 +3,15 @@ import time
 from typing import Optional
 
 from ...common import logger
-from ...engine.member import peers
+from ...common.watches import Watches
+from ...engine.member import peers, role_label
 from ...engine.scale_down import is_scaled_down
 from .. import group
 from ..bootstrap_marker import Marker, data_holders, needed_patch
 from ..member_status import Status
 from . import roles
 
-# How often an unchanged label is set again, and the primary checks the marker and the other members' labels.
+# How often an unchanged label is checked, and the primary checks the marker and the other members' labels.
 REFRESH_SECONDS, AFTER_FAILURE_SECONDS = 5, 1
 
 
@@ -20,23 +21,41 @@ class RolePublisher:
         # the role, the view ID, and for a primary the states of the members
         self.labelled: Optional[tuple[Optional[str], Optional[str], Optional[dict[str, str]]]] = None
         self.due = 0.0
+        self.has_failed = False
+        self.watches = Watches()
 
     def publish(self, mine: Optional[Status]) -> None:
-        """Sets the role label: immediately after a change, otherwise periodically."""
+        """Sets the role label: immediately after a change, otherwise when a periodic check finds a difference."""
         now = (roles.role(mine), mine['view'] if mine else None,
                mine['group'] if mine and group.is_primary(mine) else None)
         if now == self.labelled and time.monotonic() < self.due:
             return
-        self.labelled = now
+        self.watches.begin_loop(now == self.labelled and not self.has_failed)
+        self.labelled, self.has_failed = now, False
         try:
-            if mine and now[0] == roles.PRIMARY:
+            if mine and self.watches.is_idle and self.is_published(mine):
+                pass
+            elif mine and now[0] == roles.PRIMARY:
                 self.publish_primary(mine)
             else:
                 roles.put(self.namespace, self.me, now[0])
             self.due = time.monotonic() + REFRESH_SECONDS
         except (OSError, ValueError, KeyError) as error:
-            self.due = time.monotonic() + AFTER_FAILURE_SECONDS
+            self.due, self.has_failed = time.monotonic() + AFTER_FAILURE_SECONDS, True
             logger.warning('cannot set the role label: %s' % error)
+
+    def is_published(self, mine: Status) -> bool:
+        """Whether the labels and the marker are already as this member would leave them."""
+        pods = peers.watched_pods(self.me, self.watches, roles.TIMEOUT_SECONDS)
+        labels = {name: pod['metadata']['labels'].get(role_label.LABEL) for name, pod in pods.items()}
+        if roles.role(mine) != roles.PRIMARY:
+            return labels.get(self.me) == roles.role(mine)
+        if labels != {**dict.fromkeys(mine['group'], roles.REPLICA), self.me: roles.PRIMARY}:
+            return False
+        marker = (self.watches.watched(self.marker.path, self.marker.object) or {}).get('data')
+        return (pods[self.me]['metadata'].get('annotations', {}).get(roles.VIEW) == mine['view']
+                and marker is not None and marker == self.marker.data and data_holders(marker) == set(mine['group'])
+                and not needed_patch(marker, mine, group.declared()))
 
     def publish_primary(self, mine: Status) -> None:
         hosts = group.declared()

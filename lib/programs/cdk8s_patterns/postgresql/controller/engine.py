@@ -12,7 +12,7 @@ from ...common.log_once import LogOnce
 from ...engine.controller import declaration
 from ...engine.controller.pods import claimed
 from ...engine.controller.state import Marker, Pod
-from ...engine.objects import remove
+from ...engine.objects import find, remove
 from ...engine.observation import Twice, poll
 from .. import password_hash, patroni_api, patroni_state, psql, requirements, upgrade_record
 from . import damage, failover, logical_slots, major_upgrade, member_history, provisioning, settings, slot_copies, wal
@@ -76,13 +76,13 @@ class Engine(Decisions):
         self.want, self.leaving = want, sorted(set(pods) - set(want['members']))
         self.unread_slots = {}
         self.query_members()
-        stored = self.store().annotations('config')
+        stored = self.stored('config')
         config = patroni_state.parse_config(stored)
         upgrade = upgrade_record.parse(stored)
         for pod in pods.values():
             if major_upgrade.is_kept(want, upgrade, pod):
                 pod['outdated'] = False
-        sync = self.store().sync()
+        sync = patroni_state.parse_sync(self.stored('sync'))
         primary = self.recent.get(steady_state(want, self.leader, self.members, sync), self.primary_state)
         mark, (forked, uncompared) = self.blocking_marker(), self.forked()
         return {
@@ -122,6 +122,11 @@ class Engine(Decisions):
 
     def store(self) -> patroni_state.Store:
         return patroni_state.Store(self.namespace, self.want['name'])
+
+    def stored(self, suffix: str) -> dict:
+        """Returns the annotations of one of Patroni's ConfigMaps."""
+        path = self.store().path(suffix)
+        return (self._watches.watched(path, lambda: find(path)) or {}).get('metadata', {}).get('annotations') or {}
 
     def query_members(self) -> None:
         before, found = self.members, poll(lambda _, host: self.member(host), self.hosts())

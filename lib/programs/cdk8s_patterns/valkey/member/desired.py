@@ -10,6 +10,7 @@ import time
 from typing import Any, Iterable, Optional
 
 from ...common import kube_api, reports
+from ...common.watches import Watches
 from ...engine import objects, recall_record
 from ...engine.member import displacement, peers
 from ...engine.password_rules import MIN_LENGTH, violation
@@ -41,6 +42,7 @@ class Desired:
         # why a member without that record has to remain empty
         self.displaces: Optional[str] = None
         self.missing: Optional[str] = UNREAD
+        self.watches = Watches()
         self.read_at: dict[str, float] = {}
         self.addresses_at = self.started = time.monotonic()
 
@@ -53,8 +55,11 @@ class Desired:
     def refresh(self, members: int, primary: str) -> float:
         """Reads everything, and returns the pause. What is missing or invalid keeps its last value."""
         self.config = own_limit.read_config() or self.config
+        # an empty member, and one whose cluster is being scaled, read everything
+        self.watches.begin_loop(0 < members == self.declared and not self.missing)
         try:
-            statefulset = peers.find_statefulset(self.name)
+            path = peers.statefulset_path(self.name)
+            statefulset = self.watches.watched(path, lambda: peers.find_statefulset(self.name))
             recalled = recall_record.recalled(statefulset and reports.added_to(statefulset))
             # with zero replicas, all members stop together
             declared = recalled.start or peers.members_of(self.name, statefulset) or self.declared
@@ -127,7 +132,8 @@ class Desired:
         return all(account['name'] in self.passwords for account in accounts)
 
     def find(self, resource: str, name: str) -> Optional[dict]:
-        return objects.find('/api/v1/namespaces/%s/%s/%s' % (self.namespace, resource, name))
+        path = '/api/v1/namespaces/%s/%s/%s' % (self.namespace, resource, name)
+        return self.watches.watched(path, lambda: objects.find(path))
 
 
 def entry(secret: dict, key: str) -> bytes:

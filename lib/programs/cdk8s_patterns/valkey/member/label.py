@@ -7,7 +7,8 @@ from typing import Optional
 
 from ...common import logger
 from ...common.log_once import LogOnce
-from ...engine.member import role_label
+from ...common.watches import Watches
+from ...engine.member import peers, role_label
 from ..member_status import PRIMARY, REPLICA, WAITING, Status, newest_view
 from . import server
 from .local import WATCH_SECONDS, Local
@@ -34,6 +35,7 @@ class Label:
         self.was_primary: Optional[bool] = None
         self.check_at = self.release_at = self.changed_at = 0.0
         self.disconnects: list[float] = []
+        self.watches = Watches()
         self.log = LogOnce()
 
     def step(self) -> float:
@@ -83,10 +85,15 @@ class Label:
 
     def take(self, me: Status) -> None:
         is_new = self.check_at == 0 and self.is_just_promoted(me)
-        if is_new or (self.holders() != [me['name']] and self.is_confirmed()):
+        if is_new or (not self.is_sole_holder(me) and self.is_confirmed()):
             role_label.take(self.namespace, self.cluster, me['name'], lambda: self.is_primary(self.local.status()))
             logger.info('this member has the role label of the primary')
         self.check_at = time.monotonic() + (RETRY_SECONDS if self.is_just_promoted(me) else CHECK_SECONDS)
+
+    def is_sole_holder(self, me: Status) -> bool:
+        self.watches.begin_loop(self.check_at != 0 and not self.is_just_promoted(me))
+        pods = peers.watched_pods(me['name'], self.watches)
+        return [name for name, pod in pods.items() if role_label.is_on(pod)] == [me['name']]
 
     def is_confirmed(self) -> bool:
         """A partitioned primary doesn't know that it has been replaced, and may still reach the API server."""

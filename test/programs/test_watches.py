@@ -69,7 +69,7 @@ class WithServer(unittest.TestCase):
         self.start(event('ADDED', 1))
         self.until('is_confirmed')
         self.assertEqual([0, 1, 0], [self.requests(is_idle) for is_idle in (True, False, True)])
-        query = 'fieldSelector=metadata.name%3Dorders&watch=true&timeoutSeconds=60'
+        query = 'fieldSelector=metadata.name%3Dorders&watch=true&timeoutSeconds=120'
         self.assertEqual(['/api/v1/namespaces/shop/secrets?' + query], self.server.paths)
 
     def test_each_loop_reads_after_any_event_and_any_end_of_the_watch(self):
@@ -105,7 +105,7 @@ class WithServer(unittest.TestCase):
 
 
 class Renewals(unittest.TestCase):
-    def test_one_watch_a_minute_is_renewed_whatever_their_number(self):
+    def test_one_watch_is_renewed_in_two_minutes_whatever_their_number(self):
         for count in (1, 7, watches.MAX_WATCHES):
             loop, read, clock = watches.Watches(), mock.Mock(return_value=version(1)), [0]
             with mock.patch.object(watches.Watch, 'launch', lambda watch: setattr(watch, 'is_confirmed', True)), \
@@ -115,4 +115,4 @@ class Renewals(unittest.TestCase):
                     loop.begin_loop(True)
                     for name in range(count):
                         loop.watched(str(name), read)
-            self.assertEqual(count + 300, read.call_count)
+            self.assertEqual(count + 150, read.call_count)

@@ -101,7 +101,7 @@ describe('generated credentials', () => {
   test('the Job may only create these Secrets, and only read those with a user name', () => {
     expect(objectOf(aDatabase(aChart()), 'Role', 'orders-credentials').rules).toEqual([
       { apiGroups: [''], resources: ['secrets'], resourceNames: ['orders-system', 'orders-db-orders'], verbs: ['create', 'patch'] },
-      { apiGroups: [''], resources: ['secrets'], resourceNames: ['orders-db-orders'], verbs: ['get'] },
+      { apiGroups: [''], resources: ['secrets'], resourceNames: ['orders-db-orders'], verbs: ['get', 'watch'] },
     ]);
   });
 
@@ -126,7 +126,7 @@ describe('existing Secrets', () => {
   test('the controller may read them, update those of clients, and create none', () => {
     const { rules } = objectOf(aDatabase(aChart(), props), 'Role', 'orders-controller');
     expect(rules.filter(({ resources }: any) => resources.includes('secrets')))
-      .toEqual([{ apiGroups: [''], resources: ['secrets'], resourceNames: ['our-system', 'our-clerk'], verbs: ['get'] },
+      .toEqual([{ apiGroups: [''], resources: ['secrets'], resourceNames: ['our-system', 'our-clerk'], verbs: ['get', 'watch'] },
         { apiGroups: [''], resources: ['secrets'], resourceNames: ['our-clerk'], verbs: ['patch'] }]);
   });
 
@@ -224,7 +224,7 @@ describe('the controller of a database', () => {
   test('may only read and create the Secrets of its database', () => {
     const names = ['orders-system', 'orders-db-orders'];
     expect(specOf('Role').rules.filter(({ resources }: any) => resources.includes('secrets'))).toEqual([
-      { apiGroups: [''], resources: ['secrets'], resourceNames: names, verbs: ['get'] },
+      { apiGroups: [''], resources: ['secrets'], resourceNames: names, verbs: ['get', 'watch'] },
       { apiGroups: [''], resources: ['secrets'], resourceNames: names, verbs: ['create', 'patch'] },
     ]);
   });

@@ -145,12 +145,12 @@ describe('the permissions of Patroni', () => {
       ['persistentvolumeclaims', ...[0, 1, 2, 3, 4, 5, 6].map((ordinal) => `data-orders-${ordinal}`)],
       ['secrets', 'orders-system'],
     ]);
-    expect(named.map(({ verbs }: any) => verbs)).toEqual([['get', 'patch'], ['patch'], ['get'], ['get'], ['get']]);
+    expect(named.map(({ verbs }: any) => verbs)).toEqual([['get', 'patch'], ['patch'], ['get'], ['get'], ['get', 'watch']]);
   });
 
   test('allow no deletions, and of the Secrets only reading the system passwords', () => {
     expect(rules.flatMap(({ verbs }: any) => verbs)).not.toContain('delete');
-    expect(rules.filter(({ resources }: any) => resources.includes('secrets'))).toMatchObject([{ verbs: ['get'], resourceNames: ['orders-system'] }]);
+    expect(rules.filter(({ resources }: any) => resources.includes('secrets'))).toMatchObject([{ verbs: ['get', 'watch'], resourceNames: ['orders-system'] }]);
   });
 
   test('no other object has the name of a Patroni ConfigMap', () => {

@@ -15,7 +15,7 @@ from typing import Any, Callable, Dict, Optional, Set
 from . import kube_api
 
 # A watch lasts this long for each one that is open, so their renewals don't grow with their number.
-RENEWAL_SECONDS = 60
+RENEWAL_SECONDS = 120
 # Between two watches of an object, which may change often.
 RETRY_SECONDS = 30
 # Each takes a thread and a connection. Further objects are read every time.

@@ -101,7 +101,7 @@ describe('generated credentials', () => {
   test('the Job may only create these Secrets, and only read those with a user name', () => {
     expect(objectOf(aDatabase(aChart()), 'Role', 'orders-credentials').rules).toEqual([
       { apiGroups: [''], resources: ['secrets'], resourceNames: ['orders-system', 'orders-db-orders'], verbs: ['create', 'patch'] },
-      { apiGroups: [''], resources: ['secrets'], resourceNames: ['orders-db-orders'], verbs: ['get', 'watch'] },
+      { apiGroups: [''], resources: ['secrets'], resourceNames: ['orders-db-orders'], verbs: ['get'] },
     ]);
   });
 

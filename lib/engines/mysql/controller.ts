@@ -25,6 +25,8 @@ export function controllerSpec(
     passwords: passwordKeys(['actor', 'provisioner']),
     rights: [
       { resource: 'configmaps', verbs: ['get', 'watch'], names: [marker] },
+      // the problems that members report
+      { resource: 'pods', verbs: ['watch'] },
       // to bootstrap again when all data is gone
       { resource: 'configmaps', verbs: ['delete'], names: [marker] },
       // to record that restored users have their new passwords

@@ -4,6 +4,7 @@ import uuid
 from typing import Collection, Mapping, Optional
 
 from ..common import kube_api
+from ..common.watches import Watches
 from ..engine.objects import find
 from .member_status import Status
 
@@ -31,6 +32,9 @@ class Marker:
 
     def object(self) -> Optional[dict]:
         return find(self.path)
+
+    def watched_object(self, watches: Watches) -> Optional[dict]:
+        return watches.watched(self.path, self.object)
 
     def read(self) -> Optional[MarkerData]:
         found = self.object()

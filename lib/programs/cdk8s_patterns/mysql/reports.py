@@ -1,8 +1,9 @@
 """Problems that only a member can see. Its sidecar puts them into an annotation of its pod, and the controller reports them."""
 import json
-from typing import Any
+import urllib.parse
 
 from ..common import kube_api
+from ..common.watches import Watches
 
 ANNOTATION = 'cdk8s-patterns/problems'
 # The reasons of the Events.
@@ -16,6 +17,9 @@ def publish(namespace: str, pod: str, problems: dict[str, str]) -> None:
                   {'metadata': {'annotations': {ANNOTATION: json.dumps(problems) if problems else None}}}, 'application/merge-patch+json')
 
 
-def read(pods: dict[str, Any]) -> dict[str, dict[str, str]]:
-    """Returns the problems of each pod that the controller has observed."""
-    return {name: json.loads(pod['problems'] or '{}') for name, pod in pods.items()}
+def read(namespace: str, cluster: str, watches: Watches) -> dict[str, dict[str, str]]:
+    """Returns the problems of each pod."""
+    selector = urllib.parse.quote('app.kubernetes.io/instance=' + cluster)
+    path = '/api/v1/namespaces/%s/pods?labelSelector=%s' % (namespace, selector)
+    pods = watches.watched(path, lambda: kube_api.call('GET', path))['items']
+    return {pod['metadata']['name']: json.loads(pod['metadata'].get('annotations', {}).get(ANNOTATION, '{}')) for pod in pods}

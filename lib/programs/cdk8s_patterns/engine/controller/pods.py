@@ -117,7 +117,6 @@ def pod_state(pod: dict, revision: Optional[str]) -> Pod:
         'pending': scheduled.get('status') == 'False' and scheduled.get('reason') == 'Unschedulable', 'own_node': needs_own_node(pod),
         'role': metadata['labels'].get('role'),
         'claim': None, 'reported': (metadata.get('annotations') or {}).get('cdk8s-patterns/problem'),
-        'problems': (metadata.get('annotations') or {}).get('cdk8s-patterns/problems'),
     }
 
 

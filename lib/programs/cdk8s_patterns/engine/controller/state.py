@@ -99,8 +99,6 @@ class Pod(TypedDict):
     unschedulable: Optional[str]
     # for reports only: its annotation `cdk8s-patterns/problem`
     reported: Optional[str]
-    # its annotation `cdk8s-patterns/problems`, which is JSON
-    problems: Optional[str]
 
 
 class Workload(TypedDict):

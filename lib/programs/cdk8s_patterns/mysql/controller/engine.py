@@ -63,8 +63,7 @@ class Engine(decision.Decisions):
             self.check_databases(addresses[self.leader])
             self.check_passwords()
             self.login_cache.fill(want, [addresses[name] for name, status in statuses.items() if status])
-        stored = Marker(self.namespace, want['name'])
-        marker = self._watches.watched(Marker(self.namespace, want['name']).path, stored.object)
+        marker = Marker(self.namespace, want['name']).watched_object(self._watches)
         self.is_restored = bool(want.get('usesBackups')) and UNPROVISIONED in (marker or {}).get('data', {})
         if self.is_restored:
             self.provisioned = None
@@ -73,7 +72,7 @@ class Engine(decision.Decisions):
         return {
             'members': members, 'leader': self.leader, 'declared': want['members'], 'marker': (marker or {}).get('data'),
             'orphaned_marker': orphaned, 'claims': claimed(self.namespace, want['claims']) if may_bootstrap else {},
-            'rejecting': self.rejecting(pods, addresses), 'reports': reports.read(pods),
+            'rejecting': self.rejecting(pods, addresses), 'reports': reports.read(self.namespace, want['name'], self._watches),
             **self.keyless_tables(), 'unchecked': dict(self.unchecked),
         }
 

@@ -52,7 +52,7 @@ class RolePublisher:
             return labels.get(self.me) == roles.role(mine)
         if labels != {**dict.fromkeys(mine['group'], roles.REPLICA), self.me: roles.PRIMARY}:
             return False
-        marker = (self.watches.watched(self.marker.path, self.marker.object) or {}).get('data')
+        marker = (self.marker.watched_object(self.watches) or {}).get('data')
         return (pods[self.me]['metadata'].get('annotations', {}).get(roles.VIEW) == mine['view']
                 and marker is not None and marker == self.marker.data and data_holders(marker) == set(mine['group'])
                 and not needed_patch(marker, mine, group.declared()))

@@ -43,7 +43,8 @@ class WithServer(unittest.TestCase):
         self.server = server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
         server.paths, server.chunks = [], queue.Queue()
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        patch = mock.patch.multiple(kube_api, read=str, connect=lambda: http.client.HTTPConnection(*server.server_address))
+        patch = mock.patch.multiple(
+            kube_api, read=str, connect=lambda: http.client.HTTPConnection(*server.server_address))
         patch.start()
         for cleanup in (patch.stop, server.server_close, server.shutdown, lambda: server.chunks.put(RESET)):
             self.addCleanup(cleanup)

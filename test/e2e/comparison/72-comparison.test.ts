@@ -12,7 +12,9 @@ import { FAULTS, POINT, firstWrite, idleUsage, pauses, pgbench, startPgbench } f
 
 const RUNS = repeats(20);
 const INSTALLATIONS = Math.min(RUNS, 3);
-const PGBENCH_RUNS = Math.min(RUNS, 7);
+/** Even, so that each is the first equally often. Fewer pairs vary too much, whatever E2E_REPEATS says. */
+const PGBENCH_PAIRS = 6;
+const PGBENCH = 'pgbench, transactions a second';
 const IDLE_SECONDS = 60;
 /** For the work that follows an installation. */
 const SETTLE_SECONDS = 10;
@@ -72,12 +74,15 @@ describe('the same props with both classes', () => {
     for (const database of [OURS, THEIRS]) await apply(database.manifests());
     for (const database of [OURS, THEIRS]) await database.healthyPrimary();
     for (const database of [OURS, THEIRS]) await pgbench(database, '--initialize', '--scale=10', '--quiet');
-    for (let i = 0; i < PGBENCH_RUNS; i++) {
+    for (let i = 0; i < PGBENCH_PAIRS; i++) {
       for (const database of i % 2 === 0 ? [OURS, THEIRS] : [THEIRS, OURS]) {
         const output = await pgbench(database, '--client=8', '--time=10');
         expect(output).toContain('number of failed transactions: 0 ');
-        record('pgbench, transactions a second', database, Number(/^tps = ([\d.]+)/m.exec(output)![1]));
+        record(PGBENCH, database, Number(/^tps = ([\d.]+)/m.exec(output)![1]));
       }
     }
+    const [ours, theirs] = [OURS, THEIRS].map((database) => results.get(PGBENCH)!.get(database)!);
+    const ratios = ours.map((rate, i) => rate / theirs[i]).sort((a, b) => a - b);
+    print(POINT, `pgbench, the ratio of each pair: ${ratios.map((ratio) => ratio.toFixed(2)).join(', ')}`);
   });
 });

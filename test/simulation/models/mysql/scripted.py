@@ -220,7 +220,7 @@ SCRIPTS = [
     Script(member_is_away_for_long, {'confirmDataDeletion': True}, manual=('confirmation',)),
     Script(hibernation_during_a_scale_down),
     Script(crash_before_the_marker_follows_a_scale_down),
-    Script(drain_during_a_scale_down),
+    Script(drain_during_a_scale_down, seeds=10),
     Script(scale_down_while_the_servers_start),
     Script(scale_down_before_the_bootstrap, from_start=True),
     Script(server_is_damaged_in_a_hibernation),

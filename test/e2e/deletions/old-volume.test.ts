@@ -1,4 +1,4 @@
-// @engines postgresql-18
+// @engines main
 // @set-up real/set-up.ts
 import { KubeObject, apply, exec, get, kubectl, sleep } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';

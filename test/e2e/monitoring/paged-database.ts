@@ -49,7 +49,7 @@ export class PagedDatabase {
   async apply(changes: Props = {}): Promise<void> {
     this.props = { ...this.props, ...changes };
     const chart = new Chart(new App(), 'shop', { namespace: this.namespace });
-    PatternDefaults.of(chart).acknowledge('single-member', 'most faults need no replica');
+    if (this.props.members === 1) PatternDefaults.of(chart).acknowledge('single-member', 'most faults need no replica');
     new ReplicatedDatabase(chart, this.name, {
       engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),
       storage: { size: Size.gibibytes(10) },

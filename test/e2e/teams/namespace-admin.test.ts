@@ -81,7 +81,7 @@ describe('a team with only the ClusterRole admin', () => {
 
   scenario('runs each command but prove, which says what it needs', async () => {
     expect(await team.run(0, 'status')).toMatch(new RegExp(`${cluster} .* done`));
-    expect(await team.run(0, 'diff', '--cluster', team.dist)).not.toContain('forbidden');
+    expect(await team.run(0, 'diff', '--cluster', team.dist)).toContain('No changes.');
     expect(await team.run(0, 'shell', cluster, '--', ...query)).toContain('sales');
     await team.run(0, 'backups', '--now');
     await team.run(0, 'backups', '--cluster');

@@ -39,7 +39,7 @@ export class Team {
 
   /** Runs the kubectl commands that an output suggests. */
   async follow(output: string, verb: string): Promise<void> {
-    const commands = output.match(new RegExp(`kubectl --kubeconfig.* ${verb} .*`, 'g'))!;
+    const commands = output.match(new RegExp(`kubectl .*--kubeconfig.* ${verb} .*`, 'g'))!;
     expect(await run('bash', ['-ec', commands.join('\n')], { seconds: 180 })).toMatchObject({ code: 0 });
   }
 

@@ -3,10 +3,10 @@ import type { Construct } from 'constructs';
 import { AppSecret } from '../pod/config';
 import { Check, quote } from '../core';
 import { Connection } from '../pod/network';
-import { Account, ResolvedAccount } from '../workload';
+import { Account, ResolvedAccount, stsHosts } from '../workload';
 import type { BackupLocation } from './backup-facts';
 import { BackupStore } from './backup-store';
-import { StoreAddress, stsHosts } from './store-address';
+import { StoreAddress } from './store-address';
 import type { ObjectStoreProps } from './store-props';
 
 /** The mount path of the configuration and the keys, in all pods that use a store. */

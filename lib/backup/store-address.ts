@@ -1,5 +1,6 @@
 import { isIP } from 'net';
 import { Check, quote } from '../core';
+import { awsDomain } from '../workload';
 import type { BackupLocation } from './backup-facts';
 import { AzureStoreProps, BackupStoreType, S3StoreProps } from './store-props';
 
@@ -12,21 +13,6 @@ const NAMES = {
   container: [/^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/, '3 to 63 lower-case letters, digits and \'-\'', 'backups'],
   storageAccount: [/^[a-z0-9]{3,24}$/, '3 to 24 lower-case letters and digits', 'acmebackups'],
 } as const;
-/**
- * The domains of the AWS partitions other than the commercial one, by the prefix of their regions. The programs'
- * aws_partitions.py has the same table.
- *
- * @see https://github.com/boto/botocore/blob/develop/botocore/data/partitions.json
- */
-const AWS_PARTITIONS = Object.entries({
-  'cn-': 'amazonaws.com.cn',
-  'us-gov-': 'amazonaws.com',
-  'eusc-': 'amazonaws.eu',
-  'us-iso-': 'c2s.ic.gov',
-  'us-isob-': 'sc2s.sgov.gov',
-  'eu-isoe-': 'cloud.adc-e.uk',
-  'us-isof-': 'csp.hci.ic.gov',
-});
 const ENDPOINT = /^(https?):\/\/(?:([a-z0-9.-]+)|\[([0-9a-f:]+)\])(?::(\d+))?\/?$/;
 
 /** Checks the names and the endpoint of an object store, and applies the defaults of its cloud. */
@@ -51,20 +37,6 @@ export function addressOf(check: Check, prop: string, type: BackupStoreType, pro
   const address = endpoint(`s3.${awsDomain(region)}`);
   check.that(pathStyle || isIP(address.host) === 0, `${prop}.pathStyle is false, and the endpoint ${address.endpoint} has no host name to add the bucket to: leave it out`);
   return { type, bucket, region, pathStyle, ...address };
-}
-
-/** Returns the STS hosts of a region. Older clients call the global one, which only the commercial partition has. */
-export function stsHosts(region: string): string[] {
-  return [...partitionDomain(region) === undefined ? ['sts.amazonaws.com'] : [], `sts.${awsDomain(region)}`];
-}
-
-/** Returns the domain of the AWS services of a region. */
-function awsDomain(region: string): string {
-  return `${region}.${partitionDomain(region) ?? 'amazonaws.com'}`;
-}
-
-function partitionDomain(region: string): string | undefined {
-  return AWS_PARTITIONS.find(([prefix]) => region.startsWith(prefix))?.[1];
 }
 
 function parseEndpoint(check: Check, prop: string, url: string): Pick<StoreAddress, 'endpoint' | 'host' | 'port' | 'tls'> {

@@ -51,3 +51,4 @@ export * from './tool-pod';
 export * from './tools-image';
 export * from './workload';
 export * from './reports';
+export * from './aws-partitions';

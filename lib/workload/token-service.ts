@@ -3,6 +3,7 @@ import type { Construct } from 'constructs';
 import { Defaults, atSynthesis, warnNow } from '../core';
 import { fieldsOf } from '../core/manifest';
 import type { NetworkPolicy } from '../pod/network';
+import { stsHosts } from './aws-partitions';
 
 /** The identities whose pods exchange their token themselves, with the hosts that accept it and those that issue it. */
 const TOKEN_SERVICES = [
@@ -27,8 +28,8 @@ export function tokenHostsFor(scope: Construct, annotations: object, host: strin
 
 /** The regional endpoint, and the global one of older SDKs. @see https://docs.aws.amazon.com/sdkref/latest/guide/feature-sts-regionalized-endpoints.html */
 function stsHostsFor(host: string): string[] {
-  const [, region, china] = /\.([a-z]{2}(?:-[a-z]+)+-\d)\.(?:\w+\.)?amazonaws\.com(\.cn)?$/.exec(host) ?? [];
-  return region === undefined ? [] : [`sts.${region}.amazonaws.com${china ?? ''}`, ...china ? [] : ['sts.amazonaws.com']];
+  const [, region] = /\.([a-z]{2}(?:-[a-z]+)+-\d)\.(?:\w+\.)?amazonaws\.com(\.cn)?$/.exec(host) ?? [];
+  return region === undefined ? [] : stsHosts(region);
 }
 
 /**

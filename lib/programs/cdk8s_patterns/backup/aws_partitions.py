@@ -1,4 +1,4 @@
-"""The hosts of AWS by region. store-address.ts has the same table, for the NetworkPolicies."""
+"""The hosts of AWS by region. aws-partitions.ts has the same table, for the NetworkPolicies."""
 from typing import Optional
 
 # The domains of the partitions other than the commercial one, by the prefix of their regions.

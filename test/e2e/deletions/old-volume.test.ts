@@ -8,6 +8,7 @@ import { print, scenario } from '../helpers/scenario';
 import { startManifests } from '../helpers/start-app';
 import { ROLLED_SECONDS } from '../helpers/time-budgets';
 import { waitForNoReason, waitForReason } from '../helpers/wait-reason';
+import { recordScrapes } from '../monitoring/record-scrapes';
 
 /** Longer than any engine's election. */
 const HEAD_START_SECONDS = 60;
@@ -63,11 +64,13 @@ describe('old copies of volumes', () => {
     const ledger = await Ledger.open();
     try {
       await sleep(10);
+      await recordScrapes('healthy');
       await ledger.mark('old volume');
       await replaceByIdlePods();
       await revert(first);
       await start(first);
       await sleep(HEAD_START_SECONDS);
+      await recordScrapes('alone');
       if (engine.clients.driver === 'postgresql') print('operations', await waitForReason('an old copy of its volume'));
       await start(...others);
       await settled(MEMBERS, ROLLED_SECONDS);

@@ -1,5 +1,5 @@
 import { spawnSync } from 'child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
 import { Metrics } from '../../../lib';
@@ -89,6 +89,25 @@ withPromtool.each(ALL)('the alerts of %s', (engine) => {
 
   test('report a cluster that never starts', () => {
     run([[20, GONE]], finds(EVER_FIRING, 15), finds(firing(OUTAGE), 18, 'shop'));
+  });
+});
+
+// `E2E_RECORD=1 npm run test:e2e -- old-volume` records them
+withPromtool.each(['MySQL', 'RabbitMQ', 'Valkey'])('with the recorded series of %s', (engine) => {
+  const read = (state: string) =>
+    ({ recorded: JSON.parse(readFileSync(`${__dirname}/recorded/${engine.toLowerCase()}-${state}.json`, 'utf8')) });
+
+  test.each<[string, number, string, Partial<State>]>([
+    [OUTAGE, 2, 'alone', {}],
+    [OUTAGE, 2, 'healthy', GONE],
+    ['.*MemberMissing', 5, 'healthy', { roles: ['primary', 'gone', 'replica'] }],
+  ])('%s fires after %i minutes, and healthy members fire nothing (%#)', (alert, minutes, state, change) => {
+    const healthy = read('healthy');
+    const timeline: Timeline = [[2, healthy], [minutes + 1, { ...read(state), ...change }], [2, healthy]];
+    const series = [...seriesOf(engine, 'shop', timeline), ...seriesOf(engine, 'staging', [[30, healthy]])];
+
+    promtool(bothOf(CLUSTERS[engine]), series, finds(FIRING, minutes + 4), finds(EVER_FIRING, 30, 'shop'),
+      finds(`ALERTS{alertstate="firing",alertname=~"${alert}"}`, minutes + 2, 'shop'));
   });
 });
 

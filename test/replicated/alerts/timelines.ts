@@ -7,6 +7,8 @@ type Role = 'primary' | 'replica' | 'waiting' | 'gone';
 /** A cluster at one moment. */
 export interface State {
   readonly roles: Role[];
+  /** What real members have exported, instead of the model of `roles`. */
+  readonly recorded?: Samples[];
   readonly hasController: boolean;
   /** Overrides the controller's metrics, by their names without the prefix. */
   readonly backups: Samples;
@@ -56,10 +58,12 @@ function ofController({ backups, certificateDays }: State, seconds: number): Sam
 
 function scrape(engine: string, namespace: string, state: State, seconds: number): Samples {
   const labelled = (labels: string, samples: Samples) =>
-    Object.entries(samples).map(([name, value]) => [`${name}{namespace="${namespace}",${labels}}`, value]);
+    Object.entries(samples).map(([series, value]) =>
+      [series.replace(/^(\w+)\{?(.*?)\}?$/, `$1{namespace="${namespace}",${labels},$2}`), value]);
   return Object.fromEntries([
     ...state.roles.flatMap((role, i) =>
-      (role === 'gone' ? [] : labelled(`pod="orders-${i}"`, EXPORTERS[engine](role, state, seconds)))),
+      (role === 'gone' ? []
+        : labelled(`pod="orders-${i}"`, state.recorded?.[i] ?? EXPORTERS[engine](role, state, seconds)))),
     ...labelled('pod="orders-controller-a-b",container="controller"',
       state.hasController ? ofController(state, seconds) : {}),
     ...labelled(`persistentvolumeclaim="${engine === 'CloudNativePG' ? '' : 'data-'}orders-1"`, {

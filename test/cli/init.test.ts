@@ -61,7 +61,7 @@ describe('the project of init', () => {
     expect(new Set(readme.match(/(?<=--from-literal=)[\w-]+/g))).toEqual(new Set(keys));
   });
 
-  test.each(sampleOf(Object.keys(PROFILES), 2))('has only objects of a namespace with --namespace-only on %s', async (profile) => {
+  test.each(sampleOf(Object.keys(PROFILES), 2))('stays in its namespace on request, with %s', async (profile) => {
     const { 'main.ts': program, 'README.md': readme } = await project(`--namespace-only --profile=${profile}`);
     let objects: any[] = [];
     const warnings = warningsOf(() => objects = stagesOf(program).flat());

@@ -8,10 +8,11 @@ import { deleteClusters, healthyPrimary } from '../../test/e2e/operators/cloudna
 import { print } from '../measure';
 import { COLUMNS, Cost, costsOf, logOf } from './costs';
 import { Group, startCounting, stopCounting } from './requests';
-import { SUBJECTS, YARDSTICK, clusterNames, manifests } from './subjects';
+import { SUBJECTS, Shape, YARDSTICK, clusterNames, manifests } from './subjects';
 
 const OPTIONS = {
   clusters: { type: 'string', default: '1' },
+  members: { type: 'string', default: '3' },
   accounts: { type: 'string', default: '4' },
   seconds: { type: 'string', default: '120' },
 } as const;
@@ -58,6 +59,8 @@ async function checkWriters(from: number, seconds: number): Promise<void> {
 
 function report(state: string, plan: Plan, costs: Map<string, Cost>): void {
   const of = (title: string, column: keyof Cost): number => costs.get(title)![column] / (plan.get(title)?.length ?? 1);
+  const absent = [...costs.keys()].find((title) => of(title, 'millicores') === 0);
+  if (absent) throw new Error(`${absent} has no running pod, so the run is void`);
   console.log(`\n| ${state}, for one cluster and minute | ${Object.values(COLUMNS).join(' | ')} |`);
   for (const title of costs.keys()) {
     const cells = Object.keys(COLUMNS).map((column) => of(title, column as keyof Cost).toFixed(1));
@@ -79,8 +82,8 @@ function report(state: string, plan: Plan, costs: Map<string, Cost>): void {
   }
 }
 
-async function measure(plan: Plan, accounts: number, seconds: number): Promise<void> {
-  const { servers, writers } = manifests(plan, accounts);
+async function measure(plan: Plan, shape: Shape, seconds: number): Promise<void> {
+  const { servers, writers } = manifests(plan, shape);
   const [groups, started] = [groupsOf(plan), Date.now()];
   await startCounting(groups);
   await apply(servers, '--server-side');
@@ -100,12 +103,13 @@ async function measure(plan: Plan, accounts: number, seconds: number): Promise<v
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
-  const [clusters, accounts, seconds] = [values.clusters, values.accounts, values.seconds].map(Number);
+  const numbers = [values.clusters, values.members, values.accounts, values.seconds].map(Number);
+  const [clusters, members, accounts, seconds] = numbers;
   const known = Object.keys(SUBJECTS).filter((kind) => kind !== YARDSTICK);
   if (!positionals.every((kind) => known.includes(kind))) {
     throw new Error(`the arguments must be engines, got '${positionals.join(' ')}': use some of ${known.join(', ')}`);
   }
-  if (![clusters, accounts, seconds].every((value) => Number.isInteger(value) && value > 0)) {
+  if (!numbers.every((value) => Number.isInteger(value) && value > 0)) {
     throw new Error(`the options must be positive integers, got ${JSON.stringify(values)}`);
   }
   const hasOperator = await find(`namespace/${OPERATOR.namespace}`) !== undefined;
@@ -114,7 +118,7 @@ async function main(): Promise<void> {
   const plan = new Map(kinds.map((kind) => [kind, clusterNames(kind, kind === YARDSTICK ? 1 : clusters)]));
   await createNamespaces();
   try {
-    await measure(plan, accounts, seconds);
+    await measure(plan, { members, accounts }, seconds);
   } finally {
     await stopCounting();
     if (hasOperator) await deleteClusters();

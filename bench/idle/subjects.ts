@@ -8,12 +8,18 @@ import { IMAGES } from '../../test/e2e/engines/images';
 import { NAMESPACE } from '../../test/e2e/helpers/cluster';
 import { mysql, postgresql, rabbitmq, valkey } from '../../test/given';
 
-/** A kind of cluster, with three members. */
+/** The size of each cluster. That of the yardstick always has three members. */
+export interface Shape {
+  readonly members: number;
+  readonly accounts: number;
+}
+
+/** A kind of cluster. */
 interface Subject {
   /** The image of a shell script that writes once a second on one connection, and prints a number for each write. */
   readonly image: string;
   readonly script: string;
-  create(chart: Chart, name: string, accounts: { name: string }[]): Parameters<Worker['connectTo']>[0];
+  create(chart: Chart, name: string, accounts: { name: string }[], members: number): Parameters<Worker['connectTo']>[0];
 }
 
 export const YARDSTICK = 'cloudnative-pg';
@@ -27,8 +33,9 @@ const PSQL = {
   script: `${eachSecond('insert into ticks default values returning id;')} | `
     + 'PATH=$PATH:/usr/pgsql-17/bin psql -qAt "$URI"',
 };
-const database = (engine: ReturnType<typeof postgresql>, size = SMALL): Subject['create'] => (chart, name, databases) =>
-  new ReplicatedDatabase(chart, name, { ...size, engine, databases }).database('app0');
+const database = (engine: ReturnType<typeof postgresql>, size = SMALL): Subject['create'] =>
+  (chart, name, databases, members) =>
+    new ReplicatedDatabase(chart, name, { ...size, members, engine, databases }).database('app0');
 
 export const SUBJECTS: { [kind: string]: Subject } = {
   [YARDSTICK]: {
@@ -47,14 +54,14 @@ export const SUBJECTS: { [kind: string]: Subject } = {
   'rabbitmq': {
     image: IMAGES.postgresql,
     script: `python3 - <<'END'\n${readFileSync(join(__dirname, 'publish.py'), 'utf8')}END`,
-    create: (chart, name, accounts) =>
-      new MessageBroker(chart, name, { ...LARGER, engine: rabbitmq(), accounts }).account('app0'),
+    create: (chart, name, accounts, members) =>
+      new MessageBroker(chart, name, { ...LARGER, engine: rabbitmq(), accounts, members }).account('app0'),
   },
   'valkey': {
     image: IMAGES.valkey,
     script: 'valkey-cli --no-auth-warning -u "$URI" -r -1 -i 1 incr ticks',
-    create: (chart, name, accounts) =>
-      new KeyValueStore(chart, name, { ...SMALL, engine: valkey(), accounts }).account('app0'),
+    create: (chart, name, accounts, members) =>
+      new KeyValueStore(chart, name, { ...SMALL, engine: valkey(), accounts, members }).account('app0'),
   },
 };
 
@@ -62,16 +69,16 @@ export const clusterNames = (kind: string, clusters: number): string[] =>
   Array.from({ length: clusters }, (_, i) => `${kind}-n${i}`);
 
 /** Returns the manifests of the clusters, and those of a writer for each. */
-export function manifests(plan: Map<string, string[]>, accounts: number): { servers: string; writers: string } {
+export function manifests(plan: Map<string, string[]>, shape: Shape): { servers: string; writers: string } {
   const app = new App();
   const [servers, writers] = ['servers', 'writers'].map((id) => new Chart(app, id, { namespace: NAMESPACE }));
-  const logins = Array.from({ length: accounts }, (_, i) => ({ name: `app${i}` }));
+  const logins = Array.from({ length: shape.accounts }, (_, i) => ({ name: `app${i}` }));
   const env = { URI: 'uri', HOST: 'host', USERNAME: 'username', PASSWORD: 'password' };
   for (const [kind, names] of plan) {
     const { create, image, script } = SUBJECTS[kind];
     for (const name of names) {
       const props = { image, command: ['sh', '-c', script], replicas: 1, resources: { cpu: '10m' } };
-      new Worker(writers, `writer-${name}`, props).connectTo(create(servers, name, logins), { env });
+      new Worker(writers, `writer-${name}`, props).connectTo(create(servers, name, logins, shape.members), { env });
     }
   }
   const asList = (chart: Chart): string => JSON.stringify({ apiVersion: 'v1', kind: 'List', items: chart.toJson() });

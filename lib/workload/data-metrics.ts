@@ -1,14 +1,15 @@
 import type { Construct } from 'constructs';
 import { Defaults, isRequired, warn } from '../core';
-import type { Metrics } from './metrics';
+import { Metrics } from './metrics';
 
-/** Returns the metrics of a construct with data: its own, or those of `PatternDefaults`. */
+/** Returns the metrics of a construct with data: its own options, and for the others those of `PatternDefaults`. */
 export function dataMetrics(scope: Construct, own: Metrics | undefined): Metrics | undefined {
+  const inherited = Defaults.valueFor<Metrics>(scope, 'metrics');
   if (own !== undefined) {
-    return own;
+    return inherited && own instanceof Metrics ? own._over(scope, inherited) : own;
   }
   Defaults.noteUse(scope, 'metrics', 'metrics', 'prometheus');
-  return Defaults.valueFor<Metrics>(scope, 'metrics');
+  return inherited;
 }
 
 /** Warns of data without alerts, if production requires them. `place`: where its own metrics would stand. */

@@ -47,6 +47,15 @@ describe('backup and metrics of PatternDefaults', () => {
     expect(idsOf({}, build)).toEqual(['missing-backup', 'missing-metrics']);
   });
 
+  test('keep the labels that route alerts when a construct has metrics of its own', () => {
+    const shared = { labels: { release: 'prometheus' }, alertLabels: { team: 'shop' } };
+    const render = (own: object, defaults = {}) =>
+      inProduction({ backup: { store }, ...defaults }, aDatabase, { metrics: Metrics.prometheus(own) });
+
+    expect(render({ dashboard: true, alertLabels: { tier: 'a' } }, { metrics: Metrics.prometheus(shared) }))
+      .toEqual(render({ ...shared, dashboard: true, alertLabels: { team: 'shop', tier: 'a' } }));
+  });
+
   test('give their other fields only to a backup with the same store', () => {
     const backup = { store, passphrase: keys };
     const [same, other] = [{ store: storeWith(), schedule: '0 * * * *' }, { store: storeWith({ prefix: 'b' }) }];

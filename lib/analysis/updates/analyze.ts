@@ -4,6 +4,7 @@ import { Finding, withoutContent } from './finding';
 import { isBackupPod } from './library-objects';
 import { idOf } from './object-set';
 import { backups } from './rules/backups';
+import { staleIdentity } from './rules/cloud-identity';
 import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
 import { cloudNativePgBackups } from './rules/cloudnative-pg-backups';
 import { configuration } from './rules/configuration';
@@ -36,7 +37,7 @@ import { Change, Update, UpdateOptions, updateOf } from './update';
 /** The rules for one object that exists before and after the update. */
 const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = [
   rejections, volumes, majorVersions, scaling, autoscalerLimits, rollout, admission, services, ignoredChanges, cloudNativePg, customResources,
-  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings, remainingLogins,
+  pruningProtection, backups, confusedEntries, valkey, cloudNativePgBackups, memberSettings, remainingLogins, staleIdentity,
 ];
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [

@@ -53,7 +53,7 @@ export const RULES = {
   'change-ignored': rule('ignored', 'warning', 'The apply succeeds, but the previous value remains in effect'),
   'ports-merged': rule('ignored', 'error', 'A client-side apply confuses TCP and UDP ports with the same number'),
   'entries-merged': rule('ignored', 'warning', 'A client-side apply confuses the entries of a list that have the same key'),
-  'stale-config': rule('ignored', 'warning', 'Running pods keep the previous values of a ConfigMap or Secret'),
+  'stale-config': rule('ignored', 'warning', 'Running pods keep the previous values of a ConfigMap or Secret, or their cloud identity'),
   'migration-skipped': rule('ignored', 'error', 'New pods don\'t wait for a migration that has changed'),
   'duplicate-object': rule('ignored', 'warning', 'The manifests have different definitions of one object'),
   'recreated': rule('recreate', 'warning', 'An object is replaced by a new object'),

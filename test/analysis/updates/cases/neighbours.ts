@@ -1,11 +1,11 @@
 import { Size } from 'cdk8s';
-import { DatabasePrivileges, MessageBroker, RabbitmqRemoval } from '../../../../lib';
-import { aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq } from '../../../given';
+import { Account, BackupStore, DatabasePrivileges, MessageBroker, RabbitmqRemoval } from '../../../../lib';
+import { aChart, aDatabase, aKeyValueStore, mysql, objectsOf, rabbitmq, warningsOf } from '../../../given';
 import { RESTART, UpdateCase } from './objects';
 
 /** Without the programs and the generated Secrets, which have cases of their own. */
 const essential = (scope: any) => objectsOf(scope)
-  .filter(({ kind, data }) => ['Deployment', 'StatefulSet'].includes(kind) || data?.['want.json']);
+  .filter(({ kind, data }) => ['Deployment', 'ServiceAccount', 'StatefulSet'].includes(kind) || data?.['want.json']);
 const database = (props: object, ...names: string[]) => essential(aDatabase(aChart(), {
   ...props,
   databases: [{ name: 'a', users: names.map((name) => ({ name, privileges: DatabasePrivileges.READ_ONLY })) }],
@@ -16,9 +16,16 @@ const broker = (props: object, ...names: string[]) => essential(new MessageBroke
 const store = (...names: string[]) => essential(aKeyValueStore(aChart(), accounts(names)));
 const sized = (...cpus: string[]) =>
   cpus.flatMap((cpu, i) => essential(aDatabase(aChart(), { resources: { cpu } }, `db${i}`)));
+const backedUpAs = (role: string) => {
+  const account = Account.aws(`arn:aws:iam::111122223333:role/${role}`);
+  const backup = { store: BackupStore.s3({ bucket: 'acme', region: 'eu-west-1', account }) };
+  let objects: any[] = [];
+  warningsOf(() => objects = database({ backup }));
+  return objects;
+};
 const REMAINS = ['warning login-remains', RESTART];
 
-/** Users that are removed, and clusters that restart together. */
+/** Users that are removed, identities that change, and clusters that restart together. */
 export const NEIGHBOURS: UpdateCase[] = [
   ['a removed user of PostgreSQL', database({}, 'b'), database({}), REMAINS],
   ['a removed user of MySQL', database({ engine: mysql() }, 'b'), database({ engine: mysql() }), REMAINS],
@@ -26,6 +33,7 @@ export const NEIGHBOURS: UpdateCase[] = [
   ['an account in `removed`', broker({}, 'b'), broker({ removed: [RabbitmqRemoval.account('b')] }),
     ['warning irreversible', RESTART]],
   ['a removed account of Valkey', store('b'), store(), [RESTART]],
+  ['another role for backups', backedUpAs('a'), backedUpAs('b'), ['warning stale-config']],
   ['one of two databases restarts', sized('100m', '100m'), sized('100m', '200m'), [RESTART, RESTART]],
   ['both restart', sized('100m', '100m'), sized('200m', '200m'),
     ['note simultaneous-restarts', ...Array(4).fill(RESTART)]],

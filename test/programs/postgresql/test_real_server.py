@@ -65,6 +65,17 @@ class RealServer(unittest.TestCase):
                                                     "select pg_create_physical_replication_slot('t', false, true)"))
             self.assertEqual('', self.login('changing', 'b' * 63, 'select').stderr)
 
+    def test_the_function_of_the_pooler_survives_a_dump_and_goes_with_the_pooler(self):
+        declared = database('pooled', 'pooled')
+        self.provision(declared, pooler={'name': '_pooler', 'password': 'long enough', 'waits': None})
+        self.sql('create database restored')
+        self.sql(run('pg_dump', '-h', self.data, '-U', 'postgres', '-n', '_pooler', 'postgres').stdout, None, 'restored')
+        for user, found in (('pooled', 'pooled\n'), ('postgres', ''), ('rewinder', '')):
+            self.assertEqual(found, self.login('_pooler', 'restored', "select name from _pooler.verifier('%s')" % user).stdout)
+        self.sql('drop database restored')
+        self.provision(declared)
+        self.assertEqual('', self.sql("select proname from pg_proc where proname = 'verifier'"))
+
     def test_manual_changes_are_preserved(self):
         declared = database('c', 'c', {'reader': 'read-only'})
         self.provision(declared)

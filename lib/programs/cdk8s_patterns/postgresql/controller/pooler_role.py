@@ -4,6 +4,7 @@ from ..psql import Sql
 from . import roles
 
 # System users can't log in through the pooler. The role's heartbeat (follow.sh) is exempt from the timeouts and the logging of apps.
+# The function's body is a string: the server dumps `begin atomic` with this signature as invalid SQL, which stops pg_upgrade.
 LOOKUP = r"""
     begin;
     alter role _pooler login;
@@ -12,12 +13,10 @@ LOOKUP = r"""
     grant connect on database postgres to _pooler;
     create schema if not exists _pooler;
     grant usage on schema _pooler to _pooler;
-    create or replace function _pooler.verifier(text) returns table (name text, verifier text)
-      language sql stable security definer set search_path = pg_catalog, pg_temp
-      begin atomic
-        select rolname::text, rolpassword from pg_authid where rolname = $1 and rolname <> :'rewinder'
-          and rolcanlogin and not rolsuper and not rolreplication and coalesce(rolvaliduntil > now(), true);
-      end;
+    select format('create or replace function _pooler.verifier(text) returns table (name text, verifier text)
+      language sql stable security definer set search_path = pg_catalog, pg_temp as %L',
+      format('select rolname::text, rolpassword from pg_authid where rolname = $1 and rolname <> %L and rolcanlogin
+        and not rolsuper and not rolreplication and coalesce(rolvaliduntil > now(), true)', :'rewinder')) \gexec
     revoke all on function _pooler.verifier from public;
     grant execute on function _pooler.verifier to _pooler;
     commit;
@@ -25,6 +24,7 @@ LOOKUP = r"""
 # The Secret of a removed pooler remains.
 DISABLE = r"""
     select 'alter role _pooler nologin' from pg_roles where rolname = '_pooler' and rolcanlogin \gexec
+    select 'drop function _pooler.verifier' where to_regprocedure('_pooler.verifier(text)') is not null \gexec
 """
 
 

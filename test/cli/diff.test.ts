@@ -100,7 +100,7 @@ describe('an object in the cluster counts as removed', () => {
     };
     const warn = jest.fn();
 
-    const cluster = { list, find: () => [] } as unknown as ClusterReader;
+    const cluster = { list, find: () => [], isClusterWide: () => false } as unknown as ClusterReader;
     expect((await liveObjects(cluster, [OLD], { namespace: 'shop', warn })).previous).toEqual([objects[0]]);
     expect(warn.mock.calls).toEqual([
       ['warning: listing Secret in shop is forbidden, so only those in the manifests are compared'],

@@ -64,7 +64,10 @@ describe('the first app of the README', () => {
       return clauses.some((clause) => clause.includes(verbs[action] ?? action) && clause.includes(kind.replace(/^persistentvolume|s$/g, '')));
     };
     const rights: [string, string, string][] = objects.filter(({ kind }) => kind === 'Role').flatMap(({ metadata, rules }) =>
-      rules.flatMap((rule: any) => rule.verbs.flatMap((verb: string) => rule.resources.map((resource: string) => [metadata.name, verb, resource]))));
+      rules.flatMap((rule: any) => rule.verbs
+        // a watch of named objects only reads them
+        .map((verb: string) => verb === 'watch' && rule.resourceNames ? 'get' : verb)
+        .flatMap((verb: string) => rule.resources.map((resource: string) => [metadata.name, verb, resource]))));
 
     expect(rights.filter((right) => !isListed(...right))).toEqual([]);
   });

@@ -110,8 +110,12 @@ const CLOUD_CLASSES: { readonly [profile: string]: string | undefined } = { eks:
 /** For a team that gets its namespaces from the cluster's administrator. It follows the variant of the profile. */
 export function namespaceOnly(profile: string): Variant {
   const name = CLOUD_CLASSES[profile];
-  const storage: [RegExp, string] = [/storageClass: StorageClass\.\w+\(\),/,
-    `// Ask the cluster's administrator for the name of the class.\n  storageClass: StorageClass.existing('${name}'),`];
+  const existing = `storageClass: StorageClass.existing('${name}')`;
+  const storage: [RegExp, string][] = [
+    [/storageClass: StorageClass\.\w+\(\)/, `// Ask the cluster's administrator for this name.\n  ${existing}`],
+    [/autoRecover: true/, 'autoRecover: true,\n    // For the volumes of drills, with the reclaim policy Delete.\n'
+    + `    scratchStorage: { ${existing} }`],
+  ];
   return {
     constants: {
       labels: [],
@@ -126,7 +130,7 @@ export function namespaceOnly(profile: string): Variant {
     },
     edits: {
       'main.ts': [
-        [/import \{ k8s \}.*\n/, ''], [/.*KubeNamespace.*\n/, ''], [': priority?.name', ''], ...name ? [storage] : [],
+        [/import \{ k8s \}.*\n/, ''], [/.*KubeNamespace.*\n/, ''], [': priority?.name', ''], ...name ? storage : [],
       ],
       'README.md': [
         [/kubectl (create|label) namespace .*\n/g, ''],

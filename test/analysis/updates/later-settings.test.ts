@@ -65,10 +65,11 @@ describe('a setting that is added to a running system', () => {
     expect(found.filter(({ solution }) => !solution)).toEqual([]);
   });
 
-  test('restarts only the clients if it is the edition, and announces the second run of a migration', () => {
+  test('restarts no member if it is the edition, and announces the second run of a migration', () => {
     expect(findingsOf({ edition: undefined, backup }, { edition: Edition.V2027 })).toMatchObject([
       { rule: 'job-runs', message: expect.stringContaining('so it runs, even if its command has run before') },
-      { rule: 'restart', object: { metadata: { name: 'api' } } },
+      ...['api', 'kv-controller', 'mq-controller', 'my-controller', 'pg-controller']
+        .map((name) => ({ rule: 'restart', object: { metadata: { name } } })),
     ]);
   });
 });

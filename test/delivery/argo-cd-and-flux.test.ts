@@ -239,9 +239,8 @@ describe('a manual change in the docs', () => {
 
   test('survives Flux if it adds a field to a workload', () => {
     const commands = pages.flatMap(([, text]) => text.match(/kubectl[^`\n]* (annotate statefulset|rollout restart)[^`\n]*/g) ?? []);
-    // any change of the StatefulSet causes the retry
-    expect(commands.filter((command) => !command.includes('--field-manager=flux-client-side-apply')))
-      .toEqual(['kubectl annotate statefulset stock --overwrite again="$(date +%s)"']);
+    expect(commands).not.toEqual([]);
+    expect(commands.filter((command) => !command.includes('--field-manager=flux-client-side-apply'))).toEqual([]);
   });
 
   test('says to pause GitOps if it stops a StatefulSet', () => {

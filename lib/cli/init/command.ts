@@ -16,13 +16,13 @@ export const command: Command = {
   usage: ['[FOLDER]'],
   details: 'FOLDER defaults to the current one. The command needs no network, and overwrites no file.',
   options: {
-    image: { value: 'IMAGE', description: 'The image of the app, with its tag' },
-    engine: { choices: Object.keys(ENGINES), default: 'postgresql', description: 'The database' },
-    cache: { choices: Object.keys(CACHES), default: 'queue', description: 'The purpose of Valkey' },
-    profile: { choices: Object.keys(PROFILES), default: 'generic', description: 'The production cluster' },
-    name: { value: 'NAME', description: 'The start of the namespaces, instead of the name of the folder' },
+    'image': { value: 'IMAGE', description: 'The image of the app, with its tag' },
+    'engine': { choices: Object.keys(ENGINES), default: 'postgresql', description: 'The database' },
+    'cache': { choices: Object.keys(CACHES), default: 'queue', description: 'The purpose of Valkey' },
+    'profile': { choices: Object.keys(PROFILES), default: 'generic', description: 'The production cluster' },
+    'name': { value: 'NAME', description: 'The start of the namespaces, instead of the name of the folder' },
     'namespace-only': { description: 'Declares nothing that needs the cluster\'s administrator' },
-    library: { value: 'SPEC', description: 'The npm dependency on this library, instead of a copy in vendor/' },
+    'library': { value: 'SPEC', description: 'The npm dependency on this library, instead of a copy in vendor/' },
   },
   run({ args: [folder = '.', ...more], options, print }) {
     if (more.length > 0) {

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Metrics } from '../../../lib';
-import { NAMESPACE, tryKubectl } from '../helpers/cluster';
+import { NAMESPACE, sleep, tryKubectl } from '../helpers/cluster';
 import { synthCluster } from '../helpers/cluster-under-test';
 import { MEMBERS, engine, memberName } from '../helpers/engine';
 
@@ -17,6 +17,8 @@ export async function recordScrapes(state: string): Promise<void> {
     .filter((text) => text.includes('kind: PrometheusRule')).join();
   const scrapes = await Promise.all([...Array(MEMBERS).keys()].map(async (ordinal) => {
     const path = `/api/v1/namespaces/${NAMESPACE}/pods/${memberName(ordinal)}:${PORTS[driver]}/proxy/metrics`;
+    // the first scrape only starts MySQL's queries
+    await tryKubectl(['get', '--raw', path]).then(() => sleep(10));
     const samples = [...(await tryKubectl(['get', '--raw', path])).stdout.matchAll(/^((\w+).*) (\S+)$/gm)];
     return Object.fromEntries(samples.filter(([, , name]) => rules.includes(`${name}{`))
       .map(([, series, , value]) => [series, Number(value)]));

@@ -97,11 +97,14 @@ withPromtool.each(['MySQL', 'RabbitMQ', 'Valkey'])('with the recorded series of 
   const read = (state: string) =>
     ({ recorded: JSON.parse(readFileSync(`${__dirname}/recorded/${engine.toLowerCase()}-${state}.json`, 'utf8')) });
 
-  test.each<[string, number, string, Partial<State>]>([
+  const faults: [string, number, string, Partial<State>][] = [
     [OUTAGE, 2, 'alone', {}],
     [OUTAGE, 2, 'healthy', GONE],
-    ['.*MemberMissing', 5, 'healthy', { roles: ['primary', 'gone', 'replica'] }],
-  ])('%s fires after %i minutes, and healthy members fire nothing (%#)', (alert, minutes, state, change) => {
+  ];
+  // RabbitMQ's other members report a missing one, so healthy scrapes can't stand for that
+  if (engine !== 'RabbitMQ') faults.push(['.*MemberMissing', 5, 'healthy', { roles: ['primary', 'gone', 'replica'] }]);
+
+  test.each(faults)('%s fires after %i minutes, and nothing while healthy (%#)', (alert, minutes, state, change) => {
     const healthy = read('healthy');
     const timeline: Timeline = [[2, healthy], [minutes + 1, { ...read(state), ...change }], [2, healthy]];
     const series = [...seriesOf(engine, 'shop', timeline), ...seriesOf(engine, 'staging', [[30, healthy]])];

@@ -93,7 +93,7 @@ class BackupMonitor:
         if success and limit and time.time() - success['at'] > limit:
             return OVERDUE[task] % timestamp(success['at'])
         if task == 'backup' and not success and not self.is_running(task) and self.first.is_late():
-            return 'there is no backup yet: check the backup\'s pods, or start one by kubectl create job --from=cronjob/%s now' % self.config['cronJob']
+            return 'there is no backup yet: check the pods, or start one by kubectl create job --from=cronjob/%s now' % self.config['cronJob']
         return None
 
     def metrics(self) -> str:

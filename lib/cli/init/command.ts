@@ -35,8 +35,8 @@ export const command: Command = {
       image,
       library: options.library || `file:${tarball}`,
       variants: [
-        PROFILES[options.profile], ENGINES[options.engine], CACHES[options.cache],
-        options['namespace-only'] ? namespaceOnly(options.profile) : {},
+        PROFILES[options.profile], options['namespace-only'] ? namespaceOnly(options.profile) : {},
+        ENGINES[options.engine], CACHES[options.cache],
       ],
     });
     const all = options.library ? files : { ...files, [tarball]: packedLibrary() };

@@ -107,14 +107,15 @@ export const CACHES: Variants = {
 /** Classes that a cloud's clusters have, or that its documentation suggests. */
 const CLOUD_CLASSES: { readonly [profile: string]: string | undefined } = { eks: 'gp3', gke: 'standard-rwo' };
 
-/** For a team that gets its namespaces from the cluster's administrator. It follows the variant of the profile. */
+/** For a team that gets its namespaces from the cluster's administrator. It comes right after the profile. */
 export function namespaceOnly(profile: string): Variant {
   const name = CLOUD_CLASSES[profile];
   const existing = `storageClass: StorageClass.existing('${name}')`;
   const storage: [RegExp, string][] = [
     [/storageClass: StorageClass\.\w+\(\)/, `// Ask the cluster's administrator for this name.\n  ${existing}`],
-    [/autoRecover: true/, 'autoRecover: true,\n    // For the volumes of drills, with the reclaim policy Delete.\n'
-    + `    scratchStorage: { ${existing} }`],
+    [/\nfor \(/, `// For drills, with the reclaim policy Delete.\nconst scratchStorage = { ${existing} };\n\nfor (`],
+    [/ \{ \.\.\.data, engine \}/, '\n    { ...data, engine, backup: inProduction({ store, scratchStorage }) }'],
+    [/ backup: inProduction\(\{ store, schedule/, '\n    backup: inProduction({ store, scratchStorage, schedule'],
   ];
   return {
     constants: {

@@ -81,7 +81,8 @@ function familyOf(cidr: string): IpFamily {
   return cidr.includes(':') && strictCidr(cidr).includes(':') ? IpFamily.IPV6 : IpFamily.IPV4;
 }
 
-function includes(outer: string, inner: string): boolean {
+/** Whether a block contains another one. */
+export function includes(outer: string, inner: string): boolean {
   const [address, prefix] = inner.split('/');
   return Number(prefix) >= Number(outer.split('/')[1]) && blockContains(outer, address);
 }

@@ -41,9 +41,11 @@ export interface Plugin extends PluginBehaviour {
   readonly hasEntities?: boolean;
   /** Whether blocks of an IP family that the cluster lacks are harmless. Some plugins drop the whole policy. */
   readonly ignoresOtherFamily?: boolean;
+  /** Whether the `except` of one rule also narrows the other rules. */
+  readonly sharesExceptions?: boolean;
 }
 
-const VPC_CNI: Plugin = { ...PLUGINS.eks, ignoresOtherFamily: true };
+const VPC_CNI: Plugin = { ...PLUGINS.eks, ignoresOtherFamily: true, sharesExceptions: true };
 
 /** The network plugin (CNI) that enforces NetworkPolicies. */
 export class NetworkPlugin {

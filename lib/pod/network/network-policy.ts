@@ -8,6 +8,7 @@ import { apiServerOf } from './api-server';
 import { emitCiliumPolicy } from './cilium-policy';
 import { METADATA_SERVERS, lacksFamily } from './cluster-addresses';
 import { ClusterDns, nodeDnsPorts } from './cluster-dns';
+import { withExceptedBlocks } from './excepted-blocks';
 import { checkRuleFits, reportNetworkFacts } from './network-facts';
 import { NETWORK_PLUGIN, pluginOf } from './network-plugin';
 import { Peer } from './peer';
@@ -245,15 +246,17 @@ export class NetworkPolicy extends Construct {
         policyTypes: ['Ingress', 'Egress'],
         // the API server drops an empty list, so every further apply would count as a change
         ingress: ingress.length > 0 ? ingress : undefined,
-        egress: [...ClusterDns._rules(this), ...this.renderRules('egress')],
+        egress: this.renderRules('egress'),
       },
     };
   }
 
   private renderRules(direction: Direction): ReturnType<typeof renderRule>[] {
     const rules = direction === 'egress' && !this.hasEntities ? new Map([...this.anyApiServer, ...this.egress]) : this[direction];
-    return [...sorted(rules).filter(({ peer }) => peer._entity === undefined), ...meshRules(this, direction)]
+    const rendered = [...sorted(rules).filter(({ peer }) => peer._entity === undefined), ...meshRules(this, direction)]
       .map((rule) => renderRule(this, direction, rule));
+    const all = direction === 'egress' ? [...ClusterDns._rules(this), ...rendered] : rendered;
+    return pluginOf(this).sharesExceptions ? withExceptedBlocks(all, direction === 'egress' ? 'to' : 'from') : all;
   }
 
   private addNumbers(direction: 'from' | 'to', peer: Peer, ports: number[]): void {

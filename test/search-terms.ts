@@ -142,6 +142,7 @@ export const SEARCH_TERMS: { [member: string]: string[] } = {
   'VolumeExpansion.maxSize': ['storage autoscaling'],
   'ReplicatedWorkloadOptions.hibernate': ['paused', 'scaled to zero'],
   'PostgresqlEngineProps.upgradeFrom': ['major upgrade', 'pg_upgrade', 'in place'],
+  'MigrationProps.singleAttempt': ['at most once', 'retries'],
   'ReplicatedDatabaseProps.dataImport': ['major upgrade', 'migration', 'RDS'],
   'DataImport': ['blue/green'],
   'DataImport.offline': ['downtime', 'logical replication'],

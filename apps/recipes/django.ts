@@ -21,7 +21,9 @@ export function django(chart: Chart): void {
     health: Health.single('/admin/login/', { headers: { Host: 'app.example.com' } }),
     expose: Expose.ingress({ host: 'app.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
-  const migrate = new Migration(chart, 'migrate', { ...program, command: ['python', 'manage.py', 'migrate'], before: [web] });
+  const migrate = new Migration(chart, 'migrate', {
+    ...program, command: ['python', 'manage.py', 'migrate'], singleAttempt: true, before: [web],
+  });
   web.connectTo(database, { env: { DATABASE_URL: 'uri' } });
   migrate.connectTo(database, { env: { DATABASE_URL: 'uri' } });
 }

@@ -11,7 +11,8 @@ export interface RunOnceProps extends ProgramProps {
   readonly deadline?: Duration;
 
   /**
-   * How often a failed pod is retried, with exponential back-off (`backoffLimit`).
+   * How often a failed pod is retried, with exponential back-off (`backoffLimit`). With `singleAttempt` of a `Migration`, only a pod
+   * whose command hasn't started is.
    *
    * @default - 3; 6 for a `Migration`
    */

@@ -21,7 +21,7 @@ interface JobOptions {
   readonly repeat?: RepeatProps;
   /** Modifies the pods before the Job is created. */
   readonly adapt?: (pods: ProgramPodProps) => ProgramPodProps;
-  /** Completes the patched CronJob. */
+  /** Completes the patched CronJob, or the Job when it has its name. */
   readonly afterPatches?: (manifest: any) => any;
 }
 

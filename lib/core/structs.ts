@@ -453,7 +453,8 @@ export const STRUCTS = {
       'image', 'name', 'command', 'args', 'env', 'variables', 'files', 'config', 'noSecrets', 'resources', 'volumes', 'security',
       'scheduling', 'dns', 'account', 'imagePull', 'pull', 'init', 'sidecars', 'lifecycle', 'metadata', 'envFrom', 'workingDir', 'stdin',
       'tty', 'shareProcessNamespace', 'readinessGates', 'deadline', 'retries', 'keepFor', 'completions', 'parallelism', 'indexed',
-      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'before', 'after', 'ordering', 'toolsImage',
+      'failOnExitCodes', 'ignoreDisruptions', 'rerunOnUpgrade', 'runtimeDefaults', 'before', 'after', 'ordering', 'singleAttempt',
+      'toolsImage',
     ],
     required: ['image'],
     struct: {

@@ -10,8 +10,8 @@ import { patchedExemptions } from './exemptions';
  * `name` of the object has no digest. A name that a patch sets is kept.
  */
 export function emitNamedByTemplate(scope: Construct, id: string, metadata: ApiObjectMetadata & { readonly name: string },
-  props: () => Fields<k8s.KubeJobProps>): ApiObject {
-  const afterPatches = (job: any): any =>
+  props: () => Fields<k8s.KubeJobProps>, afterNaming = (job: any): any => job): ApiObject {
+  const named = (job: any): any =>
     job.metadata.name === metadata.name ? { ...job, metadata: { ...job.metadata, name: `${metadata.name}-${digest(job.spec)}` } } : job;
-  return emit(scope, id, Kube.Job, { metadata, props, exemptions: patchedExemptions, afterPatches });
+  return emit(scope, id, Kube.Job, { metadata, props, exemptions: patchedExemptions, afterPatches: (job) => afterNaming(named(job)) });
 }

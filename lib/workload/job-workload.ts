@@ -29,7 +29,7 @@ export interface JobWorkloadProps extends ProgramPodProps {
   readonly run: RunProps;
   /** The settings of the CronJob. Without them, a Job is created. */
   readonly repeat?: RepeatProps;
-  /** Completes the patched CronJob. */
+  /** Completes the patched CronJob, or the Job when it has its name. */
   readonly afterPatches?: (manifest: any) => any;
   /** Whether the pod template has to remain that of earlier releases, because the Job would run again with another. */
   readonly keepsTemplate?: boolean;
@@ -117,7 +117,7 @@ export class JobWorkload extends Construct {
     const { name, labels, repeat } = this.props;
     const metadata = { name, labels: labels.all, annotations: this.exemptions() };
     if (repeat === undefined) {
-      const job = emitNamedByTemplate(this, 'Resource', metadata, () => ({ spec: this.spec() }));
+      const job = emitNamedByTemplate(this, 'Resource', metadata, () => ({ spec: this.spec() }), this.props.afterPatches);
       if (this.props.keepsTemplate === false) {
         changeLate(job, (manifest) => Object.assign(manifest, withLiteralDollars(manifest, ['Job'])));
       }

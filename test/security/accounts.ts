@@ -49,7 +49,8 @@ export function render(chart = aChart()): any[] {
   });
   const folder = new PersistentFolder(chart, 'uploads', { size: Size.gibibytes(10) });
   new FolderBackup(chart, 'uploads-backup', { folder, backup: snapshots });
-  aMigration(chart, { before: [aWebApp(chart, {}, 'new')], after: [aWebApp(chart, {}, 'old')] }).connectTo(database);
+  const [before, after] = [[aWebApp(chart, {}, 'new')], [aWebApp(chart, {}, 'old')]];
+  aMigration(chart, { before, after, singleAttempt: true }).connectTo(database);
   const client = aWebApp(chart, {}, 'client');
   PatternDefaults.of(client).acknowledge('api-server-unknown', 'the page describes the default');
   database.endpoint.allowClient('client', 'shop');

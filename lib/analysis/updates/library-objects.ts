@@ -11,6 +11,10 @@ export const HIBERNATED = 'cdk8s-patterns/hibernated';
 export const WHEN_SCALED = 'cdk8s-patterns/when-scaled';
 /** The init container in which a `Migration` with `after` waits. */
 export const AWAIT_ROLLOUT = 'await-rollout';
+/** The init container in which a `Migration` with `singleAttempt` waits. */
+export const AWAIT_SERVERS = 'await-servers';
+/** The container that opens the gate after a `Migration` with `before`. */
+export const RECORD_MIGRATION = 'record-migration';
 
 /** Returns the sizes to which the claims of a template are expanded. */
 export function expansionOf({ metadata }: KubeObject, template: string): { size: string; maxSize?: string } | undefined {

@@ -1,0 +1,61 @@
+"""Waits until the servers of a migration can serve it, so that its only attempt isn't spent on a database that starts.
+
+The argument is a JSON file with the servers. There is no timeout: `activeDeadlineSeconds` of the Job applies.
+"""
+import json
+import signal
+import socket
+import sys
+import time
+from typing import Any, Callable, List, Optional
+
+from ..common import kube_api, reports
+from ..common.log_once import LogOnce
+
+PAUSE_SECONDS = 1
+CONNECT_SECONDS = 2
+
+
+def unfinished_apply(statefulset: dict) -> Optional[str]:
+    """A primary accepts connections before its controller has created the databases and users."""
+    annotations = statefulset['metadata'].get('annotations') or {}
+    declared, applied = annotations.get(reports.DECLARED), annotations.get(reports.PREFIX + 'applied', '')
+    if declared is None or applied.startswith(declared + '/'):
+        return None
+    return annotations.get(reports.PREFIX + 'why') or 'its controller hasn\'t finished the apply'
+
+
+def obstacle(server: dict, read: Callable[[str], dict]) -> Optional[str]:
+    """Returns why a server can't serve yet, or None."""
+    try:
+        reason = unfinished_apply(read(server['statefulSet'])) if 'statefulSet' in server else None
+        if reason is None:
+            socket.create_connection((server['host'], server['port']), CONNECT_SECONDS).close()
+        return reason
+    except OSError as error:
+        return str(error)
+
+
+def wait(servers: List[dict], read: Callable[[str], dict], pause: Callable[[float], Any] = time.sleep) -> None:
+    """Returns after a round in which all servers were ready."""
+    log = LogOnce()
+    while True:
+        for server in servers:
+            reason = obstacle(server, read)
+            if reason is not None:
+                log('waiting for %s:%d: %s' % (server['host'], server['port'], reason))
+                break
+        else:
+            return
+        pause(PAUSE_SECONDS)
+
+
+def main() -> None:
+    # the first process of a container ignores a signal without a handler
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    with open(sys.argv[1]) as file:
+        wait(json.load(file), lambda name: reports.read(kube_api.read('namespace'), name))
+
+
+if __name__ == '__main__':
+    main()

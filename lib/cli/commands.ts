@@ -12,6 +12,7 @@ export const COMMANDS: CommandEntry[] = [
   { name: 'init', summary: 'Writes a new project with an app and its database, for development and production', load: () => import('./init/command') },
   { name: 'deploy', summary: 'Checks and applies manifests, waits, and then prunes or rolls back', load: () => import('./deploy/command') },
   { name: 'status', summary: 'Shows whether an apply is done, and which prop to change if it has failed', load: () => import('./status/command') },
+  { name: 'history', summary: 'Lists the recent deploys of a namespace, and prints the way back to one', load: () => import('./history/command') },
   { name: 'from-image', summary: 'Prints the construct for an image, with its user, port, probe and volumes', load: () => import('./from-image/command') },
   { name: 'diff', summary: 'Shows what an update restarts, loses or cuts off, and what Kubernetes rejects', load: () => import('./diff/command') },
   { name: 'picture', summary: 'Draw workloads, connections and data as Mermaid or SVG', load: () => import('./topology/picture') },

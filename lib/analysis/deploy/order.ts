@@ -1,6 +1,6 @@
 import { KubeObject, typeOf } from '../objects';
-import { ClusterView, OPERATOR_CLUSTER, constructName, leadsTo } from '../status';
-import { ObjectSet, componentOf, idOf, isOfMembers, lastApplied, namespaceOf } from '../updates';
+import { ClusterView, OPERATOR_CLUSTER, Status, constructName, leadsTo } from '../status';
+import { ObjectChange, ObjectSet, componentOf, idOf, isOfMembers, lastApplied, namespaceOf } from '../updates';
 
 const CLIENTS = ['job', 'launcher', 'stateful', 'web', 'worker'];
 
@@ -24,6 +24,13 @@ export function startOrder(manifests: KubeObject[], live: ObjectSet): { servers:
   const autoscalers = added.filter((object) => isAutoscaler(object) && waiting.map(constructOf).includes(constructOf(object)));
   const clients = [...waiting, ...autoscalers];
   return { clients, servers: manifests.filter((object) => needed.includes(constructOf(object)) && !clients.includes(object)) };
+}
+
+/** Whether the objects of servers were done before a deploy that changes none of them. */
+export function areUntouched(servers: KubeObject[], changes: ObjectChange[], { constructs }: Status): boolean {
+  const [ids, names] = [new Set(servers.map(idOf)), new Set(servers.map(constructOf))];
+  return !changes.some(({ object }) => ids.has(idOf(object)))
+    && constructs.every(({ namespace, name, state }) => state === 'done' || !names.has(`${namespace}/${name}`));
 }
 
 /** Returns the previous manifests, without `replicas`, of the Deployments that leave this field to an autoscaler from now on. */

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../objects';
 import { statusesOf } from '../status';
-import { AWAIT_ROLLOUT, ObjectSet } from '../updates';
+import { AWAIT_ROLLOUT, AWAIT_SERVERS, ObjectSet } from '../updates';
 
 /** Whether the status of a container shows a run. */
 export const hasRun = ({ state, lastState }: any): boolean =>
@@ -11,6 +11,6 @@ export function hasStarted({ metadata: { uid }, status: { succeeded = 0, failed 
   const pods = live.ofType('Pod').filter(({ metadata }) => metadata.ownerReferences?.[0].uid === uid);
   return succeeded + failed > 0 || pods.map(statusesOf).some((containers) => {
     const gate = containers.find(({ name }) => name === AWAIT_ROLLOUT);
-    return gate ? gate.state?.terminated !== undefined : containers.some(hasRun);
+    return gate ? gate.state?.terminated !== undefined : containers.some((one) => one.name !== AWAIT_SERVERS && hasRun(one));
   });
 }

@@ -4,6 +4,7 @@ export * from './diagnosis';
 export * from './pods/pod-state';
 export * from './solutions';
 export * from './status';
+export * from './versions';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
 export { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';

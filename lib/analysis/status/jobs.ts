@@ -1,5 +1,5 @@
-import type { KubeObject } from '../objects';
-import { componentOf } from '../updates';
+import { KubeObject, containersOf } from '../objects';
+import { AWAIT_SERVERS, componentOf } from '../updates';
 import { ClusterView, conditionOf, timeOf } from './cluster-view';
 import { Diagnosis, waiting } from './diagnosis';
 import { diagnosePod } from './pods/diagnose-pod';
@@ -35,7 +35,9 @@ export function diagnoseJob(view: ClusterView, job: KubeObject): Diagnosis[] {
   if (hasFailed(job)) {
     return [failure(view, job, found[0])];
   }
-  const retries = job.status?.failed ? `, after ${job.status.failed} of ${job.spec.backoffLimit + 1} attempts have failed` : '';
+  const isSingle = containersOf(job.spec.template?.spec).some(({ name }) => name === AWAIT_SERVERS);
+  const failures = isSingle ? 'pods have ended before the command' : 'attempts have failed';
+  const retries = job.status?.failed ? `, after ${job.status.failed} of ${job.spec.backoffLimit + 1} ${failures}` : '';
   const running = waiting('job-running', `the Job ${job.metadata.name} is ${job.spec.suspend ? 'suspended' : 'running'}${retries}`);
   return [...found.filter(({ cause }) => cause !== 'starting'), running];
 }
@@ -66,11 +68,19 @@ function failure(view: ClusterView, job: KubeObject, ofPod: Diagnosis | undefine
     object: ofPod?.object,
     commands: ofPod?.commands,
     egress: ofPod?.egress,
-    evidence: [message, ...ofPod ? [ofPod.message, ...ofPod.evidence ?? []] : []],
+    evidence: [...explanationOf(reason, message, ofPod), ...ofPod ? [ofPod.message, ...ofPod.evidence ?? []] : []],
     solutions: [
       // more time doesn't help a Job that hangs for a known reason
       ...reason === 'DeadlineExceeded' && known.length === 0 ? [setProp({ workload: job }, 'deadline', longer, more)] : known,
       ...job.metadata.ownerReferences ? [] : [{ advice: again }],
     ],
   };
+}
+
+/** The message of a `podFailurePolicy` names its rule by an index, and repeats the exit code of the pod. */
+function explanationOf(reason: string, message: string, ofPod: Diagnosis | undefined): string[] {
+  if (reason === 'PodFailurePolicy' && /condition PodReadyToStartContainers/.test(message)) {
+    return ['the node of its pod was lost, so the command may have run: check the data before you run it again'];
+  }
+  return reason === 'PodFailurePolicy' && ofPod?.cause === 'crash' ? [] : [message];
 }

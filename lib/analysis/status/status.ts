@@ -10,6 +10,7 @@ import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
 import { rewritten, terminatingClaims } from './remarks';
 import { unpruned } from './unpruned';
+import { runningVersion } from './versions';
 
 const ORDER: State[] = ['failed', 'waiting', 'done'];
 const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
@@ -23,6 +24,8 @@ export interface ConstructStatus {
   /** The component of a construct, such as `web` or `database`, or the kind of another object. */
   readonly kind: string;
   readonly state: State;
+  /** The tag of an app's image. During a rollout, it is `OLD → NEW`. */
+  readonly version?: string;
   readonly pods?: { readonly ready: number; readonly wanted: number };
   readonly primary?: string;
   /** The times of the last successes, in ISO 8601. */
@@ -109,6 +112,7 @@ function statusOfConstruct(view: ClusterView, objects: KubeObject[]): ConstructS
     name: constructName(named),
     kind: componentOf(named) ?? named.kind,
     state: stateOf(found),
+    version: live && runningVersion(view, live),
     ...live && !live.kind.endsWith('Job') && podsOf(view, live),
     ...backupsOf(view, named),
     // the first one is the summary, and the controller knows of a restore only that a member has no data

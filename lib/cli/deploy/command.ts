@@ -3,6 +3,7 @@ import { Command, ExitCode, InputError, Invocation } from '../command';
 import { SOURCES_HELP } from '../input/read';
 import { KUBECTL_OPTIONS } from '../kubectl';
 import { secondsOf, untilInterrupted } from '../session';
+import { Narrator } from '../status/narrator';
 import { Preparation } from './preparation';
 import { Conflict, LOCK_SECONDS } from './record-store';
 import { Rollout } from './rollout';
@@ -17,6 +18,7 @@ export const command: Command = {
   details: `${SOURCES_HELP} The default is dist.\nIt never deletes data, and rolls back unless the new version may have changed data.`,
   options: {
     'dry-run': { description: 'Shows the plan, lets the API server check it, and changes nothing' },
+    'verbose': { short: 'v', description: 'Lists the changed fields of each object in the plan' },
     'yes': { short: 'y', description: 'Deletes without a confirmation, as it does without a terminal' },
     'allow': { value: 'RULE[:KIND/NAME]', multiple: true, description: 'Accepts the errors of a rule of diff, for all objects or for one' },
     'timeout': { value: 'TIME', default: '1h', description: 'The longest wait for each of the lock, the rollout and the rollback' },
@@ -40,22 +42,27 @@ export const command: Command = {
       throw new InputError('--force-conflicts has no effect without --server-side: leave it out');
     }
     const site = await Site.open(invocation);
-    return untilInterrupted(invocation, (stop) => deploy(site, invocation, stop));
+    return Narrator.during(invocation, (narrator) => {
+      const { print, warn, redraw, confirm } = narrator;
+      const narrated = { ...invocation, print, warn, redraw, confirm };
+      return untilInterrupted(narrated, (stop) => deploy(site, narrated, narrator, stop));
+    });
   },
 };
 
-async function deploy(site: Site, invocation: Invocation, stop: AbortController): Promise<ExitCode> {
+async function deploy(site: Site, invocation: Invocation, narrator: Narrator, stop: AbortController): Promise<ExitCode> {
   const { signal } = stop;
   let renewal: NodeJS.Timeout | undefined;
   try {
-    const approved = await new Preparation(site, invocation, signal).run();
+    const approved = await new Preparation(site, invocation, narrator, signal).run();
     if (typeof approved === 'number') {
       return approved;
     }
     renewal = setInterval(() => site.store.save().catch((error) => error instanceof Conflict && stop.abort(error)), RENEW_MS);
-    return await new Rollout(site, approved, invocation, signal).run();
+    return await new Rollout(site, approved, invocation, narrator, signal).run();
   } catch (error) {
     if (renewal !== undefined) {
+      site.store.conclude(signal.aborted ? 'stopped' : 'failed');
       invocation.warn('the objects that were applied remain: deploy again to finish');
     }
     throw signal.aborted ? new InputError(signal.reason.message) : error;

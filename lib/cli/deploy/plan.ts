@@ -1,7 +1,9 @@
-import { Inventory, Leftovers, isDisposable, isWorkload, leftoversOf, releasedReplicas } from '../../analysis/deploy';
+import {
+  Inventory, Leftovers, isDisposable, isOwnField, isWorkload, leftoversOf, releasedReplicas, replacedMigrations, summaryOf,
+} from '../../analysis/deploy';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
 import {
-  Finding, UpdateReport, acknowledge, analyzeUpdate, finding, idOf, isVersioned, kubectl, listed, recallConflict, remnantsOf,
+  Finding, UpdateReport, acknowledge, analyzeUpdate, finding, idOf, isVersioned, kubectl, recallConflict, remnantsOf,
 } from '../../analysis/updates';
 import type { Invocation } from '../command';
 import { isContext } from '../diff/live-objects';
@@ -13,6 +15,10 @@ import { Strays, straysOf } from './strays';
 const TRANSIENT = ['ControllerRevision', 'Event', 'Job', 'Pod', 'ReplicaSet'];
 /** Their warnings are about tools that prune before the rollout, or without showing it. */
 const OF_PRUNING = ['key-removed', 'pods-stopped', 'recreated', 'service-removed'];
+/** It follows the image, on all objects of an app. */
+const VERSION_LABEL = 'metadata.labels.app.kubernetes.io/version';
+/** The end of the message of a restart. */
+const CHANGED_FIELDS = / \(changed: .*\)$/;
 
 /** What a deploy changes and deletes, and the findings of `diff` for that. */
 export interface Plan extends UpdateReport, Leftovers {
@@ -53,14 +59,29 @@ function remnants({ manifests, live }: Inventory): Finding[] {
   });
 }
 
+/** Whether the first lines of the plan say the same as a finding. */
+function isSummarised({ rule, severity, message, object }: Finding): boolean {
+  return severity === 'note' && (CHANGED_FIELDS.test(message) || (rule === 'job-runs' && object.kind === 'Job' && /\bis new\b/.test(message)));
+}
+
 /** Formats a plan. `flags` select the cluster in the commands that it suggests. */
-export function planText({ objects, findings, prune, keep }: Plan, manifests: KubeObject[], flags: string[], listsAll: boolean): string {
+export function planText(plan: Plan, inventory: Inventory, flags: string[], options: Invocation['options']): string {
+  const [{ prune, keep }, { manifests, live }] = [plan, inventory];
+  const objects = plan.objects.filter(({ fields }) => fields.join() !== VERSION_LABEL);
+  const fieldsOf = (all: string[]): string => {
+    const fields = options.verbose ? all.filter((field) => !isOwnField(field)) : [];
+    return fields.length > 0 ? `: ${fields.join(', ')}` : '';
+  };
+  const findings = plan.findings.filter((found) => options.verbose || !isSummarised(found))
+    .map((found) => ({ ...found, message: found.message.replace(CHANGED_FIELDS, '') }));
   const forCluster = (line: string): string => line.replace(/(?<=^|\$\()kubectl/g, () => commandLine('kubectl', ...flags));
   const added = objects.filter(({ action }) => action === 'added');
-  const shown = added.length < manifests.length || listsAll ? objects : [];
+  const shown = added.length < manifests.length || options['dry-run'] ? objects : [];
   const lines = [
+    ...summaryOf(plan, manifests, prune, live),
+    ...replacedMigrations(inventory).jobs.map((job) => `the unfinished ${displayName(job)} gets no further attempt`),
     `Plan: ${added.length} to add, ${objects.length - added.length} to change, ${prune.length} to delete`,
-    ...shown.map(({ action, object, fields }) => action === 'added' ? `  + ${displayName(object)}` : `  ~ ${displayName(object)}: ${listed(fields)}`),
+    ...shown.map(({ action, object, fields }) => action === 'added' ? `  + ${displayName(object)}` : `  ~ ${displayName(object)}${fieldsOf(fields)}`),
     ...prune.map((object) => `  - ${displayName(object)}`),
     ...[...keep].filter(([, reason]) => reason).map(([object, reason]) =>
       `  ! ${displayName(object)} has left the manifests, and remains because ${reason}. To delete it: ${forCluster(kubectl('delete', object))}`),

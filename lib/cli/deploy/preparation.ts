@@ -1,14 +1,17 @@
-import { ChartRecord, Owners, hasMark, recordAfter, recordBefore, reportedIn, withoutTaken } from '../../analysis/deploy';
+import { ChartRecord, Owners, hasMark, recordAfter, recordBefore, replacedMigrations, reportedIn, withoutTaken } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { resourceOf } from '../input/cluster';
 import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
+import type { Narrator } from '../status/narrator';
 import { reportOf } from '../status/text';
 import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
 import { Plan, planOf, planText } from './plan';
+import { deployOf } from './provenance';
 import { Conflict, LOCK_SECONDS } from './record-store';
+import { secretNotice } from './secret-notice';
 import type { Site, Survey } from './site';
 
 const POLL_SECONDS = 2;
@@ -24,7 +27,9 @@ export class Preparation {
   /** The text of the last plan, and whether the user has confirmed it. */
   private shown = { text: '', isConfirmed: false };
 
-  constructor(private readonly site: Site, private readonly invocation: Invocation, private readonly signal: AbortSignal) {}
+  constructor(
+    private readonly site: Site, private readonly invocation: Invocation, private readonly narrator: Narrator, private readonly signal: AbortSignal,
+  ) {}
 
   /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
   public async run(): Promise<Approved | ExitCode> {
@@ -34,7 +39,7 @@ export class Preparation {
     checkOwners(this.site, before, plan, this.invocation.options['take-over']);
     this.show({ plan, before });
     try {
-      return this.earlyResult({ plan, before }) ?? await this.checkAndLock({ plan, before });
+      return await this.earlyResult({ plan, before }) ?? await this.checkAndLock({ plan, before });
     } catch (error) {
       if (!(error instanceof Conflict)) {
         throw error;
@@ -46,7 +51,7 @@ export class Preparation {
 
   private show({ plan, before }: Approved): void {
     const { options, print, warn } = this.invocation;
-    const text = planText(plan, before.manifests, this.site.kubectl.flags, options['dry-run']);
+    const text = planText(plan, before, this.site.kubectl.flags, options);
     if (text !== this.shown.text) {
       this.shown = { text, isConfirmed: false };
       warningsOf(this.site, before, plan, options).forEach((line) => warn(line));
@@ -65,12 +70,14 @@ export class Preparation {
       if (Date.now() > end) {
         throw new InputError(`the other deploy is still running after --timeout ${options.timeout}: try again when it has ended`);
       }
+      this.narrator.awaited = `the lock of another deploy (${holder})`;
       await new Waiting(0, this.signal).sleep(POLL_SECONDS);
       holder = await this.site.readRecords();
     }
+    this.narrator.awaited = 'the API server';
   }
 
-  private earlyResult({ plan, before }: Approved): ExitCode | undefined {
+  private async earlyResult({ plan, before }: Approved): Promise<ExitCode | undefined> {
     const { manifests, own, live, status, snapshot } = before;
     const rules = new Set(failures(plan.findings, 'error').map(({ rule }) => `--allow ${rule}`));
     if (rules.size > 0) {
@@ -83,11 +90,12 @@ export class Preparation {
     const isRecorded = (): boolean => this.site.charts.every((chart, i) =>
       chart.objects.flatMap((object) => live.get(idOf(object)) ?? []).every((object) => hasMark(object, chart))
       && differences(essenceOf(own[i]), essenceOf(recordAfter(chart, own[i], live, left))).length === 0);
-    const isRunning = status.state === 'done' && !manifests.some((object) => live.get(idOf(object))?.metadata.deletionTimestamp);
+    const isRunning = status.state === 'done' && replacedMigrations(before).jobs.length === 0
+      && !manifests.some((object) => live.get(idOf(object))?.metadata.deletionTimestamp);
     if (plan.objects.length + plan.prune.length + plan.strays.unreported.length > 0 || !isRunning || takesOver || !isRecorded()) {
       return undefined;
     }
-    this.invocation.print([...reportOf(status, snapshot.now), 'Up to date.'].join('\n'));
+    this.invocation.print([...reportOf(status, snapshot.now), ...await secretNotice(this.site, live), 'Up to date.'].join('\n'));
     return ExitCode.OK;
   }
 
@@ -96,7 +104,10 @@ export class Preparation {
     const { manifests, own, live } = before;
     const namespaces = await this.missingNamespaces(before);
     namespaces.forEach(({ metadata }) => print(`The namespace ${metadata.name} will be created.`));
-    let predicted = await this.dryRun({ plan, before }, namespaces, 'nothing was changed');
+    const [deploy, checked] = await Promise.all([
+      options['dry-run'] ? undefined : deployOf(this.site, this.invocation), this.dryRun({ plan, before }, namespaces, 'nothing was changed'),
+    ]);
+    let predicted = checked;
     if (options['dry-run']) {
       print('The dry run has passed. Nothing was changed.');
       return ExitCode.OK;
@@ -111,6 +122,7 @@ export class Preparation {
     }
     const taken = manifests.filter((object) => options['take-over'] || !live.get(idOf(object)));
     this.site.takeOver(taken);
+    store.deploy = { ...deploy!, id: store.deploy?.id ?? deploy!.id };
     await store.save([
       ...store.records.filter((record) => !own.includes(record)).map((record) => withoutTaken(record, new ObjectSet(taken))),
       ...charts.map((chart, i) => recordBefore(chart, own[i], live, predicted)),

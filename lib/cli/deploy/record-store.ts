@@ -4,6 +4,7 @@ import { gunzipSync, gzipSync } from 'zlib';
 import { ChartRecord, repositoryOf } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { InputError } from '../command';
+import { Deploy, NumberedDeploy, Result, decodedHistory, encodedHistory, withDeploy } from './history';
 import type { ClusterWriter } from './writer';
 
 const NAME = 'cdk8s-patterns-deploy';
@@ -18,9 +19,11 @@ const NO_MANIFESTS = 'a later version of cdk8s-patterns has deployed this chart'
 /** Another run has written a record since it was read. */
 export class Conflict extends InputError {}
 
-/** The Secret of each namespace that has the records of its charts. It is also the lock. */
+/** The Secret of each namespace that has the records of its charts, and its history. It is also the lock. */
 export class RecordStore {
   public records: ChartRecord[] = [];
+  /** The entry of this run, which each write puts into the history. */
+  public deploy?: Deploy;
   private readonly identity = `${hostname()}, process ${process.pid}, run ${randomBytes(3).toString('hex')}`;
   private secrets = new Map<string, KubeObject>();
   private queue: Promise<unknown> = Promise.resolve();
@@ -52,6 +55,16 @@ export class RecordStore {
     return this.now() - this.seen.at < LOCK_SECONDS * 1000 ? holderOf(locked[0]) : undefined;
   }
 
+  /** Returns the deploys of a namespace that was read, the oldest first. */
+  public historyOf(namespace: string): NumberedDeploy[] {
+    return decodedHistory(this.secrets.get(namespace)?.data?.history);
+  }
+
+  /** Notes the result of this run, for the next write. */
+  public conclude(result: Result): void {
+    this.deploy &&= { ...this.deploy, result };
+  }
+
   /** Writes the records, and thereby takes or renews the lock. Throws a `Conflict` if another run has it. */
   public save(records = this.records): Promise<void> {
     this.records = records;
@@ -77,7 +90,9 @@ export class RecordStore {
   private async write(namespace: string, isLocked: boolean): Promise<void> {
     const resourceVersion = this.secrets.get(namespace)?.metadata.resourceVersion;
     const annotations = isLocked ? { [HOLDER]: this.identity, [RENEWED]: new Date(this.now()).toISOString() } : {};
-    const data = { charts: encoded(this.records.filter((record) => record.namespace === namespace && record.entries.length > 0)) };
+    const charts = encoded(this.records.filter((record) => record.namespace === namespace && record.entries.length > 0));
+    const history = this.deploy ? withDeploy(this.historyOf(namespace), this.deploy) : this.historyOf(namespace);
+    const data = { charts, history: encodedHistory(history) };
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: NAME, namespace, resourceVersion, annotations }, type: TYPE, data };
     try {
       const [written] = await this.writer.send([resourceVersion ? 'replace' : 'create', '--validate=false'], [secret]);

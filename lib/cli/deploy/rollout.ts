@@ -1,20 +1,25 @@
 import {
-  OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isSameChart, leftoversOf, recordAfter,
-  recordApplied, recordReported, reportedIn, restricts, rollbackOf, startOrder, superseded, unwellIn, withExpiredJobs,
+  OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isPodOf, isSameChart, leftoversOf, recordAfter,
+  recordApplied, recordReported, reportedIn, restricts, rollbackOf, superseded, unwellIn, withExpiredJobs,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
-import { State, constructName, unappliedField } from '../../analysis/status';
+import { Snapshot, State, unappliedField } from '../../analysis/status';
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
 import { ExitCode, InputError, Invocation } from '../command';
 import { forTerminal } from '../escape';
 import { Waiting } from '../waiting';
 import { secondsOf } from '../session';
+import type { Narrator } from '../status/narrator';
 import type { Reading } from '../status/reader';
 import { logsOfFailure, reportOf } from '../status/text';
 import { POLL_MS, failedIn, waitForResult } from '../status/wait';
 import { mark } from './marking';
+import { MigrationLog } from './migration-log';
+import { OrderedApply } from './ordered-apply';
 import { patiently } from './patience';
 import type { Approved } from './preparation';
+import { Replacement } from './replacement';
+import { secretNotice } from './secret-notice';
 import type { Site, Survey } from './site';
 
 const WAY_ON = 'The objects remain as after kubectl apply. Correct the failure, and deploy again.';
@@ -32,51 +37,54 @@ export class Rollout {
   /** Those of the failed pods, which a rollback deletes. */
   private logs: string[] = [];
   private probes?: ProbeWatch;
+  private readonly order: OrderedApply;
+  private readonly log?: MigrationLog;
 
   constructor(
-    private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation, private readonly signal: AbortSignal,
-  ) {}
+    private readonly site: Site, private readonly approved: Approved, private readonly invocation: Invocation,
+    private readonly narrator: Narrator, private readonly signal: AbortSignal,
+  ) {
+    this.log = invocation.options['no-logs'] ? undefined : new MigrationLog(site.kubectl, narrator, approved.before.live);
+    this.order = new OrderedApply(approved, {
+      apply: (objects) => this.apply(objects, approved.before.live),
+      wait: async (objects, isEnough) => {
+        const reading = await this.wait(objects, approved.before, isEnough && this.probes, isEnough);
+        return reading.status.state === 'done' ? 'done' : this.report(reading);
+      },
+      warn: invocation.warn,
+    });
+  }
 
   /** Succeeds only if the new manifests are running. */
   public async run(): Promise<ExitCode> {
-    const { options, print } = this.invocation;
+    const [{ options, print }, { store }] = [this.invocation, this.site];
     const state = await this.rollOut();
     if (state === 'done') {
-      await this.settle(this.site.charts, this.approved.plan.prune, this.approved.plan.strays.unreported);
-      print('Deployed.');
+      const live = await this.settle(this.site.charts, this.approved.plan.prune, this.approved.plan.strays.unreported);
+      store.conclude('deployed');
+      print([...await secretNotice(this.site, live), 'Deployed.'].join('\n'));
       return ExitCode.OK;
     }
+    store.conclude(state === 'failed' ? 'failed' : 'timed out');
     print(state === 'failed' ? await this.rollBack()
       : `Still waiting after --timeout ${options.timeout}. The rollout continues, and isn't rolled back: deploy again to wait for it.`);
     return ExitCode.FAILED;
   }
 
   private async rollOut(): Promise<State> {
-    const { plan, before } = this.approved;
+    const [{ plan, before }, { options }] = [this.approved, this.invocation];
     const { manifests, live } = before;
-    const { servers, clients } = startOrder(manifests, live);
     this.startClock();
+    if (!await new Replacement(this.site, this.narrator, this.log, this.signal).run(before, this.deadline)) {
+      return 'waiting';
+    }
     // a mark would outdate the `resourceVersion` of an exported manifest
     const exported = new ObjectSet(manifests.filter(({ metadata }) => metadata.resourceVersion));
     await this.mark(this.site.charts, new ObjectSet(live.all.filter((object) => !exported.get(idOf(object)))));
     await this.delete(plan.prune.filter(isAutoscaler), live);
-    if (!await this.apply(manifests.filter((object) => !clients.includes(object)), live)) {
-      return 'failed';
-    }
-    if (clients.length > 0) {
-      const [first, second] = [servers, clients].map((objects) => listed([...new Set(objects.map(constructName))]));
-      this.invocation.warn(`${second} will start after ${first}`);
-      const reading = await this.wait(servers, before);
-      if (reading.status.state !== 'done') {
-        return this.report(reading);
-      }
-      if (!await this.apply(clients, live)) {
-        return 'failed';
-      }
-    }
-    const { options } = this.invocation;
     this.probes = options['probe-timeout'] && new ProbeWatch(live, secondsOf(options, 'probe-timeout'));
-    return this.report(await this.wait(manifests, before, this.probes));
+    const state = await this.order.run();
+    return state === 'done' ? this.report(await this.wait(manifests, before, this.probes)) : state;
   }
 
   /** Returns the last lines of the output. */
@@ -86,7 +94,8 @@ export class Rollout {
       return 'Failed, and not rolled back because of --no-rollback.';
     }
     this.startClock();
-    const { obstacles, previous, restored, unstarted, started, survey } = await this.decide();
+    const { obstacles, previous, restored: changed, unstarted, started, survey } = await this.decide();
+    const restored = changed.filter((object) => !this.order.unapplied.some((one) => idOf(one) === idOf(object)));
     if (obstacles.length > 0) {
       const reasons = obstacles.map((obstacle) => `  ${forTerminal(obstacle)}`);
       const ways = previous.workloads.length > 0 ? [WAY_ON, WAY_BACK] : [WAY_ON];
@@ -109,6 +118,7 @@ export class Rollout {
       return 'Failed, and the rollback hasn\'t succeeded either.';
     }
     await this.settle(charts, added.all);
+    this.site.store.conclude('rolled back');
     const ran = started.filter((job) => componentOf(job) !== 'credentials').map(displayName);
     return `Failed, and rolled back.${ran.length > 0 ? ` The changes of ${listed(ran)} to schemas and data remain.` : ''}`;
   }
@@ -120,6 +130,7 @@ export class Rollout {
       const survey = await this.patiently(() => this.site.survey(this.site.manifests, this.rewritten));
       const status = this.probes?.judge(survey.status, survey.snapshot.now) ?? survey.status;
       failedIn(status).forEach((name) => this.failed.add(name));
+      await this.showLogs(survey.snapshot);
       const applied = new ObjectSet([...this.applied.values()]);
       const rollback = rollbackOf({ ...survey, before, applied, constructs: status.constructs, failed: this.failed });
       const unwell = unwellIn(before.snapshot, rollback.previous.all);
@@ -132,6 +143,7 @@ export class Rollout {
       if (Date.now() > this.deadline) {
         return { ...rollback, survey, obstacles: [`${running} is still running`] };
       }
+      this.narrator.awaited = `the end of ${running}`;
       if (isFirst) {
         this.invocation.warn(`the rollback waits for the end of ${running}`);
       }
@@ -139,8 +151,8 @@ export class Rollout {
     }
   }
 
-  /** Records charts as running, and then prunes, but only `shown`: what the plan has shown, or this run has added. */
-  private async settle(charts: SourceChart[], shown: KubeObject[], reported: KubeObject[] = []): Promise<void> {
+  /** Records charts as running, and then prunes, but only `shown`: what the plan has shown, or this run has added. Returns the cluster. */
+  private async settle(charts: SourceChart[], shown: KubeObject[], reported: KubeObject[] = []): Promise<ObjectSet> {
     const { store } = this.site;
     const survey = await this.patiently(() => this.site.survey(objectsOf(charts)));
     const { prune, keep } = leftoversOf(survey, true);
@@ -156,6 +168,7 @@ export class Rollout {
     record(prune.filter((object) => !ids.has(idOf(object))));
     [...keep].filter(([object, reason]) => reason && ids.has(idOf(object)))
       .forEach(([object, reason]) => this.invocation.warn(`${displayName(object)} remains because ${reason}`));
+    return survey.live;
   }
 
   /** Returns whether all objects were accepted. kubectl continues after one that is rejected. */
@@ -196,23 +209,26 @@ export class Rollout {
   private async delete(objects: KubeObject[], live: ObjectSet): Promise<void> {
     this.signal.throwIfAborted();
     if (objects.length > 0) {
+      this.narrator.awaited = `the deletion of ${listed(objects.map(displayName))}`;
       await this.patiently(() => this.site.store.save());
       await this.patiently(() => this.site.writer.delete(objects, live, this.signal));
       objects.forEach((object) => this.invocation.warn(`deleted ${displayName(object)}`));
     }
   }
 
-  /** `before`: the cluster just before the apply of the objects. */
-  private async wait(objects: KubeObject[], before: Survey, probes?: ProbeWatch): Promise<Reading> {
+  /** `before`: the cluster just before the apply of the objects. `isEnough` ends the wait before all of them are done. */
+  private async wait(objects: KubeObject[], before: Survey, probes?: ProbeWatch, isEnough?: (snapshot: Snapshot) => boolean): Promise<Reading> {
     const reader = await this.patiently(() => this.site.readerOf(objects, this.rewritten));
     const oldFailures = new OldFailures(before);
     const applied = objects.flatMap((object) => this.applied.get(idOf(object)) ?? []);
     const read = async (since?: number): Promise<Reading> => {
       const { snapshot, status } = await this.patiently(() => reader.read(since));
       const judged = oldFailures.judge(probes?.judge(status, snapshot.now) ?? status, snapshot);
-      return { snapshot, status: withExpiredJobs(judged, snapshot, applied) };
+      const result = withExpiredJobs(judged, snapshot, applied);
+      await this.showLogs(snapshot);
+      return { snapshot, status: isEnough && result.state !== 'failed' ? { ...result, state: isEnough(snapshot) ? 'done' : 'waiting' } : result };
     };
-    const reading = await waitForResult({ read }, (this.deadline - Date.now()) / 1000, this.invocation, POLL_MS, this.signal);
+    const reading = await waitForResult({ read }, (this.deadline - Date.now()) / 1000, this.narrator, POLL_MS, this.signal);
     const changed = listed(superseded(applied, before.live, new ObjectSet(reading.snapshot.live)).map(displayName));
     if (reading.status.state === 'done' && changed !== '') {
       throw new InputError(`${changed} has got another version since the apply: check who has changed it`);
@@ -220,14 +236,20 @@ export class Rollout {
     return reading;
   }
 
+  private async showLogs({ live }: Snapshot): Promise<void> {
+    const jobs = [...this.applied.values()].filter(({ kind }) => kind === 'Job');
+    await this.log?.show(live.filter((pod) => pod.kind === 'Pod' && jobs.some((job) => isPodOf(job, pod))));
+  }
+
   private patiently<T>(call: () => Promise<T>): Promise<T> {
     return patiently(call, this.signal);
   }
 
   private report({ status, snapshot }: Reading): State {
-    this.invocation.print(reportOf(status, snapshot.now).join('\n'));
+    this.invocation.print(reportOf(this.narrator.unshown(status), snapshot.now, true).join('\n'));
+    this.narrator.rememberDetails(status.constructs.flatMap(({ diagnoses }) => diagnoses));
     failedIn(status).forEach((name) => this.failed.add(name));
-    this.logs = logsOfFailure(status, snapshot);
+    this.logs = logsOfFailure(status, snapshot, (line) => this.narrator.hasShown(line));
     return status.state;
   }
 

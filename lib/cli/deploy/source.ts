@@ -9,7 +9,8 @@ import { ClusterReader, resourceOf } from '../input/cluster';
 import { readManifests } from '../input/read';
 import { locationOf, within } from './locations';
 
-const PIPE = /^-$|^\/(dev|proc\/self)\/(fd\/|stdin$)/;
+/** The sources that can be read only once. */
+export const PIPE = /^-$|^\/(dev|proc\/self)\/(fd\/|stdin$)/;
 
 /** An object as a file has it. */
 export interface Definition {

@@ -72,6 +72,11 @@ export class ClusterWriter {
     await this.call(['label', '--overwrite', '--field-manager=cdk8s-patterns-deploy', ...changes], objects.map(withoutContent), { harmless: /\(NotFound\)/ });
   }
 
+  /** Changes fields of an object, if it still exists. */
+  public async patch(object: KubeObject, fields: object): Promise<void> {
+    await this.call(['patch', '--type=merge', `--patch=${JSON.stringify(fields)}`], [withoutContent(object)], { harmless: /\(NotFound\)/ });
+  }
+
   /** Runs a command of kubectl for the objects, and returns the objects that it prints. */
   public async send(args: string[], objects: KubeObject[], options?: CallOptions): Promise<KubeObject[]> {
     const result = JSON.parse(await this.call([...args, '--output=json', '--show-managed-fields'], objects, options) || '{"items":[]}');

@@ -33,7 +33,7 @@ export const command: Command = {
       throw new InputError(`the namespace ${scope.namespaces[0]} has no workloads: give the manifests, such as dist, or another --namespace`);
     }
     print(options.format === 'json'
-      ? JSON.stringify({ state, constructs, notChecked }, undefined, 2)
+      ? JSON.stringify({ state, constructs: constructs.map(({ version: _, ...rest }) => rest), notChecked }, undefined, 2)
       : [...reportOf(status, snapshot.now), summaryOf(status)].join('\n'));
     const forbidden = new Set(snapshot.unread.filter((type) => type !== 'Secret'));
     if (forbidden.size > 0) {

@@ -2,14 +2,15 @@ import { ConstructStatus, Diagnosis, Snapshot, Solution, Status, grouped, linesO
 import { forTerminal } from '../escape';
 import { textTable } from '../topology/table';
 
-const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];
+const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'VERSION', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];
 const UNITS: [name: string, seconds: number][] = [['d', 86400], ['h', 3600], ['m', 60]];
 /** The objects of a kind that are named. */
 const MAX_NAMES = 3;
 
-/** Returns a table with a line for each construct, and then the evidence and the solutions. */
-export function reportOf({ constructs, notChecked }: Status, now: number): string[] {
-  const tables = [...grouped(constructs, ({ namespace }) => namespace)].map(([namespace, own]) => tableOf(namespace, own, now));
+/** Returns a table with a line for each construct, and then the evidence and the solutions. With `isBrief`, the table doesn't repeat them. */
+export function reportOf({ constructs, notChecked }: Status, now: number, isBrief = false): string[] {
+  const rows = constructs.map((one) => isBrief && one.diagnoses.length > 0 && hasDetails(one.diagnoses[0]) ? { ...one, diagnoses: [] } : one);
+  const tables = [...grouped(rows, ({ namespace }) => namespace)].map(([namespace, own]) => tableOf(namespace, own, now));
   const details = constructs.flatMap((construct) => construct.diagnoses.filter(hasDetails).map((diagnosis) => detailsOf(construct, diagnosis)));
   const unchecked = notChecked.length > 0 ? [[forTerminal(`not checked: ${listOf(notChecked)}`)]] : [];
   return [...tables, ...details, ...unchecked].flatMap((block) => [...block, '']);
@@ -20,15 +21,27 @@ export function summaryOf({ constructs }: Status): string {
   return ['done', 'waiting', 'failed'].map((state) => `${constructs.filter((construct) => construct.state === state).length} ${state}`).join(', ');
 }
 
-/** Returns the lines for a log, by a key that stays the same while there is nothing new to tell. */
-export function newsOf({ constructs }: Status): [key: string, lines: string[]][] {
-  return constructs.flatMap((construct): [string, string[]][] => {
-    const { namespace, name, state, diagnoses } = construct;
-    const line = [`${namespace}/${name}`, state, diagnoses[0]?.message].filter(Boolean).join(': ');
-    const details = diagnoses.filter(hasDetails).map(inProgress).map((diagnosis): [string, string[]] =>
-      [JSON.stringify([namespace, name, diagnosis.message, diagnosis.solutions]), detailsOf(construct, diagnosis)]);
-    return diagnoses.length > 0 && hasDetails(diagnoses[0]) ? details : [[line, [line]], ...details];
+/** Lines for a log, with a key that stays the same while there is nothing new to tell. */
+export interface News {
+  readonly key: string;
+  readonly lines: string[];
+  readonly diagnosis?: Diagnosis;
+}
+
+/** Returns what there is to tell of a construct during a wait. The details of a failure are left to the report. */
+export function newsOf(construct: ConstructStatus, unshown: (diagnosis: Diagnosis) => Diagnosis): News[] {
+  const { namespace, name, kind, state, diagnoses } = construct;
+  if (state === 'failed') {
+    return [];
+  }
+  const line = [`${namespace}/${name}`, state, diagnoses[0]?.message].filter(Boolean).join(': ');
+  // an app that crashes fails within a minute, but a Job may be retried for ten
+  const early = diagnoses.filter((one) => hasDetails(one) && (one.cause !== 'crash' || kind.toLowerCase() === 'job'));
+  const details = early.map(inProgress).map((diagnosis): News => {
+    const key = JSON.stringify([namespace, name, diagnosis.message, diagnosis.solutions]);
+    return { key, diagnosis, lines: detailsOf(construct, unshown(diagnosis)) };
   });
+  return early.includes(diagnoses[0]) ? details : [{ key: line, lines: [line] }, ...details];
 }
 
 /** The egress of a pod that still has time would read like advice. */
@@ -39,8 +52,10 @@ function hasDetails({ evidence = [], solutions = [], commands = [] }: Diagnosis)
 }
 
 function tableOf(namespace: string, constructs: ConstructStatus[], now: number): string[] {
-  const rows = constructs.map(({ name, kind, state, pods, primary = '', lastBackup, lastDrill, diagnoses }) =>
-    [name, kind, state, pods ? `${pods.ready}/${pods.wanted}` : '', primary, ageOf(lastBackup, now), ageOf(lastDrill, now), diagnoses[0]?.message ?? '']);
+  const rows = constructs.map(({ name, kind, version = '', state, pods, primary = '', lastBackup, lastDrill, diagnoses }) => [
+    name, kind, state, pods ? `${pods.ready}/${pods.wanted}` : '', version, primary, ageOf(lastBackup, now), ageOf(lastDrill, now),
+    diagnoses[0]?.message ?? '',
+  ]);
   const isUsed = HEADINGS.map((_, column) => rows.some((row) => row[column] !== ''));
   const cells = [HEADINGS, ...rows].map((row) => row.filter((_, column) => isUsed[column]));
   return textTable({ title: `Namespace ${forTerminal(namespace)}`, rows: cells }).split('\n');
@@ -76,10 +91,14 @@ function listOf(objects: string[]): string {
     .flatMap(([kind, ofKind]) => ofKind.length > MAX_NAMES ? `${ofKind.length} of the kind ${kind}` : ofKind).join(', ');
 }
 
-/** Returns the logs that were read of the pods that a failure names, without credentials. */
-export function logsOfFailure({ constructs }: Status, { logs }: Snapshot): string[] {
+/** Returns the logs that were read of the pods that a failure names, without credentials and the lines that were shown. */
+export function logsOfFailure({ constructs }: Status, { logs }: Snapshot, isShown: (line: string) => boolean): string[] {
   const named = constructs.flatMap(({ diagnoses }) => diagnoses).filter(({ state }) => state === 'failed').map(({ object }) => object);
   const byText = new Map(Object.entries(logs).filter(([key, log]) => log && named.includes(`Pod ${key.split('/')[1]}`))
     .map(([key, log]) => [log, key]));
-  return [...byText].flatMap(([log, key]) => [`the end of the log ${key}:`, ...linesOf(log).map((line) => `  ${line}`)]);
+  return [...byText].flatMap(([log, key]) => {
+    const lines = linesOf(log);
+    const rest = lines.filter((line) => !isShown(line)).map((line) => `  ${line}`);
+    return rest.length === 0 ? [] : [`the end of the log ${key}${rest.length < lines.length ? ', without the lines above' : ''}:`, ...rest];
+  });
 }

@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'timers/promises';
 import type { Status } from '../../analysis/status';
+import { listed } from '../../analysis/updates';
 import { InputError, Terminal } from '../command';
 import { KeptEvidence } from './kept-evidence';
+import { Narrator } from './narrator';
 import type { Reading, StatusReader } from './reader';
 import { newsOf, reportOf, summaryOf } from './text';
 
@@ -13,9 +15,12 @@ const OUTAGE_MS = 60_000;
 export async function waitForResult(
   reader: Pick<StatusReader, 'read'>, seconds: number, terminal: Terminal, pollMs = POLL_MS, signal?: AbortSignal,
 ): Promise<Reading> {
+  if (!(terminal instanceof Narrator)) {
+    return Narrator.during(terminal, (narrator) => waitForResult(reader, seconds, narrator, pollMs, signal));
+  }
   const since = Date.now();
   const end = since + seconds * 1000;
-  const show = progressOn(terminal, since);
+  const show = progressOn(terminal);
   let reading = await reader.read(since);
   const kept = new KeptEvidence();
   let failedBefore: string[] = [];
@@ -53,19 +58,24 @@ async function readPatiently(read: () => Promise<Reading>, end: number, pollMs: 
   }
 }
 
-/** A terminal shows the current table, with the unfinished constructs first. A log gets each message once. */
-function progressOn({ redraw, warn }: Terminal, since: number): (reading: Reading) => void {
-  const told = new Set<string>();
+/** A terminal shows the current table, with the unfinished constructs first. A log gets each message of these once. */
+function progressOn(narrator: Narrator): (reading: Reading) => void {
+  const [told, awaited] = [new Set<string>(), new Set<string>()];
   return ({ status, snapshot: { now } }) => {
-    const elapsed = `[${Math.round((now - since) / 1000)}s]`;
-    if (redraw) {
-      const constructs = [...status.constructs].sort((a, b) => Number(a.state === 'done') - Number(b.state === 'done'));
-      redraw([`${elapsed} ${summaryOf(status)}`, ...reportOf({ ...status, constructs }, now)]);
+    const unfinished = status.constructs.filter(({ state }) => state !== 'done');
+    narrator.awaited = listed(unfinished.map(({ name, diagnoses }) => `${name} (${diagnoses[0]?.message})`));
+    if (narrator.redraw) {
+      const constructs = [...unfinished, ...status.constructs.filter(({ state }) => state === 'done')];
+      narrator.redraw([`${narrator.elapsed} ${summaryOf(status)}`, ...reportOf(narrator.unshown({ ...status, constructs }), now)]);
       return;
     }
-    for (const [key, [first, ...rest]] of newsOf(status).filter(([one]) => !told.has(one))) {
+    unfinished.forEach(({ namespace, name }) => awaited.add(`${namespace}/${name}`));
+    const news = status.constructs.filter(({ namespace, name }) => awaited.has(`${namespace}/${name}`))
+      .flatMap((construct) => newsOf(construct, (diagnosis) => narrator.restOf(diagnosis)));
+    for (const { key, lines: [first, ...rest], diagnosis } of news.filter((one) => !told.has(one.key))) {
       told.add(key);
-      [`${elapsed} ${first}`, ...rest].forEach((line) => warn(line));
+      narrator.rememberDetails(diagnosis ? [diagnosis] : []);
+      [`${narrator.elapsed} ${first}`, ...rest].forEach((line) => narrator.warn(line));
     }
   };
 }

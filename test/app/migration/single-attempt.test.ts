@@ -39,7 +39,8 @@ describe('a Migration with singleAttempt', () => {
     ['the pod was evicted after the command', { 'migrate': 0, 'record-migration': 137 }, ['DisruptionTarget']],
     ['the node has vanished without a report', {}, ['DisruptionTarget', 'PodReadyToStartContainers']],
   ])('starts no second pod if %s, whatever other props say', (_, exitCodes, conditions) => {
-    expect([jobOf(chart), tolerant].map((job) => actionFor(job, exitCodes, conditions))).toEqual(['FailJob', 'FailJob']);
+    expect([jobOf(chart), tolerant].map((job) => actionFor(job, exitCodes, conditions)))
+      .toEqual(['FailJob', 'FailJob']);
   });
 
   test.each([
@@ -74,7 +75,9 @@ describe('a Migration with singleAttempt', () => {
     ['the database behind a pooler', (migration, one) => {
       migration.connectTo(aDatabase(one, { pooler: {}, databases: [{ name: 'orders' }] }).pooled('orders'));
     }, [{ host: expect.stringContaining('pooler'), statefulSet: 'orders' }]],
-    ['the port of an operator\'s database', (migration, one) => migration.connectTo(anOperatorDatabase(one)), [{ port: 5432 }]],
+    ['the port of an operator\'s database', (migration, one) => {
+      migration.connectTo(anOperatorDatabase(one));
+    }, [{ port: 5432 }]],
     ['an external database', (migration) => {
       migration.connectTo(Connection.postgresql({ host: '203.0.113.1' }));
     }, [{ host: '203.0.113.1', port: 5432 }]],
@@ -108,6 +111,7 @@ describe('retries: undefined of a Migration', () => {
   });
 
   test('changes nothing with singleAttempt, which no release has', () => {
-    expect(objectsOf(site({ singleAttempt: true, retries: undefined }))).toEqual(objectsOf(site({ singleAttempt: true })));
+    expect(objectsOf(site({ singleAttempt: true, retries: undefined })))
+      .toEqual(objectsOf(site({ singleAttempt: true })));
   });
 });

@@ -29,11 +29,15 @@ test.each<[string, Build]>([
   await deploy(release(web(MISSING), other), 1, ROLLED_BACK);
 });
 
-test('a rollback first prints the log of the pod that it deletes, without credentials', async () => {
+test('a rollback first prints the log of a pod that it deletes, each line once and without credentials', async () => {
   await deploy(release(web()));
+  const steps = Array.from({ length: 9 }, (_, i) => `step ${i}`);
+  mockWorld.cluster.log = [...steps, 'starting with password=hunter2', ''].join('\n');
 
-  const printed = /the end of the log shop\/api.*\n +starting with password=\*\*\*\nrolling back/;
-  await deploy(release(web(migrates(9999))), 1, printed);
+  const { output } = await mockWorld.deploy([release(web(migrates(9999)))]);
+  expect(output).toMatch(/the end of the log shop\/api.*\n( +step \d\n)+rolling back/);
+  expect(output.match(/step \d|password=.*|the whole log/g)!.sort())
+    .toEqual(['password=***', ...steps, 'the whole log']);
 });
 
 test.each<[string, object, string[], string, object]>([

@@ -22,6 +22,8 @@ const CONFIG = { contexts: [{ name: 'simulated', context: {} }], clusters: [{ cl
 /** kubectl and its cluster, in which a rollout replaces all pods at once. */
 export class SimulatedCluster {
   public readonly objects = new Map<string, KubeObject>();
+  /** That of each container. */
+  public log = 'starting with password=hunter2\n';
   private readonly resources = [...RESOURCES];
   private readonly starts = new Map<string, Start>();
   private writes = 0;
@@ -48,8 +50,10 @@ export class SimulatedCluster {
         return result(CONFIG);
       case 'api-resources':
         return result(this.resources.join('\n'));
+      case 'auth':
+        return result('alice');
       case 'logs':
-        return result('starting with password=hunter2\n');
+        return result(this.log);
       case 'get':
         return result(words.length > 0 ? this.list(words[0], args.find((word) => word.startsWith('--namespace='))!)
           : { items: given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []) });

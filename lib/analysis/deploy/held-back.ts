@@ -1,0 +1,39 @@
+import { KubeObject, podTemplateOf } from '../objects';
+import { conditionOf, gatesOf } from '../status';
+import { ObjectSet, followsRollout, idFor, idOf, namespaceOf } from '../updates';
+import { constructOf, isAutoscaler } from './order';
+
+/** The workloads that are applied only after a migration, and the Jobs that they wait for next. */
+export interface HeldBack {
+  readonly objects: KubeObject[];
+  readonly jobs: KubeObject[];
+}
+
+/** Whether a Job in the cluster has succeeded. */
+export const isComplete = (job?: KubeObject): boolean =>
+  job !== undefined && conditionOf(job, 'Complete')?.status === 'True';
+
+/**
+ * Returns what has to wait for migrations that aren't done. Pods that waited at their gate would take the room of the
+ * migration, in a quota or on the nodes. An app with `Recreate` isn't held back, because its old pods have to stop.
+ */
+export function heldBack(manifests: KubeObject[], isDone: (job: KubeObject) => boolean): HeldBack {
+  const declared = new ObjectSet(manifests);
+  const awaitedBy = (workload: KubeObject): KubeObject[] => gatesOf(podTemplateOf(workload).spec)
+    .flatMap(({ key }) => declared.get(idFor('Job', namespaceOf(workload), key)) ?? []).filter((job) => !isDone(job));
+  const gated = declared.workloads.filter((one) => one.spec.strategy?.type !== 'Recreate' && awaitedBy(one).length > 0);
+  const followers = declared.ofType('Job').filter((job) => gated.some((app) => follows(job, app)));
+  const constructs = new Set([...gated, ...followers].map(constructOf));
+  const objects = manifests.filter((one) => podTemplateOf(one) || isAutoscaler(one))
+    .filter((one) => constructs.has(constructOf(one)));
+  const held = new Set(objects.map(idOf));
+  const jobs = [...new Set(gated.flatMap(awaitedBy))].filter((job) => !held.has(idOf(job)));
+  // manifests that wait in a cycle are left to their gates
+  return { objects: jobs.length > 0 ? objects : [], jobs };
+}
+
+/** An app names the Job that waits for its rollout in an annotation. */
+function follows(job: KubeObject, app: KubeObject): boolean {
+  return followsRollout(job) && namespaceOf(app) === namespaceOf(job)
+    && Object.values(app.metadata.annotations ?? {}).includes(job.metadata.name);
+}

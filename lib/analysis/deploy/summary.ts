@@ -8,7 +8,7 @@ import { constructOf } from './order';
 
 /** The fields that the library derives from others. */
 const OWN_FIELD = /cdk8s-patterns\/|\benv\[AFTER_|checkov\.io\/|kube-score\/|labels\.app\.kubernetes\.io\/version$/;
-/** What a person calls the fields of a pod template. The first match counts, and the rest are other settings. */
+/** The names in a plan for the fields of a pod template. The first match counts, and the rest are other settings. */
 const SETTINGS: [field: RegExp, phrase: string][] = [
   [/\]\.(command|args)\b/, 'the command changes'],
   [/\]\.resources\./, 'the resources change'],
@@ -27,7 +27,7 @@ type Phrase = [singular: string, plural?: string];
 /** Whether a changed field only follows from another change. */
 export const isOwnField = (field: string): boolean => OWN_FIELD.test(field);
 
-/** Returns what a deploy does to the apps and servers, as a person would say it. It has no value of a variable. */
+/** Returns what a deploy does to the apps and servers, in plain words. It has no value of a variable. */
 export function summaryOf(
   report: UpdateReport, manifests: KubeObject[], pruned: KubeObject[], live: ObjectSet,
 ): string[] {

@@ -9,7 +9,7 @@ const DEFAULT_CONTAINER = 'kubectl.kubernetes.io/default-container';
 const SHORT_DIGEST = 12;
 const IMAGE = /^(.*?)(?::([^:/@]+))?(?:@\w+:(\w+))?$/s;
 
-/** The fields of a container that tell which program it runs. */
+/** The fields of a container that identify its program. */
 export interface Program {
   readonly name: string;
   readonly image?: string;
@@ -34,7 +34,7 @@ export function versionOf(image: string): string {
   return tag ?? digest?.slice(0, SHORT_DIGEST) ?? 'latest';
 }
 
-/** Returns `1.4.1 → 1.4.2`, with as much of the images as tells them apart. */
+/** Returns `1.4.1 → 1.4.2`, with the parts of the images that differ. */
 export function versionChange(before: string, after: string): string {
   const [old, next] = [before, after].map((image) => IMAGE.exec(image)!);
   const shown = ([image, , tag, digest]: string[]): string => old[1] !== next[1] ? image

@@ -25,7 +25,7 @@ export class Replacement {
   public async run(before: Inventory, deadline: number): Promise<boolean> {
     let replaced = replacedMigrations(before);
     const followed = new Set<string>();
-    for (let told = ''; !isOver(replaced);) {
+    for (let announced = ''; !isOver(replaced);) {
       const survey = await patiently(() => this.site.survey(), this.signal);
       replaced = replacedMigrations(survey);
       await patiently(() => this.site.store.save(), this.signal);
@@ -34,8 +34,8 @@ export class Replacement {
       }
       const running = listed(replaced.pods.filter(hasCommandStarted).map(displayName));
       this.narrator.awaited = `the end of ${running || listed([...replaced.jobs, ...replaced.pods].map(displayName))}`;
-      if (running !== '' && running !== told) {
-        told = running;
+      if (running !== '' && running !== announced) {
+        announced = running;
         this.narrator.warn(`an earlier version of the migration is running in ${running}: the apply waits for its end`);
       }
       replaced.pods.forEach(({ metadata }) => followed.add(metadata.uid));

@@ -38,7 +38,7 @@ test.each<[Build, Build, string[]]>([
   [shop({}, { sidecars: [{ name: 'agent', image: 'acme/agent:1' }] }),
     shop({}, { sidecars: [{ name: 'agent', image: 'acme/agent:2' }] }), ['api: agent 1 → 2']],
   [(chart) => aWorker(chart), (chart) => aWebApp(chart), ['api is added with 1.4.2', 'mailer is removed']],
-])('the plan says what a person would (%#)', (before, after, lines) => {
+])('the plan begins in plain words (%#)', (before, after, lines) => {
   expect(summary(before, after)).toEqual(lines);
 });
 

@@ -113,7 +113,7 @@ describe('the history', () => {
     ['manifests', '', (commit: string, dist: string) => `deploy ${commit}:${dist}\n`],
     ['program', 'production', (commit: string, dist: string) => `git switch --detach ${commit}\n  npm ci\n`
       + `  IMAGE=acme/api:1 STAGE=production npm run synth\n  npx --no-install cdk8s-patterns deploy ${dist}\n`],
-  ])('leads back to the committed %s', async (_, ignored, steps) => {
+  ])('has the way back to the committed %s', async (_, ignored, steps) => {
     const { commit, dist } = repository(ignored);
     const first = commit(1);
     await deploy(dist);
@@ -124,7 +124,7 @@ describe('the history', () => {
     expect((await history('2')).split('To go back')[1]).toContain(second);
   });
 
-  test.each([[undefined], ['damaged']])('begins anew if the record has %s as its history', async (value) => {
+  test.each([[undefined], ['damaged']])('starts again if the record has %s as its history', async (value) => {
     await deploy(release(1));
     live(RECORD).data.history = value;
     expect(await invoke('history', '-n', 'shop'))

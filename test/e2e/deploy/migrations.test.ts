@@ -30,7 +30,7 @@ function synth(name: string, script = '', props: Partial<MigrationProps> = {}, a
       { engine, resources: { cpu: '100m' }, storage: { size: Size.gibibytes(5) } });
     const image = `docker.io/library/python:${TAGS[Number(name !== 'first')]}`;
     const program = { image, envFrom: [EnvFrom.secret(AppSecret.existing('settings', ['SECRET_KEY']))] };
-    const note = `create table if not exists runs (at timestamptz default now(), name text); insert into runs (name)`;
+    const note = 'create table if not exists runs (at timestamptz default now(), name text); insert into runs (name)';
     const command = ['sh', '-ec', `note() { psql "$URI" -qc "${note} values ('$1')"; }; note ${name}; ${script}`];
     new Migration(chart, 'migrate', {
       image: PSQL_IMAGE, command, singleAttempt: true, before: [web(chart, program), worker(chart, program)],

@@ -1,4 +1,4 @@
-import { spawnSync } from 'child_process';
+import { ChildProcess, StdioOptions, spawn, spawnSync } from 'child_process';
 import { existsSync, readFileSync } from 'fs';
 import { listed } from '../analysis/updates';
 import { CommandOption, InputError } from './command';
@@ -39,6 +39,11 @@ export class Kubectl {
     return Object.keys(KUBECTL_OPTIONS).filter((name) => this.options[name]).map((name) => `--${name}=${this.options[name]}`);
   }
 
+  /** The name of the pinned context. In a pod, there is none. */
+  public get context(): string | undefined {
+    return this.options.context;
+  }
+
   /** Returns the standard output, or throws an `InputError` with the errors of kubectl. */
   public async run(args: string[], options: CallOptions = {}): Promise<string> {
     const { stdout, errors } = await this.attempt(args, options);
@@ -72,6 +77,11 @@ export class Kubectl {
   /** Runs kubectl with the streams of this process, and returns its exit code. */
   public attach(args: string[]): number | null {
     return spawnSync(this.program, [...this.flags, ...args], { stdio: 'inherit', env: this.env }).status;
+  }
+
+  /** Starts kubectl for streams of any size, without a time limit. */
+  public start(args: string[], stdio: StdioOptions): ChildProcess {
+    return spawn(this.program, [...this.flags, ...args], { stdio, env: this.env });
   }
 
   /** Returns the namespace of the context, or of the pod. */

@@ -1,4 +1,4 @@
-import { spawn } from 'child_process';
+import { ChildProcess, spawn } from 'child_process';
 import { isatty } from 'tty';
 
 /** A command that is still running this long after a message probably waits for the user. */
@@ -65,4 +65,9 @@ export function run(command: string, args: string[], given: RunOptions = {}): Pr
     child.stdin?.on('error', () => {}); // a command may exit before it has read its input
     child.stdin?.end(input);
   });
+}
+
+/** Returns the exit code of a process when its streams have closed, and -1 if it was killed or didn't start. */
+export function exitOf(child: ChildProcess): Promise<number> {
+  return new Promise((resolve) => child.on('error', () => resolve(-1)).on('close', (code) => resolve(code ?? -1)));
 }

@@ -1,5 +1,6 @@
-import { InputError, Invocation } from './command';
-import { Kubectl } from './kubectl';
+import { Command, InputError, Invocation } from './command';
+import { ClusterReader } from './input/cluster';
+import { KUBECTL_OPTIONS, Kubectl } from './kubectl';
 import type { KubectlCall } from './process';
 
 type Options = Invocation['options'];
@@ -28,6 +29,26 @@ export async function pinnedKubectl({ options, warn }: Invocation): Promise<Kube
     warn(`using the context '${options.context}'`);
   }
   return kubectl;
+}
+
+/** The options of commands that work in one namespace. */
+export const NAMESPACE_OPTIONS: Command['options'] = {
+  namespace: { value: 'NAME', short: 'n', description: 'The namespace, instead of the context\'s' },
+  ...KUBECTL_OPTIONS,
+};
+
+/** A namespace of the pinned context. */
+export interface Session {
+  readonly kubectl: Kubectl;
+  readonly cluster: ClusterReader;
+  readonly namespace: string;
+}
+
+/** Pins the context, and logs in. */
+export async function openSession(invocation: Invocation): Promise<Session> {
+  const kubectl = await pinnedKubectl(invocation);
+  const namespace = invocation.options.namespace ?? await kubectl.defaultNamespace();
+  return { kubectl, namespace, cluster: await ClusterReader.open(kubectl) };
 }
 
 /** Returns a function that runs kubectl in a namespace of the pinned context. */

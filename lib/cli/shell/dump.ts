@@ -1,0 +1,58 @@
+import { randomBytes } from 'crypto';
+import type { Writable } from 'stream';
+import { pipeline } from 'stream/promises';
+import { InputError, Terminal } from '../command';
+import { asRoot } from './clients';
+import { Server, execIn } from './server';
+import { placeOf, relayed, sqlOf } from './transfer';
+
+/** With GTIDs, the dump would turn the binary log off, which a group refuses. */
+const MYSQLDUMP = [
+  '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--routines', '--events',
+  '--max-allowed-packet=1G',
+];
+/** The command that writes a consistent dump of a database. The user's arguments follow it. */
+const DUMPERS: { [engine: string]: (database: string) => string[] } = {
+  postgresql: (database) => ['env', `PGDATABASE=${database}`, 'pg_dump'],
+  mysql: (database) => [...asRoot('mysqldump'), ...MYSQLDUMP, database],
+};
+/** kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. */
+const THEN_MARK = '"$@" && printf %s "$0"';
+
+/** Writes a dump of the server's database. Throws unless all of it has reached `output`. */
+export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
+  const [database, dumper] = sqlOf(server, '--dump', DUMPERS);
+  const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
+  const command = execIn(server, ['sh', '-c', THEN_MARK, mark, ...dumper(database.name), ...args]);
+  warn(`dumping ${placeOf(server)}`);
+  const child = server.session.kubectl.start(command, ['ignore', 'pipe', 'pipe']);
+  const ended = relayed(child, warn);
+  const problem = await pipeline(child.stdout!, withoutMark(Buffer.from(mark)), output, { end: false })
+    .then(() => undefined, (error: NodeJS.ErrnoException) => {
+      child.kill();
+      return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
+    });
+  await ended;
+  if (problem !== undefined) {
+    throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);
+  }
+}
+
+/** Returns a step of a pipeline that fails unless its input ends with the mark. */
+export function withoutMark(mark: Buffer): (chunks: AsyncIterable<Buffer>) => AsyncGenerator<Buffer> {
+  return async function* (chunks) {
+    let held: Buffer = Buffer.alloc(0);
+    for await (const chunk of chunks) {
+      if (chunk.length < mark.length) {
+        held = Buffer.concat([held, chunk]);
+      }
+      const passed = chunk.length < mark.length ? held.subarray(0, -mark.length) : held;
+      held = chunk.length < mark.length ? held.subarray(passed.length) : chunk;
+      yield passed;
+    }
+    if (!held.subarray(-mark.length).equals(mark)) {
+      throw new Error('its program has failed or the connection was lost');
+    }
+    yield held.subarray(0, -mark.length);
+  };
+}

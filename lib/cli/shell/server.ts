@@ -1,0 +1,86 @@
+import type { KubeObject } from '../../analysis/objects';
+import { isReady } from '../../analysis/status';
+import { ObjectSet, controllerConfigOf, isOfMembers } from '../../analysis/updates';
+import { InputError } from '../command';
+import { labelOf } from '../prove/instance';
+import type { Session } from '../session';
+import { clientOf } from './clients';
+
+/** A declared database, as the configuration of its controller has it. */
+export interface Database {
+  /** Its name in the server. */
+  readonly name: string;
+  /** The user of the app. */
+  readonly owner: string;
+  /** The Secret with the owner's `password`. */
+  readonly secretName: string;
+}
+
+/** A container with a running server and its clients. */
+export interface Server {
+  readonly session: Session;
+  /** The name of its construct. */
+  readonly name: string;
+  readonly engine: string;
+  readonly pod: string;
+  /** The command of its client, with all privileges. */
+  readonly client: string[];
+  readonly database?: Database;
+}
+
+/** Returns the primary of a construct. Without `database`, it has the first declared one. */
+export async function primaryCalled(name: string | undefined, session: Session, database?: string): Promise<Server> {
+  const { cluster, namespace } = session;
+  const resources = ['StatefulSet.apps', 'Deployment.apps', 'ConfigMap', 'Pod'];
+  const objects = new ObjectSet(await cluster.list(resources, namespace));
+  const members = membersCalled(name, namespace, objects);
+  const declared: Database[] = controllerConfigOf(members, objects)?.databases ?? [];
+  const found = declared.find((one) => database === undefined || one.name === database);
+  const engine = labelOf(members, 'name');
+  if (database !== undefined && (found === undefined || labelOf(members, 'component') !== 'database')) {
+    const solution = declared.length > 0 && !found
+      ? `use one of ${declared.map((one) => one.name).join(', ')}` : 'leave it out';
+    throw new InputError(`--database must be a declared database of ${name}, got '${database}': ${solution}`);
+  }
+  const client = clientOf(engine, found?.name);
+  if (client === undefined) {
+    throw new InputError(`${name} has the engine ${engine}, whose client isn't known: `
+      + `use kubectl -n ${namespace} exec -it ${name}-0`);
+  }
+  return { session, name: name!, engine, client, database: found, pod: primaryOf(members, objects) };
+}
+
+/** Returns the arguments of kubectl that run a command beside the server. */
+export function execIn({ pod, engine, session }: Server, command: string[], ...flags: string[]): string[] {
+  return ['exec', pod, `--namespace=${session.namespace}`, `--container=${engine}`, ...flags, '--', ...command];
+}
+
+function membersCalled(name: string | undefined, namespace: string, objects: ObjectSet): KubeObject {
+  const all = objects.ofType('StatefulSet').filter(isOfMembers);
+  const found = all.find(({ metadata }) => metadata.name === name);
+  if (found !== undefined) {
+    return found;
+  }
+  const ofOperator = objects.ofType('Pod').flatMap(({ metadata }) => metadata.labels?.['cnpg.io/cluster'] ?? []);
+  if (ofOperator.includes(name)) {
+    throw new InputError(`CloudNativePG runs ${name}: use kubectl cnpg psql ${name} -n ${namespace}`);
+  }
+  const solution = all.length > 0
+    ? `use one of ${all.map(({ metadata }) => metadata.name).join(', ')}` : 'it has none, so give another --namespace';
+  throw new InputError(`NAME must be a database, a broker or a key-value store of the namespace ${namespace}, `
+    + `got '${name ?? ''}': ${solution}`);
+}
+
+/** RabbitMQ has no primary, and each member manages the whole cluster. */
+function primaryOf(members: KubeObject, objects: ObjectSet): string {
+  const { name, namespace, uid } = members.metadata;
+  const isBroker = labelOf(members, 'component') === 'broker';
+  const pods = objects.ofType('Pod').filter(({ metadata }) =>
+    metadata.ownerReferences?.[0].uid === uid && (isBroker || metadata.labels.role === 'primary'));
+  const pod = pods.find(isReady) ?? pods.find(({ status }) => status.phase === 'Running');
+  if (pod === undefined) {
+    throw new InputError(`${name} has no running ${isBroker ? 'member' : 'primary'}: `
+      + `cdk8s-patterns status -n ${namespace} shows why`);
+  }
+  return pod.metadata.name;
+}

@@ -1,0 +1,31 @@
+import type { ChildProcess } from 'child_process';
+import { createInterface } from 'readline';
+import { InputError } from '../command';
+import { exitOf } from '../process';
+import type { Database, Server } from './server';
+
+/** kubectl's own line after the error of a program. */
+const EXIT_LINE = /^command terminated with exit code \d+$/;
+
+/** Returns the database of a dump or a load, and what the engine has for it. */
+export function sqlOf<T>(server: Server, option: string, engines: { [engine: string]: T }): [Database, T] {
+  const { name, engine, database } = server;
+  if (database === undefined || !Object.keys(engines).includes(engine)) {
+    const solution = Object.keys(engines).includes(engine) ? 'declare one, and deploy' : 'use its backups';
+    throw new InputError(`${option} needs a database of PostgreSQL or MySQL, `
+      + `and ${name} (${engine}) has none: ${solution}`);
+  }
+  return [database, engines[engine]];
+}
+
+/** Returns a database's name for messages, with its namespace and its cluster. */
+export function placeOf({ name, database, session: { kubectl, namespace } }: Server): string {
+  const cluster = kubectl.context === undefined ? 'this pod\'s cluster' : `the cluster '${kubectl.context}'`;
+  return `the database ${database!.name} of ${name} in the namespace ${namespace} of ${cluster}`;
+}
+
+/** Passes on the errors of a program in a pod, which may quote data, and returns the exit code of kubectl. */
+export function relayed(child: ChildProcess, warn: (line: string) => void): Promise<number> {
+  createInterface({ input: child.stderr! }).on('line', (line) => EXIT_LINE.test(line) || warn(line));
+  return exitOf(child);
+}

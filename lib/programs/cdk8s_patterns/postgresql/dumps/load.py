@@ -1,0 +1,109 @@
+"""Loads the dump on standard input in one transaction, which commits only after the dump's last line."""
+import contextlib
+import os
+import secrets
+import subprocess
+import sys
+from typing import Any, Iterable
+
+from .adaptation import Adaptation
+from .formats import BUFFER_BYTES, InvalidDump, sql_of
+from .script import Script
+
+PSQL = ['psql', '--no-psqlrc', '--no-password', '--quiet', '--no-align', '--tuples-only', '--set=ON_ERROR_STOP=1']
+# The exit code of psql after an error of a statement. With any other, the connection may have ended after the commit.
+STATEMENT_FAILED = 3
+PROTECTED = """select nspname || '.' || relname
+    from pg_extension, pg_class c join pg_namespace n on n.oid = relnamespace
+    where c.oid = any (extconfig) and not has_table_privilege(c.oid, 'update')"""
+BEGIN = b"""
+    select set_config(name, '0', false) from pg_catalog.pg_settings
+      where name in ('statement_timeout', 'transaction_timeout', 'idle_in_transaction_session_timeout');
+    set client_min_messages = warning;
+    begin isolation level read committed, read write;
+    set search_path = '';
+"""
+# DROP OWNED would also remove the default privileges by which the declared users get the new tables. Extensions remain.
+# A dump of this same database holds locks until it is read, so the wait has a limit.
+EMPTY = b"""
+    set local lock_timeout = '10s';
+    do $$ declare
+      schemas oid[] := array(select oid from pg_namespace
+        where nspname = 'public' or nspname !~ '^pg_' and pg_has_role(nspowner, 'usage'));
+      statement text;
+    begin
+      foreach statement in array array(
+        select format('drop %s if exists %s cascade', replace(o.type, 'statistics object', 'statistics'), o.identity)
+        from pg_depend d, pg_identify_object(classid, objid, 0) o
+        where refclassid = 'pg_namespace'::regclass and refobjid = any (schemas) and deptype = 'n'
+          and classid <> 'pg_extension'::regclass and not exists (select from pg_depend part
+            where (part.classid, part.objid, part.objsubid) = (d.classid, d.objid, 0) and part.deptype in ('e', 'i'))
+        order by o.type <> 'table')
+      loop execute statement; end loop;
+      foreach statement in array array(select format('drop schema %I', nspname) from pg_namespace n
+        where oid = any (schemas) and nspname <> 'public'
+          and not exists (select from pg_depend where (refclassid, refobjid) = (n.tableoid, n.oid)))
+      loop execute statement; end loop;
+      perform lo_unlink(oid) from pg_largeobject_metadata where pg_has_role(lomowner, 'usage');
+    end $$;
+    set local lock_timeout = 0;
+"""
+# Without statistics, the first queries of the app get poor plans. The warnings are of tables that the owner lacks.
+COMMIT = b'set client_min_messages = error;\nanalyze;\ncommit;\n'
+
+
+def main(settings: dict, stream: Any) -> int:
+    """Returns the exit code. It prints `loaded` or `unchanged` if that is certain."""
+    # with a login of its own, a dump can't take back the rights of the superuser
+    environment = {
+        **{name: value for name, value in os.environ.items() if name in ('PATH', 'LD_LIBRARY_PATH', 'PGPORT')},
+        'PGHOST': '127.0.0.1', 'PGSSLMODE': 'allow',
+        'PGDATABASE': settings['database'], 'PGUSER': settings['owner'], 'PGPASSWORD': settings['password'],
+    }
+    protected = subprocess.run([*PSQL, '--command', PROTECTED], env=environment, stdout=subprocess.PIPE,
+                               stdin=subprocess.DEVNULL)
+    if protected.returncode != 0:
+        return report('unchanged')
+    adaptation = Adaptation(protected.stdout.splitlines())
+    psql: Any = subprocess.Popen([*PSQL, '--output=/dev/null'], env=environment, stdin=subprocess.PIPE,
+                                 bufsize=BUFFER_BYTES)
+    try:
+        with sql_of(stream) as sql:
+            first = restriction() + BEGIN + (EMPTY if settings['replace'] else b'')
+            send(psql.stdin, first, adaptation.of(Script(sql)))
+    except (InvalidDump, BrokenPipeError) as error:
+        # psql has printed its own error
+        return report('unchanged', *[str(error)] * isinstance(error, InvalidDump))
+    else:
+        with contextlib.suppress(BrokenPipeError):
+            psql.stdin.write(COMMIT)
+            psql.stdin.close()
+        code = psql.wait()
+    finally:
+        psql.kill()
+        psql.wait()
+        with contextlib.suppress(BrokenPipeError):
+            psql.stdin.close()
+    if code != 0:
+        return report('unchanged' if code == STATEMENT_FAILED else 'unknown')
+    left_out = sorted(filter(None, adaptation.left_out))
+    return report('loaded', *['left out: ' + ', '.join(left_out)] * bool(left_out))
+
+
+def send(pipe: Any, first: bytes, parts: Iterable[bytes]) -> None:
+    """Nothing is locked before the dump has begun."""
+    for part in parts:
+        pipe.write(first + part if first else part)
+        first = b''
+
+
+def restriction() -> bytes:
+    """Returns the command after which psql runs none of its own commands, if it has that."""
+    commands = subprocess.run(['psql', '--help=commands'], capture_output=True, stdin=subprocess.DEVNULL).stdout
+    return b'\\restrict %s\n' % secrets.token_hex().encode() if b'\\restrict' in commands else b''
+
+
+def report(result: str, *messages: str) -> int:
+    sys.stderr.writelines(message + '\n' for message in messages)
+    sys.stdout.write(result + '\n')
+    return int(result != 'loaded')

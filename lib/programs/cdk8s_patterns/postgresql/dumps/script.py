@@ -1,0 +1,113 @@
+"""Splits the SQL of a dump where psql does, without holding more than one statement or one row."""
+import io
+import re
+from typing import Iterator
+
+from .formats import InvalidDump
+
+CUT_SHORT = 'the dump is cut short'
+NO_WORD_BEFORE = rb'(?<![\w$\x80-\xff])'
+TOKEN = re.compile(rb'''['"();\\]|--|/\*|''' + NO_WORD_BEFORE
+                   + rb'''(?:e'|\$(?:[a-z_\x80-\xff][\w\x80-\xff]*)?\$|(?:begin|case|end)(?![\w$\x80-\xff]))''', re.I)
+IN_ESCAPE_STRING = re.compile(rb"\\.|''|'", re.S)
+IN_COMMENT = re.compile(rb'/\*|\*/')
+ROUTINE = re.compile(rb'create\s+(or\s+replace\s+)?(function|procedure)\s', re.I)
+CONFORMING_STRINGS = re.compile(rb'SET standard_conforming_strings = (on|off);')
+
+
+class Script:
+    """Iterates over statements, and over the comments and the commands of psql between them."""
+
+    def __init__(self, stream: io.BufferedReader) -> None:
+        self.stream = stream
+        self.has_escapes = False
+        # the lines of the statement before the current line
+        self.earlier: list[bytes] = []
+        self.line, self.position = b'', 0
+
+    def __iter__(self) -> Iterator[bytes]:
+        while True:
+            self.line = self.line[self.position:].lstrip()
+            self.position = 0
+            if not self.line:
+                self.line = self.stream.readline()
+                if not self.line:
+                    return
+            elif self.line.startswith((b'--', b'\\')):
+                self.position = len(self.line)
+                yield self.line.rstrip()
+            elif self.line.startswith(b'/*'):
+                self.position = 2
+                self.skip_comment()
+            else:
+                yield self.statement()
+
+    def rows(self) -> Iterator[bytes]:
+        """Yields the data of the COPY statement that was just returned, with its last line."""
+        while True:
+            block = self.stream.peek()
+            end = block.find(b'\n\\.')
+            end = block.rfind(b'\n') if end < 0 else end
+            if end >= 0 and not block.startswith(b'\\'):
+                yield self.stream.read(end + 1)
+                continue
+            line = self.stream.readline()
+            if not line.endswith(b'\n'):
+                raise InvalidDump(CUT_SHORT)
+            yield line
+            if line in (b'\\.\n', b'\\.\r\n'):
+                return
+
+    def statement(self) -> bytes:
+        self.earlier = []
+        parentheses = blocks = 0
+        while True:
+            token = self.next(TOKEN).lower()
+            if token == b';' and parentheses == blocks == 0:
+                text = b''.join([*self.earlier, self.line[:self.position]])
+                setting = CONFORMING_STRINGS.fullmatch(text)
+                self.has_escapes = setting[1] == b'off' if setting else self.has_escapes
+                return text
+            if token in (b'(', b')'):
+                parentheses = max(0, parentheses + (1 if token == b'(' else -1))
+            elif token in (b'begin', b'case', b'end'):
+                # a body with BEGIN ATOMIC has semicolons
+                if parentheses == 0 and ROUTINE.match(self.earlier[0] if self.earlier else self.line):
+                    blocks += 1 if token == b'begin' else 0 if blocks == 0 else 1 if token == b'case' else -1
+            elif token == b'\\':
+                raise InvalidDump('the dump has a command of psql inside of a statement')
+            elif token != b';':
+                self.skip_text(token)
+
+    def skip_text(self, token: bytes) -> None:
+        """Moves behind the string, the name or the comment that a token begins."""
+        if token == b'--':
+            self.position = len(self.line)
+        elif token == b'/*':
+            self.skip_comment()
+        elif token == b"e'" or (token == b"'" and self.has_escapes):
+            while self.next(IN_ESCAPE_STRING) != b"'":
+                pass
+        else:
+            # the tag of a dollar quote is case-sensitive
+            closing = self.line[self.position - len(token):self.position]
+            while (found := self.line.find(closing, self.position)) < 0:
+                self.advance()
+            self.position = found + len(closing)
+
+    def skip_comment(self) -> None:
+        depth = 1
+        while depth:
+            depth += 1 if self.next(IN_COMMENT) == b'/*' else -1
+
+    def next(self, pattern: 're.Pattern[bytes]') -> bytes:
+        while (match := pattern.search(self.line, self.position)) is None:
+            self.advance()
+        self.position = match.end()
+        return match[0]
+
+    def advance(self) -> None:
+        self.earlier.append(self.line)
+        self.line, self.position = self.stream.readline(), 0
+        if not self.line:
+            raise InvalidDump(CUT_SHORT)

@@ -17,7 +17,9 @@ export const COMMANDS: CommandEntry[] = [
   { name: 'diff', summary: 'Shows what an update restarts, loses or cuts off, and what Kubernetes rejects', load: () => import('./diff/command') },
   { name: 'picture', summary: 'Draw workloads, connections and data as Mermaid or SVG', load: () => import('./topology/picture') },
   { name: 'capacity', summary: 'Add up resources and costs, and simulate the loss of a node or zone', load: () => import('./topology/capacity') },
-  { name: 'shell', summary: 'Opens the client of a database, broker or key-value store in its primary', load: () => import('./shell/command') },
+  { name: 'run', summary: 'Opens a console or runs a task in a new pod that is like those of an app or job', load: () => import('./task/command') },
+  { name: 'logs', summary: 'Prints the logs of all pods of an app, or of the last run of a job', load: () => import('./logs/command') },
+  { name: 'shell', summary: 'Opens the client of a database, broker or key-value store, or dumps or loads data', load: () => import('./shell/command') },
   { name: 'backups', summary: 'List the backups of a database or broker, take one now, or test a restore', load: () => import('./backups/command') },
   { name: 'prove', summary: 'Test failover and durability of a database or broker on your cluster', load: () => import('./prove/command') },
 ];

@@ -2,6 +2,9 @@ import { KubeObject, reportsName, reportsOf } from '../objects';
 import { Network, networkOf } from '../reachability';
 import { ObjectSet, Provider, idFor, namespaceOf, providersIn } from '../updates';
 
+/** The label of the objects of `cdk8s-patterns run`, with the name of their Job. They are no part of any status. */
+export const TASK_LABEL = 'cdk8s-patterns/run';
+
 /** The input of `statusOf`. Times are in milliseconds since the epoch. */
 export interface Snapshot {
   readonly now: number;
@@ -83,7 +86,7 @@ export class ClusterView {
   private policies?: Network;
 
   constructor(public readonly snapshot: Snapshot) {
-    this.live = new ObjectSet(snapshot.live);
+    this.live = new ObjectSet(snapshot.live.filter(({ metadata }) => metadata.labels?.[TASK_LABEL] === undefined));
     this.children = grouped(snapshot.live, ({ metadata }) => metadata.ownerReferences?.[0]?.uid);
     const events = this.live.ofType('Event').sort((a, b) => lastSeen(b) - lastSeen(a));
     this.events = grouped(events, ({ involvedObject }) => involvedObject?.uid);

@@ -5,6 +5,8 @@ export * from './pods/pod-state';
 export * from './solutions';
 export * from './status';
 export * from './versions';
+export { addedContainer } from './added-containers';
+export { newestOf } from './jobs';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
 export { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';

@@ -1,0 +1,87 @@
+// @engines postgresql-18 mysql-9.7
+// @set-up tasks/set-up.ts
+import { mysql } from '../../given';
+import { NAMESPACE, waitFor } from '../helpers/cluster';
+import { Developer } from './developer';
+import { POSTGRESQL, database } from './site';
+
+const IS_MYSQL = process.env.E2E_ENGINE === 'mysql';
+/** The objects of `source` have another owner than `target`. Its dump is larger than all buffers on its way. */
+const SOURCE = IS_MYSQL
+  ? `create table orders (id serial primary key, note blob); create table links (a int not null);
+    set cte_max_recursion_depth = 20000;
+    insert into orders (note) with recursive n (i) as (select 1 union all select i + 1 from n where i < 20000)
+      select random_bytes(700) from n;
+    create definer = source view recent as select * from orders;
+    create definer = source trigger stamp before insert on orders for each row set new.note = coalesce(new.note, 'new');
+    create definer = source function answer() returns int deterministic return 1;`
+  : `set role source; create table orders (id serial primary key, note text); create view recent as table orders;
+    insert into orders (note) select repeat(md5(n::text), 40) from generate_series(1, 20000) n;
+    grant select on orders to source, pg_monitor;`;
+const DIGEST = `select count(*), sum(${IS_MYSQL ? 'crc32' : 'hashtext'}(note)) from recent`;
+
+const developer = new Developer(NAMESPACE);
+const sql = (name: string, text: string): Promise<string> =>
+  developer.succeeds(`cli shell database --database ${name} -- ${IS_MYSQL ? '-N' : '-Atq -v ON_ERROR_STOP=1'}`, text);
+const [DUMP, LOAD] = ['cli shell database --dump', 'cli shell database --database target --load'];
+
+beforeAll(async () => {
+  await developer.logIn();
+  await developer.deploy((chart) => database(chart, IS_MYSQL ? mysql() : POSTGRESQL, ['source', 'target']));
+  await sql('source', SOURCE);
+});
+afterAll(() => developer.project.remove());
+
+describe('shell --load', () => {
+  test('takes a pipe from --dump, and needs --replace the second time', async () => {
+    await developer.succeeds(`${DUMP} | ${LOAD}`);
+
+    expect(await sql('target', DIGEST)).toBe(await sql('source', DIGEST));
+    expect(await developer.sh(`${DUMP} | ${LOAD}`))
+      .toMatchObject({ code: 2, stderr: expect.stringContaining('add --replace') });
+  });
+
+  const forms = ['| gzip', ...IS_MYSQL ? ['-- --databases --set-gtid-purged=ON'] : ['-- -Fc', '-- --clean --create']];
+
+  test.each(forms)('replaces the tables by those of --dump %s', async (form) => {
+    await sql('target', 'create table leftover (id int primary key); delete from orders where id < 9;');
+
+    const { code, stderr } = await developer.sh(`${DUMP} ${form} | ${LOAD} --replace`);
+
+    const place = `replacing the . tables of .* target .* ${NAMESPACE} of the cluster '`;
+    expect([code, stderr]).toEqual([0, expect.stringMatching(place)]);
+    expect(await sql('target', DIGEST)).toBe(await sql('source', DIGEST));
+    await expect(sql('target', 'select * from leftover')).rejects.toThrow('exist');
+  });
+
+  test('keeps the data if the dump has failed, or is of the same database', async () => {
+    const before = await sql('target', DIGEST);
+
+    expect(await developer.sh(`${DUMP} -- --no-such-option | ${LOAD} --replace || echo "\${PIPESTATUS[@]}"`))
+      .toMatchObject({ stdout: '2 2\n' });
+    expect(await developer.sh(`${DUMP} --database target | ${LOAD} --replace`)).toMatchObject({ code: 2 });
+    expect(await sql('target', DIGEST)).toBe(before);
+  });
+
+  test('fails for a dump that is cut short, and keeps the data unless MySQL reads a pipe', async () => {
+    const before = await sql('target', DIGEST);
+    await developer.succeeds(`${DUMP} > dump; head -c 1000000 dump > part`);
+    expect(await developer.sh(`${LOAD} --replace < part`)).toMatchObject({ code: 2 });
+    expect(await sql('target', DIGEST)).toBe(before);
+
+    const { code, stderr } = await developer.sh(`cat part | ${LOAD} --replace`);
+
+    expect([code, stderr]).toEqual([2, expect.stringContaining('cut short')]);
+    expect(await sql('target', DIGEST).catch(() => 'lost')).toBe(IS_MYSQL ? 'lost' : before);
+  });
+
+  test('leaves no session behind when either command is killed', async () => {
+    const sessions = IS_MYSQL
+      ? 'select count(*) from information_schema.processlist where db in ("source", "target") and id <> connection_id()'
+      : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
+    const stop = developer.inBackground(`${DUMP} | { head -c 1000000; sleep 600; } | ${LOAD} --replace`);
+    await waitFor('both sessions', 60, async () => await sql('source', sessions) === '2').finally(stop);
+
+    await waitFor('their end', 60, async () => await sql('source', sessions) === '0');
+  });
+});

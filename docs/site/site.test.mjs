@@ -14,7 +14,7 @@ const SEARCHES = {
   'point-in-time recovery': 'restore', 'backup': 'backup', 'nodeSelector': 'pods', 'readiness probe': 'health',
   'Ingress': 'exposure', 'NetworkPolicy': 'connections', 'rollback': 'updates', 'failover': 'failover',
   'scrape': 'metrics', 'securityContext': 'pods', 'imagePullSecrets': 'defaults', 'CronJob': 'worker-and-jobs',
-  'pg_dump': 'connect-dump-inspect', 'WordPress': 'applications',
+  'pg_dump': 'everyday-tasks', 'WordPress': 'applications',
   'StatelessWebAppProps': 'api/typescript/apps', 'node_selector': 'api/python/pods',
 };
 const PHONE = { width: 375, height: 700 };

@@ -167,7 +167,7 @@ describe('an invalid import', () => {
 
   const rows: Row[] = [
     ['MySQL', (chart) => anImport(chart, {}, { engine: mysql() }),
-      'dataImport needs DatabaseEngine.postgresql(), got mysql: leave it out, and load a dump (docs/how-to/connect-dump-inspect.md)'],
+      'dataImport needs DatabaseEngine.postgresql(), got mysql: leave it out, and load a dump (docs/guide/everyday-tasks.md)'],
     ['CloudNativePG', (chart) => anOperatorDatabase(chart, { dataImport: { sources: { orders: rds() } } }),
       'CloudNativePG doesn\'t support dataImport, because it imports only at its bootstrap, without a cut-over: use importFrom, or change version for a major upgrade'],
     ['no source', (chart) => anImport(chart, { sources: {} }), 'dataImport.sources is empty: name a source, or leave dataImport out'],

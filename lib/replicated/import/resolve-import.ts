@@ -23,7 +23,7 @@ function resolveImport(scope: Construct, cluster: Cluster, given: DataImport): R
   const check = new Check(scope);
   const { sources: declared, cutOver = false, offline = false } = check.props('dataImport', given, 'DataImport');
   check.that(cluster.engine._postgres !== undefined,
-    `dataImport needs DatabaseEngine.postgresql(), got ${cluster.engine.product}: leave it out, and load a dump (docs/how-to/connect-dump-inspect.md)`);
+    `dataImport needs DatabaseEngine.postgresql(), got ${cluster.engine.product}: leave it out, and load a dump (docs/guide/everyday-tasks.md)`);
   const [sources] = check.all(
     () => {
       check.map('dataImport.sources', declared);

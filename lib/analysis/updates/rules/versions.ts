@@ -76,7 +76,7 @@ function dumpAndImport(workload: KubeObject, container: string, major: number, i
     };
   }
   const successor = `${workload.metadata.name.replace(/-v\d+$/, '')}-v${major}`;
-  const way = isNewer ? ' and dataImport (docs/how-to/postgresql-import.md)' : ', and load a dump (docs/how-to/connect-dump-inspect.md)';
+  const way = isNewer ? ' and dataImport (docs/how-to/postgresql-import.md)' : ', and load a dump (docs/guide/everyday-tasks.md)';
   const inPlace = isNewer ? `confirm an upgrade in place with upgradeFrom (${UPGRADE_PAGE}), or ` : '';
   return { solution: `${inPlace}keep the version, and add the database ${successor} with the same databases${way}` };
 }

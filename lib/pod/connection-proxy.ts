@@ -2,15 +2,16 @@ import { Duration, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { createHash } from 'crypto';
-import { containersOf } from '../analysis/objects';
-import type { Check } from '../core';
+import { containersOf, parseQuantity } from '../analysis/objects';
+import { Check, warnNow } from '../core';
 import type { HelperOptions } from './container';
 import type { ProxiedService } from './network';
 import { Probe } from './probe';
-import { ContainerKind, resolveResources } from './resources';
+import { ContainerKind, ResolvedResources, renderResources, resolveResources } from './resources';
 
 const IMAGE = 'docker.io/library/haproxy:3.2.26-alpine';
 const RESOURCES: ContainerKind = { kind: 'helpers', cpu: '50m', cpuLimit: '1', memory: Size.mebibytes(64) };
+const PREFIX = 'proxy-';
 const MAX_NAME_LENGTH = 63;
 
 /**
@@ -23,6 +24,11 @@ const KEEPALIVE_SECONDS = 3;
 const CONNECT_SECONDS = 2;
 /** They are at least a second apart, so a new connection outlasts the expiry of a leader lock. */
 const RETRIES = 30;
+/**
+ * Drops the connection of a client that gives up while it waits for the server, or its commands would run later.
+ * With zero-copy forwarding, HAProxy doesn't read from the client meanwhile, and so misses that.
+ */
+const ABORT_ON_CLOSE = { global: 'tune.disable-zero-copy-forwarding', listen: 'option abortonclose' };
 /** The longest time that HAProxy accepts. */
 const UNLIMITED = '24d';
 /** Without a limit, HAProxy allocates memory for all file descriptors that the container may open. */
@@ -58,18 +64,22 @@ export class ConnectionProxy {
   private readonly address: number[];
   /** The Services to try in turn. */
   private readonly upstreams: string[];
+  private readonly resources: ResolvedResources;
 
   /** `keepsTemplate`: whether the pod is of a Job that would run again with a newer configuration. */
-  public constructor(scope: Construct, private readonly target: ProxiedService, private readonly keepsTemplate = false) {
+  public constructor(
+    private readonly scope: Construct, private readonly target: ProxiedService, private readonly keepsTemplate = false,
+  ) {
     this.upstreams = target.withoutAffinity ? [target.service, target.withoutAffinity()] : [target.service];
     this.address = [127, ...createHash('sha256').update(target.host).digest().subarray(0, 3).map((n) => 1 + n % 254)];
-    const name = `proxy-${target.service}`.slice(0, MAX_NAME_LENGTH).replace(/-+$/, '');
+    const name = `${PREFIX}${target.service}`.slice(0, MAX_NAME_LENGTH).replace(/-+$/, '');
     // with -W, process 1 handles both SIGTERM and the image's stop signal
     const start = 'exec haproxy -W -db -f /dev/stdin <<\'END\'';
     const script = [FIND_FAMILY, ...FIND_DOMAIN, start, ...this.configuration(), 'END', ''];
     // the kubelet can't connect to a loopback address
     const isListening = ['grep', '-qi', `: ${Buffer.from(this.address).reverse().toString('hex')}:`, '/proc/net/tcp'];
     const timing = { period: Duration.seconds(1), timeout: Duration.seconds(10), failureThreshold: 60 };
+    this.resources = resolveResources(scope, undefined, RESOURCES, { prop: `${name}.resources` });
     this.container = {
       name,
       role: 'sidecar',
@@ -81,7 +91,7 @@ export class ConnectionProxy {
         { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
       ],
       startup: Probe.exec(isListening, timing),
-      resources: resolveResources(scope, undefined, RESOURCES, { prop: `${name}.resources` }),
+      resources: this.resources,
     };
   }
 
@@ -96,16 +106,27 @@ export class ConnectionProxy {
     check.that(taken === undefined,
       `connectTo: the proxy for ${host} listens on port ${taken?.containerPort}, and so does a container of the pod: `
       + 'give that container another port, or leave proxy out');
+    this.warnOfQosClass(pod);
     return { ...pod, hostAliases: [...hostAliases, { ip: this.address.join('.'), hostnames: [host] }] };
+  }
+
+  /** The proxy keeps its resources: a request of a whole core could leave pods Pending, and a low limit slows queries. */
+  private warnOfQosClass(pod: k8s.PodSpec): void {
+    const others: k8s.Container[] = containersOf(pod).filter(({ name }) => !name.startsWith(PREFIX));
+    if (others.every(({ resources }) => isGuaranteed(resources)) && !isGuaranteed(renderResources(this.resources))) {
+      warnNow(this.scope, 'proxy-lowers-qos',
+        'its pods would have the QoS class Guaranteed, and are Burstable because of the proxy: '
+        + `set resources.helpers of PatternDefaults to { cpu: '500m', cpuLimit: '500m' }, or connect with proxy: false`);
+    }
   }
 
   /** @see https://docs.haproxy.org/3.2/configuration.html */
   private configuration(): string[] {
-    const { service, ports, namespace = '${NAMESPACE}' } = this.target;
+    const { service, ports, namespace = '${NAMESPACE}', isCache } = this.target;
     return [
       ...section('global', [
         'nbthread 1', `maxconn ${MAX_CONNECTIONS}`, 'hard-stop-after 1s', 'log stdout format iso daemon',
-        ...this.keepsTemplate ? [] : SOCKET_BUFFERS,
+        ...this.keepsTemplate ? [] : [...SOCKET_BUFFERS, ABORT_ON_CLOSE.global],
       ]),
       // it follows a Service that is recreated, and keeps the address if the DNS server is on the lost node
       ...section('resolvers cluster', [
@@ -117,7 +138,9 @@ export class ConnectionProxy {
         ...ports.map((port) => `bind ${this.address.join('.')}:${port}`),
         'log global', 'option tcplog', 'option dontlog-normal',
         `timeout connect ${CONNECT_SECONDS}s`, `timeout client ${UNLIMITED}`, `timeout server ${UNLIMITED}`,
-        `retries ${RETRIES}`,
+        // an app can do without its cache, so it must learn at once that the cache is away
+        `retries ${isCache && !this.keepsTemplate ? 0 : RETRIES}`,
+        ...this.keepsTemplate ? [] : [ABORT_ON_CLOSE.listen],
         ...this.upstreams.length > 1 ? ['balance first', 'option redispatch 1'] : [],
         'option srvtcpka', `srvtcpka-idle ${KEEPALIVE_SECONDS}s`, `srvtcpka-intvl ${KEEPALIVE_SECONDS}s`,
         'default-server resolvers cluster init-addr libc,none resolve-prefer "${FAMILY}"',
@@ -127,6 +150,13 @@ export class ConnectionProxy {
       ]),
     ];
   }
+}
+
+/** A missing request defaults to the limit. @see https://kubernetes.io/docs/concepts/workloads/pods/pod-qos/ */
+function isGuaranteed({ requests = {}, limits = {} }: k8s.ResourceRequirements = {}): boolean {
+  const amountOf = (quantity?: k8s.Quantity): number | undefined => parseQuantity(quantity?.value ?? quantity);
+  return ['cpu', 'memory'].every((resource) =>
+    limits[resource] !== undefined && amountOf(requests[resource] ?? limits[resource]) === amountOf(limits[resource]));
 }
 
 function section(title: string, lines: string[]): string[] {

@@ -30,6 +30,8 @@ export interface ClientService extends Pick<EngineSpec, 'clientEntries' | 'clien
   /** See `BindingContent`. */
   readonly failsOver?: boolean;
   /** See `ProxiedService`. */
+  readonly isCache?: boolean;
+  /** See `ProxiedService`. */
   readonly withoutAffinity?: () => string;
   /** The `sslmode` of PostgreSQL for clients that can't verify the server. */
   readonly sslmode?: string;
@@ -101,6 +103,7 @@ export function serviceOf(cluster: Cluster, networkPolicy: NetworkPolicy, endpoi
   return {
     name, product, labels, networkPolicy, service, ports: numbers, clientEntries, clientJdbc, clientCa, clientUri, verifyingClientUri, sslmode,
     servedPort: ports[0],
+    isCache: engine instanceof BuiltInEngine && engine.isCache,
     // the protocols of brokers have heartbeats
     failsOver: cluster.members > 1 && labels.all['app.kubernetes.io/component'] !== 'broker',
   };
@@ -115,7 +118,8 @@ export function loginConnection(scope: Construct, server: ClientService, login?:
   const binding = suffix === undefined || suffix === name ? name : `${name}-${suffix}`;
   const uriKey = uriKeyOf({ verifies: login?.generated && server.verifyingClientUri !== undefined, isPooler: server.isPooler });
   const isImplied = sslmode !== undefined && clientEntries?.sslmode === undefined;
-  const proxied = { host, service, ports, namespace: Chart.of(scope).namespace, withoutAffinity: server.withoutAffinity };
+  const { withoutAffinity, isCache } = server;
+  const proxied = { host, service, ports, namespace: Chart.of(scope).namespace, withoutAffinity, isCache };
   const uri = login && !withoutUri ? server.verifyingClientUri ?? server.clientUri : undefined;
   const served = server.refersToMembers ? undefined : server.servedPort;
   return Connection._toPods({

@@ -1,12 +1,14 @@
 import { execFileSync } from 'child_process';
 import { ApiObject, App, Chart } from 'cdk8s';
 import {
-  ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, PatternDefaults, PostgresVersion, ServerTls, ServiceMesh,
+  ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, KeyValueEngine, PatternDefaults, PostgresVersion, ServerTls,
+  ServiceMesh, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
-import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf } from '../given';
+import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, warningsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const PROXY = { proxy: true };
+const valkey = (purpose) => KeyValueEngine.valkey({ version: ValkeyVersion.V9_1, purpose });
 const podOf = (chart: Chart, name = 'api') => objectOf(chart, 'Deployment', name).spec.template.spec;
 const scriptOf = (chart: Chart): string => podOf(chart).initContainers[0].command[2];
 const namesOf = (containers: any[]) => containers.map(({ name }) => name);
@@ -55,6 +57,41 @@ describe('the proxy of a connection', () => {
 
     const job = objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import'));
     expect(job.spec.template.spec.initContainers).toMatchObject([{ restartPolicy: 'Always' }]);
+  });
+
+  test.each([
+    ['a database', (chart) => aDatabase(chart), 30],
+    ['a queue', (chart) => aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.DATA) }), 30],
+    ['a cache', (chart) => aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.CACHE), storage: undefined }), 0],
+  ])('waits only for a server that the app needs, and not for a client that has left: %s', (_, create, retries) => {
+    const chart = aChart();
+    aWebApp(chart).connectTo(create(chart), PROXY);
+
+    expect(scriptOf(chart).split('\n')).toEqual(expect.arrayContaining(
+      [`  retries ${retries}`, '  option abortonclose', '  tune.disable-zero-copy-forwarding']));
+  });
+
+  test('keeps its settings in a Job that would run again with others', () => {
+    const chart = aChart();
+    aOneOffJob(chart).connectTo(aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.CACHE), storage: undefined }), PROXY);
+
+    const job = objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import'));
+    expect(job.spec.template.spec.initContainers[0].command[2].match(/retries \d+|abortonclose|zero-copy/g))
+      .toEqual(['retries 30']);
+  });
+
+  test.each([
+    [{ cpu: '1', cpuLimit: '1000m' }, undefined, 1],
+    [{ cpu: '1', cpuLimit: '1' }, { cpu: '500m', cpuLimit: '500m' }, 0],
+    [{ cpu: '1', cpuLimit: '2' }, undefined, 0],
+    [{ cpu: '1', cpuLimit: 'none' }, undefined, 0],
+  ])('warns once if it makes a Guaranteed pod Burstable: %j with the helpers %j', (resources, helpers, count) => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ resources: helpers && { helpers } });
+    const api = aWebApp(chart, { resources });
+    [aDatabase(chart), aDatabase(chart, {}, 'stock')].forEach((database) => api.connectTo(database, PROXY));
+
+    expect(warningsOf(() => objectsOf(chart))).toEqual(Array(count).fill(expect.stringContaining('resources.helpers')));
   });
 
   test('tries another pooler than the one that session affinity has chosen', () => {

@@ -50,6 +50,8 @@ export interface ProxiedService {
   readonly service: string;
   readonly namespace?: string;
   readonly ports: number[];
+  /** Whether the server has only data that its clients can do without. */
+  readonly isCache?: boolean;
   /** If session affinity keeps a client with a lost pod: creates a Service without it, and returns its name. */
   readonly withoutAffinity?: () => string;
 }

@@ -59,6 +59,8 @@ const OTHER_PROCESSES = 3;
 /** The shared memory that a lock and a process take, rounded up. */
 const BYTES_PER_LOCK = 300;
 const BYTES_PER_PROCESS = 20_000;
+/** The least that a server process takes when it has run queries. */
+const MEBIBYTES_PER_CONNECTION = 2;
 /** A base backup uses two WAL senders: for the data, and for the WAL written meanwhile. */
 const SENDERS_PER_BASE_BACKUP = 2;
 /** A base backup may use a temporary slot. */
@@ -119,6 +121,7 @@ export function checkParameters(check: Check, parameters: Parameters, server: Se
   checkProcesses(check, numberOf, server);
   checkStreams(report, numberOf, server);
   checkBuffers(report, valid, server);
+  warnOfConnections(check, valid, server);
 }
 
 function checkParameter(check: Check, report: Report, name: string, value: string, { hasTls }: Server): void {
@@ -164,6 +167,13 @@ function checkProcesses(check: Check, numberOf: NumberOf, { memory: given }: Ser
   const memory = given.toMebibytes({ rounding: SizeRoundingBehavior.FLOOR });
   check.that(mebibytes <= memory,
     `parameters: max_connections, max_locks_per_transaction and max_prepared_transactions take about ${mebibytes} MiB of shared memory, and a member has ${memory} MiB: lower them, or raise resources.memory`);
+}
+
+function warnOfConnections(check: Check, { max_connections: given }: Parameters, { memory }: Server): void {
+  const fitting = Math.floor(memory.toMebibytes({ rounding: SizeRoundingBehavior.FLOOR }) / MEBIBYTES_PER_CONNECTION);
+  check.should(!(Number(given) > Math.max(fitting, DEFAULTS.max_connections)), 'too-many-connections',
+    `parameters: max_connections is ${given}, and ${memory.asString()} hold about ${fitting} busy connections, `
+    + 'so a member can be OOM-killed: lower it and add a pooler (docs/how-to/pooler.md), or raise resources.memory');
 }
 
 function checkBuffers(report: Report, { shared_buffers: given }: Parameters, { memory }: Server): void {

@@ -25,6 +25,8 @@ export interface ClusterStorage {
   readonly drivers?: string[];
 }
 
+const LOCAL_PATH = 'rancher.io/local-path';
+
 export const CLUSTER_STORAGE = new ProfileFact<ClusterStorage>('storage', {}, (check, prop, storage) => {
   const { hasDefaultClass = true, defaultReadWriteMany = true, drivers = [] } = check.props(prop, storage);
   check.all(
@@ -60,6 +62,14 @@ export function installedDriver(construct: IConstruct, what: string, candidates:
     CLUSTER_STORAGE.note(construct, `driver of the ${what}`, driver);
   }
   return driver!;
+}
+
+/** Warns of `expansion` if all volumes of the cluster are folders on its nodes, as with k3s and kind. */
+export function warnOfLocalVolumes(construct: IConstruct): void {
+  const { drivers = [] } = CLUSTER_STORAGE.of(construct);
+  new Check(construct).should(drivers.join() !== LOCAL_PATH, 'expansion-unsupported',
+    `expansion has no effect, because the volumes of ${LOCAL_PATH} are folders on a node, which can't grow: `
+    + 'leave it out, or add the driver of another class to storage.drivers in the cluster profile');
 }
 
 /** Whether the cluster has the block storage of a cloud, which keeps a pod in the zone of its volume. */

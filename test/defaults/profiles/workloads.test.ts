@@ -2,7 +2,7 @@ import { execFileSync } from 'child_process';
 import { Chart, Duration, Size } from 'cdk8s';
 import {
   ClusterProfile, Health, HostSpread, NodeAutoscaler, PatternDefaults, PersistentFolder, Port, Rollout, ServiceMesh, Stage,
-  StorageClass, VolumeAttributesClass,
+  StorageClass, Volume, VolumeAttributesClass,
 } from '../../../lib';
 import { podTemplateOf } from '../../../lib/analysis/objects';
 import { aStore } from '../../backup/given';
@@ -174,6 +174,18 @@ describe('storage', () => {
     const chart = aChartOn(profile.withFacts({ networkPoliciesEnforced: true, kubernetesVersion: '1.34' }), { storageClass: StorageClass.awsEbs() });
     aDatabase(chart, { storage: { size, volumeAttributes: VolumeAttributesClass.awsEbs({ iops: 4000 }) } });
     expect(objectsOf(chart).flatMap(({ provisioner, driverName }) => provisioner ?? driverName ?? [])).toEqual([driver, driver]);
+  });
+
+  test.each([
+    [ClusterProfile.k3s(), undefined, 1],
+    [ClusterProfile.kind(), undefined, 1],
+    [ClusterProfile.k3s(), StorageClass.existing('longhorn'), 0],
+    [ClusterProfile.of(), undefined, 0],
+  ])('warns of expansion where volumes are folders of a node (%#)', (profile, storageClass, count) => {
+    const [chart, expansion] = [aChartOn(profile, { storageClass }), { maxSize: Size.gibibytes(100) }];
+    aDatabase(chart, { storage: { size, expansion } });
+    aStatefulApp(chart, { volumes: { '/data': Volume.perPod(size, { expansion }) } });
+    expect(warningsOf(chart).filter((warning) => warning.includes('can\'t grow'))).toHaveLength(2 * count);
   });
 
   test('deletes the disks of drills on a cluster without a default class', () => {

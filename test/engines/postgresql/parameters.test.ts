@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import { parse } from 'yaml';
 import type { Resources } from '../../../lib';
 import { splitParameters } from '../../../lib/engines/postgresql/tuning';
-import { aChart, aDatabase, filesOf, postgresql } from '../../given';
+import { aChart, aDatabase, filesOf, objectsOf, postgresql, warningsOf } from '../../given';
 
 /** The local parameters of the members. */
 function parametersOf(resources: Resources = {}, parameters?: { [name: string]: string }): { [name: string]: string } {
@@ -59,4 +59,11 @@ describe('custom parameters', () => {
       synchronous_commit: 'on', wal_sender_timeout: '5s', wal_receiver_timeout: '5s', password_encryption: 'scram-sha-256', logging_collector: 'off',
     });
   });
+});
+
+test.each([[1, '1000', 1], [1, '500', 0], [4, '1000', 0]])('%d GiB with %s connections cause %d warnings', (gibibytes, limit, count) => {
+  const resources = { memory: Size.gibibytes(gibibytes) };
+  const database = aDatabase(aChart(), { resources, engine: postgresql({ max_connections: limit }) });
+
+  expect(warningsOf(() => objectsOf(database))).toEqual(Array(count).fill(expect.stringContaining('add a pooler')));
 });

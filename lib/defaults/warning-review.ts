@@ -1,9 +1,10 @@
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import {
-  Check, Slot, WARNING_IDS, WarningId, Warnings, attempt, closest, isOfProduction, isRequired, quote,
+  Check, Defaults, Slot, WARNING_IDS, WarningId, Warnings, attempt, closest, isOfProduction, isRequired, quote,
 } from '../core';
 import { Names, isEmitted, throwErrors } from '../core/manifest';
+import { Stage } from './stage';
 
 const REVIEW = new Slot<WarningReview>('warning-review');
 /** A release gave these warnings for more inputs, so its strict programs may have acknowledgements that match none now. */
@@ -49,7 +50,8 @@ export class WarningReview {
     const report = warnings.reporter(`acknowledge: no construct in this scope has the warning '${id}': `
       + 'remove the call, or move it to the construct that the warning names', NARROWED.includes(id));
     // all stages usually share their code
-    const isUsed = () => warnings.includes(id) || (isOfProduction(scope, id) && !isRequired(scope, id));
+    const isUsed = () => warnings.includes(id) || isBeforeProduction(scope)
+      || (isOfProduction(scope, id) && !isRequired(scope, id));
     scope.node.addValidation({ validate: () => !this.warnings.areComplete || isUsed() ? [] : report() });
   }
 
@@ -74,6 +76,11 @@ export class WarningReview {
         (one) => [...one.node.validate(), ...Warnings.lateErrorsOf(one), ...ofNames.get(one) ?? []]);
     }
   }
+}
+
+function isBeforeProduction(scope: IConstruct): boolean {
+  const stage = Defaults.valueFor<Stage>(scope, 'stage');
+  return stage !== undefined && stage !== Stage.PRODUCTION;
 }
 
 function checkId(check: Check, id: string): WarningId {

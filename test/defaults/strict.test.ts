@@ -1,7 +1,7 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { App, JsonPatch, Testing } from 'cdk8s';
-import { PatternApp, PatternDefaults } from '../../lib';
+import { PatternApp, PatternDefaults, Stage } from '../../lib';
 import { WARNING_IDS } from '../../lib/core';
 import { aChart, aDatabase, aWebApp, aWorker, objectsOf, printed, warningsOf } from '../given';
 
@@ -102,6 +102,14 @@ describe('an acknowledgement', () => {
     expect(warningsOf(() => objectsOf(worker))).toEqual([`warning: [shop/mailer] ${message}`]);
     PatternDefaults.of(App.of(worker)).set({ strict: true });
     expect(() => objectsOf(worker)).toThrow(`[shop/mailer] strict: ${message}`);
+  });
+
+  test.each(Object.values(Stage))('for production can stand in the shared code of %s', (stage) => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ stage, strict: true });
+    PatternDefaults.of(aWorker(chart, { replicas: 1 })).acknowledge('single-pod', REASON);
+
+    expect(warningsOf(() => objectsOf(chart))).toEqual([]);
   });
 
   test.each<[any, any, string]>([

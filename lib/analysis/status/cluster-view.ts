@@ -116,9 +116,9 @@ export class ClusterView {
     return (this.children.get(owner.metadata.uid) ?? []).filter((child) => child.kind === kind);
   }
 
-  /** Returns the Events of an object that have one of the reasons, the newest first. */
+  /** Returns the Events of an object that have one of the reasons, or else all, the newest first. */
   public eventsOf(object: KubeObject, ...reasons: string[]): KubeObject[] {
-    return (this.events.get(object.metadata.uid) ?? []).filter(({ reason }) => reasons.includes(reason));
+    return (this.events.get(object.metadata.uid) ?? []).filter(({ reason }) => reasons.length === 0 || reasons.includes(reason));
   }
 
   /** Whether an Event has occurred since the wait began. The cause of an older one may have been removed. */

@@ -27,6 +27,7 @@ export const RULES = new Map<string, Rule>([
   ['Pod', diagnoseBarePod],
   ['CronJob', diagnoseCronJob],
   ['Service', loadBalancer],
+  ['Ingress', ingress],
   ['Gateway', hasCondition('Programmed')],
   ['Certificate.cert-manager.io', hasCondition('Ready')],
   ['ExternalSecret.external-secrets.io', hasCondition('Ready')],
@@ -51,6 +52,16 @@ function unlessTrue({ kind, metadata: { name, generation } }: KubeObject, type: 
     return [];
   }
   return [{ ...waiting('condition', `the ${kind} ${name} lacks the condition ${type}`), evidence: condition?.message ? [condition.message] : [] }];
+}
+
+/** It is only a note, because some controllers serve an Ingress without reporting an address. */
+function ingress(view: ClusterView, object: KubeObject): Diagnosis[] {
+  if (object.status?.loadBalancer?.ingress?.length > 0) {
+    return [];
+  }
+  const evidence = view.eventsOf(object).slice(0, 1).map(({ message }) => message);
+  const hint = evidence.length > 0 ? '' : ': check that a controller serves its class';
+  return [{ state: 'done', cause: 'no-address', message: `the Ingress ${object.metadata.name} has no address yet${hint}`, evidence }];
 }
 
 function loadBalancer(view: ClusterView, service: KubeObject): Diagnosis[] {

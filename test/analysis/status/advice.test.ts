@@ -42,6 +42,10 @@ const firstOf = ({ solutions = [] }: Diagnosis) =>
 describe('a crash', () => {
   test.each<[App, string, RegExp]>([
     ['claim', 'Error: Cannot find module \'/var/www/html/a.js\'', /^volumes: the claim at \/var\/www\/html .* hides/],
+    ['plain', 'Errno::EROFS: Read-only file system @ rb_sysopen - /usr/src/redmine/db/schema.rb', /^env: .*SCHEMA/],
+    ['plain', 'Errno::EROFS: Read-only file system @ rb_sysopen - /rails/db/production.sqlite3', /^security.asBuilt/],
+    ['plain', 'OSError: [Errno 30] Read-only file system: \'/code/data/migrations/0002_a.py\'', /^security.asBuilt/],
+    ['plain', 'open /db/state: read-only file system', /^volumes/],
     ['claim', 'mkdir /var/www/html/uploads: permission denied', /^security.fsGroup/],
     ['claim', 'initdb: error: directory "/var/www/html" exists but is not empty', /^volumes.*lost\+found/],
     ['scratch', 'preinit: fatal: /run belongs to uid 0, has insecure permissions', /'\/run': Volume.memory/],

@@ -18,10 +18,14 @@ const OWN_FOLDER = /^\/var\/(cache|log|lib)\/[^/.]+(?=\/|$)|^\/(data|config)(?=\
 const TEMPORARY = /cache|(\b|_)te?mp\b|\b(logs?|run|pids?|lock|npm)\b|^\/var\/lib\/nginx/i;
 /** A hidden folder has data in a home. Elsewhere it is often the output of a build. */
 const DATA = anyOf(
-  /(data(base|dir)?|upload|storage|media|files|attachments|\bdb|sqlite)s?(?![a-z])/,
+  /(data(base|dir)?|upload|storage|media|files|attachments|sqlite)s?(?![a-z])/, /^(\/var)?\/db\b/,
   /^\/var\/lib\/|^(\/root|\/home\/[^/]+)?\/\.\w|^\/config\b/,
 );
 const CREATES_FOLDER = /mkdir|creat\w+ (\w+ ){0,2}(dir|folder)|makedirs/i;
+/** The folder of such a file is part of the app. */
+const SOURCE_CODE = /\.(rb|py|php|[cm]?[jt]s|sql)$/;
+/** Rails writes it after each migration, to the path in the variable SCHEMA. */
+const RAILS_SCHEMA = /\bdb\/(\w*schema\.rb|\w*structure\.sql)$/;
 /** An entry point that does this sets the whole image up, so one volume would only lead to the next error. */
 const INSTALLS = /ch(own|mod|grp)|changing (owner|perm)|\b(cp|tar|rsync|sed|ln|mv|rm):/;
 
@@ -29,7 +33,11 @@ const INSTALLS = /ch(own|mod|grp)|changing (owner|perm)|\b(cp|tar|rsync|sed|ln|m
 export function writableFolder(context: ContainerContext, line: string, path: string | undefined): Solution[] {
   const wholeImage = asBuilt(context, `it writes to ${path ?? 'its own files'}`);
   const folder = path && folderOf(path, line);
-  if (!folder || hasFilesOfImage(folder, line)
+  if (RAILS_SCHEMA.test(path ?? '')) {
+    const advice = 'Rails writes its schema beside the migrations, which a volume would hide: give it another path';
+    return [setProp(context, 'env', `{ SCHEMA: ${literal(`/tmp/${posix.basename(path!)}`)} }`, advice)];
+  }
+  if (!folder || hasFilesOfImage(folder, line) || (SOURCE_CODE.test(path) && !TEMPORARY.test(folder))
     || (INSTALLS.test(line) && (/own|chgrp/.test(line) || !DATA.test(folder)))) {
     return [wholeImage];
   }

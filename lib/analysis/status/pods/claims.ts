@@ -7,6 +7,8 @@ import { APPLY_SECONDS } from './references';
 
 const NO_CLASS = /storageclass\S* ".*" not found|no storage class is set/;
 const NOT_SHARED = /ReadWriteOnce|access ?modes?|MULTI_NODE|multi writer|volume capabilities/i;
+/** A driver that runs creates a disk in less time. */
+const PROVISIONING_SECONDS = 30;
 const EXISTING = 'StorageClass.existing(\'<name>\')';
 
 /** Diagnoses the first claim of a pod that is missing, or can't get a volume. */
@@ -31,8 +33,11 @@ function problemOf(context: PodContext, name: string, volume: any): Diagnosis | 
     };
   }
   const [event] = view.eventsOf(claim, 'ProvisioningFailed', 'FailedBinding', 'WaitForFirstConsumer');
-  if (claim.status?.phase !== 'Pending' || event === undefined || event.reason === 'WaitForFirstConsumer') {
+  if (claim.status?.phase !== 'Pending') {
     return undefined;
+  }
+  if (event === undefined || event.reason === 'WaitForFirstConsumer') {
+    return slowProvisioning(context, claim);
   }
   const isClassUnfit = NO_CLASS.test(event.message) || NOT_SHARED.test(event.message);
   return {
@@ -41,6 +46,25 @@ function problemOf(context: PodContext, name: string, volume: any): Diagnosis | 
     message: `the claim ${name} gets no volume`,
     evidence: [event.message],
     solutions: isClassUnfit ? [otherClass(context, claim, volume)] : [],
+  };
+}
+
+/** Without its driver, a claim gets no error, only the Event that it waits for the driver. */
+function slowProvisioning({ view }: PodContext, claim: KubeObject): Diagnosis | undefined {
+  const [event] = view.eventsOf(claim);
+  // these claims wait for the scheduler, whose message has the cause
+  if (event === undefined || ['WaitForFirstConsumer', 'WaitForPodScheduled'].includes(event.reason)
+    || view.secondsSince(claim.metadata.creationTimestamp) < PROVISIONING_SECONDS) {
+    return undefined;
+  }
+  const driver = claim.metadata.annotations?.['volume.kubernetes.io/storage-provisioner'] ?? 'of its StorageClass';
+  const advice = `check that the driver ${driver} is installed and runs. On EKS, it is an add-on`;
+  return {
+    state: 'waiting',
+    cause: 'claim-pending',
+    message: `the claim ${claim.metadata.name} has no volume yet`,
+    evidence: [event.message],
+    solutions: event.reason === 'ExternalProvisioning' ? [{ advice }] : [],
   };
 }
 

@@ -7,6 +7,7 @@ import { withFurtherEvidence } from './further-evidence';
 import { imageProblem } from './image';
 import { ContainerContext, PodContext, containersIn, hasEnded, isReady, reportedReason } from './pod-state';
 import { probeProblem, stillRunning } from './probes';
+import { readinessGateProblem } from './readiness-gates';
 import { referenceProblem } from './references';
 import { schedulingProblem } from './scheduling';
 
@@ -25,7 +26,7 @@ export function diagnosePod(context: PodContext): Diagnosis[] {
     found.push(waiting('restoring', `the backup is being restored: ${progress}`));
   }
   if (found.every(({ state }) => state === 'done') && !isReady(pod) && !hasEnded(pod)) {
-    found.push(waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
+    found.push(readinessGateProblem(context) ?? waiting('starting', `a pod is starting: ${reportedReason(pod)}`));
   }
   return found.map((diagnosis) => ({ ...diagnosis, object: `Pod ${pod.metadata.name}` }));
 }

@@ -53,6 +53,12 @@ class Reports(unittest.TestCase):
         self.write({WHY: None})
         self.assertEqual((None, 'done'), (self.read().get(WHY), self.read()[PHASE]))
 
+    def test_an_apply_that_only_moves_the_reports_is_recorded_again(self):
+        self.annotations.update({APPLIED: 'abc/1', PHASE: 'done'})
+        self.assertNotIn(APPLIED, self.read())
+        self.write({APPLIED: 'abc/1'})
+        self.assertEqual({reports.OWNER: '1', 'applied': 'abc/1', 'import': 'done'}, self.data)
+
     def test_taking_them_over_erases_nothing_that_another_program_has_written(self):
         self.read()
         self.data, self.version = {reports.OWNER: '1', 'import': 'copying'}, 2

@@ -59,7 +59,10 @@ def is_current(copy: Optional[Copy], metadata: dict) -> bool:
 
 
 def read_copy(metadata: dict) -> Copy:
-    """A new ConfigMap continues with what an earlier controller has left on the StatefulSet."""
+    """A new ConfigMap continues with what an earlier controller has left on the StatefulSet.
+
+    That excludes `applied`, so that the controller records the apply again, and thereby fills the ConfigMap.
+    """
     try:
         found = kube_api.call('GET', config_map_path(metadata['namespace'], metadata['name']))
     except urllib.error.HTTPError as error:
@@ -69,6 +72,7 @@ def read_copy(metadata: dict) -> Copy:
     if (found.get('data') or {}).get(OWNER) == metadata['uid']:
         return Copy(metadata['uid'], found['data'], time.monotonic(), None)
     left = {key: metadata['annotations'][PREFIX + key] for key in KEYS if PREFIX + key in metadata['annotations']}
+    left.pop('applied', None)
     return Copy(metadata['uid'], left, time.monotonic(), found['metadata']['resourceVersion'])
 
 

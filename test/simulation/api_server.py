@@ -132,7 +132,8 @@ def parse(method: str, path: str) -> Request:
     resource += '/' + subresource if subresource else ''
     options = dict(urllib.parse.parse_qsl(query))
     selected = options.get('fieldSelector', '').partition('metadata.name=')[2]
-    return Request(verb, resource, name, selected, options.get('labelSelector', ''), verb + ' ' + resource)
+    what = '%s %s' % (verb, 'reports' if resource == 'configmaps' and name.endswith('-status') else resource)
+    return Request(verb, resource, name, selected, options.get('labelSelector', ''), what)
 
 
 def allows(rule: dict, request: Request) -> bool:

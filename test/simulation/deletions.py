@@ -22,7 +22,7 @@ class Deletions:
 
     def before(self, step: str, argument: Any) -> None:
         world = self.world
-        if self.needed_confirmation and self.cluster.annotation(CONFIRMS) == 'true' and not self.cluster.annotation(APPROVED):
+        if self.needed_confirmation and self.cluster.annotation(CONFIRMS) == 'true' and not self.cluster.has_unused_approval():
             world.violate('confirmation', 'the step %s runs without a confirmation' % step)
         with_data = [name for name, volume in self.cluster.volumes.items() if volume in self.had_data and self.has_data(volume)]
         if step == 'free_node' and argument in with_data and world.model.writes_on(self.cluster.volumes[argument]):
@@ -35,7 +35,7 @@ class Deletions:
             world.violate('deletion', 'the claim of %s is deleted before the remaining members have its data' % argument['member'])
 
     def after(self, step: str) -> None:
-        if self.cluster.annotation(APPROVED):
+        if self.cluster.has_unused_approval():
             self.world.violate('confirmation', 'the confirmation of the step %s remains valid' % step)
 
     def has_needed_writes(self, removed: str) -> bool:

@@ -160,7 +160,7 @@ class Faults:
 
     def refusable_calls(self) -> list[tuple[str, str]]:
         """Without its own annotation and Events the controller can't say why."""
-        return [call for call in self.world.calls if not call[1].startswith(('patch statefulsets', 'create events'))]
+        return [call for call in self.world.calls if not call[1].startswith(('patch statefulsets', 'patch reports', 'create events'))]
 
     def fault_refused_calls(self) -> str | None:
         """One kind of the controller's calls fails each time."""

@@ -5,6 +5,7 @@ import os
 import re
 from typing import Any
 
+from cdk8s_patterns.common import reports
 from cdk8s_patterns.credentials import generated_secrets
 from cdk8s_patterns.daemon import apply_status
 from cdk8s_patterns.engine.controller import controller, order
@@ -120,7 +121,7 @@ class History:
 
     def record_apply(self, method: str, path: str, body: dict, content_type: str) -> None:
         """No generation is recorded as done while a pod is outdated or recalled. The request draws no random number."""
-        applied = body['metadata']['annotations'].get(apply_status.APPLIED) or ''
+        applied = body['data'].get('applied') or ''
         outdated = [name for name, pod in self.cluster.pods.items() if pod.revision != self.cluster.revision]
         if applied.endswith('/%d' % self.cluster.generation) and outdated:
             self.world.violate('applied', 'the apply is recorded as done, but %s is outdated' % outdated[0])
@@ -138,7 +139,7 @@ class History:
             self.confirmed = confirm[2]
             self.world.note('MANUAL ' + confirm[0])
             self.world.count('manual confirmation')
-            self.world.api.patch('statefulsets', self.cluster.name, {'metadata': {'annotations': {confirm[1]: confirm[2]}}})
+            self.cluster.annotate(confirm[1], confirm[2])
         elif replace and replace[1] in self.cluster.pods and any(pod.unschedulable for pod in self.cluster.pods.values()):
             self.world.note('MANUAL ' + replace[0])
             self.world.count('manual replacement of a claim')
@@ -198,7 +199,8 @@ class History:
         world.note('the controller starts')
         os.environ.clear()
         os.environ.update(world.variant.env)
-        os.environ[apply_status.DIGEST_VARIABLE] = world.variant.statefulset['metadata']['annotations'][apply_status.DECLARED]
+        os.environ[apply_status.DIGEST_VARIABLE] = world.variant.statefulset['metadata']['annotations'][reports.DECLARATION]
+        world.report_copies.pop(CONTROLLER, None)
         process: Any = controller.Controller(world.variant.want_file, NAMESPACE, world.model.ENGINE(NAMESPACE).as_hooks())
         process.applied.call = self.record_apply
         act = process.act

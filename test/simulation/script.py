@@ -83,7 +83,7 @@ class Stage:
         pod.node = pod.volume.node = node
 
     def annotate(self, key: str, value: str) -> None:
-        self.world.api.patch('statefulsets', self.cluster.name, {'metadata': {'annotations': {key: value}}})
+        self.cluster.annotate(key, value)
 
     def repair(self) -> None:
         self.faults.end()

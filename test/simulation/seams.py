@@ -1,6 +1,7 @@
 """Replaces what all programs use of their surroundings: the clock, randomness, the environment, threads and the API server."""
 from __future__ import annotations
 
+import collections
 import functools
 import importlib
 import io
@@ -28,6 +29,7 @@ def install(engine: str, mutation: Mutation | None) -> None:
     replace(os, environ={})
     replace(importlib.import_module('cdk8s_patterns.common.logger'), write=log)
     replace(importlib.import_module('cdk8s_patterns.common.kube_api'), call=call, read=lambda file: NAMESPACE if file == 'namespace' else 'token')
+    replace(importlib.import_module('cdk8s_patterns.common.reports'), copies=ReportCopies())
     watches = importlib.import_module('cdk8s_patterns.common.watches')
     replace(watches.Watch, launch=watch.launch, is_unchanged=watch.is_unchanged)
     replace(importlib.import_module('cdk8s_patterns.engine.member.peers'), own_uid=own_uid)
@@ -36,6 +38,22 @@ def install(engine: str, mutation: Mutation | None) -> None:
     shortcuts.install()
     replace(importlib.import_module('cdk8s_patterns.engine.observation'), poll=lambda function, hosts: World.active.poll(function, hosts))
     vars(importlib.import_module('cdk8s_patterns.engine.controller.declaration')).update(open=lambda path: io.StringIO(content(path)))
+
+
+class ReportCopies(collections.UserDict):
+    """A variable of reports.py, of which each process has its own."""
+
+    def __init__(self) -> None:
+        pass
+
+    @property
+    def data(self) -> dict:  # type: ignore[override]
+        world = World.active
+        pod = world.cluster.running.get(world.actor)
+        server = pod and pod.server
+        if world.actor not in world.report_copies or world.report_copies[world.actor][0] is not server:
+            world.report_copies[world.actor] = (server, {})
+        return world.report_copies[world.actor][1]
 
 
 @functools.cache

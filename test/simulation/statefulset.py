@@ -14,6 +14,9 @@ if TYPE_CHECKING:
 NODE_GRACE_SECONDS = 40
 CONFIRMS = 'cdk8s-patterns/confirm-data-deletion'
 
+# The reports that scripts and invariants use. They are in a ConfigMap.
+REPORTS = ('why', 'recalled', 'counted-members', 'when-scaled-members', 'used-approval')
+
 
 @dataclasses.dataclass(eq=False)
 class Volume:
@@ -78,6 +81,7 @@ class Cluster:
         self.is_hibernated = False
         self.allows_scaling = world.script is None or world.script.recalls
         self.apply(world.variant)
+        world.api.put('configmaps', self.name + '-status', {})
 
     def apply(self, variant: Variant) -> None:
         previous = self.world.variant.statefulset['metadata'].get('annotations', {})
@@ -106,7 +110,22 @@ class Cluster:
         return self.world.api.objects['statefulsets', self.name]['spec']['replicas']
 
     def annotation(self, key: str) -> str | None:
-        return self.world.api.objects['statefulsets', self.name]['metadata'].get('annotations', {}).get(key)
+        """Returns an annotation of the StatefulSet, or a report of its controller."""
+        report, objects = key.partition('/')[2], self.world.api.objects
+        if report in REPORTS:
+            return objects['configmaps', self.name + '-status'].get('data', {}).get(report)
+        return objects['statefulsets', self.name]['metadata'].get('annotations', {}).get(key)
+
+    def annotate(self, key: str, value: str) -> None:
+        report = key.partition('/')[2]
+        if report in REPORTS:
+            self.world.api.patch('configmaps', self.name + '-status', {'data': {report: value}})
+            self.world.report_copies.clear()
+        else:
+            self.world.api.patch('statefulsets', self.name, {'metadata': {'annotations': {key: value}}})
+
+    def has_unused_approval(self) -> bool:
+        return self.annotation('cdk8s-patterns/approved-data-deletion') not in (None, self.annotation('cdk8s-patterns/used-approval'))
 
     def is_reachable(self, name: str) -> bool:
         """The name of a force-deleted pod no longer resolves."""

@@ -69,6 +69,8 @@ class World:
         self.refused: list[tuple[str, str]] = []
         # the calls of the controller's current loop whose last attempt was refused
         self.failed_calls: list[tuple[str, str]] = []
+        # by actor: its server, whose end its programs share, and what they remember of the reports
+        self.report_copies: dict[str, tuple[Any, dict]] = {}
         self.before_tick: Callable[[], None] = lambda: None
         # the first value of each prop is the most frequent
         chosen = {name: self.random.choice([values[0], *values]) for name, values in variants.axes.items()}

@@ -15,13 +15,14 @@ DIGEST_LENGTH = 8
 KEPT_BY_FLUX = '--field-manager=flux-client-side-apply'
 
 
-def request(statefulset, loss, subject, *evidence):
+def request(statefulset, loss, subject, *evidence, by_member=False):
     """Returns the message that requests a confirmation, or None if none is required or the deletion is confirmed.
 
     `statefulset` is the object's metadata, `loss` what is deleted, `subject` the member or the step, and `evidence` any JSON values.
+    `by_member`: whether a member deletes. It can't read USED, so only the evidence tells its deletions apart.
     """
     annotations = statefulset.get('annotations') or {}
-    if USED in annotations:
+    if USED in annotations and not by_member:
         evidence = (*evidence, annotations[USED])
     value = '%s.%s' % (subject, hashlib.sha256(json.dumps(evidence).encode()).hexdigest()[:DIGEST_LENGTH])
     if annotations.get(REQUIRED) != 'true' or annotations.get(APPROVED) == value:

@@ -130,7 +130,7 @@ def is_given_up(name: str, status: Status, marker: Optional[MarkerData]) -> bool
 def clone_request(statefulset: dict, name: str, status: Status) -> Optional[str]:
     """Returns the request to confirm that a clone replaces a member's data, or None. `statefulset` is the object's metadata."""
     loss = 'the data of %s, which can\'t catch up any more and is copied from another member,' % name
-    return None if empty(status) else request(statefulset, loss, name, 'copy', status['executed'])
+    return None if empty(status) else request(statefulset, loss, name, 'copy', status['executed'], by_member=True)
 
 
 def donor(statuses: Statuses) -> str:

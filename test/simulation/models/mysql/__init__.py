@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 import re
 
-from cdk8s_patterns.engine.approval import APPROVED, REQUIRED
+from cdk8s_patterns.engine.approval import REQUIRED
 from cdk8s_patterns.mysql.controller.engine import Engine
 from simulation import model
 from simulation.ledger import listed
@@ -168,7 +168,7 @@ class Model(model.Model):
         cluster, data = self.world.cluster, server.data
         self.world.note('%s begins a clone' % server.name)
         self.world.count('model clone')
-        is_allowed = cluster.annotation(REQUIRED) != 'true' or cluster.annotation(APPROVED)
+        is_allowed = cluster.annotation(REQUIRED) != 'true' or cluster.has_unused_approval()
         if data.writes and not server.seat and not is_allowed:
             self.world.violate('confirmation', 'a clone replaces the data of %s without a confirmation' % server.name)
 

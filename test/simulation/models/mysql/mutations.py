@@ -34,6 +34,8 @@ MUTATIONS = [
              script='given_up_members_return', invariant='divergence'),
     Mutation('a clone needs no confirmation', 'actor.py', 'why = self.unconfirmed(mine)', 'why = None',
              script='member_is_away_for_long', invariant='confirmation', guards=('mysql/group.py: clone_from',)),
+    Mutation('a used confirmation changes that of a clone', 'healing.py', ', by_member=True', '',
+             script='clone_after_another_confirmation', invariant='convergence'),
     Mutation('a member stays read-only for its clone', 'group.py', ' set global super_read_only = off;', '',
              script='member_is_away_for_long', invariant='convergence'),
     Mutation('a hibernation does not wait for a scale-down', 'switchover.py', 'await_scale_down(member.name, seconds)', 'pass',

@@ -81,6 +81,12 @@ def member_is_away_for_long(stage: Stage) -> Waits:
     stage.fault('purged_logs')
 
 
+def clone_after_another_confirmation(stage: Stage) -> Waits:
+    """The controller has recorded a used confirmation, which the member doesn't read."""
+    stage.annotate('cdk8s-patterns/used-approval', 'delete_claim.0123abcd')
+    yield from member_is_away_for_long(stage)
+
+
 def hibernation_during_a_scale_down(stage: Stage) -> Waits:
     """The remaining member has just started, and lacks writes."""
     yield from leave_member_0_behind(stage)
@@ -218,6 +224,7 @@ SCRIPTS = [
     Script(wrong_volumes_are_mounted, manual=('start empty',), allowances=(LAST_COPY.name,)),
     Script(old_volume_without_data_occupies_a_node),
     Script(member_is_away_for_long, {'confirmDataDeletion': True}, manual=('confirmation',)),
+    Script(clone_after_another_confirmation, {'confirmDataDeletion': True}, manual=('confirmation',), seeds=1),
     Script(hibernation_during_a_scale_down),
     Script(crash_before_the_marker_follows_a_scale_down),
     Script(drain_during_a_scale_down, seeds=10),

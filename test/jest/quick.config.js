@@ -17,6 +17,7 @@ const SLOW = [
   'engines/built-in-specs',
   'hostile/engines',
   'hostile/hostile',
+  'hostile/undefined-props',
   'hostile/unknown-props',
   'lint/matrix',
   'pod/config/separate-programs',

@@ -87,7 +87,7 @@ function seconds(command: string[], output: string): number {
 }
 
 /** Returns Helm from the PATH, or else from conda-forge. */
-function helmProgram(): string {
+export function helmProgram(): string {
   if (spawnSync('helm', ['version']).status === 0) {
     return 'helm';
   }

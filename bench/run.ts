@@ -1,11 +1,12 @@
-// `npm run bench` measures the three aims, each against a baseline of the same run. Arguments select benchmarks.
+// `npm run bench` measures the aims, each against a baseline of the same run. Arguments select benchmarks.
 import { execSync } from 'child_process';
 import { rows as growth } from './growth';
 import { OTHER_SIZES, rows as helm } from './helm';
 import { ROOT, Row, print } from './measure';
 import { rows as readme } from './readme';
+import { rows as starter } from './starter';
 
-const AIMS = { readme, helm, growth };
+const AIMS = { readme, starter, helm, growth };
 const BENCHMARKS: { [name: string]: () => Row[] } = { ...AIMS, 'helm-sizes': () => helm(OTHER_SIZES) };
 
 const wanted = process.argv.slice(2);

@@ -10,6 +10,7 @@ export interface CommandEntry {
 /** All subcommands, in the order of the help. */
 export const COMMANDS: CommandEntry[] = [
   { name: 'init', summary: 'Writes a new project with an app and its database, for development and production', load: () => import('./init/command') },
+  { name: 'synth', summary: 'Runs main.ts without a type check, and reports each mistake at its line', load: () => import('./synth/command') },
   { name: 'deploy', summary: 'Checks and applies manifests, waits, and then prunes or rolls back', load: () => import('./deploy/command') },
   { name: 'status', summary: 'Shows whether an apply is done, and which prop to change if it has failed', load: () => import('./status/command') },
   { name: 'history', summary: 'Lists the recent deploys of a namespace, and prints the way back to one', load: () => import('./history/command') },

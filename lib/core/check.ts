@@ -4,6 +4,7 @@ import type { Construct } from 'constructs';
 import { isIPv4 } from 'net';
 import { Copying, copyWith, findNull, isPlain } from './copy';
 import { parseImage } from './image-reference';
+import { noteOrigin } from './origins';
 import { quote } from './quote';
 import { Factories, StructName, StructOptions, checkStruct } from './struct-check';
 import { hasToken, resolveTokens } from './tokens';
@@ -130,6 +131,7 @@ export class Check {
 
   /** Like `props`, for those of a public construct. A subclass may pass additional props of its own. */
   public constructProps<T>(value: T, struct: StructName, isSubclass: boolean, factories?: Factories): T {
+    noteOrigin(this.scope as Construct);
     return this.struct('props', value, struct, { factories, isSubclass });
   }
 

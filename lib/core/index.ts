@@ -10,6 +10,7 @@ export * from './ip-address';
 export * from './json';
 export * from './kubernetes-version';
 export * from './labels';
+export * from './origins';
 export * from './peer-copies';
 export * from './profile-fact';
 export * from './quantity';

@@ -3,7 +3,7 @@ import { dirname, join } from 'path';
 import { ApiObject, App, Chart, DependencyGraph } from 'cdk8s';
 import type { AppProps } from 'cdk8s';
 import type { IConstruct } from 'constructs';
-import { Slot, explainCopyOfConstructs, quote } from '..';
+import { Slot, explainCopyOfConstructs, quote, withOrigins } from '..';
 import { escapeForHelm, isHelmTemplates } from './helm-template';
 import { RenderedChart, outputFiles } from './output-files';
 import { throwErrors } from './validation';
@@ -39,7 +39,7 @@ export class PatternApp extends App {
 
   /** Writes all manifests to the output directory. In a Helm chart, it escapes each `{{` that isn't meant for Helm. */
   public override synth(): void {
-    const charts = this.render();
+    const charts = withOrigins(this, () => this.render());
     const escape = isHelmTemplates(this.outdir) ? escapeForHelm : undefined;
     // all before the first is written, so that an error leaves the previous output as it is
     const files = [...outputFiles(this.yamlOutputType, charts)]

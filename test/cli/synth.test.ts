@@ -1,0 +1,60 @@
+import { spawnSync } from 'child_process';
+import { existsSync, readdirSync, symlinkSync } from 'fs';
+import { join } from 'path';
+import { testIfFull } from '../sweep';
+import { folderWith, invoke } from './invoke';
+
+const ROOT = join(__dirname, '../..');
+const START = `import { Chart } from 'cdk8s';
+import { PatternApp, PatternDefaults, Worker } from '${ROOT}/lib';
+const app = new PatternApp();
+PatternDefaults.of(app).set({ strict: true });
+const chart = new Chart(app, 'shop');
+`;
+
+/** Runs the command in a process of its own, because it loads the program with the hooks of Node. */
+function synth(files: { [path: string]: string }) {
+  const folder = folderWith({ 'dist/old.yaml': '', ...files });
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+  const { status, stderr } = spawnSync(process.execPath, ['-r', 'ts-node/register', `${ROOT}/lib/cli/main.ts`, 'synth'],
+    { cwd: folder, encoding: 'utf8', env: { ...process.env, TS_NODE_PROJECT: `${ROOT}/tsconfig.json` } });
+  const dist = join(folder, 'dist');
+  return { status, lines: stderr.split('\n').slice(0, -1), files: existsSync(dist) ? readdirSync(dist) : [] };
+}
+const program = (...lines: string[]) => ({ 'main.ts': `${START}${lines.join('\n')}\napp.synth();\n` });
+
+describe('synth', () => {
+  testIfFull('replaces the earlier output', () => {
+    expect(synth(program(`new Worker(chart, 'a', { image: 'a:1' });`)))
+      .toEqual({ status: 0, lines: [], files: [expect.stringMatching(/^shop.*\.k8s\.yaml$/)] });
+  });
+
+  testIfFull('reports the error of a call at its line, without a stack, and leaves no manifests', () => {
+    const call = `new Worker(chart, 'a', { image: 'a:1', replicas: -1 });`;
+
+    expect(synth(program('', call))).toEqual({
+      status: 1, files: [], lines: [expect.stringMatching(/^main\.ts:7: error: \[shop\/a\] replicas/), `  | ${call}`],
+    });
+  });
+
+  testIfFull('reports the errors of the validation where their constructs were created', () => {
+    const calls = ['a', 'b'].map((id) => `new Worker(chart, '${id}', { image: 'a:1', replicas: 0 });`);
+
+    expect(synth(program(...calls)).lines).toEqual([
+      expect.stringMatching(/^main\.ts:6: error: \[shop\/a\] strict: /), `  | ${calls[0]}`,
+      expect.stringMatching(/^main\.ts:7: error: \[shop\/b\] strict: /), `  | ${calls[1]}`,
+    ]);
+  });
+
+  testIfFull('reports a wrong type at the value, instead of at its use', () => {
+    const main = 'const port: number = \'80\';\nport.toFixed();\n';
+
+    expect(synth({ 'main.ts': main, 'tsconfig.json': '{ "compilerOptions": { "types": [] } }' }).lines)
+      .toEqual(['main.ts(1,7): error TS2322: Type \'string\' is not assignable to type \'number\'.']);
+  });
+
+  test('deletes nothing without a program', async () => {
+    expect(await invoke('synth', 'missing.ts'))
+      .toMatchObject({ code: 2, stderr: expect.stringContaining('\'missing.ts\' doesn\'t exist') });
+  });
+});

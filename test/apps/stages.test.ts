@@ -9,9 +9,10 @@ describe('stages example: two teams with an App each', () => {
   production(news, PLATFORM);
   preview(news, '7');
   reports(sales);
+  const stages = () => news.charts.filter(({ node }) => !node.id.startsWith('zz-'));
 
   test('has the workloads and replicas of each stage', () => {
-    const counts = news.charts.map((chart) => chart.toJson().filter(({ spec }) => spec?.replicas)
+    const counts = stages().map((chart) => chart.toJson().filter(({ spec }) => spec?.replicas)
       .map(({ metadata, spec }) => `${metadata.name} ${spec.replicas}`));
     const small = ['feeds 1', 'feeds-controller 1', 'web 1'];
 
@@ -19,7 +20,8 @@ describe('stages example: two teams with an App each', () => {
   });
 
   test('has all objects of a preview in its own namespace', () => {
-    expect(new Set(news.charts[2].toJson().map(({ metadata }) => metadata.namespace))).toEqual(new Set(['news-pr-7']));
+    expect(new Set(news.charts.filter(({ node }) => node.id.includes('pr-7')).flatMap((chart) => chart.toJson())
+      .map(({ metadata }) => metadata.namespace))).toEqual(new Set(['news-pr-7']));
   });
 
   test.each(['feeds', 'web'])('shares %s with the workload that asks for it', (target) => {

@@ -38,6 +38,11 @@ const SOURCES: Source[] = [
     .filter((file) => existsSync(join(APPS, file))).map((file): Source => [file, () => appsOf(join(APPS, file))]),
 ];
 
+function withPrograms(app: App, chart: Chart): KubeObject[] {
+  const programs = app.node.tryFindChild(`zz-${chart.node.id}-programs`) as Chart | undefined;
+  return [...chart.toJson(), ...programs?.toJson() ?? []];
+}
+
 /** What the cluster runs, and what the next apply starts from. */
 async function state(): Promise<object> {
   return (await mockWorld.objects()).filter(({ metadata }) => metadata.name !== RECORD)
@@ -52,7 +57,7 @@ function broken(objects: KubeObject[], isMeant: (object: KubeObject) => boolean,
 
 test.each(sampleOf(SOURCES, 8))('%s is deployed, broken and rolled back', async (_, make) => {
   let charts: KubeObject[][] = [];
-  warningsOf(() => charts = make().flatMap((app) => app.charts.map((chart) => chart.toJson())));
+  warningsOf(() => charts = make().flatMap((app) => app.charts.map((chart) => withPrograms(app, chart))));
   const serves = (object: KubeObject): boolean => ['Deployment', 'StatefulSet'].includes(object.kind) && isApp(object);
   const isStore = (object: KubeObject): boolean => object.kind === 'StatefulSet' && isOfMembers(object);
   expect(charts.flat().some(serves)).toBe(true);

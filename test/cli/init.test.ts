@@ -1,55 +1,42 @@
 import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
-import * as ts from 'typescript';
-import * as library from '../../lib';
 import { containersOf, parseQuantity, podTemplateOf } from '../../lib/analysis/objects';
-import { CACHES, ENGINES, PROFILES } from '../../lib/cli/init/variants';
-import { objectsOf, warningsOf } from '../given';
+import { PROFILES } from '../../lib/cli/init/profiles';
+import { CACHES, ENGINES } from '../../lib/cli/init/servers';
+import { warningsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { sampleOf, testIfFull } from '../sweep';
 import { folderWith, invoke } from './invoke';
+import { Project, edited, newProject, stagesOf, typeErrorsOf } from './new-project';
 
 /** Each pair of choices is in one of them. */
 const FLAGS = Object.keys(PROFILES).flatMap((profile, i) => Object.keys(CACHES).map((cache, k) =>
   `--profile=${profile} --cache=${cache} --engine=${Object.keys(ENGINES)[(i + k) % 2]}`));
 /** Two CPUs, without what the pods of kind request. */
 const FREE_CPU = 2 - 0.95;
-
-async function project(flags: string): Promise<{ [file: string]: string }> {
-  const folder = join(folderWith({}), 'My Shop');
-  expect(await invoke('init', folder, '--library=^1.0.0', ...flags.split(' '))).toMatchObject({ code: 0, stderr: '' });
-  return Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), 'utf8')]));
-}
-
-function stagesOf(program: string): any[][] {
-  const apps: library.PatternApp[] = [];
-  const options = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
-  const load = (name: string) => name === 'cdk8s-patterns' ? library : jest.requireActual(name);
-  const code = ts.transpile(program.replace('app.synth()', 'apps.push(app)'), options);
-  new Function('require', 'exports', 'apps', code)(load, {}, apps);
-  return apps.map(objectsOf);
-}
+const PREVIEW = { STAGE: 'preview', NAMESPACE: 'shop-pr-7', HOST: 'pr-7.example.com', IMAGE: 'acme/shop:pr-7' };
 
 /** Takes the choices that the comments offer. */
-const withChoices = (program: string) => program.replace('// clients.forEach', 'clients.forEach')
-  .replace('const production = {', '$& apiServer: { cidrs: [\'10.0.0.0/24\'] },')
-  .replace(/DatabaseEngine\.\w+\(\{/, '$& tls: ServerTls.certManager(\'internal\'),');
+const withChoices = (project: Project) => ['clients.forEach', 'apiServer:', 'tls:']
+  .reduce((chosen, line) => edited(chosen, `// ${line}`, line), project);
 
 describe('the project of init', () => {
-  test.each(sampleOf(FLAGS, 5))('is short, quiet, valid and complete with %s', async (flags) => {
-    const { 'main.ts': program, 'README.md': readme } = await project(flags);
-    const code = program.split('\'cdk8s-patterns\';')[1].split('\n').filter((line) => !/^\s*(\/\/|$)/.test(line));
-    const [development, production] = stagesOf(program);
+  test.each(sampleOf(FLAGS, 8))('is quiet, valid and complete with %s', async (flags) => {
+    const project = await newProject(flags);
+    const program = project['main.ts'] + project['stages.ts'];
+    const { development, production, ...others } = stagesOf(project);
+    const { preview } = stagesOf(project, PREVIEW);
     const names = production.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
     const requests = development.flatMap((object) => containersOf(podTemplateOf(object)?.spec))
       .map(({ resources }) => parseQuantity(resources.requests.cpu)!);
     const keys = [...program.matchAll(/AppSecret\.existing\('\w+', \[(.*?)\]/g)]
       .flatMap(([, list]) => list.match(/[\w-]+/g)!);
 
-    expect(code.length).toBeLessThanOrEqual(35);
+    expect(others).toEqual({});
     expect(program.split('\n').filter((line) => line.length > 120 || line.includes('acknowledge'))).toEqual([]);
+    expect(program).not.toMatch(/\n\n\n|\n\n *\}|\{\n\n/);
     // the library itself renders no PriorityClass, so there is no schema for it
-    expect([...development, ...production].filter(({ kind }) => kind !== 'PriorityClass')
+    expect([...development, ...production, ...preview].filter(({ kind }) => kind !== 'PriorityClass')
       // a Deployment has all fields of a ReplicaSet
       .map((one) => one.kind === 'ReplicaSet' ? { ...one, kind: 'Deployment' } : one)
       .flatMap((one) => schemaErrors(one, KUBERNETES_MINORS[0]))).toEqual([]);
@@ -57,42 +44,54 @@ describe('the project of init', () => {
       'Namespace my-shop-production', 'Ingress web', 'CronJob database-backup', 'PrometheusRule database',
     ]));
     expect(names.includes('CronJob valkey-backup')).toBe(flags.includes('queue'));
+    expect(preview.filter(({ reclaimPolicy }) => reclaimPolicy === 'Retain')).toEqual([]);
     expect(requests.reduce((sum, cpu) => sum + cpu)).toBeLessThanOrEqual(FREE_CPU);
-    expect(new Set(readme.match(/(?<=--from-literal=)[\w-]+/g))).toEqual(new Set(keys));
+    expect(new Set(project['README.md'].match(/(?<=--from-literal=)[\w-]+/g))).toEqual(new Set(keys));
   });
 
-  test.each(sampleOf(Object.keys(PROFILES), 2))('stays in its namespace on request, with %s', async (profile) => {
-    const { 'main.ts': program, 'README.md': readme } = await project(`--namespace-only --profile=${profile}`);
+  test.each(sampleOf(Object.keys(PROFILES), 3))('stays in its namespace on request, with %s', async (profile) => {
+    const project = await newProject(`--namespace-only --profile=${profile}`);
     let objects: any[] = [];
-    const warnings = warningsOf(() => objects = stagesOf(program).flat());
+    const warnings = warningsOf(() => objects = Object.values(stagesOf(project)).flat());
 
     expect(objects.filter(({ metadata }) => metadata.namespace === undefined)).toEqual([]);
-    expect(warnings).toEqual(profile === 'eks' ? [expect.stringContaining('readiness')] : []);
-    expect(readme).not.toContain('create namespace');
+    expect(warnings).toEqual(profile.startsWith('eks') ? [expect.stringContaining('readiness')] : []);
+    expect(project['README.md']).not.toContain('create namespace');
   });
 
   test('is quiet with the choices of its comments too', async () => {
-    const [, production] = stagesOf(withChoices((await project('--profile=eks'))['main.ts']));
+    const { production } = stagesOf(withChoices(await newProject('--profile=eks')), { STAGE: 'production' });
     expect(production.filter(({ kind }) => kind === 'Certificate')).toHaveLength(1);
   });
 
-  testIfFull('compiles with all flags', async () => {
-    const programs = await Promise.all([...FLAGS, '--namespace-only --profile=gke'].map(async (flags) =>
-      withChoices((await project(flags))['main.ts'])));
-    const sources = new Map(programs.map((text, i) =>
-      [join(__dirname, `main-${i}.ts`), text.replace('\'cdk8s-patterns\'', '\'../../lib\'')]));
-    const { compilerOptions } = JSON.parse((await project('--cache=none'))['tsconfig.json']);
-    const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, __dirname);
-    const host = ts.createCompilerHost(options);
-    host.readFile = (file) => sources.get(file) ?? ts.sys.readFile(file);
-    const compiled = ts.createProgram([...sources.keys()], options, host);
-    const errors = [...sources.keys()].flatMap((file) => compiled.getSemanticDiagnostics(compiled.getSourceFile(file)));
-    expect(errors.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))).toEqual([]);
+  test('takes the image, the stage, and the namespace and host of a preview from a pipeline', async () => {
+    const project = await newProject('--cache=none');
+    const [preview, production] = [PREVIEW, { ...PREVIEW, STAGE: 'production' }].map((env) => stagesOf(project, env));
+    const factsOf = (objects: any[]) => [
+      ...new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? [])),
+      objects.find(({ kind }) => kind === 'Ingress').spec.rules[0].host,
+      ...new Set(JSON.stringify(objects).match(/acme\/shop:[\w-]+|registry\.example\.com/g)),
+    ];
+
+    expect([preview, production].map(Object.keys)).toEqual([['preview'], ['production']]);
+    expect(factsOf(preview.preview)).toEqual(['shop-pr-7', 'pr-7.example.com', 'acme/shop:pr-7']);
+    expect(factsOf(production.production)).toEqual(['my-shop-production', 'my-shop.example.com', 'acme/shop:pr-7']);
+    expect(() => stagesOf(project, { STAGE: 'prod' }))
+      .toThrow('STAGE must be one of development, production, preview, got \'prod\'');
+  });
+
+  testIfFull('compiles with all flags, and has one error for a wrong value, at its line', async () => {
+    const projects = await Promise.all([...FLAGS, '--namespace-only --profile=gke', '--namespace-only']
+      .map(async (flags) => withChoices(await newProject(flags))));
+    const wrong = edited(projects[0], 'Size.mebibytes(512)', '\'512Mi\'');
+    const line = wrong['main.ts'].split('\n').findIndex((text) => text.includes('512Mi')) + 1;
+
+    expect(typeErrorsOf([...projects, wrong])).toEqual([`main.ts:${line} Type 'string' is not assignable to type 'Size'.`]);
   });
 
   test('has the image and the library as they are given', async () => {
-    const files = await project('--image=localhost:5000/starter:Release.1');
-    expect(files['main.ts']).toContain('image: \'localhost:5000/starter:Release.1\'');
+    const files = await newProject('--image=localhost:5000/starter:Release.1');
+    expect(files['main.ts']).toContain('image: process.env.IMAGE ?? \'localhost:5000/starter:Release.1\'');
     expect(JSON.parse(files['package.json']))
       .toMatchObject({ name: 'my-shop', dependencies: { 'cdk8s-patterns': '^1.0.0' } });
   });

@@ -1,9 +1,7 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
-import * as ts from 'typescript';
-import * as library from '../../lib';
 import { folderWith, invoke } from '../cli/invoke';
-import { objectsOf } from '../given';
+import { Project, edited, newProject, stagesOf, typeErrorsOf } from '../cli/new-project';
 import { MANUAL } from '../markdown';
 import { sampleOf, testIfFull } from '../sweep';
 
@@ -15,38 +13,33 @@ const diffsOf = (name: string): string[] => [...page(name).matchAll(/^```diff\n(
 const STARTS = ['first-project', 'your-image'];
 const LATER = ['failover', 'production', 'restore'];
 
-function edited(program: string, diff: string): string {
+function patched(project: Project, diff: string): Project {
   const [old, next] = [/^\+.*\n/gm, /^-.*\n/gm].map((other) => diff.replace(other, '').replace(/^./gm, ''));
-  expect(program).toContain(old);
-  return program.replace(old, () => next);
+  return edited(project, old, next);
 }
 
-/** Returns `main.ts` before the restore, and after each of its steps. */
-async function programsFrom(start: string): Promise<string[]> {
-  const folder = join(folderWith({}), 'myapp');
-  const flags = / init \.\.\/myapp (.*)/.exec(page(start))![1].split(' ');
-  expect(await invoke('init', folder, '--library=^1.0.0', ...flags)).toMatchObject({ code: 0 });
-  // the edits that the pages describe in words
-  const written = readFileSync(join(folder, 'main.ts'), 'utf8')
-    .replace('ReplicatedDatabase,', 'RecoveryTarget, $&').replace(', expose: inProduction(expose)', '')
-    .replace('metrics, backup: {', 'backup: { retention: { days: 30 },');
-  const before = [start, 'failover', 'production'].flatMap(diffsOf).reduce(edited, written);
-  return [0, 1, 2, Infinity].map((edits) => diffsOf('restore').slice(0, edits).reduce(edited, before));
+/** The edits that the pages describe in words. */
+const IN_WORDS = [
+  [' ReplicatedDatabase,', ' RecoveryTarget, ReplicatedDatabase,'],
+  ['    expose: publicHost(\'myapp.example.com\'),\n', ''],
+  ['    metrics,\n', ''],
+  ['const backup = { store', 'const backup = { retention: { days: 30 }, store'],
+];
+
+/** Returns the project before the restore, and after each of its steps. */
+async function projectsFrom(start: string): Promise<Project[]> {
+  const written = IN_WORDS.reduce((project, [old, next]) => edited(project, old, next),
+    await newProject(/ init \.\.\/myapp (.*)/.exec(page(start))![1], 'myapp'));
+  const before = [start, 'failover', 'production'].flatMap(diffsOf).reduce(patched, written);
+  return [0, 1, 2, Infinity].map((edits) => diffsOf('restore').slice(0, edits).reduce(patched, before));
 }
 
 /** Synthesises both stages, and returns a folder with the objects of production. */
-function synthesized(program: string): string {
-  const apps: library.PatternApp[] = [];
-  const options = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
-  const load = (name: string): unknown => name === 'cdk8s-patterns' ? library : jest.requireActual(name);
-  const code = ts.transpile(program.replace('app.synth()', 'apps.push(app)'), options);
-  new Function('require', 'exports', 'apps', code)(load, {}, apps);
-  return folderWith({ 'production.json': apps.map(objectsOf)[1] });
-}
+const synthesized = (project: Project): string => folderWith({ 'production.json': stagesOf(project).production });
 
 describe('the guide', () => {
   test.each(sampleOf(STARTS, 2))('continues from %s to a restore that diff accepts', async (start) => {
-    const [before, restored, moved, removed] = (await programsFrom(start)).map(synthesized);
+    const [before, restored, moved, removed] = (await projectsFrom(start)).map(synthesized);
 
     expect(await invoke('diff', before, restored)).toMatchObject({ code: 0 });
     expect(await invoke('diff', restored, moved))
@@ -57,17 +50,9 @@ describe('the guide', () => {
   });
 
   testIfFull('has edits that compile', async () => {
-    const programs = await Promise.all(STARTS.map(programsFrom));
-    const sources = new Map(programs.flatMap((steps) => steps.slice(2)).map((program, i) =>
-      [join(__dirname, `main-${i}.ts`), program.replace('\'cdk8s-patterns\'', '\'../../lib\'')]));
-    const { compilerOptions } = JSON.parse(read('apps/starter/tsconfig.json'));
-    const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, __dirname);
-    const host = ts.createCompilerHost(options);
-    host.readFile = (file) => sources.get(file) ?? ts.sys.readFile(file);
-    const compiled = ts.createProgram([...sources.keys()], options, host);
-    const errors = [...sources.keys()].flatMap((file) => compiled.getSemanticDiagnostics(compiled.getSourceFile(file)));
+    const projects = await Promise.all(STARTS.map(projectsFrom));
 
-    expect(errors.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))).toEqual([]);
+    expect(typeErrorsOf(projects.flatMap((steps) => steps.slice(2)))).toEqual([]);
   });
 
   test('has no edit that these tests leave out', () => {

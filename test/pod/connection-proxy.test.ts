@@ -87,7 +87,7 @@ describe('the proxy of a connection', () => {
     [{ cpu: '1', cpuLimit: 'none' }, undefined, 0],
   ])('warns once if it makes a Guaranteed pod Burstable: %j with the helpers %j', (resources, helpers, count) => {
     const chart = aChart();
-    PatternDefaults.of(chart).set({ resources: helpers && { helpers } });
+    PatternDefaults.of(chart).set(helpers ? { resources: { helpers } } : { strict: false });
     const api = aWebApp(chart, { resources });
     [aDatabase(chart), aDatabase(chart, {}, 'stock')].forEach((database) => api.connectTo(database, PROXY));
 

@@ -29,10 +29,10 @@ test.each([
   expect(lines.map((line) => line.replace(name, '').trim())).toEqual(reasons);
 });
 
-test('a release needs the start of each series that has a stand-in, and the upgrade of each engine', () => {
+test('a release needs the start of each series that has a stand-in, the project of init, and the upgrade of each engine', () => {
   const missing = obstacles(ALL, {}, CANDIDATE).map((line) => line.replace(/^never run +/, ''));
 
-  expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up',
+  expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up', 'postgresql-18 starter/production',
     ...['postgresql-18', 'mysql-9.7', 'rabbitmq-4.3', 'valkey-9.1'].map((target) => `${target} 33-upgrade`)]));
   expect(missing.filter((name) => name === ORDINARY || name.startsWith('rabbitmq-4.4'))).toEqual([]);
 });

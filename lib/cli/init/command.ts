@@ -3,8 +3,9 @@ import { basename, dirname, join, resolve } from 'path';
 import { Command, ExitCode, InputError, Invocation } from '../command';
 import { packageInfo } from '../package-info';
 import { packedLibrary } from './packed-library';
+import { PROFILES, namespaceOnly } from './profiles';
 import { filesOf } from './project';
-import { CACHES, ENGINES, PROFILES, namespaceOnly } from './variants';
+import { CACHES, ENGINES } from './servers';
 
 /** It leaves room for the suffixes of the namespaces and the bucket. */
 const NAME = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
@@ -43,7 +44,7 @@ export const command: Command = {
     write(folder, all);
     print(`Wrote ${Object.keys(all).sort().join(', ')} to ${resolve(folder)}.`);
     print(`Its namespaces are ${name}-development and ${name}-production, which --name would change.`);
-    print('Go through the comments in main.ts, and then follow README.md.');
+    print('Go through the comments in main.ts and stages.ts, and then follow README.md.');
     return ExitCode.OK;
   },
 };

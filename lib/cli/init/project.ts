@@ -1,7 +1,7 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
 import { PACKAGE_FOLDER } from '../package-info';
-import type { Variant } from './variants';
+import type { Variant } from './variant';
 
 /** The checked options of a new project. */
 export interface Project {
@@ -18,8 +18,12 @@ export interface Files {
 }
 
 const TEMPLATE = join(PACKAGE_FOLDER, 'apps', 'starter');
-const FILES = ['README.md', 'cdk8s.yaml', 'main.test.js', 'main.ts', 'package.json', 'tsconfig.json'];
-const OF_CDK8S = ['Chart', 'Duration', 'Size'];
+const PROGRAMS = ['main.ts', 'stages.ts'];
+const FILES = [...PROGRAMS, 'README.md', 'cdk8s.yaml', 'main.test.js', 'package.json', 'tsconfig.json'];
+/** The classes and types in the programs that aren't the library's. */
+const OF_OTHERS = ['App', 'Chart', 'Duration', 'Error', 'Map', 'Object', 'Size', 'StageValues'];
+/** A class whose member or constructor is used, or a type. */
+const NAME_OF_CLASS = /(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()|(?<=: |& |<)[A-Z][a-z]\w+(?= [={&}]|[;,])/g;
 
 /** Returns the files of a project. */
 export function filesOf({ name, image, library, variants }: Project): Files {
@@ -27,32 +31,39 @@ export function filesOf({ name, image, library, variants }: Project): Files {
   const read = (file: string): string => readFileSync(join(TEMPLATE, file), 'utf8').replace(/\r\n/g, '\n');
   const files: Files = Object.fromEntries(FILES.map((file) => [file, read(file)]));
   variants.forEach((variant) => apply(variant, files));
-  files['main.ts'] = withImports(files['main.ts']);
+  PROGRAMS.forEach((file) => files[file] = withImports(files[file]));
   FILES.forEach((file) => files[file] = files[file].replace(/\bstarter\b/g, name));
   return {
     ...files,
-    'main.ts': replaced(files['main.ts'], /image: '.*?'/, `image: '${image}'`),
+    'main.ts': replaced(files['main.ts'], /(?<=IMAGE \?\? )'.*'/, `'${image}'`),
     'package.json': replaced(files['package.json'], '"file:../.."', JSON.stringify(library)),
     // npm leaves a file with this name out of a package
     '.gitignore': 'dist/\nnode_modules/\n',
   };
 }
 
-function apply({ constants = {}, edits = {} }: Variant, files: Files): void {
-  for (const [name, lines] of Object.entries(constants)) {
-    const [old, indent] = new RegExp(`^(?: *//.*\n)*( *)const ${name} = [^]*?;\n`, 'm').exec(files['main.ts'])!;
-    files['main.ts'] = replaced(files['main.ts'], old, lines.map((line) => `${indent}${line}\n`).join(''));
+function apply({ declarations = {}, readme = [] }: Variant, files: Files): void {
+  for (const [name, text] of Object.entries(declarations)) {
+    const paragraph = paragraphWith(name);
+    const file = PROGRAMS.find((one) => paragraph.test(files[one])) ?? PROGRAMS[0];
+    const indent = paragraph.exec(files[file])?.[1] ?? '';
+    files[file] = replaced(files[file], paragraph, text && `${text.replace(/\n/g, `\n${indent}`)}\n`);
   }
-  for (const [file, pairs] of Object.entries(edits)) {
-    files[file] = pairs.reduce((text, [old, next]) => replaced(text, old, next), files[file]);
-  }
+  files['README.md'] = readme.reduce((text, [old, next]) => replaced(text, old, next), files['README.md']);
+}
+
+/** Matches the paragraph that has a declaration, with the empty line before it. It ends with its block at the latest. */
+function paragraphWith(name: string): RegExp {
+  return new RegExp(`^\\n(?=( *))(?:\\1.+\\n)*\\1(?:const|function) ${name}\\b.*\\n(?:\\1.+\\n)*`, 'm');
 }
 
 /** Also imports the classes that only comments name, so that their code can be pasted. */
 function withImports(program: string): string {
-  const used = program.match(/(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()/g)!.filter((name) => !OF_CDK8S.includes(name));
+  const used = program.match(NAME_OF_CLASS)!.filter((name) => !OF_OTHERS.includes(name));
   const lines = `${[...new Set(used)].sort().join(', ')},`.match(/\w.{0,116},/g)!;
-  return replaced(program, /^import \{\n[^]*?;$/m, `import {\n  ${lines.join('\n  ')}\n} from 'cdk8s-patterns';`);
+  const imports = `import {\n  ${lines.join('\n  ')}\n} from 'cdk8s-patterns';`;
+  const text = replaced(program, /^import \{\n[^]*?;$/m, imports);
+  return text.includes('new k8s.') ? text : text.replace(/^import \{ k8s \}.*\n/m, '');
 }
 
 function replaced(text: string, old: string | RegExp, next: string): string {

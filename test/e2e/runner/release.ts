@@ -12,9 +12,11 @@ export interface Candidate {
 /** With these settings, a file tests something other than this version with its defaults. */
 const SUBSTITUTES = /^E2E_(CLI|BEFORE|MEMBERS|\w+_IMAGE)=/;
 
+const REQUIRED_FILES = ['33-upgrade.test.ts', 'starter/production.test.ts'];
+
 /** RabbitMQ 4.4 has no stand-in, so only the workflows on kind can run it. */
 export const isRequired = ({ isSmoke, file, target }: Run): boolean =>
-  (isSmoke || file === '33-upgrade.test.ts') && target !== 'rabbitmq-4.4';
+  (isSmoke || REQUIRED_FILES.includes(file)) && target !== 'rabbitmq-4.4';
 
 function obstacle(run: Run, result: Result | undefined, { previous, isCurrent }: Candidate): string | undefined {
   if (result?.failed.length) return 'failed';

@@ -65,7 +65,8 @@ describe('the production stage of a new project, with the image of Django', () =
   scenario('fails no request during a release with a migration', async () => {
     const migrated = () => sql('database', `select count(*) from django_migrations where name like '0012%'`);
     expect(await migrated()).toBe('0');
-    project.edit([FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['env: { DJ', `env: { RELEASE: '2', DJ`]);
+    project.edit('main.ts',
+      [FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['env: { DJ', `env: { RELEASE: '2', DJ`]);
     await project.type('npm test -- -u');
 
     const outcomes = await outcomesDuring(browser.request('GET', GROUPS), () => project.command('deploy'));
@@ -111,13 +112,15 @@ describe('the production stage of a new project, with the image of Django', () =
     await sleep(2);
     await sql('database', 'delete from auth_group');
     await archive('database');
-    project.edit(
+    project.edit('main.ts',
       ['ReplicatedDatabase,', 'RecoveryTarget, $&'],
-      ['  const clients =', `  const restored = stage !== Stage.PRODUCTION ? undefined : new ReplicatedDatabase(
-        chart, 'restored', { ...data, engine, databases: [{ name: 'database' }],
-          restoreFrom: database.restoreSource(RecoveryTarget.time('${time}')) });\n$&`],
-      ['connectTo(database, {', `connectTo(restored ?? database, { name: 'database',`],
-      ['  app.synth', '  clients.forEach((client) => client.connectTo(database, { networkOnly: true }));\n$&'],
+      ['{ ...data, engine });', `$&
+        const restored = data.backup && new ReplicatedDatabase(chart, 'restored', {
+          ...data, engine, databases: [{ name: 'database' }],
+          restoreFrom: database.restoreSource(RecoveryTarget.time('${time}')),
+        });
+        clients.forEach((client) => client.connectTo(database, { networkOnly: true }));`],
+      ['connectTo(database, { env', `connectTo(restored ?? database, { name: 'database', env`],
     );
     await project.type('npm run synth');
 

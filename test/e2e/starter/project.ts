@@ -21,7 +21,7 @@ export class Project {
     const store = JSON.stringify({ ...STORE, prefix, podPort: STORE_POD_PORT });
     const pods = `Peer.pods({ 'app.kubernetes.io/name': 's3' }, 'object-store')`;
     const small = JSON.stringify({ cpu: '20m' });
-    this.edit(
+    this.edit('main.ts',
       ['SECRET_KEY', 'DJANGO_SECRET_KEY'],
       ['env: {}', `env: { DJANGO_ALLOWED_HOSTS: '${HOST}' }`],
       [/Health\.http\(.*\)/, `Health.single('/admin/login/', { headers: { Host: '${HOST}' } })`],
@@ -29,19 +29,21 @@ export class Project {
       [`['bin/worker']`, `['sh', '-c', '${work}']`],
       [`['bin/nightly']`, `['python', 'manage.py', 'clearsessions']`],
       [`['bin/migrate']`, FIRST_MIGRATION],
-      ['`shop-${stage}`', `'${NAMESPACE}'`],
+    );
+    this.edit('stages.ts',
+      [`'shop-production'`, `'${NAMESPACE}'`],
       ['const labels = {', `$& '${OWNED}': 'true',`],
       [`Tls.certManager('letsencrypt')`, 'Tls.fromController()'],
       [`existing('backups'`, `existing('object-store'`],
-      [/bucket: .*'eu-central-1'/, `...${store}, pods: ${pods}, caConfigMap: 'kube-root-ca.crt'`],
-      ['const production = {', `$& resources: { members: { cpu: '100m' }, programs: ${small}, helpers: ${small} },`],
+      [/bucket: [^]*'eu-central-1'/, `...${store}, pods: ${pods}, caConfigMap: 'kube-root-ca.crt'`],
+      ['stage: Stage.PRODUCTION,', `$& resources: { members: { cpu: '100m' }, programs: ${small}, helpers: ${small} },`],
     );
     await this.type('npm install --no-audit --no-fund');
   }
 
-  /** Replaces parts of `main.ts`. */
-  public edit(...edits: [old: string | RegExp, next: string][]): void {
-    const file = join(this.folder, 'main.ts');
+  /** Replaces parts of a file. */
+  public edit(name: string, ...edits: [old: string | RegExp, next: string][]): void {
+    const file = join(this.folder, name);
     for (const [old, next] of edits) {
       expect(readFileSync(file, 'utf8')).toMatch(old);
       writeFileSync(file, readFileSync(file, 'utf8').replace(old, next));

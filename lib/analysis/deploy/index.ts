@@ -1,5 +1,6 @@
 export * from './charts';
 export * from './expired-jobs';
+export * from './finished-jobs';
 export * from './held-back';
 export * from './inventory';
 export * from './leftovers';

@@ -7,7 +7,7 @@ import { ClusterReader, resourceOf } from '../input/cluster';
 import { Kubectl } from '../kubectl';
 import { Reading, StatusReader } from '../status/reader';
 import { RecordStore } from './record-store';
-import { PlacedSource, placedIn, readSource } from './source';
+import { PlacedSource, placedIn, readSource, withFinishedJobs } from './source';
 import { ClusterWriter } from './writer';
 
 /** The API server's own limit for a request. */
@@ -24,7 +24,8 @@ export class Site {
     const kubectl = new Kubectl(invocation.options, invocation.warn);
     const namespace = await kubectl.pin() ?? await kubectl.defaultNamespace();
     const cluster = await ClusterReader.open(kubectl);
-    return new Site(invocation, kubectl, cluster, placedIn(cluster, definitions, invocation.options.namespace ?? namespace));
+    const source = placedIn(cluster, definitions, invocation.options.namespace ?? namespace);
+    return new Site(invocation, kubectl, cluster, await withFinishedJobs(source, cluster));
   }
 
   public readonly writer: ClusterWriter;

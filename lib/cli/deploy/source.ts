@@ -1,6 +1,6 @@
 import { existsSync } from 'fs';
-import { basename } from 'path';
-import { OBJECT_FILE, Source, repositoryOf } from '../../analysis/deploy';
+import { basename, dirname, join, resolve } from 'path';
+import { OBJECT_FILE, Source, finishedTwinOf, isOneOff, repositoryOf } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { grouped } from '../../analysis/status';
 import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
@@ -34,7 +34,7 @@ export function readSource({ args, warn }: Invocation): Definition[] {
   if (part !== undefined) {
     throw new InputError(`${part} is only a part of a chart, whose other objects would be pruned: give its folder`);
   }
-  const definitions = (args.length > 0 ? args : ['dist']).flatMap((source) => definitionsIn(source, warn));
+  const definitions = (args.length > 0 ? withPrograms(args) : ['dist']).flatMap((source) => definitionsIn(source, warn));
   for (const { object, place } of definitions) {
     const what = `${place}: ${displayName(object)}`;
     if (!object.metadata.name) {
@@ -45,6 +45,14 @@ export function readSource({ args, warn }: Invocation): Definition[] {
     }
   }
   return definitions;
+}
+
+/** Adds the file with the programs of a chart, without which its pods can't start. */
+function withPrograms(sources: string[]): string[] {
+  const programs = sources.filter((source) => source.endsWith('.k8s.yaml'))
+    .map((source) => join(dirname(source), `zz-${basename(source, '.k8s.yaml')}-programs.k8s.yaml`));
+  const isGiven = (file: string): boolean => sources.some((source) => [file, dirname(file)].includes(resolve(source)));
+  return [...sources, ...programs.filter((file) => existsSync(file) && !isGiven(resolve(file)))];
 }
 
 function definitionsIn(source: string, warn: Invocation['warn']): Definition[] {
@@ -79,6 +87,14 @@ export function placedIn(cluster: ClusterReader, definitions: Definition[], name
     files: new Map(byObject.map((all) => [all[all.length - 1].object, [...new Set(all.map(({ file }) => file))]])),
     duplicates: byObject.filter((all) => all.some(({ object }) => differences(object, all[0].object).length > 0)).map(duplicate),
   };
+}
+
+/** Puts each Job that has succeeded in the place of a new one that differs only by the defaults of an edition. */
+export async function withFinishedJobs(source: PlacedSource, cluster: ClusterReader): Promise<PlacedSource> {
+  const namespaces = new Set([...source.files.keys()].filter(isOneOff).map(({ metadata }) => metadata.namespace));
+  const live = (await Promise.all([...namespaces].map((namespace) => cluster.list(['Job.batch'], namespace)))).flat();
+  const files = new Map([...source.files].map(([object, paths]) => [finishedTwinOf(object, live) ?? object, paths]));
+  return { ...source, files };
 }
 
 function duplicate(all: Definition[]): Finding {

@@ -1,0 +1,48 @@
+import { isDeepStrictEqual } from 'util';
+import type { KubeObject } from '../objects';
+import { conditionOf } from '../status';
+import { LAST_APPLIED, componentOf, idOf } from '../updates';
+import { isMigration } from './migrations';
+
+/** What an edition adds to the pod of a `OneOffJob`: variables with their values, and the files with the user's name. */
+const VARIABLES = new Map([['HOME', '/tmp'], ['TMP', '/dev/shm'], ['TMPDIR', '/tmp']]);
+const PASSWD = /^(cdk8s-patterns\/)?passwd(-\d+)?$/;
+
+/** Whether an object is the Job of a `OneOffJob`. */
+export const isOneOff = (object: KubeObject): boolean =>
+  object.kind === 'Job' && componentOf(object) === 'job' && !isMigration(object);
+
+/**
+ * Returns the manifest of a Job that has succeeded, if a new one differs from it only by the defaults of an edition.
+ * It takes the place of the new one, which would do the same work again.
+ */
+export function finishedTwinOf(job: KubeObject, live: KubeObject[]): KubeObject | undefined {
+  if (!isOneOff(job) || live.some((one) => idOf(one) === idOf(job))) {
+    return undefined;
+  }
+  const twin = live.filter((one) => conditionOf(one, 'Complete')?.status === 'True' && !one.metadata.deletionTimestamp)
+    .filter(({ metadata }) => metadata.namespace === job.metadata.namespace && metadata.annotations?.[LAST_APPLIED])
+    .map(({ metadata }): KubeObject => JSON.parse(metadata.annotations[LAST_APPLIED]))
+    .find(({ spec }) => isDeepStrictEqual(workOf(spec), workOf(job.spec)) && !isDeepStrictEqual(spec, job.spec));
+  return twin && { ...job, metadata: { ...job.metadata, name: twin.metadata.name }, spec: twin.spec };
+}
+
+function workOf({ template: { metadata = {}, spec }, ...rest }: any): object {
+  const withoutPasswd = (list: any[] = []): any[] => list.filter(({ name }) => !PASSWD.test(name));
+  const work = ({ env = [], volumeMounts, ...container }: any): object => ({
+    ...container,
+    env: env.filter(({ name, value }: any) => !VARIABLES.has(name) || VARIABLES.get(name) !== value),
+    volumeMounts: withoutPasswd(volumeMounts),
+  });
+  return {
+    ...rest,
+    labels: metadata.labels,
+    annotations: Object.entries(metadata.annotations ?? {}).filter(([key]) => !PASSWD.test(key)),
+    pod: {
+      ...spec,
+      containers: spec.containers.map(work),
+      initContainers: spec.initContainers?.map(work),
+      volumes: withoutPasswd(spec.volumes),
+    },
+  };
+}

@@ -1,0 +1,41 @@
+import { Edition, PatternDefaults, RunOnceProps, Stage } from '../../../lib';
+import { finishedTwinOf } from '../../../lib/analysis/deploy';
+import { LAST_APPLIED } from '../../../lib/analysis/updates';
+import { aChart, aDatabase, aOneOffJob, objectsOf, warningsOf } from '../../given';
+
+function jobWith(edition: Edition | undefined, props: Partial<RunOnceProps> = {}): any {
+  const chart = aChart();
+  PatternDefaults.of(chart).set({ edition, stage: Stage.DEVELOPMENT, strict: false });
+  let objects: any[] = [];
+  warningsOf(() => {
+    aOneOffJob(chart, props).connectTo(aDatabase(chart));
+    objects = objectsOf(chart);
+  });
+  return objects.find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import-'));
+}
+
+const ended = (job: any, type = 'Complete') => ({
+  ...job,
+  metadata: { ...job.metadata, annotations: { [LAST_APPLIED]: JSON.stringify(job) } },
+  status: { conditions: [{ type, status: 'True' }] },
+});
+
+describe('a OneOffJob', () => {
+  const [old, current] = [jobWith(undefined), jobWith(Edition.V2027)];
+
+  test.each([['set', old, current], ['removed', current, old]])('keeps its Job when the edition is %s', (_, before, after) => {
+    expect(after.metadata.name).not.toBe(before.metadata.name);
+    expect(finishedTwinOf(after, [ended(before)])).toMatchObject({ metadata: { name: before.metadata.name }, spec: before.spec });
+  });
+
+  test('runs with the edition if it has failed without', () => {
+    expect(finishedTwinOf(current, [ended(old, 'Failed')])).toBeUndefined();
+  });
+
+  test('stays with its own Job if that exists', () => {
+    expect(finishedTwinOf(current, [ended(old), ended(current, 'Failed')])).toBeUndefined();
+  });
+
+  test.each([{ image: 'ghcr.io/acme/api:9' }, { command: ['other'] }, { env: { HOME: '/app' } }, { retries: 1 }])(
+    'runs again for %j', (props) => expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(old)])).toBeUndefined());
+});

@@ -4,6 +4,7 @@
 import {
   NAMESPACE, apply, discardNamespaces, kubectl, list, resetNamespaces, sleep, waitFor,
 } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
 import { CLIENT, LOAD_LABELS, installPrograms, startPod } from '../helpers/load';
 import { CAN_LOSE_NODE } from '../helpers/lost-node';
 import { deleteObjects, installStoreSecret, newPrefix } from '../helpers/object-store';
@@ -60,6 +61,18 @@ describe('the production stage of a new project, with the image of Django', () =
 
     await signIn(browser, 'web');
     await addGroup(browser, 'first-group');
+  });
+
+  scenario('has a preview beside it, which leaves no volume', async () => {
+    const namespace = `${NAMESPACE}-pr-7`;
+    const follow = (heading: string) => project.type(documentedCommands('how-to/pipelines.md', heading).join('')
+      .replace(/shop-pr-7/g, namespace).replace('=SECRET_KEY', '=DJANGO_SECRET_KEY'));
+
+    expect(await follow('A preview for each pull request')).toContain('Deployed.');
+    await follow('Remove a preview');
+
+    await waitFor('its volumes to be deleted', 60, async () =>
+      (await list('persistentvolumes')).every(({ spec }) => spec.claimRef?.namespace !== namespace));
   });
 
   scenario('fails no request during a release with a migration', async () => {

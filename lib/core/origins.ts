@@ -3,11 +3,8 @@ import { Slot } from './slot';
 
 /** An error that was never thrown, whose stack shows where a construct was created. */
 const ORIGIN = new Slot<Error>('origin');
-/** The command has its own copy of this module. */
+/** The command `synth` reads this property of an error. */
 const ORIGINS = Symbol.for('cdk8s-patterns.origins');
-
-/** Such errors, by the paths of their constructs. */
-export type Origins = ReadonlyMap<string, Error>;
 
 /** Remembers the callers of a constructor. Their stack is formatted only if it is read. */
 export function noteOrigin(construct: IConstruct): void {
@@ -20,13 +17,8 @@ export function withOrigins<T>(root: IConstruct, step: () => T): T {
     return step();
   } catch (error) {
     const noted = root.node.findAll().filter((construct) => ORIGIN.has(construct));
-    const value: Origins = new Map(noted.map((construct) => [construct.node.path, ORIGIN.get(construct)!]));
+    const value = new Map(noted.map((construct) => [construct.node.path, ORIGIN.get(construct)!]));
     Reflect.defineProperty(Object(error), ORIGINS, { value, configurable: true });
     throw error;
   }
-}
-
-/** Returns the origins that `withOrigins` has given an error. */
-export function originsOf(error: object): Origins {
-  return Reflect.get(error, ORIGINS) ?? new Map();
 }

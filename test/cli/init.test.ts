@@ -86,7 +86,8 @@ describe('the project of init', () => {
     const wrong = edited(projects[0], 'Size.mebibytes(512)', '\'512Mi\'');
     const line = wrong['main.ts'].split('\n').findIndex((text) => text.includes('512Mi')) + 1;
 
-    expect(typeErrorsOf([...projects, wrong])).toEqual([`main.ts:${line} Type 'string' is not assignable to type 'Size'.`]);
+    expect(typeErrorsOf([...projects, wrong]))
+      .toEqual([`main.ts:${line} Type 'string' is not assignable to type 'Size'.`]);
   });
 
   test('has the image and the library as they are given', async () => {

@@ -50,5 +50,6 @@ export function typeErrorsOf(projects: Project[]): string[] {
   const compiled = ts.createProgram([...sources.keys()], options, host);
   return [...sources.keys()].flatMap((path) => compiled.getSemanticDiagnostics(compiled.getSourceFile(path)))
     .map(({ file, start, messageText }) => `${file!.fileName.replace(/.*\d-/, '')}:`
-      + `${file!.getLineAndCharacterOfPosition(start!).line + 1} ${ts.flattenDiagnosticMessageText(messageText, '\n')}`);
+      + `${file!.getLineAndCharacterOfPosition(start!).line + 1} `
+      + `${ts.flattenDiagnosticMessageText(messageText, '\n')}`);
 }

@@ -38,11 +38,13 @@ describe('a prop that is undefined is the same as one that is left out', () => {
     const needed = (path) => ({ ...DEPENDENCIES[name], ...DEPENDENCIES[path.split(/[.=[]/).slice(0, 2).join('.')] });
     const defined = (props) => Object.fromEntries(Object.entries(props).filter(([, value]) => value !== undefined));
 
-    expect(differing(propsOf(name), name, (props, path) => create(name, { ...props, ...needed(path), ...defined(props) })))
+    expect(differing(propsOf(name), name,
+      (props, path) => create(name, { ...props, ...needed(path), ...defined(props) })))
       .toEqual([]);
   });
 
   test.each(sampleOf(methodArguments(), 5).map((call) => [call.path, call] as const))('in %s', (path, method) => {
-    expect(differing(method.parameter, path, (value) => method.call(value, (other) => OMITTED.valid(other)))).toEqual([]);
+    expect(differing(method.parameter, path, (value) => method.call(value, (other) => OMITTED.valid(other))))
+      .toEqual([]);
   });
 });

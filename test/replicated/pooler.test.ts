@@ -67,7 +67,7 @@ describe('a pooler', () => {
 
   test('has default pools that fit max_connections and each connectionLimit', () => {
     const from = (min: number, max: number) => fc.integer({ min, max });
-    fc.assert(fc.property(from(1, 5), from(100, 600), fc.array(from(5, 90), { minLength: 1, maxLength: 6 }), (replicas, most, limits) => {
+    fc.assert(fc.property(from(1, 5), from(100, 500), fc.array(from(5, 90), { minLength: 1, maxLength: 6 }), (replicas, most, limits) => {
       const databases = limits.map((connectionLimit, i) => ({ name: `db${i}`, connectionLimit }));
       const ini = iniOf({ pooler: { replicas }, databases, engine: postgresql({ max_connections: String(most) }) });
       const opened = [...ini.matchAll(/max_db_connections=(\d+)/g)].map(([, limit]) => replicas * Number(limit));

@@ -44,7 +44,8 @@ describe('the images of a series', () => {
 
   test('include the stand-ins with a tool', () => {
     expect(withMocks('images mysql-9.7', { CLUSTER_TOOL: 'tool' }).calls.filter((call) => call.startsWith('tool')))
-      .toEqual(['mysql', 'apps/shop/shop-api.image', 'apps/blog/blog.image'].map((name) => `tool images ${name}`));
+      .toEqual(['mysql', 'test/e2e/drivers/haproxy.image', 'apps/shop/shop-api.image', 'apps/blog/blog.image']
+        .map((name) => `tool images ${name}`));
   });
 
   test('are installed again only after a change of their packages or files', () => inFolder((cwd) => {

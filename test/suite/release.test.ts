@@ -29,7 +29,7 @@ test.each([
   expect(lines.map((line) => line.replace(name, '').trim())).toEqual(reasons);
 });
 
-test('a release needs the start of each series that has a stand-in, the project of init, and the upgrade of each engine', () => {
+test('a release needs the start of each series with a stand-in, the project of init, and each upgrade', () => {
   const missing = obstacles(ALL, {}, CANDIDATE).map((line) => line.replace(/^never run +/, ''));
 
   expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up', 'postgresql-18 starter/production',

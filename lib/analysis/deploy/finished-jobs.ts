@@ -4,7 +4,7 @@ import { conditionOf } from '../status';
 import { LAST_APPLIED, componentOf, idOf } from '../updates';
 import { isMigration } from './migrations';
 
-/** What an edition adds to the pod of a `OneOffJob`: variables with their values, and the files with the user's name. */
+/** What an edition adds to the pod of a `OneOffJob`: variables with their values, and its /etc/passwd. */
 const VARIABLES = new Map([['HOME', '/tmp'], ['TMP', '/dev/shm'], ['TMPDIR', '/tmp']]);
 const PASSWD = /^(cdk8s-patterns\/)?passwd(-\d+)?$/;
 

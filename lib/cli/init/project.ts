@@ -52,7 +52,7 @@ function apply({ declarations = {}, readme = [] }: Variant, files: Files): void 
   files['README.md'] = readme.reduce((text, [old, next]) => replaced(text, old, next), files['README.md']);
 }
 
-/** Matches the paragraph that has a declaration, with the empty line before it. It ends with its block at the latest. */
+/** Matches the paragraph that has a declaration, with the empty line before it. It stays within its block. */
 function paragraphWith(name: string): RegExp {
   return new RegExp(`^\\n(?=( *))(?:\\1.+\\n)*\\1(?:const|function) ${name}\\b.*\\n(?:\\1.+\\n)*`, 'm');
 }

@@ -1,6 +1,5 @@
 import { readFileSync } from 'fs';
 import { isAbsolute, relative, resolve } from 'path';
-import { Origins, originsOf } from '../../core';
 import { PACKAGE_FOLDER } from '../package-info';
 
 /** A line of a user's file. */
@@ -24,7 +23,7 @@ export function describeMistakes(error: Error): string[] {
     return `${error.stack}`.split('\n');
   }
   const problems = error.message.split('\n').map((line) => line.trim()).filter((line) => line && line !== HEADING);
-  const places = problems.map((problem) => placesIn(originOf(problem, originsOf(error)) ?? error).find(isOfUser));
+  const places = problems.map((problem) => placesIn(originOf(problem, error) ?? error).find(isOfUser));
   return problems.flatMap((problem, i) => {
     const [place, next] = [places[i], places[i + 1]];
     if (place === undefined) {
@@ -37,7 +36,9 @@ export function describeMistakes(error: Error): string[] {
 }
 
 /** Returns the origin of the nearest construct around the one that a problem names. */
-function originOf(problem: string, origins: Origins): Error | undefined {
+function originOf(problem: string, error: object): Error | undefined {
+  // the library records where each construct was created, by its path
+  const origins: Map<string, Error> = Reflect.get(error, Symbol.for('cdk8s-patterns.origins')) ?? new Map();
   const [, bracketed, quoted] = CONSTRUCT_PATH.exec(problem) ?? [];
   const ids = (bracketed ?? quoted ?? '').split('/');
   return ids.map((_, i) => origins.get(ids.slice(0, ids.length - i).join('/'))).find(Boolean);

@@ -23,9 +23,12 @@ const ended = (job: any, type = 'Complete') => ({
 describe('a OneOffJob', () => {
   const [old, current] = [jobWith(undefined), jobWith(Edition.V2027)];
 
-  test.each([['set', old, current], ['removed', current, old]])('keeps its Job when the edition is %s', (_, before, after) => {
+  test.each([
+    ['set', old, current], ['removed', current, old],
+  ])('keeps its Job when the edition is %s', (_, before, after) => {
     expect(after.metadata.name).not.toBe(before.metadata.name);
-    expect(finishedTwinOf(after, [ended(before)])).toMatchObject({ metadata: { name: before.metadata.name }, spec: before.spec });
+    expect(finishedTwinOf(after, [ended(before)]))
+      .toMatchObject({ metadata: { name: before.metadata.name }, spec: before.spec });
   });
 
   test('runs with the edition if it has failed without', () => {
@@ -37,5 +40,7 @@ describe('a OneOffJob', () => {
   });
 
   test.each([{ image: 'ghcr.io/acme/api:9' }, { command: ['other'] }, { env: { HOME: '/app' } }, { retries: 1 }])(
-    'runs again for %j', (props) => expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(old)])).toBeUndefined());
+    'runs again for %j', (props) => {
+      expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(old)])).toBeUndefined();
+    });
 });

@@ -55,7 +55,7 @@ describe('a Pending claim', () => {
     expect(pending('ExternalProvisioning', 40).solutions![0].advice).toContain('ebs.csi.aws.com is installed');
   });
 
-  test.each([['ExternalProvisioning', 5], ['WaitForPodScheduled', 40]])('is no problem with %s after %d s', (...row) => {
+  test.each([['ExternalProvisioning', 5], ['WaitForPodScheduled', 40]])('is normal with %s after %d s', (...row) => {
     expect(pending(...row).cause).toBe('starting');
   });
 });
@@ -72,7 +72,8 @@ describe('an Ingress', () => {
   test('without an address has a note with its newest Event', () => {
     const message = 'Failed build model due to ingress: shop/app: no certificate found for host: shop.example.com';
 
-    expect(exposed({ loadBalancer: {} }, eventOf('ingress', 'FailedBuildModel', message), eventOf('ingress', 'Sync', '', 9)))
+    expect(exposed({ loadBalancer: {} }, eventOf('ingress', 'FailedBuildModel', message),
+      eventOf('ingress', 'Sync', '', 9)))
       .toMatchObject({ state: 'done', cause: 'no-address', evidence: [message] });
   });
 

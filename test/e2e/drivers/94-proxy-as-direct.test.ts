@@ -64,7 +64,9 @@ async function whileAway<T>(change: object, undo: object, body: () => Promise<T>
     await waitFor('the server to return', SETTLED_SECONDS, isServed);
   }
 }
-const REFUSED = [{ op: 'add', path: '/spec/selector/away', value: 'yes' }, { op: 'remove', path: '/spec/selector/away' }];
+const REFUSED = [
+  { op: 'add', path: '/spec/selector/away', value: 'yes' }, { op: 'remove', path: '/spec/selector/away' },
+];
 /** The NetworkPolicies drop the packets to any other port. */
 const DROPPED = [9, 6379].map((value) => ({ op: 'replace', path: '/spec/ports/0/targetPort', value }));
 

@@ -36,7 +36,8 @@ export class Project {
       [`Tls.certManager('letsencrypt')`, 'Tls.fromController()'],
       [`existing('backups'`, `existing('object-store'`],
       [/bucket: [^]*'eu-central-1'/, `...${store}, pods: ${pods}, caConfigMap: 'kube-root-ca.crt'`],
-      ['stage: Stage.PRODUCTION,', `$& resources: { members: { cpu: '100m' }, programs: ${small}, helpers: ${small} },`],
+      ['stage: Stage.PRODUCTION,',
+        `$& resources: { members: { cpu: '100m' }, programs: ${small}, helpers: ${small} },`],
     );
     await this.type('npm install --no-audit --no-fund');
   }

@@ -3,8 +3,8 @@ import type { Writable } from 'stream';
 import { pipeline } from 'stream/promises';
 import { InputError, Terminal } from '../command';
 import { asRoot } from './clients';
-import { Server, execIn } from './server';
-import { placeOf, relayed, sqlOf } from './transfer';
+import type { Server } from './server';
+import { execAfterLine, placeOf, relayed, sqlOf } from './transfer';
 
 /** With GTIDs, the dump would turn the binary log off, which a group refuses. */
 const MYSQLDUMP = [
@@ -23,9 +23,10 @@ const THEN_MARK = '"$@" && printf %s "$0"';
 export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
   const [database, dumper] = sqlOf(server, '--dump', DUMPERS);
   const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
-  const command = execIn(server, ['sh', '-c', THEN_MARK, mark, ...dumper(database.name), ...args]);
+  const command = execAfterLine(server, ['sh', '-c', THEN_MARK, mark, ...dumper(database.name), ...args]);
   warn(`dumping ${placeOf(server)}`);
-  const child = server.session.kubectl.start(command, ['ignore', 'pipe', 'pipe']);
+  const child = server.session.kubectl.start(command, 'pipe');
+  child.stdin!.on('error', () => {}).end('\n');
   const ended = relayed(child, warn);
   const problem = await pipeline(child.stdout!, withoutMark(Buffer.from(mark)), output, { end: false })
     .then(() => undefined, (error: NodeJS.ErrnoException) => {

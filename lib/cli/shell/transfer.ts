@@ -2,7 +2,7 @@ import type { ChildProcess } from 'child_process';
 import { createInterface } from 'readline';
 import { InputError } from '../command';
 import { exitOf } from '../process';
-import type { Database, Server } from './server';
+import { Database, Server, execIn } from './server';
 
 /** kubectl's own line after the error of a program. */
 const EXIT_LINE = /^command terminated with exit code \d+$/;
@@ -22,6 +22,11 @@ export function sqlOf<T>(server: Server, option: string, engines: { [engine: str
 export function placeOf({ name, database, session: { kubectl, namespace } }: Server): string {
   const cluster = kubectl.context === undefined ? 'this pod\'s cluster' : `the cluster '${kubectl.context}'`;
   return `the database ${database!.name} of ${name} in the namespace ${namespace} of ${cluster}`;
+}
+
+/** Like `execIn`, for a command that starts after a line of input. kubectl can discard output that comes earlier. */
+export function execAfterLine(server: Server, command: string[]): string[] {
+  return execIn(server, ['sh', '-c', 'read -r _ && exec "$@"', 'sh', ...command], '--stdin');
 }
 
 /** Passes on the errors of a program in a pod, which may quote data, and returns the exit code of kubectl. */

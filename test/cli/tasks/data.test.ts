@@ -61,7 +61,7 @@ describe('shell --dump', () => {
 
 describe('shell --load', () => {
   const answering = (tables: number, loader: string): string =>
-    `case "$*" in *secret*) printf cGFzc3dvcmQ= ;; *--stdin*) ${loader} ;; *) echo ${tables} ;; esac`;
+    `case "$*" in *secret*) printf cGFzc3dvcmQ= ;; *count*) echo ${tables} ;; *) ${loader} ;; esac`;
 
   test('names the place, and loads nothing over tables without --replace', async () => {
     await expect(load(serverWith(answering(3, 'echo loaded')), Readable.from([]), false, () => {})).rejects

@@ -15,11 +15,12 @@ const PRELUDE = `set -o pipefail
 /** A user with only the ClusterRole `admin` in a namespace with the restricted Pod Security Standard. */
 export class Developer {
   public readonly project: Project;
-  public readonly env: { KUBECONFIG: string };
+  public readonly env: { KUBECONFIG: string; KUBECTL_REMOTE_COMMAND_WEBSOCKETS: string };
 
   constructor(public readonly namespace: string) {
     this.project = new Project(namespace);
-    this.env = { KUBECONFIG: join(this.project.folder, 'kubeconfig') };
+    // the default of kubectl, which the other scenarios turn off
+    this.env = { KUBECONFIG: join(this.project.folder, 'kubeconfig'), KUBECTL_REMOTE_COMMAND_WEBSOCKETS: 'true' };
   }
 
   public async logIn(): Promise<void> {

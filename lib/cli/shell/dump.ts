@@ -16,23 +16,31 @@ const DUMPERS: { [engine: string]: (database: string) => string[] } = {
   postgresql: (database) => ['env', `PGDATABASE=${database}`, 'pg_dump'],
   mysql: (database) => [...asRoot('mysqldump'), ...MYSQLDUMP, database],
 };
-/** kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. */
-const THEN_MARK = '"$@" && printf %s "$0"';
+/**
+ * kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. Without a reader, it
+ * would hold its locks indefinitely, so it is ended when standard input closes.
+ */
+const SUPERVISOR = `exec 3<&0
+"$@" & program=$!
+{ read -r _ <&3; kill $program; } > /dev/null 2>&1 & watcher=$!
+wait $program && printf %s "$0"
+kill $watcher 2> /dev/null`;
 
 /** Writes a dump of the server's database. Throws unless all of it has reached `output`. */
 export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
   const [database, dumper] = sqlOf(server, '--dump', DUMPERS);
   const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
-  const command = execAfterLine(server, ['sh', '-c', THEN_MARK, mark, ...dumper(database.name), ...args]);
+  const command = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...dumper(database.name), ...args]);
   warn(`dumping ${placeOf(server)}`);
   const child = server.session.kubectl.start(command, 'pipe');
-  child.stdin!.on('error', () => {}).end('\n');
+  child.stdin!.on('error', () => {}).write('\n');
   const ended = relayed(child, warn);
   const problem = await pipeline(child.stdout!, withoutMark(Buffer.from(mark)), output, { end: false })
     .then(() => undefined, (error: NodeJS.ErrnoException) => {
       child.kill();
       return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
     });
+  child.stdin!.destroy();
   await ended;
   if (problem !== undefined) {
     throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);

@@ -5,10 +5,11 @@ const SHELL = '/bin/sh';
 const AWAIT_TERMINAL = 'trap : WINCH; read -r _; trap - WINCH';
 /** The command sends an empty line first. */
 const AWAIT_PIPE = 'read -r _ || exit';
-/** dash passes on no variable with a name such as `spring.profile`. Its images have GNU sed, which quotes them. */
+/** dash and BusyBox drop a variable with a name such as `spring.profile`, so sed quotes these, each on one line. */
 const RESTORE_VARIABLES = [
-  String.raw`cdk8s_run=$({ LC_ALL=C sed -zn "/^[A-Za-z_][A-Za-z0-9_]*=/!{s/'/'\\\\''/g;s/.*/'&' /p}" /proc/$$/environ`
-    + String.raw` | tr -d '\0'; } 2>/dev/null)`,
+  String.raw`cdk8s_run=$({ export LC_ALL=C; tr '\000\n' '\n\001' < /proc/$$/environ |`,
+  String.raw`sed -e '/^[A-Za-z_][A-Za-z0-9_]*=/d' -e "s/'/'\\\\''/g" -e "s/.*/'&'/" |`,
+  String.raw`tr '\n\001' ' \n'; } 2>/dev/null)`,
   String.raw`[ -z "$cdk8s_run" ] || eval "set -- env -- $cdk8s_run \"\$@\""`,
 ];
 

@@ -49,10 +49,12 @@ export class Task {
     const { kubectl, namespace } = this.session;
     const scope = [...kubectl.flags, '-n', namespace];
     const attach = commandLine('kubectl', 'attach', '-it', this.pod, '-c', this.container, ...scope);
+    const deletions = this.namespaces
+      .map((one) => commandLine('kubectl', 'delete', 'job', this.name, ...kubectl.flags, '-n', one));
     return [
       ...this.job.spec.template.spec.containers[0].tty ? [`return to it: ${attach}`] : [],
       `follow it: ${commandLine('npx', '--no-install', 'cdk8s-patterns', 'logs', this.name, '--follow', ...scope)}`,
-      `stop it: ${commandLine('kubectl', 'delete', 'job', this.name, ...scope)}`,
+      `stop it: ${deletions.join(' && ')}`,
     ];
   }
 

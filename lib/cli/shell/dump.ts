@@ -18,13 +18,15 @@ const DUMPERS: { [engine: string]: (database: string) => string[] } = {
 };
 /**
  * kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. Without a reader, it
- * would hold its locks indefinitely, so it is ended when standard input closes.
+ * would hold its locks indefinitely, so it is ended when standard input closes. The shell also waits for that: a
+ * connection that the pod closes can be reset while a slow reader still has data to read.
  */
 const SUPERVISOR = `exec 3<&0
 "$@" & program=$!
 { read -r _ <&3; kill $program; } > /dev/null 2>&1 & watcher=$!
-wait $program && printf %s "$0"
-kill $watcher 2> /dev/null`;
+wait $program; code=$?
+kill $watcher 2> /dev/null
+[ $code = 0 ] && printf %s "$0" && ! read -r _`;
 
 /** Writes a dump of the server's database. Throws unless all of it has reached `output`. */
 export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
@@ -35,33 +37,32 @@ export async function dump(server: Server, args: string[], output: Writable, war
   const child = server.session.kubectl.start(command, 'pipe');
   child.stdin!.on('error', () => {}).write('\n');
   const ended = relayed(child, warn);
-  const problem = await pipeline(child.stdout!, withoutMark(Buffer.from(mark)), output, { end: false })
+  const problem = await pipeline(untilMark(child.stdout!, Buffer.from(mark)), output, { end: false })
     .then(() => undefined, (error: NodeJS.ErrnoException) => {
       child.kill();
       return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
     });
-  child.stdin!.destroy();
+  child.stdin!.end();
   await ended;
   if (problem !== undefined) {
     throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);
   }
 }
 
-/** Returns a step of a pipeline that fails unless its input ends with the mark. */
-export function withoutMark(mark: Buffer): (chunks: AsyncIterable<Buffer>) => AsyncGenerator<Buffer> {
-  return async function* (chunks) {
-    let held: Buffer = Buffer.alloc(0);
-    for await (const chunk of chunks) {
-      if (chunk.length < mark.length) {
-        held = Buffer.concat([held, chunk]);
-      }
-      const passed = chunk.length < mark.length ? held.subarray(0, -mark.length) : held;
-      held = chunk.length < mark.length ? held.subarray(passed.length) : chunk;
-      yield passed;
+/** Yields the bytes before the mark, without copying large chunks. Fails if there is no mark. */
+export async function* untilMark(chunks: AsyncIterable<Buffer>, mark: Buffer): AsyncGenerator<Buffer> {
+  let held: Buffer = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    if (chunk.length < mark.length) {
+      held = Buffer.concat([held, chunk]);
     }
-    if (!held.subarray(-mark.length).equals(mark)) {
-      throw new Error('its program has failed or the connection was lost');
+    const passed = chunk.length < mark.length ? held.subarray(0, -mark.length) : held;
+    held = chunk.length < mark.length ? held.subarray(passed.length) : chunk;
+    yield passed;
+    if (held.subarray(-mark.length).equals(mark)) {
+      yield held.subarray(0, -mark.length);
+      return;
     }
-    yield held.subarray(0, -mark.length);
-  };
+  }
+  throw new Error('its program has failed or the connection was lost');
 }

@@ -6,7 +6,7 @@ import { gzipSync } from 'zlib';
 import fc from 'fast-check';
 import { Kubectl } from '../../../lib/cli/kubectl';
 import type { Session } from '../../../lib/cli/session';
-import { dump, withoutMark } from '../../../lib/cli/shell/dump';
+import { dump, untilMark } from '../../../lib/cli/shell/dump';
 import { load } from '../../../lib/cli/shell/load';
 import { MYSQL_LOADER } from '../../../lib/cli/shell/mysql-loader';
 import type { Server } from '../../../lib/cli/shell/server';
@@ -47,7 +47,7 @@ describe('shell --dump', () => {
       const mark = Buffer.from('end-of-dump');
       const whole = Buffer.concat([data, mark]);
       const through = (bytes: Buffer): Promise<Buffer> =>
-        buffer(Readable.from(withoutMark(mark)(chunksOf(bytes, size))));
+        buffer(Readable.from(untilMark(chunksOf(bytes, size), mark)));
 
       expect(await through(whole)).toEqual(Buffer.from(data));
       await expect(through(whole.subarray(0, -size))).rejects.toThrow('connection was lost');

@@ -48,10 +48,16 @@ describe('shell --load', () => {
 
     const { code, stderr } = await developer.sh(`${DUMP} ${form} | ${LOAD} --replace`);
 
-    const place = `replacing the . tables of .* target .* ${NAMESPACE} of the cluster '`;
+    const place = `replacing the . tables of .* target .* ${NAMESPACE} of the cluster '[^]*Loaded`;
     expect([code, stderr]).toEqual([0, expect.stringMatching(place)]);
     expect(await sql('target', DIGEST)).toBe(await sql('source', DIGEST));
     await expect(sql('target', 'select * from leftover')).rejects.toThrow('exist');
+  });
+
+  test('gets all of a dump that it reads slowly', async () => {
+    const slowly = 'while [ "$(head -c 1000000 | tee -a slow | wc -c)" != 0 ]; do sleep 1; done';
+
+    await developer.succeeds(`${DUMP} | ${slowly}; ${LOAD} --replace < slow`);
   });
 
   test('keeps the data if the dump has failed, or is of the same database', async () => {

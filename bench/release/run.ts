@@ -94,7 +94,7 @@ async function main(): Promise<void> {
   const note = `case " $* " in *--dry-run*) ;; *" apply "*) date +%s%3N >> '${applies}' ;; esac`;
   writeFileSync(spy, `#!/bin/sh\n${note}\nexec '${process.env.KUBECTL ?? 'kubectl'}' "$@"\n`, { mode: 0o755 });
   try {
-    await measure(Number(values.rounds), Number(values.replicas), (values['min-ready'] ?? ['15', '60']).map(Number));
+    await measure(Number(values.rounds), Number(values.replicas), (values['min-ready'] ?? ['20', '60']).map(Number));
   } finally {
     rmSync(folder, { recursive: true });
     await kubectl(['delete', 'namespace', ...Object.values(NAMESPACES), '--ignore-not-found', '--wait=false']);

@@ -1,5 +1,5 @@
 import { KubeObject, podTemplateOf } from '../objects';
-import { conditionOf, gatesOf } from '../status';
+import { Snapshot, conditionOf, constructName, gatesOf } from '../status';
 import { ObjectSet, followsRollout, idFor, idOf, namespaceOf } from '../updates';
 import { constructOf, isAutoscaler } from './order';
 
@@ -12,6 +12,17 @@ export interface HeldBack {
 /** Whether a Job in the cluster has succeeded. */
 export const isComplete = (job?: KubeObject): boolean =>
   job !== undefined && conditionOf(job, 'Complete')?.status === 'True';
+
+/**
+ * Whether the apps of a Job can start although it isn't complete, which takes seconds more: it has opened their gate,
+ * and no quota still counts its pod. A ReplicaSet whose pod is rejected retries with a growing delay.
+ */
+export function hasMadeWay(job: KubeObject, { live, unread }: Snapshot): boolean {
+  const beside = live.filter(({ metadata }) => metadata.namespace === job.metadata.namespace);
+  return !unread.includes('ResourceQuota') && !beside.some(({ kind }) => kind === 'ResourceQuota')
+    && beside.some(({ kind, metadata, data }) =>
+      kind === 'ConfigMap' && metadata.name === `${constructName(job)}-done` && data?.[job.metadata.name]);
+}
 
 /**
  * Returns what has to wait for migrations that aren't done. Pods that waited at their gate would take the room of the

@@ -1,4 +1,4 @@
-import { areUntouched, constructOf, heldBack, isComplete, startOrder } from '../../analysis/deploy';
+import { areUntouched, constructOf, hasMadeWay, heldBack, isComplete, startOrder } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { Snapshot, State, constructName } from '../../analysis/status';
 import { idOf, listed } from '../../analysis/updates';
@@ -55,11 +55,11 @@ export class OrderedApply {
     this.steps.warn(`${namesOf(objects)} will start after ${namesOf(jobs)}`);
     const applied = this.approved.before.manifests.filter((object) => !held.has(constructOf(object)));
     const gone = new Set<string>();
-    return this.steps.wait(applied, ({ live }) => {
+    return this.steps.wait(applied, (snapshot) => {
       for (const id of jobs.map(idOf)) {
-        const job = live.find((one) => one.kind === 'Job' && idOf(one) === id);
+        const job = snapshot.live.find((one) => one.kind === 'Job' && idOf(one) === id);
         // its time to live may have deleted it. A failure shows in its events, which the next reading has at the latest
-        if (isComplete(job) || gone.has(id)) {
+        if (isComplete(job) || (job && hasMadeWay(job, snapshot)) || gone.has(id)) {
           this.succeeded.add(id);
         } else if (job === undefined) {
           gone.add(id);

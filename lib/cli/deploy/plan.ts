@@ -3,7 +3,8 @@ import {
 } from '../../analysis/deploy';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
 import {
-  Finding, UpdateReport, acknowledge, analyzeUpdate, finding, idOf, isVersioned, kubectl, recallConflict, remnantsOf,
+  Finding, LAST_APPLIED, UpdateReport, acknowledge, analyzeUpdate, differences, finding, idOf, isVersioned, kubectl, lastApplied,
+  recallConflict, remnantsOf,
 } from '../../analysis/updates';
 import type { Invocation } from '../command';
 import { isContext } from '../diff/live-objects';
@@ -49,6 +50,17 @@ export function planOf(inventory: Inventory, options: Invocation['options'], ofS
     .filter(({ rule, object }) => !(OF_PRUNING.includes(rule) && leftovers.keep.has(live.get(idOf(object))!)))
     .filter(({ severity }) => !(isFirst && severity === 'note'));
   return { ...leftovers, strays, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
+}
+
+/** Returns the manifests for which a client-side apply would send nothing. Each would cost a request, also in a dry run. */
+export function unchangedOf({ objects }: Plan, { manifests, live }: Inventory, options: Invocation['options']): Set<KubeObject> {
+  const changed = new Set(objects.map(({ object }) => idOf(object)));
+  const asApplied = (object: KubeObject): object => ({ ...object, metadata: { annotations: {}, ...object.metadata } });
+  return new Set(manifests.filter((manifest) => {
+    const found = live.get(idOf(manifest));
+    return !options['server-side'] && !changed.has(idOf(manifest)) && manifest.kind !== 'Secret' && found?.metadata.annotations?.[LAST_APPLIED]
+      && differences(asApplied(lastApplied(found)), asApplied(manifest)).length === 0;
+  }));
 }
 
 function remnants({ manifests, live }: Inventory): Finding[] {

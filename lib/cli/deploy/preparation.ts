@@ -8,7 +8,7 @@ import { secondsOf } from '../session';
 import type { Narrator } from '../status/narrator';
 import { reportOf } from '../status/text';
 import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
-import { Plan, planOf, planText } from './plan';
+import { Plan, planOf, planText, unchangedOf } from './plan';
 import { deployOf } from './provenance';
 import { Conflict, LOCK_SECONDS } from './record-store';
 import { secretNotice } from './secret-notice';
@@ -138,8 +138,10 @@ export class Preparation {
     return empty.filter((namespace) => !existing.get(idOf(namespace)));
   }
 
-  private dryRun({ plan, before: { manifests, live } }: Approved, namespaces: KubeObject[], outcome: string): Promise<ObjectSet> {
-    const served = [...new Set([...namespaces, ...manifests])].filter((object) => this.site.cluster.serves(resourceOf(object)));
+  private dryRun({ plan, before }: Approved, namespaces: KubeObject[], outcome: string): Promise<ObjectSet> {
+    const [{ manifests, live }, unchanged] = [before, unchangedOf(plan, before, this.invocation.options)];
+    const served = [...new Set([...namespaces, ...manifests])]
+      .filter((object) => !unchanged.has(object) && this.site.cluster.serves(resourceOf(object)));
     const dependent = served.filter((object) => namespaces.some(({ metadata }) => metadata.name === object.metadata.namespace)
       || (object.kind === 'Pod' && !live.get(idOf(object)))
       || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));

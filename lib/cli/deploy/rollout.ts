@@ -17,6 +17,7 @@ import { mark } from './marking';
 import { MigrationLog } from './migration-log';
 import { OrderedApply } from './ordered-apply';
 import { patiently } from './patience';
+import { unchangedOf } from './plan';
 import type { Approved } from './preparation';
 import { Replacement } from './replacement';
 import { secretNotice } from './secret-notice';
@@ -37,6 +38,7 @@ export class Rollout {
   /** Those of the failed pods, which a rollback deletes. */
   private logs: string[] = [];
   private probes?: ProbeWatch;
+  private readonly unchanged: Set<KubeObject>;
   private readonly order: OrderedApply;
   private readonly log?: MigrationLog;
 
@@ -45,6 +47,7 @@ export class Rollout {
     private readonly narrator: Narrator, private readonly signal: AbortSignal,
   ) {
     this.log = invocation.options['no-logs'] ? undefined : new MigrationLog(site.kubectl, narrator, approved.before.live);
+    this.unchanged = unchangedOf(approved.plan, approved.before, invocation.options);
     this.order = new OrderedApply(approved, {
       apply: (objects) => this.apply(objects, approved.before.live),
       wait: async (objects, isEnough) => {
@@ -178,7 +181,8 @@ export class Rollout {
     await this.patiently(() => store.save());
     let applied: ObjectSet;
     try {
-      applied = await writer.apply(objects, live);
+      const sent = await writer.apply(objects.filter((object) => !this.unchanged.has(object)), live);
+      applied = new ObjectSet([...sent.all, ...objects.filter((object) => this.unchanged.has(object)).map((object) => live.get(idOf(object))!)]);
     } catch (error) {
       if (!(error instanceof InputError)) {
         throw error;

@@ -72,7 +72,8 @@ export class Site {
 
   /** Returns a reader for the status of manifests that were just applied, perhaps with their definitions. */
   public async readerOf(declared: KubeObject[], rewritten: string[]): Promise<StatusReader> {
-    const scope = { declared, rewritten, namespaces: this.namespacesOf(declared), withLogs: !this.invocation.options['no-logs'] };
+    const withLogs = !this.invocation.options['no-logs'];
+    const scope = { declared, rewritten, namespaces: this.namespacesOf(declared), resources: ['ResourceQuota'], withLogs };
     return new StatusReader(this.kubectl, scope, await this.clusterWith(declared));
   }
 

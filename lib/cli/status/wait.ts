@@ -8,6 +8,8 @@ import type { Reading, StatusReader } from './reader';
 import { newsOf, reportOf, summaryOf } from './text';
 
 export const POLL_MS = 2000;
+/** Most steps of a release end within this time, in which the pauses are shorter. */
+const EAGER = { ms: 60_000, share: 1 / 8 };
 /** An API server that restarts is back within this time. */
 const OUTAGE_MS = 60_000;
 
@@ -29,9 +31,10 @@ export async function waitForResult(
     while (reading.status.state !== 'done' && !failedIn(reading.status).some((name) => failedBefore.includes(name)) && Date.now() < end) {
       show(reading);
       kept.note(reading.status);
-      // a slow cluster is read less often
-      await sleep(Math.min(Math.max(pollMs, Date.now() - reading.snapshot.now), 5 * pollMs, end - Date.now()), undefined, { signal });
       failedBefore = failedIn(reading.status);
+      const pause = failedBefore.length === 0 && Date.now() - since < EAGER.ms ? pollMs * EAGER.share : pollMs;
+      // a slow cluster is read less often
+      await sleep(Math.min(Math.max(pause, Date.now() - reading.snapshot.now), 5 * pause, end - Date.now()), undefined, { signal });
       reading = await readPatiently(() => reader.read(since), Math.min(end, Date.now() + OUTAGE_MS), pollMs, signal);
     }
     return { ...reading, status: kept.complete(reading.status) };

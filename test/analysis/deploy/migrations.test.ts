@@ -1,6 +1,6 @@
 import { Chart } from 'cdk8s';
 import { Connection, MigrationProps, Rollout } from '../../../lib';
-import { hasStarted, heldBack, lastAttemptOf, replacedMigrations } from '../../../lib/analysis/deploy';
+import { hasMadeWay, hasStarted, heldBack, lastAttemptOf, replacedMigrations } from '../../../lib/analysis/deploy';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { ObjectSet } from '../../../lib/analysis/updates';
 import { aMigration, aOneOffJob, aScheduledJob, aWebApp, aWorker, withoutDigest } from '../../given';
@@ -89,6 +89,20 @@ describe('a migration holds back', () => {
 
     expect(held(build)).toEqual([['CronJob report', 'Deployment api', 'HorizontalPodAutoscaler api'], ['Job migrate']]);
     expect(held(build, 'migrate')).toEqual([[], []]);
+  });
+
+  test.each<[string, string, string[], string[], boolean]>([
+    ['nothing once its key exists', 'own', [], [], true],
+    ['them with the key of another version', 'other', [], [], false],
+    ['them while a quota counts its pod', 'own', ['ResourceQuota'], [], false],
+    ['them if a quota may count its pod', 'own', [], ['ResourceQuota'], false],
+  ])('%s', (_, key, kinds, unread, isOpen) => {
+    const [job] = jobsOf(deployed(version('1')));
+    const metadata = { name: 'migrate-done', namespace: 'shop' };
+    const data = { [key === 'own' ? job.metadata.name : key]: 'now' };
+    const live = ['ConfigMap', ...kinds].map((kind) => ({ apiVersion: 'v1', kind, metadata, data }));
+
+    expect(hasMadeWay(job, { now: 0, namespaces: ['shop'], logs: {}, live, unread })).toBe(isOpen);
   });
 
   test('no app whose old pods have to stop first', () => {

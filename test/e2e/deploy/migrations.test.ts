@@ -70,7 +70,7 @@ scenario('with kubectl, the only attempt waits for a new database, also after th
 });
 
 scenario('a release names its versions, and shows the log of its migration as it is written', async () => {
-  const running = synth('slow', 'echo step 1; sleep 55; echo step 2').start(['deploy']);
+  const running = synth('slow', 'echo step 1; sleep 80; echo step 2').start(['deploy']);
   await shows(running, 'migrate | step 1');
   expect(running.output).not.toContain('step 2');
 

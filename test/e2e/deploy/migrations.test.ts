@@ -130,7 +130,7 @@ scenario('a faulty version with retries never starts again after Ctrl-C and a co
 });
 
 scenario('the next version starts after the end of a running command, which gets no retry', async () => {
-  synth('long', 'echo started; sleep 25; note long-end; exit 1', { singleAttempt: false });
+  synth('long', 'echo started; sleep 90; note long-end; exit 1', { singleAttempt: false });
   await interruptAt('migrate | started');
 
   expect(await synth('next').succeeds()).toContain('the apply waits for its end');

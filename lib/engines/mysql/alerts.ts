@@ -1,6 +1,6 @@
 import { Duration } from 'cdk8s';
 import {
-  Alert, FIRST_COMMAND, Panel, fewerThan, missingMemberAlert, outageAlert, recently, runbook,
+  Alert, FIRST_COMMAND, Panel, SLOW_DATABASE, fewerThan, lockQueueAlert, missingMemberAlert, outageAlert, recently, runbook,
 } from '../../workload';
 
 /** Transactions that a member with little CPU applies in a minute. A new primary runs no query before it has applied its queue. */
@@ -27,9 +27,8 @@ const COLLECTED = 'mysql_exporter_collector_success{selector}';
 const USED_IDS = 'max by (namespace, job, schema, table) '
   + '(mysql_info_schema_auto_increment_column{selector} / mysql_info_schema_auto_increment_column_max{selector})';
 
-const SECTION = 'mysql-sessions-and-tables';
-const SESSIONS = runbook(SECTION, FIRST_COMMAND.shell('-e \'show processlist\''));
-const INNODB = runbook(SECTION, FIRST_COMMAND.shell('-Ee \'show engine innodb status\''));
+const SESSIONS = runbook(SLOW_DATABASE, FIRST_COMMAND.inspect());
+const INNODB = runbook(SLOW_DATABASE, FIRST_COMMAND.shell('-Ee \'show engine innodb status\''));
 
 /** Returns the alerting rules for a group of this size. The sidecar of each member exports the metrics (metrics.py). */
 export function alerts(members: number): Alert[] {
@@ -61,6 +60,7 @@ export function alerts(members: number): Alert[] {
 }
 
 const SERVER_ALERTS: Alert[] = [
+  lockQueueAlert('MysqlLockQueue', 'mysql_long_lock_waits{selector}'),
   {
     name: 'MysqlUserConnectionsNearlyFull',
     expr: `${BY_USER} / ignoring (mysql_user) group_left () (${USER_LIMIT} > 0) > ${NEARLY_FULL}`,
@@ -71,19 +71,19 @@ const SERVER_ALERTS: Alert[] = [
     name: 'MysqlLongTransaction', pendingPeriod: SOON,
     expr: `${OLDEST} > ${LONG_SECONDS}`,
     summary: 'a transaction has been open for an hour: it keeps its locks, and InnoDB can\'t purge old rows',
-    ...INNODB,
+    ...SESSIONS,
   },
   {
     name: 'MysqlHistoryListLong', pendingPeriod: Duration.minutes(15),
     expr: `${HISTORY} > ${LONG_HISTORY}`,
     summary: 'InnoDB\'s purge is behind, so reads slow down and undo logs grow: look for long transactions',
-    ...INNODB,
+    ...SESSIONS,
   },
   {
     name: 'MysqlAutoIncrementNearlyFull',
     expr: `${USED_IDS} > ${MOST_IDS}`,
     summary: 'an AUTO_INCREMENT column is running out of values, after which inserts fail: change it to a larger type',
-    ...runbook(SECTION, FIRST_COMMAND.shell('-e \'select * from sys.schema_auto_increment_columns limit 20\'')),
+    ...runbook(SLOW_DATABASE, FIRST_COMMAND.inspect('--database {{ $labels.schema }}')),
   },
   {
     name: 'MysqlDeadlocks', pendingPeriod: SOON,
@@ -95,7 +95,7 @@ const SERVER_ALERTS: Alert[] = [
     name: 'MysqlMetricsMissing', pendingPeriod: Duration.minutes(10),
     expr: `${COLLECTED} == 0 and ignoring (collector) mysql_group_online{selector} == 1`,
     summary: 'a query for metrics fails, so other alerts can\'t fire: the log of the container actor has the reason',
-    ...runbook(SECTION, FIRST_COMMAND.kubectl('logs {{ $labels.pod }} -c actor --tail=50')),
+    ...runbook(SLOW_DATABASE, FIRST_COMMAND.kubectl('logs {{ $labels.pod }} -c actor --tail=50')),
   },
 ];
 

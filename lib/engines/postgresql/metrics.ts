@@ -1,6 +1,7 @@
 import type { Size } from 'cdk8s';
 import { ClusterFacts, MemberMetrics } from '..';
 import { entryPoints } from '../../pod/config';
+import { Alert, FIRST_COMMAND, SLOW_DATABASE, lockQueueAlert, runbook } from '../../workload';
 import { alerts } from './alerts';
 import { ServerSeries, serverAlerts, serverPanels } from './server-metrics';
 
@@ -23,7 +24,21 @@ const SERIES: ServerSeries = {
   running: 'patroni_postgres_running{selector} == 1',
   collected: 'pg_scrape_collector_success{selector}',
   exporter: 'deployment/{instance}-controller -c exporter',
+  inspect: FIRST_COMMAND.inspect(),
 };
+
+/** Share of a column's range. It leaves time to rewrite a large table. */
+const MOST_IDS = 0.8;
+/** CloudNativePG has no metrics for these. */
+const OWN_ALERTS: Alert[] = [
+  lockQueueAlert('PostgresqlLockQueue', 'pg_locks_long_waits{selector}'),
+  {
+    name: 'PostgresqlSequenceNearlyFull',
+    expr: `max by (namespace, pod, datname, sequence) (pg_sequence_used_ratio{selector}) > ${MOST_IDS}`,
+    summary: 'a serial or identity column is running out of values, after which inserts fail: change it to bigint',
+    ...runbook(SLOW_DATABASE, FIRST_COMMAND.inspect('--database {{ $labels.datname }}')),
+  },
+];
 
 /** Returns the metrics, alerts and dashboard of a cluster. `port`: that of Patroni. `lag`: the maximum replication lag. */
 export function memberMetrics({ members, _capacity, restoreFrom }: ClusterFacts, port: string, lag: Size): MemberMetrics {
@@ -31,7 +46,7 @@ export function memberMetrics({ members, _capacity, restoreFrom }: ClusterFacts,
   const series = { ...SERIES, primary };
   return {
     port,
-    alerts: [...alerts(members, lag, primary), ...serverAlerts(series, _capacity.declared)],
+    alerts: [...alerts(members, lag, primary), ...serverAlerts(series, _capacity.declared), ...OWN_ALERTS],
     panels: serverPanels(series, members),
     // it uses the HTTP server of the backups' metrics
     exporter: entryPoints('postgresql/exporter', 'exporter'),

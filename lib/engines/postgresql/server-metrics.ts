@@ -1,5 +1,5 @@
 import { Duration, Size } from 'cdk8s';
-import { Alert, FIRST_COMMAND, Panel, runbook } from '../../workload';
+import { Alert, FIRST_COMMAND, Panel, SLOW_DATABASE, runbook } from '../../workload';
 
 /** The PromQL expressions for the statistics of a server, whose names depend on the exporter. */
 export interface ServerSeries {
@@ -24,6 +24,8 @@ export interface ServerSeries {
   readonly collected: string;
   /** The arguments of `kubectl logs` for the exporter. */
   readonly exporter: string;
+  /** The first command for sessions and slots, instead of a query. */
+  readonly inspect?: string;
 }
 
 const SOON = Duration.minutes(1);
@@ -41,9 +43,8 @@ const SLOT_SHARE = 0.25;
 const DEADLOCKS = 5;
 
 const psql = (query: string): string => FIRST_COMMAND.inPod(`psql -c '${query}'`);
-const SECTION = 'postgresql-sessions-slots-and-vacuum';
-const SESSIONS = runbook(SECTION, psql('select pid, usename, xact_start, query from pg_stat_activity order by 3'));
-const SLOTS = runbook(SECTION, psql('select slot_name, active, wal_status from pg_replication_slots'));
+const SESSIONS = psql('select pid, usename, xact_start, query from pg_stat_activity order by 3');
+const SLOTS = psql('select slot_name, active, wal_status from pg_replication_slots');
 
 /** It keeps the namespace, by which Alertmanager routes, and drops the address of the exporter, whose change would reset pending alerts. */
 const aggregation = (operator: string) => (series: string, ...labels: string[]): string =>
@@ -58,54 +59,55 @@ function connectionLimit({ setting }: ServerSeries): string {
 export function serverAlerts(series: ServerSeries, storage: Size): Alert[] {
   // the label `pod` distinguishes the clusters of a namespace
   const [xidAge, multixactAge] = [series.xidAge, series.multixactAge].map((age) => max(age, 'pod', 'datname'));
+  const [sessions, slots] = [SESSIONS, SLOTS].map((query) => runbook(SLOW_DATABASE, series.inspect ?? query));
   return [
     {
       name: 'PostgresqlConnectionsNearlyFull',
       expr: `${sum(series.connections, 'pod')} / (${connectionLimit(series)}) > ${NEARLY_FULL}`,
       summary: 'max_connections is nearly exhausted on a member: new connections are about to be rejected',
-      ...SESSIONS,
+      ...sessions,
     },
     {
       name: 'PostgresqlLongTransaction', pendingPeriod: SOON,
       expr: `${max(series.transactionSeconds, 'pod', 'datname', 'usename')} > ${LONG_SECONDS}`,
       summary: 'a transaction has been open for an hour: it keeps its locks, and VACUUM can\'t remove dead rows',
-      ...SESSIONS,
+      ...sessions,
     },
     {
       name: 'PostgresqlVacuumBehind', pendingPeriod: Duration.hours(1),
       expr: `${xidAge} / on (namespace, pod) group_left ${max(series.setting('autovacuum_freeze_max_age'), 'pod')} > ${FREEZE_OVERDUE}`,
       summary: 'autovacuum doesn\'t freeze old rows in time: look for long transactions and unused replication slots',
-      ...SESSIONS,
+      ...sessions,
     },
     {
       name: 'PostgresqlWraparound', severity: 'critical', pendingPeriod: SOON,
       expr: `${xidAge} > ${WRAPAROUND_AGE} or ${multixactAge} > ${WRAPAROUND_AGE}`,
       summary: 'transaction or multixact IDs are running out, after which writes fail: end long transactions, drop unused slots, and run VACUUM',
-      ...SESSIONS,
+      ...sessions,
     },
     {
       name: 'PostgresqlSlotRetainsWal',
       expr: `${max(series.slotBytes, 'pod', 'slot_name')} > ${storage.toKibibytes() * 1024 * SLOT_SHARE}`,
       summary: 'a replication slot retains WAL of over a quarter of the volume: start its consumer, or drop the slot',
-      ...SLOTS,
+      ...slots,
     },
     {
       name: 'PostgresqlSlotLost', pendingPeriod: SOON,
       expr: `${count(series.lostSlots, 'pod', 'slot_name')} and on (namespace, pod) (${series.primary}) == 1`,
       summary: 'a logical replication slot is invalidated: drop it, and give its consumer a new snapshot',
-      ...SLOTS,
+      ...slots,
     },
     {
       name: 'PostgresqlDeadlocks', pendingPeriod: SOON,
       expr: `${sum(`increase(${series.counter('deadlocks')}[10m])`, 'pod', 'datname')} > ${DEADLOCKS}`,
       summary: 'transactions repeatedly fail with deadlocks: the log of the member has their statements',
-      ...runbook(SECTION, FIRST_COMMAND.kubectl('logs {{ $labels.pod }} --since=15m')),
+      ...runbook(SLOW_DATABASE, FIRST_COMMAND.kubectl('logs {{ $labels.pod }} --since=15m')),
     },
     {
       name: 'PostgresqlMetricsMissing', pendingPeriod: Duration.minutes(10),
       expr: `${max(series.running, 'pod')} unless ${min(series.collected, 'pod')} == 1`,
       summary: 'the exporter is down, or one of its queries fails, so other alerts can\'t fire: its log has the reason',
-      ...runbook(SECTION, FIRST_COMMAND.kubectl(`logs ${series.exporter} --tail=50`)),
+      ...runbook(SLOW_DATABASE, FIRST_COMMAND.kubectl(`logs ${series.exporter} --tail=50`)),
     },
   ];
 }

@@ -27,9 +27,8 @@ export interface Incidents {
 
 /** More than the alerts tolerate. */
 export const DEADLOCKS = 8;
-export const [POSTGRESQL_COMMANDS, MYSQL_COMMANDS] = [
-  'PostgreSQL sessions, slots and vacuum', 'MySQL sessions and tables',
-].map((section) => `NAME=${engine.cluster}\n${documentedCommands('how-to/runbooks.md', section)[0]}`);
+const [INSPECT, ...OF_ENGINES] = documentedCommands('how-to/runbooks.md', 'Slow or stuck database');
+export const [POSTGRESQL_COMMANDS, MYSQL_COMMANDS] = OF_ENGINES.map((block) => `NAME=${engine.cluster}\n${INSPECT}\n${block}`);
 
 /** Runs a shell script in the server's container, with the password of a database's owner as `$0`. */
 export async function withPassword(pod: string, database: string, script: string): Promise<string> {

@@ -29,6 +29,7 @@ const FAULTS: [string, string[], string, number, Partial<State>][] = [
     { backups: { archive_last_success_timestamp_seconds: 1 } }],
   ['no usable backup', OWN, 'BackupMissing', 10, { backups: { backup_last_success_timestamp_seconds: 0 } }],
   ['a failed drill', OWN, 'RestoreDrillFailed', 5, { backups: { drill_failed: 1 } }],
+  ['a lock queue', ['PostgreSQL', 'MySQL'], '.*LockQueue', 3, { longWaits: 5 }],
   ['a filling volume', ALL, 'VolumeNearlyFull', 5, { usedPercent: 90 }],
   ['an expiring certificate', OWN, '.*CertificateExpiring', 5, { certificateDays: 6 }],
 ];
@@ -41,6 +42,7 @@ const OPERATIONS: [string, Timeline][] = [
     [2, {}], [4, { roles: ['primary', 'replica', 'gone'], hasController: false }],
     [4, { roles: ['primary', 'gone', 'replica'] }], [4, { roles: ['gone', 'primary', 'replica'] }], [2, {}],
   ]],
+  ['a migration that holds a lock for a minute', [[2, {}], [1, { longWaits: 30 }], [6, {}]]],
   ['a hibernation, until Prometheus has dropped the rules', [[2, {}], [2, GONE]]],
 ];
 

@@ -13,6 +13,8 @@ export interface State {
   /** Overrides the controller's metrics, by their names without the prefix. */
   readonly backups: Samples;
   readonly usedPercent: number;
+  /** The sessions of the primary that have waited for a lock for seconds. */
+  readonly longWaits?: number;
   readonly certificateDays: number;
 }
 
@@ -26,13 +28,18 @@ const works = (role: Role): boolean => role === 'primary' || role === 'replica';
 
 /** What a member of each engine exports. */
 const EXPORTERS: Record<string, (role: Role, state: State, seconds: number) => Samples> = {
-  PostgreSQL: (role) => ({
+  PostgreSQL: (role, { longWaits = 0 }) => ({
+    pg_locks_long_waits: role === 'primary' ? longWaits : 0,
     // a stopped server keeps its role
     patroni_primary: Number(role !== 'replica'),
     patroni_postgres_running: Number(works(role)),
     pg_scrape_collector_success: Number(works(role)),
   }),
-  MySQL: (role) => ({ mysql_group_primary: Number(role === 'primary'), mysql_group_online: Number(works(role)) }),
+  MySQL: (role, { longWaits = 0 }) => ({
+    mysql_group_primary: Number(role === 'primary'),
+    mysql_group_online: Number(works(role)),
+    mysql_long_lock_waits: role === 'primary' ? longWaits : 0,
+  }),
   Valkey: (role, { roles, certificateDays }) => ({
     [role === 'primary' ? 'valkey_writable' : 'valkey_replica_link_up']: Number(works(role)),
     valkey_sentinel_quorum: Number(roles.filter(works).length > 1),

@@ -32,6 +32,7 @@ CATALOG: Catalog = {
     'mysql_info_schema_auto_increment_column_max': ('gauge', 'Largest value of the type of the column.'),
     'mysql_innodb_oldest_transaction_seconds': ('gauge', 'Age of the oldest open transaction.'),
     'mysql_innodb_lock_waits': ('gauge', 'Transactions that wait for a lock.'),
+    'mysql_long_lock_waits': ('gauge', 'Sessions that have waited for over five seconds for a row or a table.'),
     'mysql_innodb_undo_size_bytes': ('gauge', 'Size of the undo logs.'),
     'mysql_database_size_bytes': ('gauge', 'Size of the files of the database.'),
     'mysql_binlog_size_bytes': ('gauge', 'Size of the binary logs.'),

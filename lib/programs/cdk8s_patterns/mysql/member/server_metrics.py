@@ -44,7 +44,9 @@ select json_array(json_object(
 from information_schema.innodb_metrics"""
 TRANSACTIONS = """
 select json_array(json_object('mysql_innodb_oldest_transaction_seconds', coalesce(timestampdiff(second, min(trx_started), now()), 0),
-  'mysql_innodb_lock_waits', count(trx_wait_started)))
+  'mysql_innodb_lock_waits', count(trx_wait_started),
+  'mysql_long_lock_waits', count(if(trx_wait_started < now() - interval 5 second, 1, null)) + (
+    select count(*) from performance_schema.threads where processlist_state like 'Waiting for table %' and processlist_time > 5)))
 from information_schema.innodb_trx"""
 # A switchover waits for the statements of the primary, so it leaves long queries to its replicas.
 HAS_REPLICAS = "select not @@global.super_read_only and count(*) > 1 from performance_schema.replication_group_members"

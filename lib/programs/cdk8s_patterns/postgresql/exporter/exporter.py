@@ -12,12 +12,14 @@ from typing import Callable
 from ...daemon import http_server, main_loop
 from ...metrics.query_metrics import Query, QueryThread, Row, exposition, query_catalog
 from .. import psql
-from .metric_queries import CATALOG, SIZES, STATISTICS
+from .metric_queries import CATALOG, DATABASES, SEQUENCES, SIZES, STATISTICS
 
 PREFIX = 'pg_scrape_collector'
 PASSWORD = 'PATRONI_SUPERUSER_PASSWORD'
-# The queries of each thread, with their period and their timeout in seconds.
-THREADS = ((STATISTICS, 15, 3), (SIZES, 60, 25))
+# The periods of the queries, and their timeouts, in seconds.
+OFTEN, SHORT = 15, 3
+RARELY, LONG = 60, 25
+SEQUENCE_PERIOD = 600
 
 
 def read(sql: Callable[[str], str], statements: list[str], timeout: int) -> list[Row]:
@@ -28,16 +30,27 @@ def read(sql: Callable[[str], str], statements: list[str], timeout: int) -> list
 class Exporter:
     def __init__(self, config: dict) -> None:
         self.config = config
-        self.threads = [
-            QueryThread(*(Query(name, period, functools.partial(read, functools.partial(self.sql, host), statements, timeout), {'pod': member})
-                          for name, statements in queries.items()))
-            for member, host in zip(config['members'], config['hosts']) for queries, period, timeout in THREADS]
+        self.threads = [thread for member, host in zip(config['members'], config['hosts']) for thread in self.threads_of(member, host)]
 
-    def sql(self, host: str, text: str) -> str:
+    def threads_of(self, member: str, host: str) -> list[QueryThread]:
+        def queries(statements: dict[str, list[str]], period: int, timeout: int) -> list[Query]:
+            return [Query(name, period, functools.partial(read, functools.partial(self.sql, host), texts, timeout), {'pod': member})
+                    for name, texts in statements.items()]
+
+        sequences = Query('sequences', SEQUENCE_PERIOD, functools.partial(self.sequences, host), {'pod': member})
+        return [QueryThread(*queries(STATISTICS, OFTEN, SHORT)), QueryThread(*queries(SIZES, RARELY, LONG), sequences)]
+
+    def sequences(self, host: str) -> list[Row]:
+        """Only the primary reads them, in each database."""
+        return [row for found in read(functools.partial(self.sql, host), [DATABASES], SHORT)
+                for row in read(functools.partial(self.sql, host, database=found['datname']), SEQUENCES, LONG)]
+
+    def sql(self, host: str, text: str, database: str = 'postgres') -> str:
         # the kubelet updates the file after a rotation
         system = self.config['system']
         os.environ[PASSWORD] = os.fsdecode(Path(system['folder'], system['variables'][PASSWORD]).read_bytes())
-        return psql.run(self.config['psql'], 'host=%s user=postgres dbname=postgres connect_timeout=3 application_name=exporter' % host, text)
+        name = database.replace('\\', '\\\\').replace("'", "\\'")
+        return psql.run(self.config['psql'], "host=%s user=postgres dbname='%s' connect_timeout=3 application_name=exporter" % (host, name), text)
 
     def text(self) -> str:
         return exposition({**CATALOG, **query_catalog(PREFIX)}, [row for thread in self.threads for row in thread.scrape(PREFIX)])

@@ -63,6 +63,17 @@ function declareApp({ chart, expose, data, tls }: StageValues): void {
   const engine = DatabaseEngine.postgresql({
     version: PostgresVersion.V18,
     tls,
+    // The statistics from which `cdk8s-patterns inspect` takes the costliest statements.
+    extensions: [
+      { name: 'pg_stat_statements' },
+    ],
+    // Lock waits and slow statements are logged. Bound values and passwords stay out of the log and the statistics.
+    parameters: {
+      'log_lock_waits': 'on',
+      'log_min_duration_statement': '2s',
+      'log_parameter_max_length': '0',
+      'pg_stat_statements.track_utility': 'off',
+    },
   });
   const database = new ReplicatedDatabase(chart, 'database', { ...data, engine });
   clients.forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri', PGSSLMODE: 'sslmode' } }));

@@ -65,7 +65,8 @@ export function listingText({ path, backups, windows, problems }: Listing): stri
   ].join('\n\n');
 }
 
-function sizeText(bytes: unknown): string {
+/** Returns a number of bytes with its unit. */
+export function sizeText(bytes: unknown): string {
   if (typeof bytes !== 'number') {
     return '';
   }

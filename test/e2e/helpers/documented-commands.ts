@@ -11,7 +11,7 @@ const npx = (namespace: string): string => `npx() {
   shift 2
   case "$*" in
     *" -n "* | *--namespace*) ;;
-    status* | deploy* | shell* | *--now* | *--drill* | diff*--cluster*) set -- "$1" --namespace ${namespace} "\${@:2}" ;;
+    status* | deploy* | shell* | inspect* | *--now* | *--drill* | diff*--cluster*) set -- "$1" --namespace ${namespace} "\${@:2}" ;;
   esac
   TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
 }`;

@@ -1,0 +1,82 @@
+import { KubeObject, commandLine } from '../../analysis/objects';
+import type { ObjectSet } from '../../analysis/updates';
+import { Command, ExitCode, InputError } from '../command';
+import { NAMESPACE_OPTIONS, openSession } from '../session';
+import { clientOf } from '../shell/clients';
+import { Server, execIn, primaryOf, serverCalled } from '../shell/server';
+import { Context, findingsOf } from './findings';
+import type { Inspector } from './inspector';
+import { MYSQL } from './mysql';
+import { POSTGRESQL } from './postgresql';
+import { inspectionOf, reportOf, scriptOf } from './report';
+
+const INSPECTORS = new Map([['postgresql', POSTGRESQL], ['mysql', MYSQL]]);
+/** The limit for all checks together. Those that have ended by then are reported. */
+const TOTAL_SECONDS = 45;
+
+/** `cdk8s-patterns inspect`. */
+export const command: Command = {
+  usage: ['NAME [options]'],
+  details: 'It only reads, and waits for no lock. The exit code is 1 if it finds a problem.',
+  options: {
+    database: { value: 'NAME', description: 'The database, instead of the first declared one' },
+    pod: { value: 'NAME', description: 'The member, instead of the primary' },
+    ...NAMESPACE_OPTIONS,
+  },
+  async run(invocation) {
+    const { args: [name, surplus], options, print, warn } = invocation;
+    if (surplus !== undefined) {
+      throw new InputError(`inspect takes one NAME, got also '${surplus}': leave it out`);
+    }
+    let pods: KubeObject[] = [];
+    const server = await serverCalled(name, await openSession(invocation), options.database, (members, objects) => {
+      pods = objects.ofType('Pod');
+      return options.pod === undefined ? primaryOf(members, objects) : memberCalled(options.pod, members, objects);
+    });
+    const inspector = INSPECTORS.get(server.engine);
+    if (inspector === undefined) {
+      throw new InputError(`inspect needs PostgreSQL or MySQL, and ${name} is ${server.engine}: use status, or shell`);
+    }
+    const client = ['timeout', String(TOTAL_SECONDS), ...clientOf(server), ...inspector.arguments];
+    const { stdout, errors } = await server.session.kubectl
+      .attempt(execIn(server, ['sh', '-c', '"$@" 2>&1; true', 'sh', ...client], '--stdin'), { input: scriptOf(inspector) });
+    const inspection = inspectionOf(inspector, stdout);
+    const complaints = [...new Set([...errors, ...inspection.errors])];
+    if (inspection.incomplete.length === Object.keys(inspector.queries).length) {
+      throw new InputError(`${server.pod} doesn't answer: ${complaints[0] ?? 'no check has ended in time'}`);
+    }
+    complaints.slice(0, 5).forEach((line) => warn(line));
+    const context = contextOf(server, inspector, pods, options.pod !== undefined);
+    const findings = findingsOf(inspection.results, context);
+    print(reportOf(inspector, inspection, findings, context));
+    return findings.length > 0 ? ExitCode.FAILED : inspection.incomplete.length > 0 ? ExitCode.ERROR : ExitCode.OK;
+  },
+};
+
+function memberCalled(pod: string, members: KubeObject, objects: ObjectSet): string {
+  const names = objects.ofType('Pod').map(({ metadata }) => metadata)
+    .filter(({ ownerReferences }) => ownerReferences?.[0].uid === members.metadata.uid).map(({ name }) => name);
+  if (!names.includes(pod)) {
+    throw new InputError(`--pod must be a member of ${members.metadata.name}, got '${pod}': use one of ${names.join(', ')}`);
+  }
+  return pod;
+}
+
+/** The ID of a session holds on one member only, so a statement for a replica runs in its pod. */
+function contextOf(server: Server, inspector: Inspector, pods: KubeObject[], isPodGiven: boolean): Context {
+  const { name, pod, session: { kubectl, namespace } } = server;
+  const isReplica = isPodGiven && pods.find(({ metadata }) => metadata.name === pod)?.metadata.labels.role !== 'primary';
+  return {
+    kill: inspector.kill,
+    clientAt: (address) => {
+      const found = pods.find(({ status }) => status.phase === 'Running' && status.podIP === address)?.metadata;
+      const labels = found?.labels ?? {};
+      const suffix = labels['app.kubernetes.io/component'] === 'pooler' ? '-pooler' : '';
+      return found ? (labels['app.kubernetes.io/instance'] ?? found.name) + suffix : address ?? 'localhost';
+    },
+    commandFor: (statement, database = server.database?.name) => isReplica
+      ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...clientOf(server), inspector.execute, statement]))
+      : commandLine('npx', 'cdk8s-patterns', 'shell', name, ...kubectl.flags, '-n', namespace,
+        ...database === undefined ? [] : [`--database=${database}`], '--', inspector.execute, statement),
+  };
+}

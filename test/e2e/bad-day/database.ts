@@ -1,0 +1,51 @@
+import { Chart, Size } from 'cdk8s';
+import { DatabaseEngine, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
+import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
+import { NAMESPACE, exec, get } from '../helpers/cluster';
+import { runDocumented } from '../helpers/documented-commands';
+import { engine } from '../helpers/engine';
+import { newApp } from '../helpers/new-app';
+
+export const IS_MYSQL = engine.clients.driver === 'mysql';
+export const POD = 'database-0';
+export const CLI = 'npx --no-install cdk8s-patterns';
+
+/** Returns the manifests of one member with the name and the statistics that a new project has. */
+export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string {
+  const app = newApp();
+  const parameters = { max_connections: '40' };
+  new ReplicatedDatabase(new Chart(app, 'myapp', { namespace: NAMESPACE }), 'database', {
+    engine: IS_MYSQL
+      ? DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters })
+      : DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, extensions: [{ name: 'pg_stat_statements' }] }),
+    members: 1,
+    resources: { cpu: '100m' },
+    storage: { size: Size.gibibytes(10) },
+    ...props,
+  });
+  return app.synthYaml();
+}
+
+/** Runs a script in the member, in which `sql` runs its standard input as the app. */
+export async function besideServer(script: string, input = ''): Promise<string> {
+  const password = Buffer.from((await get('secret/database-db-database')).data!.password, 'base64').toString();
+  const client = IS_MYSQL
+    ? 'mysql --no-defaults -h database-primary -u database -NB --unbuffered database'
+    : 'psql -Atq -v ON_ERROR_STOP=1';
+  const variables = 'MYSQL_PWD=$0 PGPASSWORD=$0 PGHOST=database-primary PGUSER=database PGDATABASE=database';
+  const command = ['sh', '-c', `export ${variables}; sql() { ${client}; }; ${script}`, password];
+  return (await exec(POD, command, { container: engine.clients.driver, input, seconds: 600 })).trim();
+}
+
+export const asApp = (statements: string): Promise<string> => besideServer('sql', statements);
+
+/** Runs commands as a user types them, and returns both streams. */
+export const typed = (...blocks: string[]): Promise<string> =>
+  runDocumented(['exec 2>&1', ...blocks.map((block) => block.replace(/myapp-production/g, NAMESPACE))]);
+
+/** Returns the seconds that a step takes, and its result. */
+export async function timed<T>(step: () => Promise<T>): Promise<[number, T]> {
+  const began = Date.now();
+  const result = await step();
+  return [Math.round((Date.now() - began) / 1000), result];
+}

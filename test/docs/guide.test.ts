@@ -31,7 +31,7 @@ async function projectsFrom(start: string): Promise<Project[]> {
   const written = IN_WORDS.reduce((project, [old, next]) => edited(project, old, next),
     await newProject(/ init \.\.\/myapp (.*)/.exec(page(start))![1], 'myapp'));
   const before = [start, 'failover', 'production'].flatMap(diffsOf).reduce(patched, written);
-  return [0, 1, 2, Infinity].map((edits) => diffsOf('restore').slice(0, edits).reduce(patched, before));
+  return [0, 1, 2].map((edits) => diffsOf('restore').slice(0, edits).reduce(patched, before));
 }
 
 /** Synthesises both stages, and returns a folder with the objects of production. */
@@ -39,14 +39,10 @@ const synthesized = (project: Project): string => folderWith({ 'production.json'
 
 describe('the guide', () => {
   test.each(sampleOf(STARTS, 2))('continues from %s to a restore that diff accepts', async (start) => {
-    const [before, restored, moved, removed] = (await projectsFrom(start)).map(synthesized);
+    const [before, hibernated, restored] = (await projectsFrom(start)).map(synthesized);
 
-    expect(await invoke('diff', before, restored)).toMatchObject({ code: 0 });
-    expect(await invoke('diff', restored, moved))
-      .toMatchObject({ code: 0, stdout: expect.stringContaining('job-runs') });
-    expect(await invoke('diff', moved, removed)).toMatchObject({ code: 1 });
-    const allowed = /--allow .*/.exec(page('restore'))![0].split(' ');
-    expect(await invoke('diff', moved, removed, ...allowed)).toMatchObject({ code: 0 });
+    expect(await invoke('diff', before, hibernated)).toMatchObject({ code: 0 });
+    expect(await invoke('diff', hibernated, restored)).toMatchObject({ code: 0 });
   });
 
   testIfFull('has edits that compile', async () => {

@@ -14,14 +14,14 @@ PACKAGE = Path(PROGRAMS, 'cdk8s_patterns')
 SHARED = [
     'common', 'daemon', 'credentials', 'metrics', 'metrics.controller', 'expansion',
     'engine', 'engine.member', 'engine.controller',
-    'backup', 'backup.store', 'backup.job', 'backup.snapshots', 'backup.controller',
+    'backup', 'backup.store', 'backup.job', 'backup.snapshots', 'backup.controller', 'backup.past',
 ]
 # Each of these is above the shared layers, and imports none of the others.
 INDEPENDENT = [
     ['jobs'], ['rollback'], ['prove'], ['postgresql.dumps'], ['engine.deprecated'],
-    ['mysql', 'mysql.member', 'mysql.controller', 'mysql.backup'],
+    ['mysql', 'mysql.member', 'mysql.controller', 'mysql.backup', 'mysql.past'],
     ['postgresql', 'postgresql.member', 'postgresql.controller', 'postgresql.exporter', 'postgresql.importer.catalog', 'postgresql.importer',
-     'postgresql.backup', 'postgresql.backup.member', 'postgresql.backup.job', 'postgresql.upgrade'],
+     'postgresql.backup', 'postgresql.backup.member', 'postgresql.backup.job', 'postgresql.upgrade', 'postgresql.past'],
     ['rabbitmq.controller', 'rabbitmq.backup'],
     ['valkey', 'valkey.member', 'valkey.controller', 'valkey.backup'],
 ]

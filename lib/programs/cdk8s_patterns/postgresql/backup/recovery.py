@@ -97,6 +97,16 @@ def restore_command(repository: Repository, folder: str, prefetches: bool = True
     ])
 
 
+def isolated_settings(programs: str, folder: str, also_inherited: tuple[str, ...] = ()) -> dict[str, str]:
+    """Returns the settings of a server on restored data."""
+    def of_source(name: str) -> str:
+        command = [programs + '/postgres', '-D', folder, '-C', name]
+        return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+
+    buffers = max((container_limits.mebibytes() - RESERVED_MEBIBYTES) // 4, MIN_BUFFER_MEBIBYTES)
+    return {**{name: of_source(name) for name in INHERITED + also_inherited}, **SETTINGS, 'shared_buffers': '%dMB' % buffers}
+
+
 @contextlib.contextmanager
 def recovered(repository: Repository, programs: str, folder: str, parameters: dict[str, str],
               last_archived: Optional[str], prefetches: bool = True) -> Iterator[Query]:
@@ -106,9 +116,7 @@ def recovered(repository: Repository, programs: str, folder: str, parameters: di
     """
     postgres, log = [programs + '/postgres', '-D', folder], Path(folder + '.log')
     settings = {
-        **{name: subprocess.run([*postgres, '-C', name], stdout=subprocess.PIPE, text=True, check=True).stdout.strip() for name in INHERITED},
-        **SETTINGS, **parameters, 'recovery_target_action': 'promote',
-        'shared_buffers': '%dMB' % max((container_limits.mebibytes() - RESERVED_MEBIBYTES) // 4, MIN_BUFFER_MEBIBYTES),
+        **isolated_settings(programs, folder), **parameters, 'recovery_target_action': 'promote',
         'restore_command': restore_command(repository, folder, prefetches),
     }
     with log.open('w') as output:

@@ -1,0 +1,46 @@
+"""Serves MySQL as it was at a time (copy_job.py). Arguments: the source's time zone, and the time."""
+import contextlib
+import secrets
+import sys
+from pathlib import Path
+from typing import Iterator
+
+from ...backup import container_limits
+from ...backup.past import copy_job
+from ...backup.store.object_store import configured
+from .. import sql
+from ..backup import inventory, recovery
+from ..backup.relay_logs import Target
+from ..backup.repository import Repository
+
+DATA = Path('/scratch/data')
+# The clients of `shell` read it here, as in a member.
+PASSWORD = Path('/dev/shm/system-passwords/superuser')
+# The last connection, the statements of the others, and the time while one of them runs.
+ACTIVITY = """
+    select concat_ws(' ', max(if(id = connection_id(), null, id)), max(if(id = connection_id() or command = 'Sleep', null, now())),
+      min(if(id = connection_id(), null, least(time, %d)))) from information_schema.processlist""" % (2 * copy_job.CHECK_SECONDS)
+CONNECTIONS = "show global status like 'Connections'"
+
+
+@contextlib.contextmanager
+def serving(time_zone: str, at: str) -> Iterator[copy_job.Server]:
+    target = Target.of({'targetType': 'time', 'target': at})
+    repository = Repository(configured('backup', workers=container_limits.workers()))
+    with recovery.recovered(repository, recovery.candidates(repository, target, None, {}), target, DATA) as result:
+        # the replay can have changed the password
+        server, password = result.server, secrets.token_hex()
+        server.rows("alter user 'root'@'localhost' identified by '%s'; set global time_zone = %s; set global super_read_only = on"
+                    % (password, sql.quoted(time_zone)))
+        PASSWORD.parent.mkdir(mode=0o700)
+        PASSWORD.write_text(password)
+        Path(sql.SOCKET).symlink_to(server.value('select @@socket'))
+        yield copy_job.Server('', lambda: ' '.join(server.rows('%s; %s' % (CONNECTIONS, ACTIVITY))))
+
+
+def main(time_zone: str, at: str) -> None:
+    copy_job.run(at, lambda: inventory.read(configured('backup'))['windows'], lambda: serving(time_zone, at))
+
+
+if __name__ == '__main__':
+    main(*sys.argv[1:])

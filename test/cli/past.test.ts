@@ -1,0 +1,98 @@
+import fc from 'fast-check';
+import { copyObjects, restoresFromStore } from '../../lib/cli/past/copy-job';
+import { tableCalled } from '../../lib/cli/past/rows';
+import { parseTime } from '../../lib/cli/past/time';
+import { AppSecret, BackupStore, Edition, PatternDefaults } from '../../lib';
+import { Size } from 'cdk8s';
+import { aChart, aDatabase, mysql, objectOf, postgresql } from '../given';
+import { runs } from '../sweep';
+
+const NOW = Date.parse('2027-01-03T10:00:00Z');
+const iso = (time: number): string => new Date(time).toISOString().replace('.000', '');
+const pad = (value: number): string => String(value).padStart(2, '0');
+const options = { seed: 3, numRuns: runs(2000) };
+
+describe('the time of --at', () => {
+  test('is the same instant in each zone and spelling', () => {
+    const seconds = fc.integer({ min: 100_000, max: NOW / 1000 });
+    const spelling = fc.tuple(fc.constantFrom('T', ' '), fc.constantFrom('', ' '), fc.constantFrom('', ':'));
+    fc.assert(fc.property(seconds, fc.integer({ min: -48, max: 56 }), spelling, (time, quarters, [middle, gap, colon]) => {
+      const local = iso((time + quarters * 900) * 1000).slice(0, -1).replace('T', middle);
+      const minutes = Math.abs(quarters) * 15;
+      const zone = `${quarters < 0 ? '-' : '+'}${pad(Math.floor(minutes / 60))}${colon}${pad(minutes % 60)}`;
+
+      expect(parseTime(`${local}${gap}${zone}`, NOW)).toBe(iso(time * 1000));
+    }), options);
+  });
+
+  test('adds up the parts of a time ago', () => {
+    fc.assert(fc.property(fc.nat(99), fc.nat(99), fc.nat(99), fc.constantFrom('', ' '), (days, hours, minutes, gap) => {
+      expect(parseTime(`${days}${gap}days ${hours}${gap}h${gap}${minutes}${gap}min ago`, NOW))
+        .toBe(iso(NOW - ((days * 24 + hours) * 60 + minutes) * 60_000));
+    }), options);
+  });
+
+  test('is a time in UTC or an error that names the option, for any text', () => {
+    const parts = fc.constantFrom('2027', '-', '01', '02', '31', 'T', ' ', ':', '09', '+', 'Z', '.', 'm', 'ago', '9e99');
+    fc.assert(fc.property(fc.array(parts, { maxLength: 16 }), (words) => {
+      const outcome = (() => {
+        try {
+          return parseTime(words.join(''), NOW);
+        } catch (error) {
+          return (error as Error).message;
+        }
+      })();
+
+      expect(outcome).toMatch(/^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$|--at )/);
+    }), options);
+  });
+
+  test('keeps the microseconds of a log line', () => {
+    expect(parseTime('2027-01-02 09:30:01.120300 UTC', NOW)).toBe('2027-01-02T09:30:01.1203Z');
+  });
+
+  test.each([
+    ['2027-01-02 09:30', `needs a time zone, got '2027-01-02 09:30': use '2027-01-02 09:30 UTC'`],
+    ['2027-01-03 10:30Z', 'must be in the past'],
+    ['2026-02-30 09:30Z', 'must be a time'],
+    ['2027-01-02 09:30 +15', 'must be a time'],
+    ['3 months ago', 'must be a time'],
+    ['99999 days ago', 'must be a time'],
+  ])('refuses %s', (given, message) => expect(() => parseTime(given, NOW)).toThrow(message));
+});
+
+describe.each([['postgresql', postgresql], ['mysql', mysql]])('the copy of %s', (engine, engineOf) => {
+  test.each([undefined, Edition.V2027])('is the drill\'s pod without its token and password (%#)', (edition) => {
+    const chart = aChart();
+    PatternDefaults.of(chart).set({ edition, strict: false });
+    const credentials = AppSecret.existing('keys', ['access-key-id', 'secret-access-key']);
+    const store = BackupStore.s3({ bucket: 'backups', region: 'eu-west-1', credentials });
+    aDatabase(chart, { engine: engineOf(), storage: { size: Size.gibibytes(10) }, backup: { store } });
+    const drill = objectOf(chart, 'CronJob', 'orders-drill');
+
+    const { job, programs } = copyObjects(drill, { name: 'orders', engine, time: iso(NOW), typed: '0s ago', timeZone: 'UTC' });
+
+    const { metadata, spec } = job.spec.template;
+    expect(restoresFromStore(drill)).toBe(true);
+    expect(metadata.labels).toMatchObject(drill.spec.jobTemplate.spec.template.metadata.labels);
+    expect(Object.keys(job.metadata.labels).filter((key) => key.startsWith('app.'))).toEqual([]);
+    expect(spec).toMatchObject({ serviceAccountName: 'orders-drill', automountServiceAccountToken: false });
+    expect(JSON.stringify(spec)).not.toMatch(/orders-system|drill\.py|-programs-/);
+    expect(Object.keys(programs.data)).toContain(`${engine}.past.past.py`);
+    // the only module that takes the lease and records a drill
+    expect(Object.keys(programs.data).filter((file) => /backup_job|drill/.test(file))).toEqual([]);
+  });
+});
+
+describe('the tables of --rows', () => {
+  const table = (schema: string, name: string, hasKey = true) => ({ names: [name, `${schema}.${name}`], quoted: name, hasKey });
+  const all = [table('public', 'User'), table('a', 'orders'), table('b', 'orders'), table('public', 'tags_posts', false)];
+
+  test.each([['User', 0], ['b.orders', 2]])('finds %s', (name, index) => expect(tableCalled(name, all)).toBe(all[index]));
+
+  test.each([
+    ['users', 'use one such as User'],
+    ['orders', 'use one such as a.orders, b.orders'],
+    ['tags_posts', 'has no unique key'],
+  ])('refuses %s', (name, message) => expect(() => tableCalled(name, all)).toThrow(message));
+});

@@ -1,0 +1,111 @@
+// @engines postgresql-18 mysql-9.7
+// @needs s3
+// @set-up real/set-up.ts
+import { RecoveryTarget } from '../../../lib';
+import { NAMESPACE, apply, find, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { documentedCommands } from '../helpers/documented-commands';
+import {
+  STORE_SECRET, backupStore, deleteObjects, installStoreSecret, listObjects, newPrefix, scenarioWithStore,
+} from '../helpers/object-store';
+import { print } from '../helpers/scenario';
+import { ROLLED_SECONDS } from '../helpers/time-budgets';
+import { CLI, IS_MYSQL, POD, asApp, manifests, timed, typed } from './database';
+
+const prefix = newPrefix();
+const backup = { store: backupStore(prefix), passphrase: STORE_SECRET };
+const ID = IS_MYSQL ? 'int auto_increment primary key' : 'serial primary key';
+const SCHEMA = `
+  create table orders (id ${ID}, note text);
+  create table items (id ${ID}, order_id int, price int, foreign key (order_id) references orders (id) on delete cascade);
+  insert into orders (note) values ('it''s first'), ('zwei ü\nlines'), ('third');
+  insert into items (order_id, price) values (1, 10), (2, 20), (2, 21), (3, 30);`;
+/** The trigger needs the app's search path. */
+const OF_POSTGRESQL = `
+  create table audit (id int);
+  create function audited() returns trigger language plpgsql as 'begin insert into audit values (new.id); return new; end';
+  create trigger audited after insert on orders for each row execute function audited();
+  create table padding as select n, md5(n::text) from generate_series(1, 1000000) n;`;
+
+const ordersOf = (): Promise<string> => asApp('select concat(id, \':\', md5(note)) from orders order by id');
+const prices = async (): Promise<string> => (await asApp('select price from items order by id')).replace(/\n/g, ' ');
+const copies = () => list('pods', 'cdk8s-patterns/copy-of');
+const stored = async (): Promise<object[]> =>
+  (await listObjects(prefix)).filter(({ key }) => !/archive|binlog|lease/.test(key));
+
+let time: string;
+let before: string;
+/** The guide's blocks, with the time before the mistakes. */
+const guide = (heading: string): string[] =>
+  documentedCommands('guide/restore.md', heading).map((block) => block.replace('10m ago', time));
+
+afterAll(() => deleteObjects(prefix).catch(() => {}));
+
+describe('a mistake in the data', () => {
+  scenarioWithStore('is visible in a read-only copy, which a second call uses again', async () => {
+    await resetNamespaces();
+    await installStoreSecret();
+    await apply(manifests({ backup }));
+    await waitFor('the first backup', ROLLED_SECONDS, async () =>
+      (await find('configmap/database-backup-status'))?.data?.['backup.success']);
+    await asApp(SCHEMA + (IS_MYSQL ? '' : OF_POSTGRESQL));
+    before = await ordersOf();
+    await sleep(2);
+    time = `${new Date(Date.now() + 3_600_000).toISOString().slice(0, 19).replace('T', ' ')} +01:00`;
+    await sleep(2);
+    await asApp('delete from orders where id < 3; update items set price = 0; insert into orders (note) values (\'later\')');
+    const objects = await stored();
+    const query = (statement: string): string => `echo "${statement}" | ${guide('Undo a mistake')[0]}`;
+
+    const [seconds, output] = await timed(() => typed(query('select concat(\'found \', count(*)) from items;')));
+
+    print('operations', `${seconds} s from the mistake to the past:\n${output}`);
+    expect(output).toContain('found 4');
+    expect(await typed(`${query('delete from items;').trim()} || true`)).toMatch(/read.only (transaction|option)/);
+    expect(await copies()).toHaveLength(1);
+    expect(await stored()).toEqual(objects);
+  });
+
+  scenarioWithStore('is undone by the guide\'s commands, after which the app inserts', async () => {
+    const [, rows, ...updates] = guide('Undo a mistake');
+
+    const [seconds, output] = await timed(() => typed(rows, updates[Number(IS_MYSQL)]));
+
+    print('operations', `${seconds} s to copy the rows back:\n${output}`);
+    expect([(await ordersOf()).split('\n').slice(0, 3).join('\n'), await prices()]).toEqual([before, '10 20 21 30']);
+    await typed(rows);
+    await asApp('insert into orders (note) values (\'next\'); insert into items (order_id, price) values (4, 40)');
+    expect([await asApp('select count(*) from orders'), await prices()]).toEqual(['5', '10 20 21 30 40']);
+  });
+
+  scenarioWithStore('refuses a time before the backups with their range, and leaves no volume', async () => {
+    await kubectl(['delete', 'jobs', '-l', 'cdk8s-patterns/copy-of']);
+
+    expect(await typed(`${CLI} shell database --at '2 days ago' || echo "code $?"`)).toMatch(/have from 20.* to 20.*\ncode 2/);
+
+    await waitFor('the volumes to be freed', 150, async () => (await list('pvc')).length === 1);
+  });
+
+  scenarioWithStore('is read as fast as the drill restores', async () => {
+    const [drill] = await timed(() => typed(`${CLI} backups --drill`));
+    const [copy] = await timed(() => typed(`${CLI} shell database --at '${time}' < /dev/null`));
+
+    print('operations', `the copy took ${copy} s, and the drill ${drill} s`);
+    expect(copy).toBeLessThanOrEqual(1.2 * drill);
+  });
+
+  scenarioWithStore('is undone for the whole database, which keeps its name and its password', async () => {
+    const [present, hibernation] = guide('Take the whole database back').map((block) => block.split('\n')[1]);
+    await typed(present);
+    await apply(manifests({ backup, hibernate: true }));
+    await typed(hibernation);
+    await kubectl(['delete', 'pvc', `data-${POD}`]);
+    const restoreFrom = { ...backup, path: `${NAMESPACE}/database`, target: RecoveryTarget.time(time.replace(' +', '+')) };
+
+    await apply(manifests({ backup: { ...backup, path: `${NAMESPACE}/database-2` }, restoreFrom }));
+
+    const [seconds] = await timed(() => typed(hibernation));
+    print('operations', `the database was back after ${seconds} s`);
+    expect([await ordersOf(), await prices()]).toEqual([before, '10 20 21 30']);
+    await typed(`${CLI} backups --now`, `${CLI} backups --drill`);
+  });
+});

@@ -21,6 +21,7 @@ export const COMMANDS: CommandEntry[] = [
   { name: 'run', summary: 'Opens a console or runs a task in a new pod that is like those of an app or job', load: () => import('./task/command') },
   { name: 'logs', summary: 'Prints the logs of all pods of an app, or of the last run of a job', load: () => import('./logs/command') },
   { name: 'shell', summary: 'Opens the client of a database, broker or key-value store, or dumps or loads data', load: () => import('./shell/command') },
+  { name: 'inspect', summary: 'Finds what is slow or stuck in a database', load: () => import('./inspect/command') },
   { name: 'backups', summary: 'List the backups of a database or broker, take one now, or test a restore', load: () => import('./backups/command') },
   { name: 'prove', summary: 'Test failover and durability of a database or broker on your cluster', load: () => import('./prove/command') },
 ];

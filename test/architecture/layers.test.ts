@@ -21,7 +21,8 @@ const FORBIDDEN: [importer: RegExp, imported: RegExp][] = [
   [/^(app|defaults)/, /^(engines|replicated)/],
   [/^replicated/, /^app/],
   [/^engines\//, /^engines\//],
-  [/^cli/, /^(core|pod|workload|backup|engines|app|replicated|defaults)/],
+  // `shell --at` needs the programs of the package
+  [/^cli/, /^(core|pod(?!\/config)|workload|backup|engines|app|replicated|defaults)/],
 ];
 
 const SOURCES = readdirSync(LIB, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));

@@ -13,7 +13,8 @@ const session = (id: number, blockers: number[], seconds: number, statement = `s
 /** Returns the report for the output of a server. A check that is null has failed. */
 function report(rows: Record<string, object[] | null>, rest = ''): string {
   const lines = Object.entries(POSTGRESQL.queries).filter(([check]) => rows[check] !== null)
-    .flatMap(([check, parts]) => [parts].flat().map((_, i) => `${check} ${JSON.stringify(i === 0 && rows[check] || [])}\n`));
+    .flatMap(([check, parts]) => [parts].flat().map((_, i) =>
+      `${check} ${JSON.stringify(i === 0 && rows[check] || [])}\n`));
   const inspection = inspectionOf(POSTGRESQL, lines.join('') + rest);
   return reportOf(POSTGRESQL, inspection, findingsOf(inspection.results, context), context);
 }
@@ -44,7 +45,8 @@ describe('the report of inspect', () => {
   ])('finds no queue in %s', (_, locks) => expect(report({ locks })).toMatch(/^No problem found/));
 
   test('doesn\'t call a database healthy if a check has failed or was cut short', () => {
-    expect(report({ locks: null, slots: null }, 'slots [{"na')).toMatch(/^Not checked, or only in part: locks, slots\./);
+    expect(report({ locks: null, slots: null }, 'slots [{"na'))
+      .toMatch(/^Not checked, or only in part: locks, slots\./);
   });
 
   test('names the line that adds the statistics of statements', () => {
@@ -54,7 +56,8 @@ describe('the report of inspect', () => {
   test('lets no text of the database steer the terminal', () => {
     const text = 'a\x1b[2J\r\n\x9b\u202eb';
     const named = { name: text, remedy: text, database: text, statement: text, user: text, address: text, state: text };
-    const row = { ...named, id: 1, blockers: [], seconds: 99, calls: 1, count: 1, bytes: 1, age: 1, used: 1, connections: 1 };
+    const numbers = { id: 1, seconds: 99, calls: 1, count: 1, bytes: 1, age: 1, used: 1, connections: 1 };
+    const row = { ...named, ...numbers, blockers: [] };
     const rows = Object.fromEntries(Object.keys(POSTGRESQL.queries).map((check) => [check, [row]]));
 
     const output = report({ ...rows, locks: [row, { ...row, id: 2, blockers: [1] }] });

@@ -2,7 +2,6 @@ import { KubeObject, commandLine } from '../../analysis/objects';
 import type { ObjectSet } from '../../analysis/updates';
 import { Command, ExitCode, InputError } from '../command';
 import { NAMESPACE_OPTIONS, openSession } from '../session';
-import { clientOf } from '../shell/clients';
 import { Server, execIn, primaryOf, serverCalled } from '../shell/server';
 import { Context, findingsOf } from './findings';
 import type { Inspector } from './inspector';
@@ -37,16 +36,16 @@ export const command: Command = {
     if (inspector === undefined) {
       throw new InputError(`inspect needs PostgreSQL or MySQL, and ${name} is ${server.engine}: use status, or shell`);
     }
-    const client = ['timeout', String(TOTAL_SECONDS), ...clientOf(server), ...inspector.arguments];
-    const { stdout, errors } = await server.session.kubectl
-      .attempt(execIn(server, ['sh', '-c', '"$@" 2>&1; true', 'sh', ...client], '--stdin'), { input: scriptOf(inspector) });
+    const client = ['timeout', String(TOTAL_SECONDS), ...server.client, ...inspector.arguments];
+    const exec = execIn(server, ['sh', '-c', '"$@" 2>&1; true', 'sh', ...client], '--stdin');
+    const { stdout, errors } = await server.session.kubectl.attempt(exec, { input: scriptOf(inspector) });
     const inspection = inspectionOf(inspector, stdout);
     const complaints = [...new Set([...errors, ...inspection.errors])];
     if (inspection.incomplete.length === Object.keys(inspector.queries).length) {
       throw new InputError(`${server.pod} doesn't answer: ${complaints[0] ?? 'no check has ended in time'}`);
     }
     complaints.slice(0, 5).forEach((line) => warn(line));
-    const context = contextOf(server, inspector, pods, options.pod !== undefined);
+    const context = contextOf(server, inspector, pods);
     const findings = findingsOf(inspection.results, context);
     print(reportOf(inspector, inspection, findings, context));
     return findings.length > 0 ? ExitCode.FAILED : inspection.incomplete.length > 0 ? ExitCode.ERROR : ExitCode.OK;
@@ -57,15 +56,16 @@ function memberCalled(pod: string, members: KubeObject, objects: ObjectSet): str
   const names = objects.ofType('Pod').map(({ metadata }) => metadata)
     .filter(({ ownerReferences }) => ownerReferences?.[0].uid === members.metadata.uid).map(({ name }) => name);
   if (!names.includes(pod)) {
-    throw new InputError(`--pod must be a member of ${members.metadata.name}, got '${pod}': use one of ${names.join(', ')}`);
+    throw new InputError(`--pod must be a member of ${members.metadata.name}, got '${pod}': `
+      + `use one of ${names.join(', ')}`);
   }
   return pod;
 }
 
 /** The ID of a session holds on one member only, so a statement for a replica runs in its pod. */
-function contextOf(server: Server, inspector: Inspector, pods: KubeObject[], isPodGiven: boolean): Context {
+function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Context {
   const { name, pod, session: { kubectl, namespace } } = server;
-  const isReplica = isPodGiven && pods.find(({ metadata }) => metadata.name === pod)?.metadata.labels.role !== 'primary';
+  const isReplica = pods.find(({ metadata }) => metadata.name === pod)?.metadata.labels.role !== 'primary';
   return {
     kill: inspector.kill,
     clientAt: (address) => {
@@ -75,7 +75,7 @@ function contextOf(server: Server, inspector: Inspector, pods: KubeObject[], isP
       return found ? (labels['app.kubernetes.io/instance'] ?? found.name) + suffix : address ?? 'localhost';
     },
     commandFor: (statement, database = server.database?.name) => isReplica
-      ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...clientOf(server), inspector.execute, statement]))
+      ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...server.client, inspector.execute, statement]))
       : commandLine('npx', 'cdk8s-patterns', 'shell', name, ...kubectl.flags, '-n', namespace,
         ...database === undefined ? [] : [`--database=${database}`], '--', inspector.execute, statement),
   };

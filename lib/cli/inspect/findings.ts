@@ -39,7 +39,7 @@ export function findingsOf(results: Results, context: Context): Finding[] {
       `start its consumer, or drop it: ${run(remedy)}`,
     ]),
     ...indexes.map(({ name }): Finding =>
-      [`The index ${name} is invalid, so no query uses it.`, `to build it: ${run(`reindex index concurrently ${name}`)}`]),
+      [`The index ${name} is invalid and unused.`, `to build it: ${run(`reindex index concurrently ${name}`)}`]),
   ];
 }
 
@@ -59,8 +59,8 @@ function queuesIn(sessions: Session[]): Queue[] {
     return { blocker, waiting: [...behind].slice(1).sort((a, b) => Number(b.seconds) - Number(a.seconds)) };
   });
   // on a busy server, the holder of a lock changes all the time
-  return queues.filter(({ blocker, waiting }) => [blocker, waiting[0]].every((one) => (one?.seconds ?? Infinity) >= SLOW_SECONDS))
-    .filter(({ waiting }) => waiting.length > 0)
+  const isSlow = ({ seconds }: Session): boolean => (seconds ?? Infinity) >= SLOW_SECONDS;
+  return queues.filter(({ blocker, waiting }) => waiting.length > 0 && isSlow(blocker) && isSlow(waiting[0]))
     .sort((a, b) => b.waiting.length - a.waiting.length || Number(b.blocker.seconds) - Number(a.blocker.seconds));
 }
 
@@ -70,7 +70,7 @@ function lockQueue({ blocker, waiting }: Queue, context: Context): Finding {
   return [
     `Session ${blocker.id} blocks ${waiting.length} ${waiting.length > 1 ? 'sessions' : 'session'}.`,
     `blocker: ${describe(blocker, context)}`,
-    ...[first, ...others.slice(0, 1)].map((session) => `waiting: ${describe({ ...session, state: 'blocked' }, context)}`),
+    ...[first, ...others.slice(0, 1)].map((one) => `waiting: ${describe({ ...one, state: 'blocked' }, context)}`),
     ...others.length > 1 ? [`waiting: ${others.length - 1} more`] : [],
     `to end the blocker: ${context.commandFor(context.kill(blocker.id))}`,
   ];
@@ -79,17 +79,19 @@ function lockQueue({ blocker, waiting }: Queue, context: Context): Finding {
 function connectionsNearlyFull({ connections = [], limit = [] }: Results): Finding[] {
   const used = connections.reduce((sum, { count }) => sum + count, 0);
   return limit.filter((one) => used > NEARLY_FULL * one.connections).map((one) =>
-    [`${used} connections are open, and an app gets at most ${one.connections}.`, 'shrink the pools of the clients below']);
+    [`${used} connections are open, and an app gets at most ${one.connections}.`, 'shrink the pools of the clients']);
 }
 
-function describe({ id, user, address, state, seconds, statement }: Omit<Session, 'blockers'>, context: Context): string {
+function describe(session: Omit<Session, 'blockers'>, context: Context): string {
+  const { id, user, address, state, seconds, statement } = session;
   return `${id}, ${user} from ${context.clientAt(address)}, ${state} for ${duration(seconds)}: ${shortened(statement)}`;
 }
 
 /** Returns a statement as one short line. */
 export function shortened(statement: string | null): string {
   const characters = [...(statement ?? '').trim().replace(/\s+/g, ' ')];
-  return forTerminal(characters.slice(0, MAX_STATEMENT_LENGTH).join('')) + (characters.length > MAX_STATEMENT_LENGTH ? '…' : '');
+  return forTerminal(characters.slice(0, MAX_STATEMENT_LENGTH).join(''))
+    + (characters.length > MAX_STATEMENT_LENGTH ? '…' : '');
 }
 
 export function duration(given: number | null): string {
@@ -97,5 +99,6 @@ export function duration(given: number | null): string {
   if (seconds < 1) {
     return `${Number((1000 * seconds).toPrecision(2))} ms`;
   }
-  return seconds < 120 ? `${Math.round(seconds)} s` : seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+  const [unit, length] = seconds < 120 ? ['s', 1] : seconds < 7200 ? ['min', 60] : ['h', 3600];
+  return `${Math.round(seconds / length)} ${unit}`;
 }

@@ -57,16 +57,19 @@ const STATEMENTS = `
 
 /** InnoDB's estimates, because information_schema would open each table. */
 const TABLES = `
-  select json_object('name', table_name, 'bytes', (clustered_index_size + sum_of_other_index_sizes) * @@innodb_page_size) one
+  select json_object('name', table_name,
+    'bytes', (clustered_index_size + sum_of_other_index_sizes) * @@innodb_page_size) one
   from mysql.innodb_table_stats where database_name = database()
   order by clustered_index_size + sum_of_other_index_sizes desc, table_name limit 3`;
 
 const COUNTERS = `
-  select json_object('name', concat(name, '.', col), 'used', used, 'remedy', concat('alter table ', sys.quote_identifier(name),
-    ' modify ', sys.quote_identifier(col), ' bigint', if(is_unsigned, ' unsigned', ''), ' not null auto_increment')) one
+  select json_object('name', concat(name, '.', col), 'used', used,
+    'remedy', concat('alter table ', sys.quote_identifier(name), ' modify ', sys.quote_identifier(col),
+      ' bigint', if(is_unsigned, ' unsigned', ''), ' not null auto_increment')) one
   from (
     select table_name name, column_name col, column_type like '%unsigned%' is_unsigned, auto_increment / pow(2,
-      elt(field(data_type, 'tinyint', 'smallint', 'mediumint', 'int'), 7, 15, 23, 31) + (column_type like '%unsigned%')) used
+      elt(field(data_type, 'tinyint', 'smallint', 'mediumint', 'int'), 7, 15, 23, 31)
+      + (column_type like '%unsigned%')) used
     from information_schema.columns join information_schema.tables using (table_schema, table_name)
     where table_schema = database() and extra like '%auto_increment%' and data_type <> 'bigint'
   ) counters where used > ${NEARLY_FULL}`;

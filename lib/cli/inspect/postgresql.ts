@@ -77,7 +77,8 @@ const sequences = (part: number): string => `
   select format('%s.%I', attrelid::regclass, attname) name, used,
     format('alter table %s alter %I type bigint', attrelid::regclass, attname)
       || case attidentity when '' then format('; alter sequence %s as bigint', seqrelid::regclass) else '' end remedy
-  from counters, lateral (select case when most < 2^32 then pg_sequence_last_value(seqrelid)::float / most end used) ratio
+  from counters,
+    lateral (select case when most < 2^32 then pg_sequence_last_value(seqrelid)::float / most end used) ratio
   where used > ${NEARLY_FULL}`;
 
 /** Writes stop at 2.1 billion. */
@@ -101,7 +102,8 @@ const PRELUDE = `
   set statement_timeout = '${TIMEOUT_SECONDS}s'; set lock_timeout = '50ms';
   select coalesce((
     select extnamespace::regnamespace || '.pg_stat_statements' from pg_extension where extname = 'pg_stat_statements'
-  ), '(select null::oid dbid, null::oid userid, 1 calls, 0 total_exec_time, null::text query) missing') statistics \\gset
+  ), '(select null::oid dbid, null::oid userid, 1 calls, 0 total_exec_time, null::text query) missing')
+  statistics \\gset
   select 'without statements' where :'statistics' like '(%';`;
 
 export const POSTGRESQL: Inspector = {

@@ -45,16 +45,18 @@ export function inspectionOf({ queries }: Inspector, output: string): Inspection
 /** Returns the report: the findings, and then what is normal. */
 export function reportOf(inspector: Inspector, inspection: Inspection, findings: Finding[], context: Context): string {
   const { results: { statements = [], tables = [] }, incomplete, hasStatements } = inspection;
-  const verdict = incomplete.length > 0 ? `Not checked, or only in part: ${incomplete.join(', ')}.` : 'No problem found.';
+  const verdict = incomplete.length > 0
+    ? `Not checked, or only in part: ${incomplete.join(', ')}.` : 'No problem found.';
   const rows = [...statements].sort((a, b) => b.seconds - a.seconds).map(({ seconds, calls, statement }) =>
     [duration(seconds), String(calls), duration(seconds / calls), shortened(statement)]);
+  const table = { title: 'Costliest statements:', rows: [['total', 'calls', 'each', 'statement'], ...rows] };
   const largest = [...tables].sort((a, b) => b.bytes - a.bytes).map(({ name, bytes }) => `${name} ${sizeText(bytes)}`);
   return [
     ...findings.map(([problem, ...details]) => `${[problem, ...details].map(forTerminal).join('\n  ')}\n`),
     ...findings.length === 0 || incomplete.length > 0 ? [verdict] : [],
     forTerminal(connectionsOf(inspection.results, context)),
     ...largest.length > 0 ? [forTerminal(`Largest tables: ${largest.join(', ')}`)] : [],
-    ...rows.length > 0 ? [textTable({ title: 'Costliest statements:', rows: [['total', 'calls', 'each', ''], ...rows] })] : [],
+    ...rows.length > 0 ? [textTable(table)] : [],
     ...hasStatements ? [] : [`For the costliest statements, ${inspector.withoutStatements}.`],
   ].join('\n');
 }

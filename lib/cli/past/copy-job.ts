@@ -1,7 +1,7 @@
 import { randomBytes } from 'crypto';
 import { KubeObject, podTemplateOf } from '../../analysis/objects';
 import { TASK_LABEL } from '../../analysis/status';
-import { entryPoints, withImports } from '../../pod/config/program-source';
+import { entryPoints, withImports } from '../../pod/config';
 import { jobOfTask } from '../task/job';
 
 /** The label of a copy's pod. Its value is the name of the construct. */
@@ -37,8 +37,8 @@ export function restoresFromStore(drill: KubeObject): boolean {
 }
 
 /**
- * Returns the Job of a copy, and the ConfigMap with the programs of this package. The pod is that of the drill, with its
- * policies, its cloud identity and its volume. It has no password of the database and no token of the API server.
+ * Returns the Job of a copy, and the ConfigMap with the programs of this package. The pod is the drill's, with
+ * its policies, its cloud identity and its volume. It has no password of the database and no token of the API server.
  */
 export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObject; programs: KubeObject } {
   const { namespace } = drill.metadata;
@@ -46,6 +46,7 @@ export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObj
   const [original] = spec.containers;
   const name = `copy-${props.name.slice(0, 40)}-${randomBytes(3).toString('hex')}`;
   const { env, folders } = clientSettings(props);
+  const isPassword = ({ valueFrom }: any): boolean => valueFrom?.secretKeyRef?.name === `${props.name}-system`;
   const container = {
     ...original,
     name: props.engine,
@@ -54,7 +55,7 @@ export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObj
       ...props.engine === 'mysql' ? [props.timeZone] : [],
       props.time,
     ],
-    env: [...(original.env ?? []).filter((one: any) => one.valueFrom?.secretKeyRef?.name !== `${props.name}-system`), ...env],
+    env: [...(original.env ?? []).filter((variable: any) => !isPassword(variable)), ...env],
     volumeMounts: [...original.volumeMounts, ...folders.map((mountPath) => ({ name: 'socket', mountPath }))],
   };
   const volumes = [

@@ -2,7 +2,7 @@ import { createInterface } from 'readline';
 import { KubeObject, commandLine, podTemplateOf } from '../../analysis/objects';
 import { TASK_LABEL, statusesOf } from '../../analysis/status';
 import { ObjectSet, idFor } from '../../analysis/updates';
-import { InputError } from '../command';
+import { InputError, Terminal } from '../command';
 import { labelOf } from '../prove/instance';
 import type { Session } from '../session';
 import { Task } from '../task/task';
@@ -18,7 +18,9 @@ const READY = 'ready';
 export class Copy {
   private readonly time: string;
 
-  constructor(private readonly session: Session, private readonly typed: string, private readonly warn: (line: string) => void) {
+  constructor(
+    private readonly session: Session, private readonly typed: string, private readonly warn: Terminal['warn'],
+  ) {
     this.time = parseTime(typed, Date.now());
   }
 
@@ -29,14 +31,14 @@ export class Copy {
       && (annotations[TIME] === this.time || annotations[TYPED] === this.typed));
     const { metadata } = found ?? await this.create(members, objects);
     const { kubectl, namespace } = this.session;
-    const remove = commandLine('kubectl', 'delete', 'job', metadata.labels[TASK_LABEL], ...kubectl.flags, '-n', namespace);
+    const remove = ['kubectl', 'delete', 'job', metadata.labels[TASK_LABEL], ...kubectl.flags, '-n', namespace];
     const summary = await this.awaitServer(metadata.name, found === undefined);
     this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations[TIME]}${summary}`);
     if (metadata.annotations[TIME] !== this.time) {
       this.warn(`it is the copy of your first '${this.typed}'. For a new one, use --at ${this.time}`);
     }
     if (found === undefined) {
-      this.warn(`it is deleted after 30 minutes without use, or by: ${remove}`);
+      this.warn(`it is deleted after 30 minutes without use, or by: ${commandLine(...remove)}`);
     }
     return metadata.name;
   }
@@ -45,7 +47,7 @@ export class Copy {
     const { session, time, typed, warn } = this;
     const [{ name }, engine] = [members.metadata, labelOf(members, 'name')];
     if (!['postgresql', 'mysql'].includes(engine)) {
-      throw new InputError(`--at needs PostgreSQL or MySQL, and ${name} is ${engine}: use restoreFrom in a second instance`);
+      throw new InputError(`--at needs PostgreSQL or MySQL, and ${name} is ${engine}: use restoreFrom instead`);
     }
     const drill = (await session.cluster.list(['CronJob.batch'], session.namespace))
       .find((one) => one.metadata.name === `${name}-drill` && restoresFromStore(one));
@@ -96,12 +98,13 @@ export class Copy {
 
 function causeOf(pod: KubeObject | undefined): string | undefined {
   const isKilled = pod && statusesOf(pod).some(({ state }) => state.terminated?.reason === 'OOMKilled');
-  return pod === undefined ? 'its pod was deleted' : isKilled ? 'it needs more memory than the drill has' : pod.status.message;
+  return isKilled ? 'it needs more memory than the drill has' : pod ? pod.status.message : 'its pod was deleted';
 }
 
 function timeZoneOf(members: KubeObject, objects: ObjectSet): string {
-  const sources: any[] = podTemplateOf(members).spec.volumes.flatMap((volume: any) => volume.projected?.sources ?? volume);
-  const files = sources.map(({ configMap }) => objects.get(idFor('ConfigMap', members.metadata.namespace, configMap?.name)));
+  const { namespace } = members.metadata;
+  const sources: any[] = podTemplateOf(members).spec.volumes.flatMap((one: any) => one.projected?.sources ?? one);
+  const files = sources.map(({ configMap }) => objects.get(idFor('ConfigMap', namespace, configMap?.name)));
   const settings = files.map((file) => file?.data?.['my.cnf'] ?? '').join('\n');
   return /^default[-_]time[-_]zone *= *["']?([^"'\n]+)/m.exec(settings)?.[1] ?? 'SYSTEM';
 }

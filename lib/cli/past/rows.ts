@@ -1,5 +1,5 @@
 import { InputError } from '../command';
-import { asRoot, clientOf } from '../shell/clients';
+import { asRoot } from '../shell/clients';
 import { Database, Server, execIn } from '../shell/server';
 import { sqlOf } from '../shell/transfer';
 
@@ -12,7 +12,7 @@ export interface Table {
   readonly hasKey: boolean | number;
 }
 
-/** How an engine writes rows so that only the missing ones are inserted, in one transaction, and no counter is set back. */
+/** How an engine writes a script that inserts only the missing rows, in one transaction, and sets no counter back. */
 interface RowWriter {
   /** The arguments of the client that print each table as a line of JSON. */
   readonly listing: string[];
@@ -24,7 +24,8 @@ const quotedName = (name: string): string => `"${name.replace(/"/g, '""')}"`;
 
 /** The triggers of an app rely on its search path, which pg_dump empties. */
 const WITHOUT_SEQUENCES = `
-  file=$(mktemp -p /scratch) && trap 'rm -f "$file" "$file.list"' EXIT && pg_dump --format=custom --compress=1 -f "$file" "$@" &&
+  file=$(mktemp -p /scratch) && trap 'rm -f "$file" "$file.list"' EXIT &&
+  pg_dump --format=custom --compress=1 -f "$file" "$@" &&
   pg_restore --list "$file" | grep ' TABLE DATA ' > "$file.list" && pg_restore -L "$file.list" -f - "$file" |
   sed "1,/^SET row_security/{/^SELECT pg_catalog.set_config('search_path'/d;}"`;
 
@@ -38,24 +39,27 @@ const POSTGRESQL: RowWriter = {
   script: ({ name, owner }, tables) => [
     `\\set ON_ERROR_STOP on\n\\set QUIET on\nBEGIN;\nSET ROLE ${quotedName(owner)};\n`,
     ['env', `PGDATABASE=${name}`, 'bash', '-o', 'pipefail', '-c', WITHOUT_SEQUENCES, 'pg_dump', '--data-only',
-      '--rows-per-insert=1000', '--on-conflict-do-nothing', ...tables.map(({ quoted }) => `--table-and-children=${quoted}`)],
+      '--rows-per-insert=1000', '--on-conflict-do-nothing',
+      ...tables.map(({ quoted }) => `--table-and-children=${quoted}`)],
     'SET CONSTRAINTS ALL IMMEDIATE;\n'
-      + 'SELECT relname "table", n_tup_ins "inserted" FROM pg_stat_xact_user_tables WHERE n_tup_ins > 0 ORDER BY 1;\nCOMMIT;\n',
+      + 'SELECT relname "table", n_tup_ins "inserted" FROM pg_stat_xact_user_tables WHERE n_tup_ins > 0 ORDER BY 1;\n'
+      + 'COMMIT;\n',
   ],
 };
 
 const MYSQL: RowWriter = {
   listing: ['--batch', '--raw', '--skip-column-names', '-e', `
-    select json_object('names', json_array(table_name), 'quoted', sys.quote_identifier(table_name), 'hasKey', table_name in (
-      select table_name from information_schema.statistics where table_schema = database() and non_unique = 0))
+    select json_object('names', json_array(table_name), 'quoted', sys.quote_identifier(table_name),
+      'hasKey', table_name in (
+        select table_name from information_schema.statistics where table_schema = database() and non_unique = 0))
     from information_schema.tables where table_schema = database() and table_type = 'BASE TABLE'`],
   script: ({ name }, tables) => [
     'SET NAMES utf8mb4, time_zone = \'+00:00\', sql_mode = \'NO_AUTO_VALUE_ON_ZERO\', foreign_key_checks = off;\n'
       + 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;\nSTART TRANSACTION;\n'
       + tables.map(({ quoted }, i) => `SELECT count(*) INTO @before${i} FROM ${quoted};\n`).join(''),
-    [...asRoot('mysqldump'), '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--max-allowed-packet=1G',
-      '--compact', '--no-create-info', '--skip-triggers', '--insert-ignore', '--complete-insert', '--hex-blob',
-      '--', name, ...tables.map(({ names }) => names[0])],
+    [...asRoot('mysqldump'), '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--compact',
+      '--max-allowed-packet=1G', '--no-create-info', '--skip-triggers', '--insert-ignore', '--complete-insert',
+      '--hex-blob', '--', name, ...tables.map(({ names }) => names[0])],
     tables.map(({ quoted }, i) => `SELECT count(*) - @before${i} ${quoted} FROM ${quoted};\n`).join('') + 'COMMIT;\n',
   ],
 };
@@ -66,7 +70,7 @@ const BETWEEN = 'printf %s "$0" && after=$1 && shift && "$@" && printf %s "$afte
 /** Returns the command that writes a script, which inserts those rows of the tables that the database no longer has. */
 export async function rowsCommand(server: Server, given: string[]): Promise<string[]> {
   const [database, writer] = sqlOf(server, '--rows', { postgresql: POSTGRESQL, mysql: MYSQL });
-  const listed = await server.session.kubectl.run(execIn(server, [...clientOf(server), ...writer.listing]));
+  const listed = await server.session.kubectl.run(execIn(server, [...server.client, ...writer.listing]));
   const all: Table[] = listed.split('\n').filter(Boolean).map((line) => JSON.parse(line));
   const [before, program, after] = writer.script(database, [...new Set(given.map((name) => tableCalled(name, all)))]);
   return ['sh', '-c', BETWEEN, before, after, ...program];

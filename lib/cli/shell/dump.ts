@@ -31,8 +31,15 @@ kill $watcher 2> /dev/null
 /** Writes a dump of the server's database. Throws unless all of it has reached `output`. */
 export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
   const [database, dumper] = sqlOf(server, '--dump', DUMPERS);
+  return stream(server, [...dumper(database.name), ...args], output, warn);
+}
+
+/** Writes the output of a program that dumps. Throws unless all of it has reached `output`. */
+export async function stream(
+  server: Server, program: string[], output: Writable, warn: Terminal['warn'],
+): Promise<void> {
   const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
-  const command = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...dumper(database.name), ...args]);
+  const command = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...program]);
   warn(`dumping ${placeOf(server)}`);
   const child = server.session.kubectl.start(command, 'pipe');
   child.stdin!.on('error', () => {}).write('\n');

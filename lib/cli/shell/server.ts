@@ -28,8 +28,13 @@ export interface Server {
   readonly database?: Database;
 }
 
-/** Returns the primary of a construct. Without `database`, it has the first declared one. */
-export async function primaryCalled(name: string | undefined, session: Session, database?: string): Promise<Server> {
+/** Returns the name of the pod that serves, from the StatefulSet of the members and the objects of its namespace. */
+type PodFinder = (members: KubeObject, objects: ObjectSet) => string | Promise<string>;
+
+/** Returns a server of a construct, by default its primary. Without `database`, it has the first declared one. */
+export async function serverCalled(
+  name: string | undefined, session: Session, database?: string, podOf: PodFinder = primaryOf,
+): Promise<Server> {
   const { cluster, namespace } = session;
   const resources = ['StatefulSet.apps', 'Deployment.apps', 'ConfigMap', 'Pod'];
   const objects = new ObjectSet(await cluster.list(resources, namespace));
@@ -47,7 +52,7 @@ export async function primaryCalled(name: string | undefined, session: Session, 
     throw new InputError(`${name} has the engine ${engine}, whose client isn't known: `
       + `use kubectl -n ${namespace} exec -it ${name}-0`);
   }
-  return { session, name: name!, engine, client, database: found, pod: primaryOf(members, objects) };
+  return { session, name: name!, engine, client, database: found, pod: await podOf(members, objects) };
 }
 
 /** Returns the arguments of kubectl that run a command beside the server. */
@@ -72,7 +77,7 @@ function membersCalled(name: string | undefined, namespace: string, objects: Obj
 }
 
 /** RabbitMQ has no primary, and each member manages the whole cluster. */
-function primaryOf(members: KubeObject, objects: ObjectSet): string {
+export function primaryOf(members: KubeObject, objects: ObjectSet): string {
   const { name, namespace, uid } = members.metadata;
   const isBroker = labelOf(members, 'component') === 'broker';
   const pods = objects.ofType('Pod').filter(({ metadata }) =>

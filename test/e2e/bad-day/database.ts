@@ -13,11 +13,11 @@ export const CLI = 'npx --no-install cdk8s-patterns';
 /** Returns the manifests of one member with the name and the statistics that a new project has. */
 export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string {
   const app = newApp();
-  const parameters = { max_connections: '40' };
+  const [parameters, extensions] = [{ max_connections: '40' }, [{ name: 'pg_stat_statements' }]];
   new ReplicatedDatabase(new Chart(app, 'myapp', { namespace: NAMESPACE }), 'database', {
     engine: IS_MYSQL
       ? DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters })
-      : DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, extensions: [{ name: 'pg_stat_statements' }] }),
+      : DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, extensions }),
     members: 1,
     resources: { cpu: '100m' },
     storage: { size: Size.gibibytes(10) },

@@ -4,7 +4,7 @@
 import { Metrics } from '../../../lib';
 import { apply, exec, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { print, scenario, scenarioWhere } from '../helpers/scenario';
-import { CLI, IS_MYSQL, POD, asApp, besideServer, manifests, timed, typed } from './database';
+import { CLI, IS_MYSQL, asApp, besideServer, manifests, timed, typed } from './database';
 
 const TABLES = IS_MYSQL ? 1000 : 10_000;
 const WAITS = IS_MYSQL ? 'mysql_long_lock_waits' : 'pg_locks_long_waits';
@@ -12,7 +12,9 @@ const WAITS = IS_MYSQL ? 'mysql_long_lock_waits' : 'pg_locks_long_waits';
 const inspect = (): Promise<string> => typed(`${CLI} inspect database && echo 'code 0' || echo "code $?"`);
 /** Leaves a session of the app open after its statements. */
 const inBackground = (statements: string, times = 1): Promise<string> => besideServer(
-  `text=$(cat); for i in $(seq ${times}); do (exec > /dev/null 2>&1; (echo "$text"; sleep 300) | sql) & done`, statements);
+  `text=$(cat); touch /tmp/hold; for i in $(seq ${times}); do
+    (exec > /dev/null 2>&1; (echo "$text"; while [ -e /tmp/hold ]; do sleep 2; done) | sql) & done`,
+  statements);
 
 /** Returns the metric of the alert on lock queues. */
 async function longWaits(): Promise<number> {
@@ -21,7 +23,8 @@ async function longWaits(): Promise<number> {
     .filter(({ name }) => name === (IS_MYSQL ? 'actor' : 'exporter'))
     .map(({ name, ports }) => ({ pod: metadata.name, container: name, port: ports.at(-1).containerPort })));
   const request = `exec 3<> /dev/tcp/127.0.0.1/${port}; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3`;
-  return Number(new RegExp(`^${WAITS}\\S* (\\S+)`, 'm').exec(await exec(pod, ['bash', '-c', request], { container }))?.[1]);
+  const metrics = await exec(pod, ['bash', '-c', request], { container });
+  return Number(new RegExp(`^${WAITS}\\S* (\\S+)`, 'm').exec(metrics)?.[1]);
 }
 
 describe('inspect', () => {
@@ -54,11 +57,12 @@ describe('inspect', () => {
     expect(output).not.toContain('\x1b');
     await typed(/to end the blocker: npx (.*)/.exec(output)![1].replace(/^/, 'npx --no-install '));
     await waitFor('the queue to end', 60, async () => await longWaits() === 0);
-    await besideServer('for file in /proc/[0-9]*/comm; do ! grep -qx sleep "$file" || kill "$(basename "${file%/*}")"; done; true');
+    await besideServer('rm /tmp/hold');
   });
 
   scenario('finds a counter that is nearly exhausted, and its command widens it', async () => {
-    await asApp(IS_MYSQL ? 'insert into orders (id) values (2147483646)' : 'select setval(\'orders_id_seq\', 2147483646)');
+    await asApp(IS_MYSQL
+      ? 'insert into orders (id) values (2147483646)' : 'select setval(\'orders_id_seq\', 2147483646)');
 
     const output = await inspect();
 

@@ -16,13 +16,15 @@ const backup = { store: backupStore(prefix), passphrase: STORE_SECRET };
 const ID = IS_MYSQL ? 'int auto_increment primary key' : 'serial primary key';
 const SCHEMA = `
   create table orders (id ${ID}, note text);
-  create table items (id ${ID}, order_id int, price int, foreign key (order_id) references orders (id) on delete cascade);
+  create table items (id ${ID}, order_id int, price int,
+    foreign key (order_id) references orders (id) on delete cascade);
   insert into orders (note) values ('it''s first'), ('zwei ü\nlines'), ('third');
   insert into items (order_id, price) values (1, 10), (2, 20), (2, 21), (3, 30);`;
 /** The trigger needs the app's search path. */
 const OF_POSTGRESQL = `
   create table audit (id int);
-  create function audited() returns trigger language plpgsql as 'begin insert into audit values (new.id); return new; end';
+  create function audited() returns trigger language plpgsql
+    as 'begin insert into audit values (new.id); return new; end';
   create trigger audited after insert on orders for each row execute function audited();
   create table padding as select n, md5(n::text) from generate_series(1, 1000000) n;`;
 
@@ -52,7 +54,8 @@ describe('a mistake in the data', () => {
     await sleep(2);
     time = `${new Date(Date.now() + 3_600_000).toISOString().slice(0, 19).replace('T', ' ')} +01:00`;
     await sleep(2);
-    await asApp('delete from orders where id < 3; update items set price = 0; insert into orders (note) values (\'later\')');
+    await asApp('delete from orders where id < 3; update items set price = 0');
+    await asApp('insert into orders (note) values (\'later\')');
     const objects = await stored();
     const query = (statement: string): string => `echo "${statement}" | ${guide('Undo a mistake')[0]}`;
 
@@ -80,7 +83,8 @@ describe('a mistake in the data', () => {
   scenarioWithStore('refuses a time before the backups with their range, and leaves no volume', async () => {
     await kubectl(['delete', 'jobs', '-l', 'cdk8s-patterns/copy-of']);
 
-    expect(await typed(`${CLI} shell database --at '2 days ago' || echo "code $?"`)).toMatch(/have from 20.* to 20.*\ncode 2/);
+    expect(await typed(`${CLI} shell database --at '2 days ago' || echo "code $?"`))
+      .toMatch(/have from 20.* to 20.*\ncode 2/);
 
     await waitFor('the volumes to be freed', 150, async () => (await list('pvc')).length === 1);
   });
@@ -99,7 +103,8 @@ describe('a mistake in the data', () => {
     await apply(manifests({ backup, hibernate: true }));
     await typed(hibernation);
     await kubectl(['delete', 'pvc', `data-${POD}`]);
-    const restoreFrom = { ...backup, path: `${NAMESPACE}/database`, target: RecoveryTarget.time(time.replace(' +', '+')) };
+    const target = RecoveryTarget.time(time.replace(' +', '+'));
+    const restoreFrom = { ...backup, path: `${NAMESPACE}/database`, target };
 
     await apply(manifests({ backup: { ...backup, path: `${NAMESPACE}/database-2` }, restoreFrom }));
 

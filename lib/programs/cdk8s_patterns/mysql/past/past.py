@@ -16,10 +16,10 @@ from ..backup.repository import Repository
 DATA = Path('/scratch/data')
 # The clients of `shell` read it here, as in a member.
 PASSWORD = Path('/dev/shm/system-passwords/superuser')
-# The last connection, the statements of the others, and the time while one of them runs.
+# The time, while another session runs a statement or has just run one.
 ACTIVITY = """
-    select concat_ws(' ', max(if(id = connection_id(), null, id)), max(if(id = connection_id() or command = 'Sleep', null, now())),
-      min(if(id = connection_id(), null, least(time, %d)))) from information_schema.processlist""" % (2 * copy_job.CHECK_SECONDS)
+    select max(now()) from information_schema.processlist
+    where id <> connection_id() and (command <> 'Sleep' or time < %d)""" % (2 * copy_job.CHECK_SECONDS)
 CONNECTIONS = "show global status like 'Connections'"
 
 
@@ -30,8 +30,8 @@ def serving(time_zone: str, at: str) -> Iterator[copy_job.Server]:
     with recovery.recovered(repository, recovery.candidates(repository, target, None, {}), target, DATA) as result:
         # the replay can have changed the password
         server, password = result.server, secrets.token_hex()
-        server.rows("alter user 'root'@'localhost' identified by '%s'; set global time_zone = %s; set global super_read_only = on"
-                    % (password, sql.quoted(time_zone)))
+        server.rows("alter user 'root'@'localhost' identified by '%s'" % password)
+        server.rows('set global time_zone = %s; set global super_read_only = on' % sql.quoted(time_zone))
         PASSWORD.parent.mkdir(mode=0o700)
         PASSWORD.write_text(password)
         Path(sql.SOCKET).symlink_to(server.value('select @@socket'))

@@ -1,4 +1,4 @@
-"""Serves PostgreSQL as it was at a time (copy_job.py). Arguments: the directory of PostgreSQL's programs, and the time."""
+"""Serves PostgreSQL as it was at a time (copy_job.py). Arguments: the folder of its programs, and the time."""
 import contextlib
 import re
 import signal
@@ -32,8 +32,10 @@ def serving(programs: str, at: str) -> Iterator[copy_job.Server]:
     repository = Repository('backup')
     repository.discover(repository.all_stanzas())
     # a timeout of the app would end a dump
-    routes.restore(repository, programs, FOLDER, {'targetType': 'time', 'target': at}, {}, 'delete from pg_db_role_setting')
-    commits = re.findall(r'last completed transaction was at log time (.+)', Path(FOLDER + '.log').read_text(errors='replace'))
+    routes.restore(repository, programs, FOLDER, {'targetType': 'time', 'target': at}, {},
+                   'delete from pg_db_role_setting')
+    log = Path(FOLDER + '.log').read_text(errors='replace')
+    commits = re.findall(r'last completed transaction was at log time (.+)', log)
     PSQLRC.write_text("\\set PROMPT1 '%%/ at %s%%R%%x%%# '\n" % at)
     settings = {**recovery.isolated_settings(programs, FOLDER, INHERITED), 'default_transaction_read_only': 'on'}
     server = subprocess.Popen([programs + '/postgres', '-D', FOLDER, *('--%s=%s' % one for one in settings.items())])

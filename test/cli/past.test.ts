@@ -67,7 +67,7 @@ describe.each([['postgresql', postgresql], ['mysql', mysql]])('the copy of %s', 
     const chart = aChart();
     PatternDefaults.of(chart).set({ edition, strict: false });
     const credentials = AppSecret.existing('keys', ['access-key-id', 'secret-access-key']);
-    const store = BackupStore.s3({ bucket: 'backups', region: 'eu-west-1', credentials });
+    const store = BackupStore.s3({ bucket: 'backups', region: 'eu-west-1', credentials, cidrs: ['203.0.113.0/24'] });
     aDatabase(chart, { engine: engineOf(), storage: { size: Size.gibibytes(10) }, backup: { store } });
     const drill = objectOf(chart, 'CronJob', 'orders-drill');
 

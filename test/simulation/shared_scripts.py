@@ -126,7 +126,7 @@ MUTATIONS = [
     Mutation('no step needs a confirmation', 'order.py', 'if loss is None:', 'if True:',
              script='deletions_wait_for_confirmations', invariant='confirmation'),
     Mutation('any value confirms a deletion', 'approval.py', 'annotations.get(APPROVED) == value', 'annotations.get(APPROVED)',
-             script='deletions_wait_for_confirmations', invariant='expectation'),
+             script='deletions_wait_for_confirmations', invariant='confirmation'),
     Mutation('a confirmation is valid more than once', 'controller.py', 'self.pods.withdraw_approval()', 'pass',
              script='deletions_wait_for_confirmations', invariant='confirmation'),
     Mutation('a member with data is deleted for its node', 'placement.py', "bool(member['empty']) if member", 'True if member',

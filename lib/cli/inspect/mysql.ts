@@ -46,9 +46,10 @@ const LIMIT = `
 /** Those with the most time in all, and the slowest, except these checks. The timer counts picoseconds. */
 const STATEMENTS = `
   with own as (
-    select count_star calls, sum_timer_wait / 1e12 seconds, digest_text statement
+    select count_star calls, sum_timer_wait / 1e12 seconds,
+      replace(replace(replace(digest_text, '\`', ''), ' . ', '.'), ' , ', ', ') statement
     from performance_schema.events_statements_summary_by_digest
-    where schema_name = database() and digest_text not like '%JSON_ARRAYAGG ( \`one\` )%'
+    where schema_name = database() and digest_text not like '%JSON_ARRAYAGG ( %ONE% ) , ? ) ) FROM (%'
   )
   select json_object('calls', calls, 'seconds', seconds, 'statement', statement) one from (
     (select * from own order by seconds desc limit 3)

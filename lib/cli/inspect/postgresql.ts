@@ -122,7 +122,7 @@ export const POSTGRESQL: Inspector = {
   arguments: ['--no-psqlrc', '--quiet', '--no-align', '--tuples-only'],
   execute: '-c',
   prelude: PRELUDE,
-  asLine: (check, query) => `select '${check} ' || coalesce(jsonb_agg(found), '[]') from (${query}) found;`,
+  asLine: (check, query) => `select '${check} ' || coalesce(jsonb_agg(found)::text, '[]') from (${query}) found;`,
   kill: (id) => `select pg_terminate_backend(${id})`,
   withoutStatements: `add extensions: [{ name: 'pg_stat_statements' }] to the engine, which restarts the members`,
 };

@@ -59,6 +59,12 @@ class Reports(unittest.TestCase):
         self.write({APPLIED: 'abc/1'})
         self.assertEqual({reports.OWNER: '1', 'applied': 'abc/1', 'import': 'done'}, self.data)
 
+    def test_a_failure_to_read_them_is_reported_in_the_config_map(self):
+        with mock.patch.object(reports, 'read_copy', side_effect=OSError('forbidden')):
+            self.assertRaises(OSError, self.read)
+        self.write({WHY: 'forbidden'})
+        self.assertEqual({'why': 'forbidden'}, self.data)
+
     def test_taking_them_over_erases_nothing_that_another_program_has_written(self):
         self.read()
         self.data, self.version = {reports.OWNER: '1', 'import': 'copying'}, 2

@@ -45,6 +45,8 @@ def added_to(statefulset: dict) -> dict:
         copies.pop(metadata.get('name'), None)
         return statefulset
     if not is_current(copies.get(metadata['name']), metadata):
+        # a failure to read the ConfigMap is reported there too
+        copies.setdefault(metadata['name'], Copy(metadata['uid'], {}, float('-inf'), None))
         copies[metadata['name']] = read_copy(metadata)
     data = copies[metadata['name']].data
     merged = {**annotations, **{PREFIX + key: data.get(key) for key in KEYS}, DECLARED: annotations[DECLARATION]}

@@ -22,7 +22,8 @@ def claim(node='a', created='2026-01'):
 CASES = {
     'the other member needs this node': (pod('a'), pod(), claim(), True),
     'a hibernation has deleted its pod': (pod('a', deletionTimestamp='now'), None, claim(), True),
-    'it has no pod, so the controller would move nothing': (pod('a'), None, claim(), False),
+    'a rolling update has deleted its pod': (pod('a'), None, claim(), True),
+    'it has no pod, and can share the node': (pod('a', affinity=None), None, claim(), False),
     'its volume has moved to another node': (pod('a'), pod('b'), claim(), False),
     'it needs another node': (pod('a'), pod(), claim('b'), False),
     'it can share the node': (pod('a'), pod(affinity=None), claim(), False),

@@ -16,8 +16,8 @@ def reason_to_stay_empty(me: str) -> Optional[str]:
     """One check for a member without data. Raises OSError."""
     pods = peers.pods(me)
     waiting = [name for name, pod in pods.items() if needs_own_node(pod) and not pod['spec'].get('nodeName')]
-    if me in pods and 'deletionTimestamp' in pods[me]['metadata'] and needs_own_node(pods[me]):
-        # a hibernation deletes a pod without a node at once
+    if me in pods and needs_own_node(pods[me]):
+        # a hibernation or a rolling update deletes a pod without a node at once
         older = ['%s-%d' % (peers.statefulset(me), number) for number in range(ordinal(me))]
         waiting += [name for name in older if name not in pods]
     if not waiting or me not in pods:

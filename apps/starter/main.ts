@@ -35,7 +35,7 @@ function declareApp({ chart, expose, data, tls }: StageValues): void {
     // The time for its longest job.
     lifecycle: { shutdownTimeout: Duration.minutes(1) },
     // The time that a new pod must run before it counts as healthy.
-    rollout: Rollout.rolling({ minReady: Duration.minutes(1) }),
+    rollout: Rollout.rolling({ minReady: Duration.seconds(20) }),
   });
 
   const nightly = new ScheduledJob(chart, 'nightly', {

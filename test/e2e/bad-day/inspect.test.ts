@@ -18,7 +18,7 @@ const inBackground = (statements: string, times = 1): Promise<string> => besideS
 
 /** Returns the metric of the alert on lock queues. */
 async function longWaits(): Promise<number> {
-  const pods = await list('pods', 'app.kubernetes.io/instance=database');
+  const pods = await list('pods');
   const [{ pod, container, port }] = pods.flatMap(({ metadata, spec }) => spec.containers
     .filter(({ name }) => name === (IS_MYSQL ? 'actor' : 'exporter'))
     .map(({ name, ports }) => ({ pod: metadata.name, container: name, port: ports.at(-1).containerPort })));

@@ -1,5 +1,4 @@
-import { App, Chart, Size } from 'cdk8s';
-import { k8s } from 'cdk8s-plus-28';
+import { ApiObject, App, Chart, Size } from 'cdk8s';
 import {
   AppSecret, BackupStore, ClusterProfile, Edition, Expose, IngressController, MemberStorage, Metrics, PatternApp,
   PatternDefaults, Peer, ReplicatedWorkloadOptions, ServerTls, Stage, StorageClass, Tls,
@@ -49,7 +48,11 @@ function production(app: App): StageValues {
   const chart = chartIn(app, 'starter-production');
 
   // On a full cluster, pods with data take the place of other pods.
-  const priorityClass = new k8s.KubePriorityClass(chart, 'production', { value: 1000 }).name;
+  const priorityClass = new ApiObject(chart, 'production', {
+    apiVersion: 'scheduling.k8s.io/v1',
+    kind: 'PriorityClass',
+    value: 1000,
+  }).name;
 
   // If the nodes are in several zones, add `zoneSpread: ZoneSpread.REQUIRED` before the first deploy.
   const scheduling = { priorityClass };
@@ -109,7 +112,11 @@ function chartIn(app: App, namespace: string): Chart {
     'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
     'kustomize.toolkit.fluxcd.io/prune': 'disabled',
   };
-  new k8s.KubeNamespace(chart, 'namespace', { metadata: { name: namespace, labels, annotations } });
+  new ApiObject(chart, 'namespace', {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: namespace, labels, annotations },
+  });
   return chart;
 }
 

@@ -21,7 +21,7 @@ const TEMPLATE = join(PACKAGE_FOLDER, 'apps', 'starter');
 const PROGRAMS = ['main.ts', 'stages.ts'];
 const FILES = [...PROGRAMS, 'README.md', 'cdk8s.yaml', 'main.test.js', 'package.json', 'tsconfig.json'];
 /** The classes and types in the programs that aren't the library's. */
-const OF_OTHERS = ['App', 'Chart', 'Duration', 'Error', 'Map', 'Object', 'Size', 'StageValues'];
+const OF_OTHERS = ['ApiObject', 'App', 'Chart', 'Duration', 'Error', 'Map', 'Object', 'Size', 'StageValues'];
 /** A class whose member or constructor is used, or a type. */
 const NAME_OF_CLASS = /(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()|(?<=: |& |<)[A-Z][a-z]\w+(?= [={&}]|[;,])/g;
 
@@ -62,8 +62,7 @@ function withImports(program: string): string {
   const used = program.match(NAME_OF_CLASS)!.filter((name) => !OF_OTHERS.includes(name));
   const lines = `${[...new Set(used)].sort().join(', ')},`.match(/\w.{0,116},/g)!;
   const imports = `import {\n  ${lines.join('\n  ')}\n} from 'cdk8s-patterns';`;
-  const text = replaced(program, /^import \{\n[^]*?;$/m, imports);
-  return text.includes('new k8s.') ? text : text.replace(/^import \{ k8s \}.*\n/m, '');
+  return replaced(program, /^import \{\n[^]*?;$/m, imports);
 }
 
 function replaced(text: string, old: string | RegExp, next: string): string {

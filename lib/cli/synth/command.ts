@@ -4,6 +4,7 @@ import { createRequire } from 'module';
 import { resolve } from 'path';
 import { Command, ExitCode, InputError } from '../command';
 import { describeMistakes } from './mistakes';
+import { Transpiler } from './transpiler';
 
 const OUTPUT = 'dist';
 /** Enough to reach the user's code from the deepest check. */
@@ -12,7 +13,7 @@ const STACK_FRAMES = 100;
 /** `cdk8s-patterns synth`. */
 export const command: Command = {
   usage: ['[FILE]'],
-  details: `FILE defaults to main.ts. Like cdk8s synth, the command first deletes ${OUTPUT}/. It needs ts-node in the `
+  details: `FILE defaults to main.ts. Like cdk8s synth, the command first deletes ${OUTPUT}/. It needs esbuild in the `
     + 'project, and checks the types only if the program fails.',
   options: {},
   run({ args: [file = 'main.ts', ...more], warn }) {
@@ -23,7 +24,7 @@ export const command: Command = {
       throw new InputError(`'${file}' doesn't exist: run the command in the project's folder, or name the program`);
     }
     const load = createRequire(resolve(file));
-    registerTypeScript(load);
+    const transpiler = new Transpiler(load);
     rmSync(OUTPUT, { recursive: true, force: true });
     process.env.CDK8S_OUTDIR = OUTPUT;
     Error.stackTraceLimit = STACK_FRAMES;
@@ -31,22 +32,13 @@ export const command: Command = {
       load(resolve(file));
       return ExitCode.OK;
     } catch (error) {
-      const mistakes = describeMistakes(error instanceof Error ? error : new Error(String(error)));
+      const mistakes = describeMistakes(error instanceof Error ? error : new Error(String(error)), transpiler);
       // the compiler names the line of a wrong value, and the library only the construct that uses it
       (typeErrors(load) ?? mistakes).forEach((line) => warn(line));
       return ExitCode.FAILED;
     }
   },
 };
-
-function registerTypeScript(load: NodeRequire): void {
-  try {
-    load.resolve('ts-node');
-  } catch {
-    throw new InputError('the project has no ts-node: run npm install, or npm install --save-dev ts-node typescript');
-  }
-  load('ts-node').register({ transpileOnly: true });
-}
 
 /** Returns what the compiler reports of the project, unless that is nothing, or the project has no tsconfig.json. */
 function typeErrors(load: NodeRequire): string[] | undefined {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'fs';
 import { isAbsolute, relative, resolve } from 'path';
 import { PACKAGE_FOLDER } from '../package-info';
+import type { Transpiler } from './transpiler';
 
 /** A line of a user's file. */
 interface Place {
@@ -16,14 +17,15 @@ const HEADING = 'Validation failed with the following errors:';
 const OF_LIBRARY = ['build', 'lib'].map((folder) => resolve(PACKAGE_FOLDER, folder));
 
 /** Returns the report of an error: each problem with its place in the user's files, and the code there. */
-export function describeMistakes(error: Error): string[] {
-  const frames = placesIn(error);
+export function describeMistakes(error: Error, transpiler: Transpiler): string[] {
+  const placesOf = (one: Error): Place[] => placesIn(transpiler.stackOf(one));
+  const frames = placesOf(error);
   // other errors are bugs of a dependency, whose stack is needed
   if (error.name !== 'Error' && !(frames[0] && isOfUser(frames[0]))) {
-    return `${error.stack}`.split('\n');
+    return transpiler.stackOf(error).split('\n');
   }
   const problems = error.message.split('\n').map((line) => line.trim()).filter((line) => line && line !== HEADING);
-  const places = problems.map((problem) => placesIn(originOf(problem, error) ?? error).find(isOfUser));
+  const places = problems.map((problem) => placesOf(originOf(problem, error) ?? error).find(isOfUser));
   return problems.flatMap((problem, i) => {
     const [place, next] = [places[i], places[i + 1]];
     if (place === undefined) {
@@ -44,7 +46,7 @@ function originOf(problem: string, error: object): Error | undefined {
   return ids.map((_, i) => origins.get(ids.slice(0, ids.length - i).join('/'))).find(Boolean);
 }
 
-function placesIn({ stack = '' }: Error): Place[] {
+function placesIn(stack: string): Place[] {
   return stack.split('\n').flatMap((text) => {
     const [, file, line] = FRAME.exec(text) ?? [];
     return file === undefined ? [] : [{ file, line: Number(line) }];

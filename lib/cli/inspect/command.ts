@@ -76,7 +76,7 @@ function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Co
     },
     commandFor: (statement, database = server.database?.name) => isReplica
       ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...server.client, inspector.execute, statement]))
-      : commandLine('npx', 'cdk8s-patterns', 'shell', name, ...kubectl.flags, '-n', namespace,
+      : commandLine('npx', '--no-install', 'cdk8s-patterns', 'shell', name, ...kubectl.flags, '-n', namespace,
         ...database === undefined ? [] : [`--database=${database}`], '--', inspector.execute, statement),
   };
 }

@@ -35,7 +35,7 @@ export function findingsOf(results: Results, context: Context): Finding[] {
     ...counters.map(({ name, used, remedy }): Finding =>
       [`${Math.floor(100 * used)} % of the range is used by ${name}.`, `before it is exhausted: ${run(remedy)}`]),
     ...slots.map(({ name, bytes, age, remedy }): Finding => [
-      `The replication slot ${name} holds back ${sizeText(bytes)} of WAL, and VACUUM by ${age} transactions.`,
+      `The replication slot ${name} holds back ${sizeText(bytes)} of WAL${age > 0 ? ', and VACUUM' : ''}.`,
       `start its consumer, or drop it: ${run(remedy)}`,
     ]),
     ...indexes.map(({ name }): Finding =>

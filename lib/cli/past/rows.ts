@@ -39,7 +39,7 @@ const POSTGRESQL: RowWriter = {
   script: ({ name, owner }, tables) => [
     `\\set ON_ERROR_STOP on\n\\set QUIET on\nBEGIN;\nSET ROLE ${quotedName(owner)};\n`,
     ['env', `PGDATABASE=${name}`, 'bash', '-o', 'pipefail', '-c', WITHOUT_SEQUENCES, 'pg_dump', '--data-only',
-      '--rows-per-insert=1000', '--on-conflict-do-nothing',
+      '--column-inserts', '--rows-per-insert=1000', '--on-conflict-do-nothing',
       ...tables.map(({ quoted }) => `--table-and-children=${quoted}`)],
     'SET CONSTRAINTS ALL IMMEDIATE;\n'
       + 'SELECT relname "table", n_tup_ins "inserted" FROM pg_stat_xact_user_tables WHERE n_tup_ins > 0 ORDER BY 1;\n'

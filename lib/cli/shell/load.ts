@@ -29,7 +29,8 @@ export async function load(server: Server, dump: Readable, replace: boolean, war
   const tables = count === '1' ? '1 table' : `${count} tables`;
   if (count !== '0' && !replace) {
     throw new InputError(`${placeOf(server)} has ${tables}: `
-      + 'add --replace to drop all of its tables, or load into an empty one');
+      + 'add --replace to drop all of its tables, or load into an empty one. '
+      + 'To add the tables of an SQL file to them, leave --load out');
   }
   const action = count === '0' ? 'loading into' : `replacing the ${tables} of`;
   warn(`${action} ${placeOf(server)}, as its owner ${database.owner}`);

@@ -1,5 +1,5 @@
 import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, PatternDefaults, ReplicatedDatabase, ReplicatedDatabaseProps, Stage } from '../../../lib';
+import { DatabaseEngine, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
 import { NAMESPACE, exec, get } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
@@ -10,10 +10,12 @@ export const IS_MYSQL = engine.clients.driver === 'mysql';
 export const POD = 'database-0';
 export const CLI = 'npx --no-install cdk8s-patterns';
 
+// a single member causes a warning
+beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
+
 /** Returns the manifests of one member with the name and the statistics that a new project has. */
 export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string {
   const app = newApp();
-  PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
   const [parameters, extensions] = [{ max_connections: '40' }, [{ name: 'pg_stat_statements' }]];
   new ReplicatedDatabase(new Chart(app, 'myapp', { namespace: NAMESPACE }), 'database', {
     engine: IS_MYSQL

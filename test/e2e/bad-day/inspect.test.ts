@@ -55,7 +55,7 @@ describe('inspect', () => {
     print('operations', `a lock queue:\n${output}`);
     expect(output).toMatch(/^Session \d+ blocks \d\d sessions\.\n.*idle in transaction.*\n.*alter table[^]*code 1$/m);
     expect(output).not.toContain('\x1b');
-    await typed(/to end the blocker: npx (.*)/.exec(output)![1].replace(/^/, 'npx --no-install '));
+    await typed(/to end the blocker: (.*)/.exec(output)![1]);
     await waitFor('the queue to end', 60, async () => await longWaits() === 0);
     await besideServer('rm /tmp/hold');
   });
@@ -67,7 +67,7 @@ describe('inspect', () => {
     const output = await inspect();
 
     expect(output).toMatch(/^99 % of the range is used by (public\.)?orders\.id/m);
-    await typed(/before it is exhausted: npx (.*)/.exec(output)![1].replace(/^/, 'npx --no-install '));
+    await typed(/before it is exhausted: (.*)/.exec(output)![1]);
     await asApp('insert into orders (n) values (1), (2), (3)');
     expect(await inspect()).toContain('No problem found.');
   });

@@ -28,7 +28,8 @@ const OF_POSTGRESQL = `
   create trigger audited after insert on orders for each row execute function audited();
   create table padding as select n, md5(n::text) from generate_series(1, 1000000) n;`;
 
-const ordersOf = (): Promise<string> => asApp('select concat(id, \':\', md5(note)) from orders order by id');
+const NOTE = IS_MYSQL ? 'hex(note)' : 'md5(note)';
+const ordersOf = (): Promise<string> => asApp(`select concat(id, ':', ${NOTE}) from orders order by id`);
 const prices = async (): Promise<string> => (await asApp('select price from items order by id')).replace(/\n/g, ' ');
 const copies = () => list('pods', 'cdk8s-patterns/copy-of');
 const stored = async (): Promise<object[]> =>
@@ -78,6 +79,16 @@ describe('a mistake in the data', () => {
     await typed(rows);
     await asApp('insert into orders (note) values (\'next\'); insert into items (order_id, price) values (4, 40)');
     expect([await asApp('select count(*) from orders'), await prices()]).toEqual(['5', '10 20 21 30 40']);
+  });
+
+  scenarioWithStore('is undone for a dropped table', async () => {
+    const block = guide('Undo a mistake')[4];
+    await asApp('drop table items');
+
+    await typed(IS_MYSQL ? block.replace('-t items', 'items').replace(/-- -q .*=1/, '') : block);
+
+    await asApp('insert into items (order_id, price) values (4, 50)');
+    expect(await prices()).toBe('10 20 21 30 50');
   });
 
   scenarioWithStore('refuses a time before the backups with their range, and leaves no volume', async () => {

@@ -1,7 +1,9 @@
 import {
-  Inventory, Leftovers, isDisposable, isOwnField, isWorkload, leftoversOf, releasedReplicas, replacedMigrations, summaryOf,
+  Inventory, Leftovers, isDisposable, isMigration, isOwnField, isWorkload, leftoversOf, releasedReplicas,
+  replacedMigrations, summaryOf,
 } from '../../analysis/deploy';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
+import { conditionOf } from '../../analysis/status';
 import {
   Finding, LAST_APPLIED, UpdateReport, acknowledge, analyzeUpdate, differences, finding, idOf, isVersioned, kubectl, lastApplied,
   recallConflict, remnantsOf,
@@ -76,6 +78,8 @@ function isSummarised({ rule, severity, message, object }: Finding): boolean {
   return severity === 'note' && (CHANGED_FIELDS.test(message) || (rule === 'job-runs' && object.kind === 'Job' && /\bis new\b/.test(message)));
 }
 
+const hasFailed = (job: KubeObject): boolean => conditionOf(job, 'Failed')?.status === 'True';
+
 /** Formats a plan. `flags` select the cluster in the commands that it suggests. */
 export function planText(plan: Plan, inventory: Inventory, flags: string[], options: Invocation['options']): string {
   const [{ prune, keep }, { manifests, live }] = [plan, inventory];
@@ -92,6 +96,8 @@ export function planText(plan: Plan, inventory: Inventory, flags: string[], opti
   const lines = [
     ...summaryOf(plan, manifests, prune, live),
     ...replacedMigrations(inventory).jobs.map((job) => `the unfinished ${displayName(job)} gets no further attempt`),
+    ...manifests.filter(isMigration).flatMap((job) => live.get(idOf(job)) ?? []).filter(hasFailed).map((job) =>
+      `${displayName(job)} has failed earlier, and doesn't run again until you delete it: ${forCluster(kubectl('delete', job))}`),
     `Plan: ${added.length} to add, ${objects.length - added.length} to change, ${prune.length} to delete`,
     ...shown.map(({ action, object, fields }) => action === 'added' ? `  + ${displayName(object)}` : `  ~ ${displayName(object)}${fieldsOf(fields)}`),
     ...prune.map((object) => `  - ${displayName(object)}`),

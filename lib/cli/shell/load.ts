@@ -51,6 +51,8 @@ export async function load(server: Server, dump: Readable, replace: boolean, war
     const state = result === 'unchanged' ? 'The database has what it had before' : loader.afterFailure;
     throw new InputError([error?.message ?? 'the load has failed', state, ...advice].join('. '));
   }
+  const warnings = loader.warnings === undefined ? '' : await query(loader.warnings).catch(() => '');
+  warnings.split('\n').filter(Boolean).forEach((line) => warn(`warning: ${line}`));
   warn('Loaded.');
 }
 

@@ -19,6 +19,8 @@ export interface Loader {
   readonly queryArguments: string[];
   /** The statement that counts the tables and views which `--replace` drops. */
   readonly countTables: string;
+  /** The statement whose rows warn of what the app will miss after a load. */
+  readonly warnings?: string;
   /** Returns the program in the pod. It prints `loaded` at its end, or `unchanged` if that is certain. */
   command(database: Database): string[];
   /** Returns its standard input, with the password. It throws if the dump is invalid. */

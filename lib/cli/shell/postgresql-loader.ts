@@ -26,6 +26,10 @@ export const POSTGRESQL_LOADER: Loader = {
     where datname = current_database() and relkind in ('r', 'p', 'v', 'm', 'f')
       and (nspname = 'public' or nspname !~ '^pg_' and pg_has_role(datdba, nspowner, 'usage'))
       and not exists (select from pg_depend where (classid, objid, deptype) = (c.tableoid, c.oid, 'e'))`,
+  // Heroku has its extensions in heroku_ext
+  warnings: `select format('the app doesn''t find the functions and operators of %s: in shell, run '
+      'ALTER EXTENSION %1$I SET SCHEMA public', extname)
+    from pg_extension join pg_namespace n on n.oid = extnamespace where extrelocatable and nspname = 'heroku_ext'`,
   command: () => ['python3', '-IBc', BOOTSTRAP],
   async* input(dump, { database: { name, owner }, password, replace }) {
     yield `${JSON.stringify({ files: programs(), database: name, owner, password, replace })}\n`;

@@ -48,7 +48,7 @@ function declareApp({ chart, expose, data, tls }: StageValues): void {
     ...program,
     command: ['bin/migrate'],
     // The new version of these programs starts when the migration has succeeded.
-    before: [web, worker],
+    before: [web, worker, nightly],
     // A command that fails isn't repeated, and ends the release.
     singleAttempt: true,
     // An update of the library may run it once more, which migration tools expect.

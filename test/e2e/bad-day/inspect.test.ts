@@ -19,7 +19,7 @@ const inBackground = (statements: string, times = 1): Promise<string> => besideS
 /** Returns the metric of the alert on lock queues. */
 async function longWaits(): Promise<number> {
   const pods = await list('pods');
-  const [{ pod, container, port }] = pods.flatMap(({ metadata, spec }) => spec.containers
+  const [{ pod, container, port }] = pods.flatMap(({ metadata, spec }) => (spec.initContainers ?? [])
     .filter(({ name }) => name === (IS_MYSQL ? 'actor' : 'exporter'))
     .map(({ name, ports }) => ({ pod: metadata.name, container: name, port: ports.at(-1).containerPort })));
   const request = `exec 3<> /dev/tcp/127.0.0.1/${port}; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3`;

@@ -1,6 +1,6 @@
 import { Inventory, Replaced, hasCommandStarted, lastAttemptOf, replacedMigrations } from '../../analysis/deploy';
-import { KubeObject, displayName } from '../../analysis/objects';
-import { ObjectSet, listed } from '../../analysis/updates';
+import { KubeObject, commandLine, displayName } from '../../analysis/objects';
+import { ObjectSet, listed, namespaceOf } from '../../analysis/updates';
 import type { Narrator } from '../status/narrator';
 import { Waiting } from '../waiting';
 import type { MigrationLog } from './migration-log';
@@ -37,6 +37,8 @@ export class Replacement {
       if (running !== '' && running !== announced) {
         announced = running;
         this.narrator.warn(`an earlier version of the migration is running in ${running}: the apply waits for its end`);
+        replaced.pods.filter(hasCommandStarted).forEach((pod) => this.narrator.warn(
+          `if it hangs, cdk8s-patterns inspect finds a lock, and this ends it: ${this.stopCommand(pod)}`));
       }
       replaced.pods.forEach(({ metadata }) => followed.add(metadata.uid));
       await this.log?.show(survey.live.ofType('Pod').filter(({ metadata }) => followed.has(metadata.uid)));
@@ -50,6 +52,11 @@ export class Replacement {
     }
     await this.restoreLimits();
     return true;
+  }
+
+  private stopCommand(pod: KubeObject): string {
+    const { flags } = this.site.kubectl;
+    return commandLine('kubectl', ...flags, '-n', namespaceOf(pod), 'delete', 'pod', pod.metadata.name);
   }
 
   private async stop(job: KubeObject, live: ObjectSet): Promise<void> {

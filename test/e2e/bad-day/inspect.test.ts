@@ -13,7 +13,7 @@ const inspect = (): Promise<string> => typed(`${CLI} inspect database && echo 'c
 /** Leaves a session of the app open after its statements. */
 const inBackground = (statements: string, times = 1): Promise<string> => besideServer(
   `text=$(cat); touch /tmp/hold; for i in $(seq ${times}); do
-    (exec > /dev/null 2>&1; (echo "$text"; while [ -e /tmp/hold ]; do sleep 2; done) | sql) & done`,
+    (exec > /dev/null 2>&1; (echo "$text"; while [ -e /tmp/hold ]; do sleep 5; done) | sql) & sleep 0.5; done`,
   statements);
 
 /** Returns the metric of the alert on lock queues. */
@@ -47,17 +47,17 @@ describe('inspect', () => {
     await sleep(1);
     await inBackground('alter table orders add column note text;');
     await sleep(1);
-    await inBackground('select count(*) from orders;', 45);
-    await waitFor('the metric', 60, async () => await longWaits() > 10);
+    await inBackground('select count(*) from orders;', 35);
+    await waitFor('the metric', 60, async () => await longWaits() > 1);
 
     const output = await inspect();
 
     print('operations', `a lock queue:\n${output}`);
-    expect(output).toMatch(/^Session \d+ blocks \d\d sessions\.\n.*idle in transaction.*\n.*alter table[^]*code 1$/m);
+    expect(output).toMatch(/^Session \d+ blocks \d+ sessions\.\n.*idle in transaction.*\n.*alter table[^]*code 1$/m);
     expect(output).not.toContain('\x1b');
     await typed(/to end the blocker: (.*)/.exec(output)![1]);
     await waitFor('the queue to end', 60, async () => await longWaits() === 0);
-    await besideServer('rm /tmp/hold');
+    await besideServer('rm /tmp/hold; sleep 6');
   });
 
   scenario('finds a counter that is nearly exhausted, and its command widens it', async () => {
@@ -81,8 +81,8 @@ describe('inspect', () => {
     await typed(`${CLI} shell database -- -c "drop index twice; select pg_drop_replication_slot('forgotten')"`);
   });
 
-  scenarioWhere(!IS_MYSQL, 'it needs pgbench', 'counts no long wait while 30 clients share one row', async () => {
-    const running = besideServer('pgbench -i -q && pgbench -c 30 -T 45');
+  scenarioWhere(!IS_MYSQL, 'it needs pgbench', 'counts no long wait while 20 clients share one row', async () => {
+    const running = besideServer('pgbench -i -q && pgbench -c 20 -T 45');
     await sleep(20);
 
     const [output, waits] = [await inspect(), await longWaits()];

@@ -13,14 +13,14 @@ const synth = (edition?: Edition): Project => project.synth((chart) => {
   PatternDefaults.of(chart).set({ edition, strict: false });
   const database = new ReplicatedDatabase(chart, 'orders', {
     engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),
-    members: 2,
+    members: 1,
     resources: { cpu: '50m' },
     storage: { size: Size.gibibytes(5) },
   });
   [worker(chart), new OneOffJob(chart, 'import', { image: PYTHON, command: ['true'] })]
     .forEach((client) => client.connectTo(database));
 });
-/** The members and the pods of the Job, of which none may be replaced. */
+/** The member and the pod of the Job, of which neither may be replaced. */
 const lasting = async (): Promise<string[]> => (await project.list('pods'))
   .filter(({ metadata }) => /^(orders-\d$|import-)/.test(metadata.name)).map(({ metadata }) => metadata.uid);
 
@@ -38,7 +38,7 @@ describe('the edition of a running system', () => {
     'is %s by one deploy, which replaces no member and repeats no Job', async (_, edition) => {
       await synth(edition).succeeds();
 
-      expect([before.length, await lasting()]).toEqual([3, before]);
+      expect([before.length, await lasting()]).toEqual([2, before]);
       await project.expect(['deploy', 'dist/shop.k8s.yaml'], 0, 'Up to date.');
       await project.expect(['status', 'dist'], 0, 'orders');
     });

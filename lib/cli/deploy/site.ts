@@ -4,10 +4,11 @@ import { ObjectSet, idOf, isVersioned } from '../../analysis/updates';
 import type { Invocation } from '../command';
 import { RELATED } from '../diff/live-objects';
 import { ClusterReader, resourceOf } from '../input/cluster';
+import { withFinishedJobs } from '../input/finished-jobs';
 import { Kubectl } from '../kubectl';
 import { Reading, StatusReader } from '../status/reader';
 import { RecordStore } from './record-store';
-import { PlacedSource, placedIn, readSource, withFinishedJobs } from './source';
+import { PlacedSource, placedIn, readSource } from './source';
 import { ClusterWriter } from './writer';
 
 /** The API server's own limit for a request. */
@@ -25,7 +26,9 @@ export class Site {
     const namespace = await kubectl.pin() ?? await kubectl.defaultNamespace();
     const cluster = await ClusterReader.open(kubectl);
     const source = placedIn(cluster, definitions, invocation.options.namespace ?? namespace);
-    return new Site(invocation, kubectl, cluster, await withFinishedJobs(source, cluster));
+    const objects = await withFinishedJobs([...source.files.keys()], cluster);
+    const files = new Map([...source.files.values()].map((paths, i) => [objects[i], paths]));
+    return new Site(invocation, kubectl, cluster, { ...source, files });
   }
 
   public readonly writer: ClusterWriter;

@@ -1,6 +1,6 @@
 import { existsSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
-import { OBJECT_FILE, Source, finishedTwinOf, isOneOff, repositoryOf } from '../../analysis/deploy';
+import { OBJECT_FILE, Source, repositoryOf } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
 import { grouped } from '../../analysis/status';
 import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
@@ -87,14 +87,6 @@ export function placedIn(cluster: ClusterReader, definitions: Definition[], name
     files: new Map(byObject.map((all) => [all[all.length - 1].object, [...new Set(all.map(({ file }) => file))]])),
     duplicates: byObject.filter((all) => all.some(({ object }) => differences(object, all[0].object).length > 0)).map(duplicate),
   };
-}
-
-/** Puts each Job that has succeeded in the place of a new one that differs only by the defaults of an edition. */
-export async function withFinishedJobs(source: PlacedSource, cluster: ClusterReader): Promise<PlacedSource> {
-  const namespaces = new Set([...source.files.keys()].filter(isOneOff).map(({ metadata }) => metadata.namespace));
-  const live = (await Promise.all([...namespaces].map((namespace) => cluster.list(['Job.batch'], namespace)))).flat();
-  const files = new Map([...source.files].map(([object, paths]) => [finishedTwinOf(object, live) ?? object, paths]));
-  return { ...source, files };
 }
 
 function duplicate(all: Definition[]): Finding {

@@ -1,6 +1,7 @@
 import { inNamespace } from '../../analysis/updates';
 import { Command, ExitCode, InputError, Invocation } from '../command';
 import { ClusterReader } from '../input/cluster';
+import { withFinishedJobs } from '../input/finished-jobs';
 import { SOURCES_HELP, readManifests } from '../input/read';
 import { KUBECTL_OPTIONS, Kubectl } from '../kubectl';
 import { pinnedKubectl, secondsOf } from '../session';
@@ -26,7 +27,9 @@ export const command: Command = {
     const seconds = secondsOf(options, 'timeout');
     const kubectl = options.wait ? await pinnedKubectl(invocation) : new Kubectl(options, warn);
     const scope = await scopeOf(invocation, kubectl);
-    const reader = new StatusReader(kubectl, scope, await ClusterReader.open(kubectl));
+    const cluster = await ClusterReader.open(kubectl);
+    const declared = scope.declared && await withFinishedJobs(scope.declared, cluster);
+    const reader = new StatusReader(kubectl, { ...scope, declared }, cluster);
     const { status, snapshot } = await (options.wait ? waitForResult(reader, seconds, invocation) : reader.read());
     const { state, constructs, notChecked } = status;
     if (constructs.length === 0 && scope.declared === undefined) {

@@ -25,7 +25,7 @@ describe('the report of inspect', () => {
       .toBe('No problem found.\nConnections: 3 of 97: web 3');
   });
 
-  test('names the session at the head of a queue, which waits for nobody', () => {
+  test('names the session at the head of a queue, which waits for no other', () => {
     const readers = [3, 4, 5].map((id) => session(id, [2], 40 - id));
 
     expect(report({ locks: [...readers, session(2, [1], 50), session(1, [], 300)] }).split('\n').slice(0, 6)).toEqual([

@@ -26,7 +26,7 @@ export class Copy {
 
   /** Returns the name of its pod, once that serves. A copy that exists for the same time or the same words is used. */
   public async open(members: KubeObject, objects: ObjectSet): Promise<string> {
-    // who asks for the present needs the latest writes
+    // a copy of the present must have the latest writes
     const isPresent = Date.now() - Date.parse(this.time) < 60_000;
     const found = objects.ofType('Pod').find(({ metadata: { labels, annotations, deletionTimestamp }, status }) =>
       labels?.[COPY_OF] === members.metadata.name && !deletionTimestamp && ['Pending', 'Running'].includes(status.phase)

@@ -19,7 +19,7 @@ def request(statefulset, loss, subject, *evidence, by_member=False):
     """Returns the message that requests a confirmation, or None if none is required or the deletion is confirmed.
 
     `statefulset` is the object's metadata, `loss` what is deleted, `subject` the member or the step, and `evidence` any JSON values.
-    `by_member`: whether a member deletes. It can't read USED, so only the evidence tells its deletions apart.
+    `by_member`: whether a member deletes. It can't read USED, so only the evidence distinguishes its deletions.
     """
     annotations = statefulset.get('annotations') or {}
     if USED in annotations and not by_member:

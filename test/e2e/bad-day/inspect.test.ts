@@ -2,9 +2,9 @@
 // @needs monitoring-definitions
 // @set-up real/set-up.ts
 import { Metrics } from '../../../lib';
-import { apply, exec, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { apply, exec, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { print, scenario, scenarioWhere } from '../helpers/scenario';
-import { CLI, IS_MYSQL, asApp, besideServer, manifests, timed, typed } from './database';
+import { CLI, IS_MYSQL, POD, asApp, besideServer, manifests, timed, typed } from './database';
 
 const TABLES = IS_MYSQL ? 1000 : 10_000;
 const WAITS = IS_MYSQL ? 'mysql_long_lock_waits' : 'pg_locks_long_waits';
@@ -18,10 +18,7 @@ const inBackground = (statements: string, times = 1): Promise<string> => besideS
 
 /** Returns the metric of the alert on lock queues. */
 async function longWaits(): Promise<number> {
-  const pods = await list('pods');
-  const [{ pod, container, port }] = pods.flatMap(({ metadata, spec }) => (spec.initContainers ?? [])
-    .filter(({ name }) => name === (IS_MYSQL ? 'actor' : 'exporter'))
-    .map(({ name, ports }) => ({ pod: metadata.name, container: name, port: ports.at(-1).containerPort })));
+  const [pod, container, port] = IS_MYSQL ? [POD, 'actor', 8008] : ['deployment/database-controller', 'exporter', 9187];
   const request = `exec 3<> /dev/tcp/127.0.0.1/${port}; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3`;
   const metrics = await exec(pod, ['bash', '-c', request], { container });
   return Number(new RegExp(`^${WAITS}\\S* (\\S+)`, 'm').exec(metrics)?.[1]);

@@ -14,7 +14,7 @@ const session = (id: number, blockers: number[], seconds: number, statement = `s
 function report(rows: Record<string, object[] | null>, rest = ''): string {
   const lines = Object.entries(POSTGRESQL.queries).filter(([check]) => rows[check] !== null)
     .flatMap(([check, parts]) => [parts].flat().map((_, i) =>
-      `${check} ${JSON.stringify(i === 0 && rows[check] || [])}\n`));
+      `${check} ${JSON.stringify((i === 0 && rows[check]) || [])}\n`));
   const inspection = inspectionOf(POSTGRESQL, lines.join('') + rest);
   return reportOf(POSTGRESQL, inspection, findingsOf(inspection.results, context), context);
 }

@@ -74,9 +74,12 @@ function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Co
       const suffix = labels['app.kubernetes.io/component'] === 'pooler' ? '-pooler' : '';
       return found ? (labels['app.kubernetes.io/instance'] ?? found.name) + suffix : address ?? 'localhost';
     },
-    commandFor: (statement, database = server.database?.name) => isReplica
-      ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...server.client, inspector.execute, statement]))
-      : commandLine('npx', '--no-install', 'cdk8s-patterns', 'shell', name, ...kubectl.flags, '-n', namespace,
-        ...database === undefined ? [] : [`--database=${database}`], '--', inspector.execute, statement),
+    commandFor: (statement, database = server.database?.name) => {
+      const scope = [...kubectl.flags, '-n', namespace, ...database === undefined ? [] : [`--database=${database}`]];
+      const execute = [inspector.execute, statement];
+      return isReplica
+        ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...server.client, ...execute]))
+        : commandLine('npx', '--no-install', 'cdk8s-patterns', 'shell', name, ...scope, '--', ...execute);
+    },
   };
 }

@@ -252,7 +252,7 @@ describe('the engines of the library', () => {
     'BuiltInEngine', 'Check', 'Files', 'MAX_INT32', 'HELD_SECONDS', 'Parameters', 'Releases', 'STARTS_WITHIN_A_DAY', 'checkMinimum', 'ParameterChecker', 'ValueFormat',
     'checkedInterpreter', 'checkReason', 'entryPoints', 'optionalModules', 'requireInImage', 'isRequired', 'clientSupport', 'checkClientStores',
     'checkReservedNames', 'checkServerTls', 'copyOf', 'primaryAndReplicas', 'quote', 'checkUnique', 'secretVariables', 'writeYaml',
-    'FIRST_COMMAND', 'fewerThan', 'missingMemberAlert', 'outageAlert', 'recently', 'runbook',
+    'FIRST_COMMAND', 'fewerThan', 'missingMemberAlert', 'outageAlert', 'recently', 'runbook', 'SLOW_DATABASE', 'lockQueueAlert',
   ];
   /** Custom engines can't have the pooler or imports. */
   const ONLY_BUILT_IN = ['PostgresFeatures'];

@@ -127,10 +127,12 @@ describe('a standby cluster', () => {
 });
 
 describe('CloudNativePG', () => {
-  test('has the same alerts and panels from its own metrics, except those about Patroni', () => {
+  test('has the same alerts and panels from its own metrics, except those that it has no metric for', () => {
     const [own, operated] = [aDatabase, anOperatorDatabase].map((create) => create(aChart(), { metrics: Metrics.prometheus({ dashboard: true }) }));
     const missing = rulesOf(own).map(({ alert }) => alert).filter((name) => !rulesOf(operated).some(({ alert }) => alert === name));
-    expect(missing).toEqual(['PostgresqlPendingRestart', 'PostgresqlStoreUnseen', 'PostgresqlPaused']);
+    expect(missing).toEqual([
+      'PostgresqlPendingRestart', 'PostgresqlStoreUnseen', 'PostgresqlPaused', 'PostgresqlLockQueue', 'PostgresqlSequenceNearlyFull',
+    ]);
     expect(panelsOf(operated).map(({ title }) => title)).toEqual(panelsOf(own).map(({ title }) => title));
     expect(JSON.stringify([rulesOf(operated).map(({ expr }) => expr), panelsOf(operated)])).not.toMatch(/\b(pg_|patroni_|selector)/);
   });

@@ -34,7 +34,8 @@ CASES = {
 class EmptyMember(unittest.TestCase):
     def test_remains_empty_only_on_the_node_that_an_older_volume_needs(self):
         for case, (own, other, of_other, waits) in CASES.items():
-            pods = {'orders-1': own, **({'orders-0': other} if other else {})}
+            primary = pod('c', labels={**LABELS, 'role': 'primary'})
+            pods = {'orders-1': own, 'orders-2': primary, **({'orders-0': other} if other else {})}
             with self.subTest(case), mock.patch.object(peers, 'pods', return_value=pods), mock.patch.object(kube_api, 'read', return_value='ns'), \
                     mock.patch.object(kube_api, 'call', side_effect=[claim(created='2026-02'), of_other]):
                 self.assertEqual(waits, bool(displacement.reason_to_stay_empty('orders-1')))

@@ -16,7 +16,9 @@ def reason_to_stay_empty(me: str) -> Optional[str]:
     """One check for a member without data. Raises OSError."""
     pods = peers.pods(me)
     waiting = [name for name, pod in pods.items() if needs_own_node(pod) and not pod['spec'].get('nodeName')]
-    if me in pods and needs_own_node(pods[me]):
+    # in a first start, no pod is missing that has had a volume
+    has_primary = any(pod['metadata'].get('labels', {}).get('role') == 'primary' for pod in pods.values())
+    if me in pods and (has_primary or 'deletionTimestamp' in pods[me]['metadata']) and needs_own_node(pods[me]):
         # a hibernation or a rolling update deletes a pod without a node at once
         older = ['%s-%d' % (peers.statefulset(me), number) for number in range(ordinal(me))]
         waiting += [name for name in older if name not in pods]

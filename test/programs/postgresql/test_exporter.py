@@ -42,7 +42,7 @@ class Exporter(unittest.TestCase):
 
     def test_has_every_metric_after_a_rotation_and_while_another_member_is_down(self):
         self.sql("select pg_create_logical_replication_slot('cdc', 'pgoutput'); begin; prepare transaction 'forgotten';"
-                 "create table orders (id serial); insert into orders default values; alter role postgres password 'second'")
+                 "create table public.orders (id serial); insert into public.orders default values; alter role postgres password 'second'")
         self.password.write_text('second')
         text = self.scrape()
         self.assertEqual([], [name for name in metric_queries.CATALOG if '\n%s{pod="db-0"' % name not in text])
@@ -61,7 +61,8 @@ class Exporter(unittest.TestCase):
 
     def test_finds_the_fullest_counter_of_each_database_although_only_its_column_was_widened(self):
         self.sql('create database "it\'s"')
-        self.sql("create table orders (id serial); select setval('orders_id_seq', 2147483647); alter table orders alter id type bigint",
+        self.sql("create table public.orders (id serial); select setval('public.orders_id_seq', 2147483647);"
+                 "alter table public.orders alter id type bigint",
                  database="it's")
         self.assertIn('pg_sequence_used_ratio{pod="db-0",datname="it\'s",sequence="public.orders_id_seq"} 1\n', self.scrape())
 

@@ -22,7 +22,8 @@ describe('the Python image', () => {
     const older = containers.filter(({ image }) => image.includes('/python:') && image !== EnginePrograms.python().image);
 
     expect(older.map(({ name, image }) => [name, image]))
-      .toEqual(['await-rollout', 'record-migration'].map((name) => [name, 'docker.io/library/python:3.13.9-alpine3.22']));
+      .toEqual(['await-rollout', 'await-servers', 'record-migration']
+        .map((name) => [name, 'docker.io/library/python:3.13.9-alpine3.22']));
   });
 
   test('is replaced in all pods by PatternDefaults.toolsImage, and no other image is', () => {

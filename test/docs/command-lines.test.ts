@@ -3,6 +3,7 @@ import { join } from 'path';
 import { allowanceProblem } from '../../lib/analysis/updates';
 import { Command, ExitCode, InputError, Invocation } from '../../lib/cli';
 import { COMMANDS } from '../../lib/cli/commands';
+import { parseTime } from '../../lib/cli/past/time';
 import { run } from '../../lib/cli/run';
 import { secondsOf } from '../../lib/cli/session';
 import { MANUAL } from '../markdown';
@@ -12,7 +13,9 @@ const COMMAND_LINE = /(?:--no-install |`|^)cdk8s-patterns ((?:'[^'\n]*'|"[^"\n]*
 const WORD = /(?:'[^']*'|"[^"]*"|\S)+/g;
 
 function checkValues(command: Command, { options }: Invocation): ExitCode {
-  Object.keys(options).filter((name) => options[name] && command.options[name].value === 'TIME').forEach((name) => secondsOf(options, name));
+  if (options.at !== undefined && !options.at.startsWith('$')) parseTime(options.at, Date.now());
+  Object.keys(options).filter((name) => name !== 'at' && options[name] && command.options[name].value === 'TIME')
+    .forEach((name) => secondsOf(options, name));
   const problem = options.allow?.map(allowanceProblem).find(Boolean);
   if (problem) throw new InputError(problem);
   return ExitCode.OK;

@@ -1,19 +1,17 @@
 import type { KubeObject } from '../analysis/objects';
-import { TASK_LABEL, constructName } from '../analysis/status';
-import { ObjectSet, componentOf } from '../analysis/updates';
+import { TASK_LABEL, constructName, isOfTeam } from '../analysis/status';
+import type { ObjectSet } from '../analysis/updates';
 import { InputError } from './command';
 
 /** The resources that `workloadsCalled` needs. */
 export const WORKLOAD_RESOURCES = ['Deployment.apps', 'StatefulSet.apps', 'CronJob.batch', 'Job.batch'];
-const JOB = 'job';
-const PROGRAMS = ['web', 'worker', 'stateful', JOB];
 
 /** The namespace has no workload of a name. */
 export class UnknownWorkload extends InputError {}
 
 /** Whether a workload runs the user's program, and not a server or a tool of this library. */
 export function isProgram(workload: KubeObject): boolean {
-  return PROGRAMS.includes(componentOf(workload) ?? JOB) && workload.metadata.labels?.[TASK_LABEL] === undefined;
+  return isOfTeam(workload) && workload.metadata.labels?.[TASK_LABEL] === undefined;
 }
 
 /** Returns the Deployment, StatefulSet or CronJob of a name, followed by its Jobs. A migration has only Jobs. */

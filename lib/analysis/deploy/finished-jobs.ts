@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../objects';
-import { conditionOf } from '../status';
-import { LAST_APPLIED, componentOf, idOf } from '../updates';
+import { LAST_APPLIED, componentOf, idOf, lastApplied } from '../updates';
+import { isComplete } from './held-back';
 import { isMigration } from './migrations';
 
 /** What an edition adds to the pod of a `OneOffJob`: variables with their values, and its /etc/passwd. */
@@ -20,9 +20,9 @@ export function finishedTwinOf(job: KubeObject, live: KubeObject[]): KubeObject 
   if (!isOneOff(job) || live.some((one) => idOf(one) === idOf(job))) {
     return undefined;
   }
-  const twin = live.filter((one) => conditionOf(one, 'Complete')?.status === 'True' && !one.metadata.deletionTimestamp)
+  const twin = live.filter((one) => isComplete(one) && !one.metadata.deletionTimestamp)
     .filter(({ metadata }) => metadata.namespace === job.metadata.namespace && metadata.annotations?.[LAST_APPLIED])
-    .map(({ metadata }): KubeObject => JSON.parse(metadata.annotations[LAST_APPLIED]))
+    .map(lastApplied)
     .find(({ spec }) => isDeepStrictEqual(workOf(spec), workOf(job.spec)) && !isDeepStrictEqual(spec, job.spec));
   return twin && { ...job, metadata: { ...job.metadata, name: twin.metadata.name }, spec: twin.spec };
 }

@@ -2,6 +2,7 @@ import { KubeObject, containersOf, podTemplateOf } from '../objects';
 import { hasEnded, isRunningJob, mainContainerOf, statusesOf } from '../status';
 import { AWAIT_ROLLOUT, AWAIT_SERVERS, ObjectSet, RECORD_MIGRATION, componentOf, idOf } from '../updates';
 import type { Inventory } from './inventory';
+import { isOwnedBy } from './leftovers';
 import { constructOf } from './order';
 import { hasRun } from './started';
 
@@ -25,11 +26,6 @@ export function hasCommandStarted(pod: KubeObject): boolean {
   return statusesOf(pod).some((status) => status.name === mainContainerOf(pod)?.name && hasRun(status));
 }
 
-/** Whether a pod was created by a Job. */
-export function isPodOf(job: KubeObject, pod: KubeObject): boolean {
-  return pod.metadata.ownerReferences?.[0].uid === job.metadata.uid;
-}
-
 /** Finds what may still run of other versions of the manifests' migrations, and of those that they no longer have. */
 export function replacedMigrations({ manifests, own, elsewhere, live }: Inventory): Replaced {
   const declared = manifests.filter(isMigration);
@@ -40,7 +36,7 @@ export function replacedMigrations({ manifests, own, elsewhere, live }: Inventor
   const found = live.ofType('Job', 'Pod').filter((one) => isMigration(one) && constructs.has(constructOf(one)));
   return {
     jobs: found.filter((job) => job.kind === 'Job' && isRunningJob(job) && !current.includes(job)),
-    pods: found.filter((pod) => pod.kind === 'Pod' && !hasEnded(pod) && !current.some((job) => isPodOf(job, pod))),
+    pods: found.filter((pod) => pod.kind === 'Pod' && !hasEnded(pod) && !current.some((job) => isOwnedBy(pod, job))),
   };
 }
 
@@ -50,7 +46,7 @@ export function replacedMigrations({ manifests, own, elsewhere, live }: Inventor
  */
 export function lastAttemptOf(job: KubeObject, live: ObjectSet): number | undefined {
   const { failed = 0, succeeded = 0, uncountedTerminatedPods: uncounted } = job.status ?? {};
-  const pods = live.ofType('Pod').filter((pod) => isPodOf(job, pod) && !pod.metadata.deletionTimestamp);
+  const pods = live.ofType('Pod').filter((pod) => isOwnedBy(pod, job) && !pod.metadata.deletionTimestamp);
   const failures = failed + (uncounted?.failed?.length ?? 0);
   if (succeeded > 0 || pods.some((pod) => hasCommandStarted(pod) && pod.status.phase !== 'Failed')) {
     return failures;

@@ -1,5 +1,5 @@
 import {
-  OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isPodOf, isSameChart, leftoversOf, recordAfter,
+  OldFailures, ProbeWatch, Rollback, SourceChart, chartBefore, isAutoscaler, isOwnedBy, isSameChart, leftoversOf, recordAfter,
   recordApplied, recordReported, reportedIn, restricts, rollbackOf, superseded, unwellIn, withExpiredJobs,
 } from '../../analysis/deploy';
 import { KubeObject, displayName } from '../../analysis/objects';
@@ -242,7 +242,7 @@ export class Rollout {
 
   private async showLogs({ live }: Snapshot): Promise<void> {
     const jobs = [...this.applied.values()].filter(({ kind }) => kind === 'Job');
-    await this.log?.show(live.filter((pod) => pod.kind === 'Pod' && jobs.some((job) => isPodOf(job, pod))));
+    await this.log?.show(live.filter((pod) => pod.kind === 'Pod' && jobs.some((job) => isOwnedBy(pod, job))));
   }
 
   private patiently<T>(call: () => Promise<T>): Promise<T> {

@@ -1,17 +1,15 @@
 import { Command, ExitCode, InputError } from '../command';
 import { RecordStore } from '../deploy/record-store';
 import { ClusterWriter } from '../deploy/writer';
-import { KUBECTL_OPTIONS, Kubectl } from '../kubectl';
+import { Kubectl } from '../kubectl';
+import { NAMESPACE_OPTIONS } from '../session';
 import { historyTable, previousOf, wayBack } from './text';
 
 /** `cdk8s-patterns history`. */
 export const command: Command = {
   usage: ['[NUMBER]'],
   details: 'It changes nothing, and prints the way back to the deploy NUMBER, by default to the previous version.',
-  options: {
-    namespace: { value: 'NAME', short: 'n', description: 'The namespace, instead of the context\'s' },
-    ...KUBECTL_OPTIONS,
-  },
+  options: NAMESPACE_OPTIONS,
   async run({ args, options, print, warn }) {
     if (args.length > 1 || !args.every((word) => /^\d+$/.test(word))) {
       throw new InputError(`history takes the number of one deploy, got '${args.join(' ')}': `

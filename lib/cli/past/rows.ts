@@ -1,5 +1,5 @@
 import { InputError } from '../command';
-import { asRoot } from '../shell/clients';
+import { MYSQLDUMP } from '../shell/dump';
 import { Database, Server, execIn } from '../shell/server';
 import { sqlOf } from '../shell/transfer';
 
@@ -57,8 +57,7 @@ const MYSQL: RowWriter = {
     'SET NAMES utf8mb4, time_zone = \'+00:00\', sql_mode = \'NO_AUTO_VALUE_ON_ZERO\', foreign_key_checks = off;\n'
       + 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;\nSTART TRANSACTION;\n'
       + tables.map(({ quoted }, i) => `SELECT count(*) INTO @before${i} FROM ${quoted};\n`).join(''),
-    [...asRoot('mysqldump'), '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--compact',
-      '--max-allowed-packet=1G', '--no-create-info', '--skip-triggers', '--insert-ignore', '--complete-insert',
+    [...MYSQLDUMP, '--compact', '--no-create-info', '--skip-triggers', '--insert-ignore', '--complete-insert',
       '--hex-blob', '--', name, ...tables.map(({ names }) => names[0])],
     tables.map(({ quoted }, i) => `SELECT count(*) - @before${i} ${quoted} FROM ${quoted};\n`).join('') + 'COMMIT;\n',
   ],

@@ -7,14 +7,14 @@ import type { Server } from './server';
 import { execAfterLine, placeOf, relayed, sqlOf } from './transfer';
 
 /** With GTIDs, the dump would turn the binary log off, which a group refuses. */
-const MYSQLDUMP = [
-  '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--routines', '--events',
+export const MYSQLDUMP = [
+  ...asRoot('mysqldump'), '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces',
   '--max-allowed-packet=1G',
 ];
 /** The command that writes a consistent dump of a database. The user's arguments follow it. */
 const DUMPERS: { [engine: string]: (database: string) => string[] } = {
   postgresql: (database) => ['env', `PGDATABASE=${database}`, 'pg_dump'],
-  mysql: (database) => [...asRoot('mysqldump'), ...MYSQLDUMP, database],
+  mysql: (database) => [...MYSQLDUMP, '--routines', '--events', database],
 };
 /**
  * kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. Without a reader, it

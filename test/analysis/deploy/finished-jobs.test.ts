@@ -16,7 +16,7 @@ function jobWith(edition: Edition | undefined, props: Partial<RunOnceProps> = {}
 
 const ended = (job: any, type = 'Complete') => ({
   ...job,
-  metadata: { ...job.metadata, annotations: { [LAST_APPLIED]: JSON.stringify(job) } },
+  metadata: { ...job.metadata, uid: '1', annotations: { [LAST_APPLIED]: JSON.stringify(job) } },
   status: { conditions: [{ type, status: 'True' }] },
 });
 

@@ -9,6 +9,7 @@ import time
 from typing import Callable, ContextManager, List, NamedTuple, NoReturn
 
 from ...common import logger
+from ...common.retries import retry
 from .. import restore_progress
 
 MARK, READY = 'copy: ', 'ready'
@@ -47,7 +48,7 @@ def run(at: str, windows: Callable[[], List[dict]], serving: Callable[[], Contex
 
 def await_time(at: str, windows: Callable[[], List[dict]]) -> None:
     """Returns when the backups reach a time, and raises OSError if they never will."""
-    found, is_announced = first_listing(windows), False
+    found, is_announced = retry(windows, attempts=FIRST_ATTEMPTS), False
     while not any(reaches(window, at) for window in found):
         is_recent = at > time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(time.time() - ARCHIVE_SECONDS))
         if not is_recent or any(at < window['from'][:-1] for window in found):
@@ -57,16 +58,6 @@ def await_time(at: str, windows: Callable[[], List[dict]]) -> None:
             logger.info(MARK + 'waiting for the archive to reach this time, which takes up to two minutes')
         time.sleep(CHECK_SECONDS)
         found, is_announced = windows(), True
-
-
-def first_listing(windows: Callable[[], List[dict]]) -> List[dict]:
-    for _ in range(FIRST_ATTEMPTS - 1):
-        try:
-            return windows()
-        except OSError as error:
-            logger.warning('can\'t list the backups: %s' % error)
-            time.sleep(1)
-    return windows()
 
 
 def reaches(window: dict, at: str) -> bool:

@@ -1,7 +1,7 @@
 import { InputError } from '../command';
 import { MYSQLDUMP } from '../shell/dump';
-import { Database, Server, execIn } from '../shell/server';
-import { sqlOf } from '../shell/transfer';
+import type { Database, Server } from '../shell/server';
+import { outputOfClient, sqlOf } from '../shell/transfer';
 
 /** A table of the copy. `names` are those by which a user may call it. */
 export interface Table {
@@ -69,7 +69,7 @@ const BETWEEN = 'printf %s "$0" && after=$1 && shift && "$@" && printf %s "$afte
 /** Returns the command that writes a script, which inserts those rows of the tables that the database no longer has. */
 export async function rowsCommand(server: Server, given: string[]): Promise<string[]> {
   const [database, writer] = sqlOf(server, '--rows', { postgresql: POSTGRESQL, mysql: MYSQL });
-  const listed = await server.session.kubectl.run(execIn(server, [...server.client, ...writer.listing]));
+  const listed = await outputOfClient(server, writer.listing);
   const all: Table[] = listed.split('\n').filter(Boolean).map((line) => JSON.parse(line));
   const [before, program, after] = writer.script(database, [...new Set(given.map((name) => tableCalled(name, all)))]);
   return ['sh', '-c', BETWEEN, before, after, ...program];

@@ -6,7 +6,7 @@ import type { Loader } from './loader';
 import { MYSQL_LOADER } from './mysql-loader';
 import { POSTGRESQL_LOADER } from './postgresql-loader';
 import { Database, Server, execIn } from './server';
-import { execAfterLine, placeOf, relayed, sqlOf } from './transfer';
+import { outputOfClient, placeOf, relayed, sqlOf } from './transfer';
 
 const LOADERS = { postgresql: POSTGRESQL_LOADER, mysql: MYSQL_LOADER };
 /** The errors of a dump that the manifests can remove, each with the way out. */
@@ -21,10 +21,7 @@ const ADVICE: [error: RegExp, advice: string][] = [
 /** Loads a dump as the owner of the server's database. Throws unless the server has confirmed all of it. */
 export async function load(server: Server, dump: Readable, replace: boolean, warn: Terminal['warn']): Promise<void> {
   const [database, loader] = sqlOf<Loader>(server, '--load', LOADERS);
-  const query = async (sql: string): Promise<string> => {
-    const args = execAfterLine(server, [...server.client, ...loader.queryArguments, sql]);
-    return (await server.session.kubectl.run(args, { input: '\n' })).trim();
-  };
+  const query = (sql: string): Promise<string> => outputOfClient(server, [...loader.queryArguments, sql]);
   const [count, password] = await Promise.all([query(loader.countTables), passwordOf(server, database)]);
   const tables = count === '1' ? '1 table' : `${count} tables`;
   if (count !== '0' && !replace) {

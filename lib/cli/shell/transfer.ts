@@ -29,6 +29,12 @@ export function execAfterLine(server: Server, command: string[]): string[] {
   return execIn(server, ['sh', '-c', 'read -r _ && exec "$@"', 'sh', ...command], '--stdin');
 }
 
+/** Runs the server's client with these arguments, and returns its output. */
+export async function outputOfClient(server: Server, args: string[]): Promise<string> {
+  const exec = execAfterLine(server, [...server.client, ...args]);
+  return (await server.session.kubectl.run(exec, { input: '\n' })).trim();
+}
+
 /** Passes on the errors of a program in a pod, which may quote data, and returns the exit code of kubectl. */
 export function relayed(child: ChildProcess, warn: (line: string) => void): Promise<number> {
   createInterface({ input: child.stderr! }).on('line', (line) => EXIT_LINE.test(line) || warn(line));

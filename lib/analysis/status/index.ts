@@ -9,5 +9,5 @@ export { addedContainer } from './added-containers';
 export { newestOf } from './jobs';
 export { leadsTo } from './dependencies';
 export { gatesOf } from './pods/references';
-export { OPERATOR_CLUSTER, constructName, isRunningJob, progressOf } from './progress';
+export { OPERATOR_CLUSTER, constructName, hasFailed, isRunningJob, progressOf } from './progress';
 export { isError, linesOf } from './logs/log-lines';

@@ -3,7 +3,7 @@ import {
   replacedMigrations, summaryOf,
 } from '../../analysis/deploy';
 import { KubeObject, commandLine, displayName } from '../../analysis/objects';
-import { conditionOf } from '../../analysis/status';
+import { hasFailed } from '../../analysis/status';
 import {
   Finding, LAST_APPLIED, UpdateReport, acknowledge, analyzeUpdate, differences, finding, idOf, isVersioned, kubectl, lastApplied,
   recallConflict, remnantsOf,
@@ -77,8 +77,6 @@ function remnants({ manifests, live }: Inventory): Finding[] {
 function isSummarised({ rule, severity, message, object }: Finding): boolean {
   return severity === 'note' && (CHANGED_FIELDS.test(message) || (rule === 'job-runs' && object.kind === 'Job' && /\bis new\b/.test(message)));
 }
-
-const hasFailed = (job: KubeObject): boolean => conditionOf(job, 'Failed')?.status === 'True';
 
 /** Formats a plan. `flags` select the cluster in the commands that it suggests. */
 export function planText(plan: Plan, inventory: Inventory, flags: string[], options: Invocation['options']): string {

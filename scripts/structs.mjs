@@ -1,11 +1,13 @@
 // Writes the props of all structs of the public API, as the sources declare them, for the check of unknown and deprecated props:
 // node scripts/structs.mjs > lib/core/structs.ts. A deprecated prop whose comment says "@deprecated use `group.prop`" is moved there.
 import { readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import ts from 'typescript';
 
 const LIB = 'lib';
 const GENERATED = join('core', 'structs.ts');
+/** The command has no part in the public API, and its interfaces may have the same names. */
+const COMMAND = join('cli', sep);
 /** Interfaces with such a name have methods: they are no structs. */
 const BEHAVIOUR = /^I[A-Z]/;
 const REPLACEMENT = /^use `([\w.]+)`/;
@@ -16,7 +18,7 @@ const parse = (file) => ts.createSourceFile(file, readFileSync(join(LIB, file), 
 const exported = new Set(parse('index.ts').statements.flatMap(({ exportClause }) => exportClause?.elements.map(({ name }) => name.text) ?? []));
 const isExported = ({ modifiers = [] }) => modifiers.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword);
 const interfaces = new Map(readdirSync(LIB, { recursive: true, encoding: 'utf8' })
-  .filter((file) => file.endsWith('.ts') && file !== GENERATED)
+  .filter((file) => file.endsWith('.ts') && file !== GENERATED && !file.startsWith(COMMAND))
   .flatMap((file) => parse(file).statements.filter((one) => isExported(one) && ts.isInterfaceDeclaration(one) && exported.has(one.name.text)))
   .map((declaration) => [declaration.name.text, declaration]));
 const isStruct = (name) => interfaces.has(name) && !BEHAVIOUR.test(name);

@@ -21,6 +21,12 @@ def parse(text: str) -> Parsed:
     return {source: merged(intervals) for source, intervals in found.items()}
 
 
+def largest_source(text: str) -> str:
+    """Returns the UUID with the most transactions. Those of a group have its name."""
+    found = parse(text)
+    return max(found, key=lambda source: sum(last - first + 1 for first, last in found[source]))[0]
+
+
 def merged(intervals: Intervals) -> Intervals:
     joined: Intervals = []
     for first, last in sorted(intervals):

@@ -6,6 +6,8 @@ SEEDS = 100
 MUTATIONS = [
     Mutation('a clone gets the name of the group only from the marker', 'actor.py', ' or healing.group_name(statuses)', '',
              script='clone_restarts_the_group_without_a_marker', invariant='convergence'),
+    Mutation('a group whose name is lost gets none', 'actor.py', "gtids.largest_source(mine['executed'])", "{}['name']",
+             script='clone_is_the_last_copy_without_a_marker', invariant='convergence'),
     Mutation('a restore from snapshots starts empty', 'snapshot_restore.py', 'return backup and', 'return None and',
              script='statefulset_precedes_the_restored_claims', invariant='expectation'),
     Mutation('a recovery without binary logs never clones', 'simulation/models/mysql/replication.py', 'if online and not donors:', 'if False:',

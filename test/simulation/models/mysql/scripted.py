@@ -196,7 +196,7 @@ def logs_are_purged_during_a_recovery(stage: Stage) -> Waits:
         yield stage.is_healthy
 
 
-def clone_restarts_the_group_without_a_marker(stage: Stage) -> Waits:
+def clone_before_it_joins(stage: Stage) -> Waits:
     """No client writes after the copy, so the clone has all transactions before it has ever joined."""
     yield 30
     stage.model.write = lambda: None
@@ -205,14 +205,25 @@ def clone_restarts_the_group_without_a_marker(stage: Stage) -> Waits:
     stage.fault('lost_claim', on=0)
     yield lambda: any(one.name == stage.member(0) and one.clone for one in stage.model.servers())
     yield lambda: stage.pod(0).volume.data.clone_state == 'Completed'
-    stage.stop(1, 20)
-    stage.stop(2, 20)
     stage.fault('deleted_marker')
     del stage.model.write
 
 
+def clone_restarts_the_group_without_a_marker(stage: Stage) -> Waits:
+    yield from clone_before_it_joins(stage)
+    stage.stop(1, 20)
+    stage.stop(2, 20)
+
+
+def clone_is_the_last_copy_without_a_marker(stage: Stage) -> Waits:
+    yield from clone_before_it_joins(stage)
+    stage.fault('lost_claim', on=1)
+    stage.fault('lost_claim', on=2)
+
+
 SCRIPTS = [
     Script(clone_restarts_the_group_without_a_marker, seeds=2),
+    Script(clone_is_the_last_copy_without_a_marker, seeds=2, manual=('accept a loss',)),
     Script(statefulset_precedes_the_restored_claims, from_start=True, seeds=1),
     Script(logs_are_purged_during_a_recovery, seeds=2),
     Script(restart_waits_for_an_added_member_without_a_node),

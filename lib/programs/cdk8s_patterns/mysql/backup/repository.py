@@ -53,7 +53,7 @@ def read_config() -> dict:
 
 def identity(marker: dict[str, str]) -> str:
     """Names a history of the group. Another history may use the same GTIDs for other transactions."""
-    return marker.get('history', marker['name'])
+    return marker.get('history') or marker['name']
 
 
 def number_of(segment: str) -> int:

@@ -13,7 +13,7 @@ from ...engine import image_check
 from ...engine.member import displacement, password_rotation, peers
 from ...engine.member.renewal import Renewal
 from ...engine.observation import poll
-from .. import group, healing, requirements
+from .. import group, gtids, healing, requirements
 from ..bootstrap_marker import Marker, data_holders
 from ..member_status import Status, Statuses
 from ..sql import LOGIN_SECONDS, Session, command, is_down
@@ -234,8 +234,9 @@ class Actor:
                 group.bootstrap(marker['name'], hosts.values())
         elif step.what == 'restart' and self.gate.may_restart(healing.transactions(mine)):
             if self.marker.claim(self.me, group.declared()):
-                name = mine['name'] or healing.group_name(statuses) or (self.marker.read() or {})['name']
-                group.bootstrap(name, hosts.values())
+                name = mine['name'] or healing.group_name(statuses) or (self.marker.read() or {}).get('name')
+                # a clone that has never joined can be the last copy
+                group.bootstrap(name or gtids.largest_source(mine['executed']), hosts.values())
         elif step.what == 'kill':
             shutdown.request_restart()
 

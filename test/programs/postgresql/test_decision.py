@@ -248,6 +248,10 @@ STEPS = {
         cluster(sql_error=SHUT, damaged=LOST), want(), ('switchover', {'member': 'orders-0', 'because': 'it rejects connections: ' + LOST})),
     'the switchover comes before all steps that need the primary': (
         cluster(sql_error=SHUT, damaged=LOST, provisioned=None, settled=False, leader=1), want(), ('switchover', mock.ANY)),
+    'a replica that runs without streaming has a way out': (
+        seen({i: pod() for i in range(3)}, dict(enumerate([LEADER, REPLICA, {**REPLICA, 'state': 'running'}]))), want(),
+        ('wait', "orders-2 doesn't stream from the primary (running): see its log, "
+                 "and if it can't catch up, run patronictl reinit")),
     'no switchover without a majority of streaming members': (
         cluster(sql_error=SHUT, damaged=LOST, broken=[2]), want(),
         ('wait', "orders-2 doesn't stream from the primary, and the controller can't query orders-0 (%s): if its files are damaged, "

@@ -14,7 +14,8 @@ def describe(name: str, seen: Seen) -> str:
         if seen['sql_error']:
             return '%s doesn\'t stream from the primary, and the controller can\'t query %s (%s): if its files are damaged, delete its pod' % (
                 name, seen['leader'], seen['sql_error'])
-        return '%s doesn\'t stream from the primary (%s): see its log' % (name, member['state'])
+        way_out = ', and if it can\'t catch up, run patronictl reinit' if member['state'] == 'running' else ''
+        return '%s doesn\'t stream from the primary (%s): see its log%s' % (name, member['state'], way_out)
     if member['state'] not in ('streaming', 'running'):
         return '%s holds the leader lock, but its server isn\'t running (%s): see its log' % (name, member['state'])
     return name + ' is running but not ready: it lags behind, or its readiness probe is blocked'

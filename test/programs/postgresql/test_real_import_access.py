@@ -4,7 +4,7 @@ import time
 
 from cdk8s_patterns.postgresql import psql
 from cdk8s_patterns.postgresql.controller import provisioning
-from postgresql.import_servers import PROGRAMS
+from postgresql.import_servers import PROGRAMS, Server
 from postgresql.situations import OPTIONS
 from postgresql.test_real_import import WithServers
 
@@ -54,6 +54,19 @@ class Users(WithServers):
         self.until('done', **options)
         self.assertEqual('1|f', self.new("select count(*), pg_has_role('pg_monitor', 'member') from names", 'heir'))
         self.assertRaisesRegex(OSError, 'permission denied', self.new, 'create database other', 'heir')
+
+    def test_who_own_the_database_as_postgres_without_being_a_superuser_keep_their_groups(self):
+        self.source = Server(self.addCleanup, self.source.programs)
+        self.source.sql('postgres', "create role rdsadmin superuser login password :'password'")
+        self.source.sql('postgres', """alter role postgres rename to founder; create role rds_staff createrole;
+            create role postgres login createdb createrole in role rds_staff;
+            create database %s owner postgres""" % self.name, 'rdsadmin')
+        self.old('create table items as select 1', 'postgres')
+
+        self.until('done', user='rdsadmin', offline=True, cutOver=True, owner='successor', logins=['successor'])
+
+        self.assertEqual('1|t|f', self.new(
+            "select *, pg_has_role('rds_staff', 'member'), pg_has_role('postgres', 'member') from items", 'successor'))
 
     def test_block_the_cut_over_after_a_late_change_until_it_is_made_here_too(self):
         self.old('create role auditor login', 'postgres')

@@ -104,6 +104,9 @@ class Access:
         memberships = [one for one in self.original['memberships'] if not self.is_managed(one['role']) and not self.is_managed(one['member'])]
         # the objects of the former owner have moved, and its policies and privileges haven't
         moved = [{**one, 'role': self.owner} for one in memberships if one['role'] == self.former]
+        # this cluster's `postgres` is a superuser, so the owner can't get the groups of such an owner through it
+        if self.former == 'postgres' and not self.roles[self.former]['is_superuser']:
+            moved += [{**one, 'member': self.owner} for one in memberships if one['member'] == self.former]
         inherited = [self.former, *(self.original['owners'] if self.roles[self.former]['is_superuser'] else [])]
         succeeded = [{'role': role, 'member': self.owner, 'inherits': True, 'sets': True, 'admin': False}
                      for role in inherited if role != self.former or role not in self.logins]

@@ -107,9 +107,10 @@ function preview(app: App): StageValues {
 function chartIn(app: App, namespace: string): Chart {
   const chart = new Chart(app, 'starter', { namespace });
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-  // Argo CD and Flux must never delete it, because that would delete its data.
+  // Argo CD, Flux and Helm must never delete it, because that would delete its data.
   const annotations = {
     'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+    'helm.sh/resource-policy': 'keep',
     'kustomize.toolkit.fluxcd.io/prune': 'disabled',
   };
   new ApiObject(chart, 'namespace', {

@@ -61,7 +61,9 @@ withHelm('helm template', () => {
 });
 
 describe('the output for Helm', () => {
-  test.each([['templates', true], ['dist', false]])('in the folder %s is escaped: %s', (subfolder, isEscaped) => {
+  test.each([
+    ['templates', true], ['templates/production', true], ['dist', false], ['dist/templates', false],
+  ])('in the folder %s is escaped: %s', (subfolder, isEscaped) => {
     synth((chart) => aWebApp(chart, { files }), subfolder);
     expect(readFileSync(join(folder, subfolder, 'shop.k8s.yaml'), 'utf8').includes('{{`{{`}}')).toBe(isEscaped);
   });

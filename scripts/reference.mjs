@@ -55,7 +55,7 @@ function propertiesOf(type) {
 /** What a change of a prop does to a running installation. See docs/how-to/updates.md. */
 function onChange(struct, name, { collection, fqn = collection?.elementtype.fqn }) {
   const effect = EFFECTS[`${struct.name}.${name}`];
-  return effect ? ` **On change:** ${effect}${types[fqn]?.datatype ? '. Its props can have other effects' : ''}.` : '';
+  return effect && effect !== 'not determined' ? ` **On change:** ${effect}${types[fqn]?.datatype ? '. Its props can have other effects' : ''}.` : '';
 }
 
 function table(type, properties) {

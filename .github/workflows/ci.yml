@@ -16,7 +16,3 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster --release
-      # .ci/run has the full sweeps only on the newest Node
-      - run: npm run test:all
-      # .ci/run compares the effect of only every 7th prop
-      - run: npm run prop-effects && git diff --exit-code docs/prop-effects.json

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { alertState } from '../e2e/helpers/prometheus';
 import { copyCheckout, filesOf } from '../e2e/runner/copy-checkout';
 import { comparedWith, originOf } from '../e2e/runner/origin';
-import { PAGE, withResults } from '../e2e/runner/page';
+import { summaryOf } from '../e2e/runner/summary';
 import { ROOT, plan } from '../e2e/runner/plan';
 import { Outcome, Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
 import { due, round } from '../e2e/runner/round';
@@ -152,6 +152,16 @@ const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com comm
     .toEqual([expected, true, false, false]);
 }));
 
+(IS_CHECKOUT ? test : test.skip).each(['lib/engines/mysql', 'lib/programs/cdk8s_patterns/mysql'])(
+  'a change in %s outdates only the results that can have started MySQL', (folder) => inFolder((cwd) => {
+    const change = `echo >> ${folder}/a && ${COMMIT} Change`;
+    spawnSync(`git init && mkdir -p ${folder} && ${change} && ${change}`, { cwd, shell: true });
+    const names = ['mysql-8.4 01-up', 'postgresql-18 starter/production', 'postgresql-18 01-up', 'valkey-9.1 01-up'];
+
+    expect(names.map((name) => comparedWith(cwd)(ALL.find((run) => run.name === name)!, 'HEAD~')))
+      .toEqual([false, false, true, true]);
+  }));
+
 (IS_CHECKOUT ? test : test.skip)('the copy of a checkout sees no later edit or commit', () => inFolder((folder) => {
   const shell = (cwd: string, script: string) => spawnSync(script, { cwd, shell: true, encoding: 'utf8' }).stdout;
   shell(folder, `git init && echo old > kept && ${COMMIT} First && git update-ref refs/remotes/a/b HEAD`);
@@ -191,23 +201,17 @@ test('.ci/provide ends although an add-on leaves a daemon running', () => inFold
   expect({ status, error }).toEqual({ status: 0, error: undefined });
 }));
 
-describe('"What is tested"', () => {
-  const page = readFileSync(PAGE, 'utf8');
-
-  test('has the record (.ci/suite --status writes it)', () => {
-    expect(page).toBe(withResults(page, ALL, readRecord()));
-  });
-
+describe('the summary of the record', () => {
   test('names what has failed, what has never run, and the versions', () => {
     const runs = ALL.filter(({ target }) => target === 'postgresql-16').slice(0, 3);
 
-    expect(withResults(page, runs, { [runs[0].name]: PASSED, [runs[1].name]: FAILED })).toContain([
+    expect(summaryOf(runs, { [runs[0].name]: PASSED, [runs[1].name]: FAILED })).toContain([
       '| **all** | 1 | 0 | 1 | 1 | 0 |', '', '| result | series | files |', '|---|---|---|',
       '| failed | postgresql-16 | `04-lost-primary` (loses no row) |', '| never run | postgresql-16 | `09-isolation` |', '',
       '| series | during the development of | passed | of these, with uncommitted changes | with public images |',
       '|---|---|---|---|---|', '| postgresql-16 | 1.0.0 | 1 | 0 | 0 |',
     ].join('\n'));
-    expect(withResults(page, runs, { [runs[0].name]: { ...PASSED, publicImages: true } })).toContain('| 1.0.0 | 1 | 0 | 1 |');
+    expect(summaryOf(runs, { [runs[0].name]: { ...PASSED, publicImages: true } })).toContain('| 1.0.0 | 1 | 0 | 1 |');
   });
 });
 

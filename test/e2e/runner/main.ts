@@ -1,32 +1,26 @@
 // The command line of .ci/suite.
-import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { RELEASES } from '../../released/release';
 import { filesOf } from './copy-checkout';
 import { FrozenCopy, keepLog } from './frozen-copy';
 import { listing } from './listing';
 import { comparedWith, isUncommitted, originOf } from './origin';
-import { PAGE, withResults } from './page';
 import { ROOT, Run, plan } from './plan';
 import {
   Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, resultsOf, stateOf, withCause, writeRecord,
 } from './record';
 import { isRequired, obstacles } from './release';
-import { replaceFile } from './replace-file';
 import { due, round } from './round';
 import { select, shardOf } from './select';
+import { summaryOf } from './summary';
 
 const [ALL, isCurrent] = [plan(), comparedWith()];
-
-function publish(results: Results): void {
-  writeRecord(results);
-  replaceFile(PAGE, withResults(readFileSync(PAGE, 'utf8'), ALL, results));
-}
 
 /** Returns whether nothing is due or flaky. */
 function printStatus(runs: Run[], results: Results): boolean {
   const states = runs.map((run) => stateOf(results[run.name], (commit) => isCurrent(run, commit)));
   runs.forEach(({ name }, index) => console.log(`${states[index].padEnd(15)}${name}`));
+  console.log(`\n${summaryOf(runs, results)}\n`);
   console.log(STATES.map((state) => `${states.filter((one) => one === state).length} ${state}`).join(', '));
   return due(runs, results, isCurrent).length === 0 && !states.includes('flaky');
 }
@@ -52,7 +46,7 @@ async function runAll(runs: Run[], minutes: number): Promise<boolean> {
     execute: (run) => copy.execute(run),
     recorded: ({ name }) => readRecord()[name],
     save: (run, result) => {
-      publish({ ...readRecord(), [run.name]: result });
+      writeRecord({ ...readRecord(), [run.name]: result });
       console.log(`${stateOf(result).padEnd(15)}${run.name} (${result.seconds} s)${result.failed.length ? `, see ${keepLog(run)}` : ''}`);
       result.failed.forEach((title) => console.log(`  ${title}`));
     },
@@ -87,12 +81,12 @@ async function main(): Promise<boolean> {
   checkNoFailureIsLost(ALL, readRecord());
   if (values.release) return printObstacles(runs, readRecord());
   if (values.cause !== undefined) {
-    publish(withCause(readRecord(), runs, values.cause));
+    writeRecord(withCause(readRecord(), runs, values.cause));
     return true;
   }
   const [results, minutes] = [resultsOf(ALL, readRecord()), Number(values.minutes ?? Infinity)];
   if (!(minutes > 0)) throw new Error(`--minutes must be a positive number, got '${values.minutes}'`);
-  publish(results);
+  writeRecord(results);
   if (values.status) return printStatus(runs, results);
   runs.filter(({ name }) => stateOf(results[name]) === 'flaky')
     .forEach(({ name }) => console.log(`${name} is flaky until you name the cause of its failure with --cause`));

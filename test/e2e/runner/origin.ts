@@ -4,10 +4,13 @@ import { basename, join } from 'node:path';
 import { ROOT, Run } from './plan';
 
 /** What the runner itself writes is no change of the tree. */
-const OUTPUTS = ['test/e2e/record.json', 'docs/reference/what-is-tested.md'];
+const RECORD = 'test/e2e/record.json';
 
 /** The library with its build and its packages, and the example apps. */
 const CODE = /^(lib|apps|imports|scripts)\/|^package(-lock)?\.json$/;
+
+/** The engine whose folder has a file. */
+const OF_ENGINE = /^lib\/(?:engines|programs\/cdk8s_patterns)\/(postgresql|mysql|rabbitmq|valkey)\//;
 
 /** The variables that change what a scenario shows. */
 const SETTINGS =
@@ -27,7 +30,7 @@ export const isUncommitted = ({ commit }: Origin): boolean => commit.endsWith('-
 
 export function originOf(checkout = ROOT, env = process.env): Origin {
   const git = (...words: string[]): string => execFileSync('git', words, { cwd: checkout, encoding: 'utf8' }).trim();
-  const changes = git('status', '--porcelain', '--', '.', ...OUTPUTS.map((file) => `:!${file}`));
+  const changes = git('status', '--porcelain', '--', '.', `:!${RECORD}`);
   const settings = Object.keys(env).filter((name) => SETTINGS.test(name)).sort()
     .map((name) => `${name}=${name === 'E2E_CLI' ? basename(env[name]!) : env[name]}`);
   return {
@@ -40,15 +43,25 @@ export function originOf(checkout = ROOT, env = process.env): Origin {
 /** Whether a run at this commit had the code that the checkout has now. */
 export type IsCurrent = (run: Run, commit: string) => boolean;
 
+/** Whether a changed file is of an engine that the run doesn't start. One with a set-up can start any. */
+function isOfOtherEngine(name: string, { target, setUp }: Run): boolean {
+  const engine = OF_ENGINE.exec(name)?.[1];
+  // RabbitMQ's example app has a PostgreSQL
+  const started = target.startsWith('rabbitmq') ? `${target} postgresql` : target;
+  return engine !== undefined && !setUp && !started.includes(engine);
+}
+
 /** Compares the code and the run's own file. A commit that git doesn't know, such as a `-dirty` one, isn't current. */
 export function comparedWith(checkout = ROOT): IsCurrent {
   const changes = new Map<string, string[] | undefined>();
-  return ({ file }, commit) => {
+  return (run, commit) => {
     if (!changes.has(commit)) {
       const { status, stdout } =
         spawnSync('git', ['diff', '--name-only', '--no-renames', commit, '--'], { cwd: checkout, encoding: 'utf8' });
       changes.set(commit, status === 0 ? stdout.split('\n') : undefined);
     }
-    return changes.get(commit)?.every((name) => !CODE.test(name) && name !== `test/e2e/${file}`) ?? false;
+    const matters = (name: string): boolean =>
+      (CODE.test(name) && !isOfOtherEngine(name, run)) || name === `test/e2e/${run.file}`;
+    return changes.get(commit)?.some(matters) === false;
   };
 }

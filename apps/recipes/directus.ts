@@ -26,6 +26,7 @@ export function directus(chart: Chart): void {
     health: Health.single('/server/ping'),
     expose: Expose.ingress({ host: 'cms.example.com', controller: IngressController.traefik(), tls: Tls.certManager('letsencrypt') }),
   });
+  PatternDefaults.of(web).acknowledge('single-pod', 'each start migrates the database');
   web.connectTo(database, {
     env: { DB_HOST: 'host', DB_PORT: 'port', DB_DATABASE: 'database', DB_USER: 'username', DB_PASSWORD: 'password' },
   });

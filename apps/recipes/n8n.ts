@@ -33,6 +33,7 @@ export function n8n(chart: Chart): void {
   });
   const worker = new Worker(chart, 'worker', { ...program, args: ['worker'], ports: [Port.http('health', 5678)], replicas: 1 });
   for (const client of [web, worker]) {
+    PatternDefaults.of(client).acknowledge('single-pod', 'jobs wait in the queue, and n8n has one main process');
     const env = { DB_POSTGRESDB_HOST: 'host', DB_POSTGRESDB_DATABASE: 'database', DB_POSTGRESDB_USER: 'username', DB_POSTGRESDB_PASSWORD: 'password' };
     client.connectTo(database, { env });
     client.connectTo(queue, { env: { QUEUE_BULL_REDIS_HOST: 'host', QUEUE_BULL_REDIS_PASSWORD: 'password' } });

@@ -51,7 +51,8 @@ export class WarningReview {
       + 'remove the call, or move it to the construct that the warning names', NARROWED.includes(id));
     // all stages usually share their code
     const isUsed = () => warnings.includes(id) || isBeforeProduction(scope)
-      || (isOfProduction(scope, id) && !isRequired(scope, id));
+      || (isOfProduction(scope, id) && !isRequired(scope, id))
+      || (id === 'single-pod' && Defaults.valueFor<Stage>(scope, 'stage') === undefined);
     scope.node.addValidation({ validate: () => !this.warnings.areComplete || isUsed() ? [] : report() });
   }
 

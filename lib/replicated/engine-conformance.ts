@@ -1,5 +1,6 @@
 import { types } from 'util';
 import { App, Chart } from 'cdk8s';
+import { Warnings } from '../core';
 import type { Engine } from '../engines';
 import { POD_NAME_LABEL } from '../analysis/objects';
 import { differs, immutableFields } from '../analysis/updates';
@@ -50,6 +51,8 @@ interface Synthesis {
 
 function synthesise(engine: Engine, { name = NAME, namespace = NAMESPACE, props }: TrialProps): Synthesis {
   const chart = new Chart(new App(), 'conformance', { namespace });
+  // one member is a trial too
+  Warnings.of(chart).acknowledge('single-member');
   try {
     new TrialCluster(chart, name, engine, props);
     return { objects: chart.toJson() };

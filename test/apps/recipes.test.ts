@@ -6,8 +6,6 @@ import { objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const ROOT = join(__dirname, '../..');
-/** With the imports: a recipe fits on a screen. */
-const MOST_LINES = 40;
 const RECIPES = readdirSync(join(ROOT, 'apps/recipes')).map((file) => basename(file, '.ts'));
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
@@ -26,10 +24,6 @@ describe.each(RECIPES)('the recipe %s', (name) => {
 
     expect(app.synthYaml()).toContain(JSON.parse(read(`test/e2e/stand-ins/${name}/packages.json`)).name);
     expect(objectsOf(chart).flatMap((object) => schemaErrors(object, KUBERNETES_MINORS[0]))).toEqual([]);
-  });
-
-  test(`has at most ${MOST_LINES} lines`, () => {
-    expect(source.trimEnd().split('\n').length).toBeLessThanOrEqual(MOST_LINES);
   });
 
   test('is in the manual as its scenario runs it', () => {

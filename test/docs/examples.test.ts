@@ -1,9 +1,11 @@
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'fs';
+import { tmpdir } from 'os';
 import { dirname, join } from 'path';
 import * as cdk8s from 'cdk8s';
 import * as ts from 'typescript';
+import { synthesize } from '../../apps/starter/stages';
 import * as library from '../../lib';
-import { aChart, aDatabase, aWebApp, objectsOf } from '../given';
+import { aChart, aDatabase, aWebApp, objectsOf, warningsOf } from '../given';
 import { MANUAL } from '../markdown';
 import { sampleOf, testIfFull } from '../sweep';
 
@@ -42,7 +44,18 @@ function names(module: object): string {
 const pages = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...MANUAL];
 const OF_TESTS = ['test/simulation/README.md', 'test/programs/clean-ups.md'];
 const sourceFiles = readdirSync(join(ROOT, 'lib'), { recursive: true }).map((file) => `lib/${file}`).filter((file) => file.endsWith('.ts'));
-const examples = sampleOf([...pages.flatMap(examplesOf), ...sourceFiles.flatMap(docstringExamplesOf)], 7);
+const [ofPages, ofDocstrings] = [pages.flatMap(examplesOf), sourceFiles.flatMap(docstringExamplesOf)];
+const examples = [...ofPages, ...ofDocstrings];
+
+/** `Include` needs a file of the user. */
+const runnable = (all: Example[]): Example[] =>
+  sampleOf(all.filter(({ text }) => !/^import|new Include\(chart, 'reports'/.test(text)), 7);
+
+function run(text: string, chart: cdk8s.Chart): void {
+  const known: { [name: string]: unknown } = { ...KNOWN, chart, orders: aDatabase(chart), api: aWebApp(chart) };
+  const body = ts.transpileModule(text, { compilerOptions: { target: ts.ScriptTarget.ES2022 } }).outputText;
+  new Function(...Object.keys(known), body)(...Object.values(known));
+}
 
 /** The anchors of a page's headings, as GitHub generates them. */
 function anchorsOf(page: string): string[] {
@@ -60,9 +73,16 @@ describe('links of the docs', () => {
 });
 
 describe('examples of the docs', () => {
-  // some examples print, or show what causes a warning
-  beforeAll(() => (['log', 'warn'] as const).forEach((method) => jest.spyOn(console, method).mockImplementation()));
-  afterAll(() => jest.restoreAllMocks());
+  const environment = process.env;
+  beforeAll(() => {
+    jest.spyOn(console, 'log').mockImplementation(); // some examples print
+    process.env = { ...environment, STAGE: '', CDK8S_OUTDIR: mkdtempSync(join(tmpdir(), 'examples-')) };
+  });
+  afterAll(() => {
+    rmSync(process.env.CDK8S_OUTDIR!, { recursive: true });
+    process.env = environment;
+    jest.restoreAllMocks();
+  });
 
   testIfFull('compile', () => {
     const folder = mkdtempSync(join(ROOT, 'test', 'examples-'));
@@ -83,12 +103,22 @@ describe('examples of the docs', () => {
     }
   });
 
-  // `Include` needs a file of the user
-  test.each(examples.filter(({ text }) => !/^import|new Include\(chart, 'reports'/.test(text)))('render objects: $page, line $line', ({ text }) => {
+  test.each(runnable(ofPages))('have no warning in the stages of a new project: $page, line $line', ({ text }) => {
+    const warnings = warningsOf(() => synthesize(({ chart }) => {
+      run(text, chart);
+      if (chart.namespace!.endsWith('production')) expect(objectsOf(chart).length).toBeGreaterThan(0);
+    }));
+
+    expect(warnings).toEqual([]);
+  });
+
+  // a docstring shows the least that a class needs
+  test.each(runnable(ofDocstrings))('render objects: $page, line $line', ({ text }) => {
     const chart = aChart();
-    const known: { [name: string]: unknown } = { ...KNOWN, chart, orders: aDatabase(chart), api: aWebApp(chart) };
-    const body = ts.transpileModule(text, { compilerOptions: { target: ts.ScriptTarget.ES2022 } }).outputText;
-    new Function(...Object.keys(known), body)(...Object.values(known));
-    expect(objectsOf(chart).length).toBeGreaterThan(0);
+
+    warningsOf(() => {
+      run(text, chart);
+      expect(objectsOf(chart).length).toBeGreaterThan(0);
+    });
   });
 });

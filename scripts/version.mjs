@@ -12,7 +12,7 @@ function replace(file, pattern, text = version) {
 if (readFileSync('CHANGELOG.md', 'utf8').includes(`\n## [${version}] - 2`)) {
   throw new Error(`CHANGELOG.md has a date for ${version}: run npm version again with a version that isn't released`);
 }
-replace('README.md', /(?<=cdk8s-patterns-)\S+(?=\.tgz)/g);
+replace('docs/how-to/install.md', /(?<=cdk8s-patterns-)\S+(?=\.tgz)/g);
 replace('CHANGELOG.md', /^## .*unreleased.*/im, heading);
 // the record of scenarios takes its version from the first section
 if (!readFileSync('CHANGELOG.md', 'utf8').includes(heading)) {

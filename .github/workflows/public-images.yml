@@ -1,4 +1,4 @@
-# The README's first app and the smoke scenarios of each engine, on kind with the public images. A release waits for it.
+# The manual's first app and the smoke scenarios of each engine, on kind with the public images. A release waits for it.
 name: Public images
 on:
   push:

@@ -10,25 +10,26 @@ import { MANUAL, blocksOf } from '../markdown';
 
 const ROOT = join(__dirname, '..', '..');
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
-const readme = read('README.md');
+const INSTALL = 'docs/how-to/install.md';
+const [readme, page] = ['README.md', INSTALL].map(read);
 
 /** The YAML documents of the first app. */
 function firstApp(): string[] {
-  const [code] = blocksOf('README.md', 'Your first app', 'ts');
+  const [code] = blocksOf(INSTALL, 'Your first app', 'ts');
   const program = ts.transpile(code.replace('app.synth();', 'exports.yaml = app.synthYaml();'), { module: ts.ModuleKind.CommonJS });
   const exported: any = {};
   new Function('require', 'exports', program)((name: string) => name === 'cdk8s' ? cdk8s : library, exported);
   return exported.yaml.split(/^---\n/m);
 }
 
-describe('the first app of the README', () => {
+describe('the first app of the manual', () => {
   const documents = firstApp();
   const objects = parseAllDocuments(documents.join('---\n')).map((document) => document.toJS());
   const policies = objects.filter(({ kind }) => kind === 'NetworkPolicy');
 
-  test('has as many objects as the README says, all in its namespace', () => {
-    expect(readme).toContain(`${objects.length} objects in one namespace`);
-    expect(readme).toContain(`Plan: ${objects.length} to add`);
+  test('has as many objects as its page says, all in its namespace', () => {
+    expect(page).toContain(`${objects.length} objects in one namespace`);
+    expect(page).toContain(`Plan: ${objects.length} to add`);
     expect(objects.filter(({ kind, metadata }) => metadata.namespace !== 'news' || kind.startsWith('Cluster'))).toEqual([]);
   });
 
@@ -83,14 +84,14 @@ describe('the first app of the README', () => {
   });
 });
 
-test('the README begins with lines of the first app, and their picture', () => {
+test('the README has lines of the first app, and their picture', () => {
   const [, excerpt] = /^```typescript\n(.*?)^```/ms.exec(readme)!;
   const known = { ...library, Size: cdk8s.Size, news: new cdk8s.Chart(new cdk8s.App(), 'news', { namespace: 'news' }) };
   new Function('known', `const { ${Object.keys(known).filter((name) => excerpt.includes(name))} } = known; ${excerpt}`)(known);
   const [picture, file] = [library.Picture.of(known.news).toSvg(), 'docs/guide/app-with-database.svg'];
   if (process.argv.includes('-u')) writeFileSync(join(ROOT, file), picture);
 
-  expect(blocksOf('README.md', 'Your first app', 'ts')[0].split('\n')).toEqual(expect.arrayContaining(excerpt.split('\n')));
+  expect(blocksOf(INSTALL, 'Your first app', 'ts')[0].split('\n')).toEqual(expect.arrayContaining(excerpt.split('\n')));
   expect(read(file)).toBe(picture);
 });
 

@@ -14,7 +14,8 @@ test.each([
 ])('the version %s turns the start of the changelog from %j into %j', (version, before, after) => inFolder((cwd) => {
   mkdirSync(join(cwd, 'test/snapshots/__snapshots__'), { recursive: true });
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ version }));
-  writeFileSync(join(cwd, 'README.md'), '');
+  mkdirSync(join(cwd, 'docs/how-to'), { recursive: true });
+  writeFileSync(join(cwd, 'docs/how-to/install.md'), '');
   writeFileSync(join(cwd, 'CHANGELOG.md'), `# Changelog\n\n${before}${RELEASED}`);
 
   const { status } = spawnSync('node', [join(__dirname, '../../scripts/version.mjs')], { cwd });

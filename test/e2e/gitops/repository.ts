@@ -12,10 +12,10 @@ import { gunzipSync } from 'node:zlib';
 const ADDRESS = process.env.E2E_GIT_ADDRESS ?? '127.0.0.1';
 const SETTINGS = ['user.name=test', 'user.email=test@example.com', 'commit.gpgsign=false'];
 
-/** A Git repository with the folder `dist`, which is served read-only by Git's smart HTTP protocol. */
+/** A Git repository with the folder `dist/production`, which is served read-only by Git's smart HTTP protocol. */
 export class Repository {
   public readonly folder = mkdtempSync(join(tmpdir(), 'gitops-'));
-  public readonly dist = join(this.folder, 'dist');
+  public readonly dist = join(this.folder, 'dist/production');
   public revision = '';
   private readonly server = createServer((request, response) => {
     this.respond(request, response).catch((error) => response.writeHead(500).end(String(error)));
@@ -32,7 +32,7 @@ export class Repository {
 
   public commit(write: (dist: string) => void): void {
     rmSync(this.dist, { recursive: true, force: true });
-    mkdirSync(this.dist);
+    mkdirSync(this.dist, { recursive: true });
     write(this.dist);
     this.git(['add', '--all', '--force']);
     this.git(['commit', '--quiet', '--allow-empty', '--no-verify', '--message=change']);

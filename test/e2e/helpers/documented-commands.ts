@@ -16,9 +16,10 @@ const npx = (namespace: string): string => `npx() {
   TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
 }`;
 
-/** Returns the `sh` blocks below a second-level heading of a page in docs. */
+/** Returns the `sh` blocks below a second-level heading of a page in docs. A how-to's test has no stages. */
 export function documentedCommands(page: string, heading: string): string[] {
-  return blocksOf(`docs/${page}`, heading, 'sh');
+  const blocks = blocksOf(`docs/${page}`, heading, 'sh');
+  return page.startsWith('how-to/') ? blocks.map((block) => block.replace(/dist\/production/g, 'dist/')) : blocks;
 }
 
 /** Runs blocks as one script in a folder with `files`, with kubectl in the app's namespace. Returns the output, or throws at the first failure. */

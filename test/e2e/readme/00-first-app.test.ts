@@ -12,9 +12,9 @@ import { shell, typeIn } from './user-shell';
 
 const ROOT = join(__dirname, '../../..');
 const NAMESPACE = 'news';
-const [install, deploy, open, remove] = blocksOf('README.md', 'Your first app', 'sh');
-const [code] = blocksOf('README.md', 'Your first app', 'ts');
-const [shown] = blocksOf('README.md', 'Your first app', 'text');
+const [install, deploy, open, remove] = blocksOf('docs/how-to/install.md', 'Your first app', 'sh');
+const [code] = blocksOf('docs/how-to/install.md', 'Your first app', 'ts');
+const [shown] = blocksOf('docs/how-to/install.md', 'Your first app', 'text');
 // the guide's commands, with the names of this app
 const [scale, fail] = ['Add two members', 'Delete the primary']
   .map((heading) => blocksOf('docs/guide/failover.md', heading, 'sh')[0]
@@ -29,7 +29,7 @@ const type = (commands: string, folder = project): Promise<string> => typeIn(fol
 const members = () => list('pods', 'app.kubernetes.io/component=database', '-n', NAMESPACE);
 const primary = async () => (await members()).find(({ metadata }) => metadata.labels?.role === 'primary')?.metadata.name;
 
-describe('the first app, by the code and the commands of the README, on one node', () => {
+describe('the first app, by the code and the commands of its page, on one node', () => {
   let cordoned: string[] = [];
   let isOwn = false;
   let forwarding: ChildProcess | undefined;

@@ -82,7 +82,8 @@ describe('the production stage of a new project, with the image of Django', () =
       [FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['env: { DJ', `env: { RELEASE: '2', DJ`]);
     await project.type('npm test -- -u');
 
-    const outcomes = await outcomesDuring(browser.request('GET', GROUPS), () => project.command('deploy'));
+    const outcomes = await outcomesDuring(browser.request('GET', GROUPS),
+      async () => print(0, await project.command('deploy', '2>&1')));
 
     const failed = outcomes.filter((outcome) => outcome !== '200');
     print(0, `${failed.length} of ${outcomes.length} requests failed during the release`);

@@ -54,7 +54,8 @@ const programProps = testCases.props(Object.values(api).find(({ name }) => name 
 
 /** A migration with a database and an app that waits for it. */
 function migration(chart: Chart, props: any): unknown {
-  const withApp = props?.image === undefined ? props : { before: [aWebApp(chart)], ...props };
+  const { before = [aWebApp(chart)] } = props ?? {};
+  const withApp = props?.image === undefined ? props : { ...props, before };
   const construct = new library.Migration(chart, 'migrate', withApp);
   construct.connectTo(aDatabase(chart));
   return construct;

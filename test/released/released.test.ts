@@ -37,6 +37,8 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
   '3786d1e': [INIT_MEMORY],
   // a corrected result: the socket buffers of the proxy could exceed its memory limit
   '785c4b1': [/Deployment [\w-]+: container proxy-[\w-]+: command was .*, and is .*tune\.sndbuf\.client/],
+  // a corrected result: the proxy passed on the commands of clients that had given up
+  '764840c': [/Deployment [\w-]+: container proxy-[\w-]+: command was .*, and is .*option abortonclose/],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
 const UNRECORDED = ['docs/cluster-profiles-3.ts', 'docs/reference/cluster-profiles-3.ts'];

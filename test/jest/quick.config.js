@@ -1,37 +1,31 @@
-// `npm test`: all files but the slow ones, which `npm run test:all` adds.
+// `npm test`: the tests of the constructs. `npm run test:all` adds the others.
 const all = require('../../jest.config');
 
-/** Each imports test/sweep.ts, by which .ci/run finds it. */
-const SLOW = [
-  'analysis/deploy/rollback',
-  'analysis/updates/constructs',
-  'analysis/updates/programs',
-  'analysis/updates/props/table',
-  'cli/deploy-model/apps',
-  'cli/deploy-model/model',
-  'cli/prove/copy',
+/** They test the command, other tools, the docs and the tests themselves, or sweep over the whole API. */
+const FOLDERS = [
+  'analysis', 'apps', 'architecture', 'bench', 'cli', 'defaults/profiles', 'delivery', 'docs', 'hostile', 'lint',
+  'released', 'schemas', 'security', 'suite',
+];
+
+/** They are slow, or need another program than Node and Python. */
+const FILES = [
+  'app/static-site-nginx',
   'core/manifest/json-values',
   'core/manifest/synthesis',
-  'defaults/profiles/matrix',
-  'docs/documented-defaults',
+  'core/structs',
   'engines/built-in-specs',
-  'hostile/engines',
-  'hostile/hostile',
-  'hostile/undefined-props',
-  'hostile/unknown-props',
-  'lint/matrix',
   'pod/config/separate-programs',
-  'released/released',
+  'replicated/alerts/firing',
   'replicated/import',
-  'schemas/random-props',
-  'suite/engines',
   'workload/schedules',
 ];
+
+const leftOut = [...FOLDERS.map((folder) => `${folder}/`), ...FILES.map((name) => `${name}.test.ts`)];
 
 module.exports = {
   ...all,
   rootDir: '../..',
-  testPathIgnorePatterns: [...all.testPathIgnorePatterns, ...SLOW.map((name) => `<rootDir>/test/${name}.test.ts`)],
+  testPathIgnorePatterns: [...all.testPathIgnorePatterns, ...leftOut.map((path) => `<rootDir>/test/${path}`)],
   // a worker grows and slows down with each file, so jest replaces it
   workerIdleMemoryLimit: '600MB',
 };

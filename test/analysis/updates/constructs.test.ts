@@ -107,6 +107,13 @@ describe('the findings for the backups of an existing database', () => {
 
     expect(rulesOf(live, database(source(earlier)))).toEqual(expected);
   });
+
+  test.each([['used', true], ['new', false]])('a restore after a hibernation into the %s path is ignored: %s', (path, is) => {
+    const live = database({ ...source(), backup: { store, path: 'used' } }).map((object) => object.kind !== 'StatefulSet'
+      ? object : { ...object, metadata: { ...object.metadata, uid: '1' }, spec: { ...object.spec, replicas: 0 }, status: {} });
+
+    expect(rulesOf(live, database({ ...source(earlier), backup: { store, path } })).includes('change-ignored')).toBe(is);
+  });
 });
 
 describe('toBeSafeUpdateOf', () => {

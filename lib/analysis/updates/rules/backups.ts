@@ -6,7 +6,7 @@ import { ObjectSet, idFor, namespaceOf } from '../object-set';
 import type { Change, Update } from '../update';
 
 /** Changes of `restoreFrom` and `backup.passphrase` that an existing database or broker doesn't follow. */
-export function* backups({ type, after, status }: Change, update: Update): Iterable<Finding> {
+export function* backups({ type, before, after, status }: Change, update: Update): Iterable<Finding> {
   if (type !== 'StatefulSet') {
     return;
   }
@@ -19,6 +19,11 @@ export function* backups({ type, after, status }: Change, update: Update): Itera
   }
   const [from, to] = [old, next].map(({ backup }) => backup?.location);
   const isSamePath = from && to && ['endpoint', 'bucket', 'path'].every((field) => from[field] === to[field]);
+  const hasHibernated = !mayHaveData && before.spec.replicas === 0;
+  if (hasHibernated && isSamePath && isIgnored(old.restoreFrom, next.restoreFrom)) {
+    yield finding('change-ignored', after, 'restoreFrom has no effect while backup.path has the backups of this cluster',
+      { solution: 'to restore another state than the latest, also set a backup.path that is still empty' });
+  }
   if (mayHaveData && from && to && !isSamePath) {
     yield finding('backup-missing', after, 'the backups move to another place, and autoRecover no longer finds the earlier backups',
       { severity: 'note', solution: 'keep the previous place until the new one has all the backups that you need' });

@@ -32,7 +32,7 @@ export async function runDocumented(
   const prelude = `set -euo pipefail; cd "$0"; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
     kubectl() { command "\${KUBECTL:-kubectl}" --namespace ${namespace} "$@"; }`;
   try {
-    const { code, stdout, stderr } = await run('bash', ['-Ec', [prelude, npx(namespace), ...blocks].join('\n'), folder], { seconds: 900 });
+    const { code, stdout, stderr } = await run('bash', ['--norc', '-Ec', [prelude, npx(namespace), ...blocks].join('\n'), folder], { seconds: 900 });
     if (code !== 0) throw new Error(`exit ${code}: ${stderr.slice(-2000)}\n${stdout.slice(-2000)}`);
     return stdout;
   } finally {

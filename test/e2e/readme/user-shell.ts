@@ -8,7 +8,8 @@ const VARIABLES = Object.entries({ ...process.env, PATH })
 
 /** Returns the arguments of `env` that run commands in a folder. */
 export const shell = (commands: string, folder: string): string[] =>
-  ['-i', ...VARIABLES.map((pair) => pair.join('=')), 'bash', '-euo', 'pipefail', '-c', `cd "$0"\n${commands}`, folder];
+  ['-i', ...VARIABLES.map((pair) => pair.join('=')),
+    'bash', '--norc', '-euo', 'pipefail', '-c', `cd "$0"\n${commands}`, folder];
 
 /** Runs commands as a user types them, and returns their output. */
 export async function typeIn(folder: string, commands: string): Promise<string> {

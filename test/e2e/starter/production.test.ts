@@ -70,6 +70,7 @@ describe('the production stage of a new project, with the image of Django', () =
 
     expect(await follow('A preview for each pull request')).toContain('Deployed.');
     await follow('Remove a preview');
+    await project.type('npm run synth');
 
     await waitFor('its volumes to be deleted', 60, async () =>
       (await list('persistentvolumes')).every(({ spec }) => spec.claimRef?.namespace !== namespace));

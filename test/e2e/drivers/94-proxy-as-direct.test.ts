@@ -4,10 +4,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Chart, Duration, Size } from 'cdk8s';
-import { FileSource, HostSpread, KeyValueEngine, KeyValueStore, ValkeyPurpose, Worker } from '../../../lib';
+import { FileSource, HostSpread, KeyValueEngine, KeyValueStore, Peer, ValkeyPurpose, Worker } from '../../../lib';
 import { VALKEY_IMAGE, VALKEY_VERSION } from '../engines/images';
 import { NAMESPACE, apply, exec, get, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { rollout } from '../helpers/engine';
+import { installPrograms } from '../helpers/load';
 import { CAN_LOSE_NODE, withoutNode } from '../helpers/lost-node';
 import { newApp } from '../helpers/new-app';
 import { print, scenario, scenarioIf } from '../helpers/scenario';
@@ -22,6 +23,7 @@ const ROUTES = ['direct', 'proxy'];
 /** Starts a store with one member, and on another node a client with the proxy and one without. */
 async function start(purpose: ValkeyPurpose): Promise<void> {
   await resetNamespaces();
+  await installPrograms();
   const [server, client] = (await list('nodes', '!node-role.kubernetes.io/control-plane')).reverse()
     .map(({ metadata }) => ({ nodeSelector: { 'kubernetes.io/hostname': metadata.name } }));
   const app = newApp();
@@ -33,7 +35,7 @@ async function start(purpose: ValkeyPurpose): Promise<void> {
     resources: { cpu: '50m' },
     scheduling: { ...server, hostSpread: HostSpread.PREFERRED },
   });
-  ROUTES.forEach((name) => new Worker(chart, name, {
+  const workers = ROUTES.map((name) => new Worker(chart, name, {
     image: PYTHON,
     command: ['sleep', '3600'],
     replicas: 1,
@@ -42,7 +44,13 @@ async function start(purpose: ValkeyPurpose): Promise<void> {
     resources: { cpu: '10m' },
     scheduling: client,
     lifecycle: { shutdownTimeout: Duration.seconds(1) },
-  }).connectTo(store, { env: { HOST: 'host', USERNAME: 'username', PASSWORD: 'password' }, proxy: name === 'proxy' }));
+  }));
+  for (const worker of workers) {
+    const env = { HOST: 'host', USERNAME: 'username', PASSWORD: 'password' };
+    worker.connectTo(store, { env, proxy: worker.node.id === 'proxy' });
+    // a network plugin may drop the packets to a Service without pods before kube-proxy refuses them
+    worker.networkPolicy.allowTo(Peer.cidrs(['0.0.0.0/0']), [6379]);
+  }
   await apply(app.synthYaml());
   for (const name of ['store-controller', ...ROUTES]) await rollout(name);
 }
@@ -69,6 +77,9 @@ const REFUSED = [
 ];
 /** The NetworkPolicies drop the packets to any other port. */
 const DROPPED = [9, 6379].map((value) => ({ op: 'replace', path: '/spec/ports/0/targetPort', value }));
+
+// a single member causes a warning
+beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 
 const counted = async () => Number(await client('direct', 'count', 'late'));
 

@@ -18,15 +18,15 @@ const DUMPERS: { [engine: string]: (database: string) => string[] } = {
 };
 /**
  * kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. Without a reader, it
- * would hold its locks indefinitely, so it is ended when standard input closes. The shell also waits for that: a
- * connection that the pod closes can be reset while a slow reader still has data to read.
+ * would hold its locks indefinitely, so it is ended when standard input closes. The shell also waits for its
+ * input: a connection that the pod closes can be reset while a slow reader still has data to read.
  */
 const SUPERVISOR = `exec 3<&0
 "$@" & program=$!
 { read -r _ <&3; kill $program; } > /dev/null 2>&1 & watcher=$!
 wait $program; code=$?
 kill $watcher 2> /dev/null
-[ $code = 0 ] && printf %s "$0" && ! read -r _`;
+[ $code = 0 ] && printf %s "$0" && { read -r _ || :; }`;
 
 /** Writes a dump of the server's database. Throws unless all of it has reached `output`. */
 export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
@@ -49,7 +49,8 @@ export async function stream(
       child.kill();
       return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
     });
-  child.stdin!.end();
+  // more than a minute after its last write, kubectl fails to pass on the end of the input, and hangs
+  child.stdin!.end('\n');
   await ended;
   if (problem !== undefined) {
     throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);

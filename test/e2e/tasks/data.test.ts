@@ -60,6 +60,15 @@ describe('shell --load', () => {
     await developer.succeeds(`${DUMP} | ${slowly}; ${LOAD} --replace < slow`);
   });
 
+  test('ends at once after a dump of more than a minute', async () => {
+    const began = Date.now();
+
+    const { code, stderr } = await developer.sh(`${DUMP} | { head -c 1 > /dev/null; for i in $(seq 65); do
+      head -c 100000 > /dev/null; sleep 1; done; cat > /dev/null; }`);
+
+    expect([code, stderr.includes('timeout'), Date.now() - began < 100_000]).toEqual([0, false, true]);
+  });
+
   test('keeps the data if the dump has failed, or is of the same database', async () => {
     const before = await sql('target', DIGEST);
 

@@ -58,7 +58,7 @@ class Users(WithServers):
     def test_who_own_the_database_as_postgres_without_being_a_superuser_keep_their_groups(self):
         self.source = Server(self.addCleanup, self.source.programs)
         self.source.sql('postgres', "create role rdsadmin superuser login password :'password'")
-        self.source.sql('postgres', """alter role postgres rename to founder; create role rds_staff createrole;
+        self.source.sql('postgres', """alter role postgres rename to initial; create role rds_staff createrole;
             create role postgres login createdb createrole in role rds_staff;
             create database %s owner postgres""" % self.name, 'rdsadmin')
         self.old('create table items as select 1', 'postgres')

@@ -1,7 +1,7 @@
 // @engines postgresql-18 mysql-9.7
 // @set-up tasks/set-up.ts
 import { mysql } from '../../given';
-import { NAMESPACE, waitFor } from '../helpers/cluster';
+import { NAMESPACE, sleep, waitFor } from '../helpers/cluster';
 import { Developer } from './developer';
 import { POSTGRESQL, database } from './site';
 
@@ -60,13 +60,18 @@ describe('shell --load', () => {
     await developer.succeeds(`${DUMP} | ${slowly}; ${LOAD} --replace < slow`);
   });
 
-  test('ends at once after a dump of more than a minute', async () => {
-    const began = Date.now();
+  test('takes a dump of more than a minute, and without WebSockets also a reader that pauses', async () => {
+    const locked = sql('source', IS_MYSQL
+      ? 'lock tables orders write; select sleep(75)' : 'begin; lock table orders; select pg_sleep(75)');
+    await sleep(5);
 
-    const { code, stderr } = await developer.sh(`${DUMP} | { head -c 1 > /dev/null; for i in $(seq 65); do
-      head -c 100000 > /dev/null; sleep 1; done; cat > /dev/null; }`);
+    const results = await Promise.all([
+      `${DUMP} > /dev/null`,
+      `KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false ${DUMP} --database target | { sleep 70; cat > /dev/null; }`,
+    ].map((script) => developer.sh(script)));
 
-    expect([code, stderr.includes('timeout'), Date.now() - began < 100_000]).toEqual([0, false, true]);
+    await locked;
+    expect(results.map(({ code, stderr }) => [code, stderr.includes('timeout')])).toEqual([[0, false], [0, false]]);
   });
 
   test('keeps the data if the dump has failed, or is of the same database', async () => {

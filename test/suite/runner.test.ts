@@ -6,7 +6,7 @@ import { copyCheckout, filesOf } from '../e2e/runner/copy-checkout';
 import { comparedWith, originOf } from '../e2e/runner/origin';
 import { summaryOf } from '../e2e/runner/summary';
 import { ROOT, plan } from '../e2e/runner/plan';
-import { Outcome, Results, following, isSkipped, outcomeOf, readRecord, stateOf, withCause } from '../e2e/runner/record';
+import { Outcome, Results, following, isSkipped, outcomeOf, stateOf, withCause } from '../e2e/runner/record';
 import { due, round } from '../e2e/runner/round';
 import { inFolder } from '../output';
 

@@ -54,9 +54,12 @@ export class SimulatedCluster {
         return result('alice');
       case 'logs':
         return result(this.log);
-      case 'get':
-        return result(words.length > 0 ? this.list(words[0], args.find((word) => word.startsWith('--namespace='))!)
-          : { items: given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []) });
+      case 'get': {
+        const flag = args.find((word) => word.startsWith('--namespace='))!;
+        const items = words.length > 0 ? this.list(words[0], flag)
+          : given.flatMap((one) => one.kind === 'Namespace' ? one : this.objects.get(idOf(one)) ?? []);
+        return result(words.length > 0 && !args.includes('--output=json') ? items : { items });
+      }
       case 'apply':
         return result({ items: given.map((one) => this.apply(one, isDry)) });
       case 'create':

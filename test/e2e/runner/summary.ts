@@ -26,13 +26,15 @@ function origins(runs: Run[], results: Results): string[] {
 export function summaryOf(runs: Run[], results: Results): string {
   const having = (state: State, target?: string): Run[] =>
     runs.filter((run) => run.target === (target ?? run.target) && stateOf(results[run.name]) === state);
-  const counts = (target?: string): string => row(target ?? '**all**', ...COLUMNS.map((state) => having(state, target).length));
+  const counts = (target?: string): string =>
+    row(target ?? '**all**', ...COLUMNS.map((state) => having(state, target).length));
   const describe = ({ name, target }: Run): string => {
     const { failed = [], skipped = [], unexplained = [] } = results[name] ?? {};
     const titles = [...failed.length ? failed : unexplained, ...skipped].join('; ').replace(/[|<]/g, '\\$&');
     return `\`${name.slice(target.length + 1)}\`${titles && ` (${titles})`}`;
   };
-  const gaps = (['failed', 'flaky', 'never run'] as const).flatMap((state) => TARGETS.filter((target) => having(state, target).length)
+  const gaps = (['failed', 'flaky', 'never run'] as const).flatMap((state) => TARGETS
+    .filter((target) => having(state, target).length)
     .map((target) => row(state, target, having(state, target).map(describe).join(', '))));
   const lines = [
     row('series', ...COLUMNS), `|${'---|'.repeat(COLUMNS.length + 1)}`, ...TARGETS.map(counts), counts(),

@@ -4,7 +4,9 @@ from simulation.loader import Mutation
 # The members' programs make a history slower than those of other engines.
 SEEDS = 100
 MUTATIONS = [
-    Mutation('a clone gets the name of the group only from the marker', 'actor.py', ' or healing.group_name(statuses)', '',
+    Mutation('a clone gets the name of the group only from the marker', 'actor.py',
+             " or healing.group_name(statuses) or (self.marker.read() or {}).get('name')",
+             " or (self.marker.read() or {})['name']",
              script='clone_restarts_the_group_without_a_marker', invariant='convergence'),
     Mutation('a group whose name is lost gets none', 'actor.py', "gtids.largest_source(mine['executed'])", "{}['name']",
              script='clone_is_the_last_copy_without_a_marker', invariant='convergence'),

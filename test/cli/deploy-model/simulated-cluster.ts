@@ -109,7 +109,6 @@ export class SimulatedCluster {
       .filter(({ kind }) => (kind === 'Secret') === (kinds === 'Secret'))
       .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
       .map((object) => withReports(object, [...this.objects.values()]))
-      .flatMap((object) => observed(object, this.starts.get(object.metadata.uid)!, jobs))
-      .filter(({ kind }) => kind === 'Job' || kinds !== 'Job.batch');
+      .flatMap((object) => observed(object, this.starts.get(object.metadata.uid)!, jobs));
   }
 }

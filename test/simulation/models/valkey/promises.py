@@ -14,6 +14,9 @@ if TYPE_CHECKING:
 # A write for each second: those before the fence closes, and those after it opens again, if a partition ends during
 # the failover.
 WINDOW = 6
+# While its successor exists. A replica that hasn't been redirected yet opens the fence once more, which stays open for
+# four seconds if the primary is then cut off again. The successor may also have been a second behind.
+REPLACED_WINDOW = 9
 # A member of a cache that is unreachable for less than this keeps its keys.
 BRIEF_SECONDS = 10
 # Until a replica has learnt from another member that it lacks writes, and Sentinel has read its priority.
@@ -37,7 +40,8 @@ class Promises:
             missing = listed(self.ledger.acknowledged & ~server.writes)
             self.world.violate('promotion', '%s accepts writes without the acknowledged %s' % (server.name, missing))
         server.write(self.ledger.write())
-        if len(server.accepted) > WINDOW:
+        is_replaced = any(one is not server and one.upstream is None for one in self.model.servers())
+        while len(server.accepted) > (REPLACED_WINDOW if is_replaced else WINDOW):
             write = server.accepted.pop(0)
             self.ledger.acknowledge(write if server.is_persistent else 0)
 

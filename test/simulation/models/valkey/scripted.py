@@ -233,7 +233,17 @@ def rollback_with_stale_replica(stage: Stage) -> Waits:
     stage.stop(2, 40)
 
 
-SCALE_UP = ('scale up',)
+def primary_is_cut_off_twice(stage: Stage) -> Waits:
+    """The network returns for a second, while the other replica still follows the old primary."""
+    yield 15
+    cut_off_first(stage, API)
+    yield lambda: any(server(stage, ordinal).upstream is None for ordinal in (1, 2))
+    stage.faults.repair(float('inf'))
+    yield 1
+    cut_off_first(stage)
+    yield 30
+
+
 def hibernation_while_the_primary_is_removed(stage: Stage) -> Waits:
     stage.fault('drain', on=0)
     yield stage.is_healthy
@@ -244,7 +254,9 @@ def hibernation_while_the_primary_is_removed(stage: Stage) -> Waits:
     yield lambda: not stage.cluster.pods
 
 
+SCALE_UP = ('scale up',)
 SCRIPTS = [
+    Script(primary_is_cut_off_twice, seeds=20),
     Script(promotion_unknown_to_the_others),
     Script(hibernation_while_the_primary_is_removed),
     Script(link_ends_before_the_rewrite, allowances=(LAST_COPY.name,)),

@@ -187,6 +187,7 @@ class Sentinel(Daemon):
             return ['flags', 'master,failover_in_progress' if self.failover else 'master']
         known, role = {'REPLICAS': (self.replicas, 'slave'), 'SENTINELS': (self.peers, 'sentinel')}[what]
         return [['ip', one.address, 'slave-priority', str(one.priority),
+                 'role-reported', 'master' if one.is_primary else 'slave',
                  'flags', 's_down,' * self.is_down(one) + role + ',disconnected' * (one.link is None)] for one in known.values()]
 
     def is_enough(self, votes: int) -> bool:

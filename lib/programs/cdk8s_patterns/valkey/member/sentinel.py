@@ -90,7 +90,15 @@ class Sentinel(Process):
             others = self.instances('REPLICAS') + self.instances('SENTINELS')
             if all('s_down' in one['flags'] for one in others if one['ip'] in removed):
                 return 'it has to forget removed members'
+        if self.has_lost_a_successor():
+            return 'it was cut off from a replica that had been promoted'
         return None
+
+    def has_lost_a_successor(self) -> bool:
+        """On its return, it would demote that primary at once. A new Sentinel first waits for the announcement."""
+        replicas = self.instances('REPLICAS')
+        is_lost = any(one['role-reported'] == 'master' and 's_down' in one['flags'] for one in replicas)
+        return is_lost and not self.has_quorum()
 
     def is_failing_over(self) -> bool:
         return 'failover_in_progress' in resp.pairs(self.call('SENTINEL', 'PRIMARY', self.group))['flags']

@@ -1,12 +1,8 @@
 import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../objects';
-import { LAST_APPLIED, componentOf, idOf, lastApplied } from '../updates';
+import { LAST_APPLIED, componentOf, differByEdition, idOf, lastApplied } from '../updates';
 import { isComplete } from './held-back';
 import { isMigration } from './migrations';
-
-/** What an edition adds to the pod of a `OneOffJob`: variables with their values, and its /etc/passwd. */
-const VARIABLES = new Map([['HOME', '/tmp'], ['TMP', '/dev/shm'], ['TMPDIR', '/tmp']]);
-const PASSWD = /^(cdk8s-patterns\/)?passwd(-\d+)?$/;
 
 /** Whether an object is the Job of a `OneOffJob`. */
 export const isOneOff = (object: KubeObject): boolean =>
@@ -23,26 +19,8 @@ export function finishedTwinOf(job: KubeObject, live: KubeObject[]): KubeObject 
   const twin = live.filter((one) => isComplete(one) && !one.metadata.deletionTimestamp)
     .filter(({ metadata }) => metadata.namespace === job.metadata.namespace && metadata.annotations?.[LAST_APPLIED])
     .map(lastApplied)
-    .find(({ spec }) => isDeepStrictEqual(workOf(spec), workOf(job.spec)) && !isDeepStrictEqual(spec, job.spec));
+    .find((one) => differByEdition(one, job) && isDeepStrictEqual(withoutPod(one), withoutPod(job)));
   return twin && { ...job, metadata: { ...job.metadata, name: twin.metadata.name }, spec: twin.spec };
 }
 
-function workOf({ template: { metadata = {}, spec }, ...rest }: any): object {
-  const withoutPasswd = (list: any[] = []): any[] => list.filter(({ name }) => !PASSWD.test(name));
-  const work = ({ env = [], volumeMounts, ...container }: any): object => ({
-    ...container,
-    env: env.filter(({ name, value }: any) => !VARIABLES.has(name) || VARIABLES.get(name) !== value),
-    volumeMounts: withoutPasswd(volumeMounts),
-  });
-  return {
-    ...rest,
-    labels: metadata.labels,
-    annotations: Object.entries(metadata.annotations ?? {}).filter(([key]) => !PASSWD.test(key)),
-    pod: {
-      ...spec,
-      containers: spec.containers.map(work),
-      initContainers: spec.initContainers?.map(work),
-      volumes: withoutPasswd(spec.volumes),
-    },
-  };
-}
+const withoutPod = ({ spec }: KubeObject): object => ({ ...spec, template: spec.template.metadata?.labels });

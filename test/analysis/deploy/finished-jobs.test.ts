@@ -39,6 +39,12 @@ describe('a OneOffJob', () => {
     expect(finishedTwinOf(current, [ended(old), ended(current, 'Failed')])).toBeUndefined();
   });
 
+  test('runs again for another image of its own, even if that is the Python of the edition', () => {
+    const [before, after] = ['3.13.9-alpine3.22', '3.13.18-alpine3.24']
+      .map((tag) => jobWith(Edition.V2027, { image: `docker.io/library/python:${tag}` }));
+    expect(finishedTwinOf(after, [ended(before)])).toBeUndefined();
+  });
+
   test.each([{ image: 'ghcr.io/acme/api:9' }, { command: ['other'] }, { env: { HOME: '/app' } }, { retries: 1 }])(
     'runs again for %j', (props) => {
       expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(old)])).toBeUndefined();

@@ -1,15 +1,18 @@
-import { typeOf } from '../../objects';
+import { KubeObject, typeOf } from '../../objects';
+import { differByEdition, propsToKeep } from '../edition-defaults';
 import { Finding, finding } from '../finding';
 import { componentOf } from '../library-objects';
+import { ObjectSet, namespaceOf } from '../object-set';
 import { Update, runsInUpdate } from '../update';
 
 /** A `Migration` or a `OneOffJob` is named by its whole pod, so even a new default runs it. */
 const NEW_POD = 'its pod is new or has changed, so it runs, even if its command has run before';
 
 /** Jobs that an apply starts. */
-export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): Iterable<Finding> {
+export function* jobs(update: Update): Iterable<Finding> {
+  const { added, removed, changes, hooks, hooksChange } = update;
   yield* added.filter((object) => typeOf(object) === 'Job' && !object.spec.suspend)
-    .map((job) => finding('job-runs', job, componentOf(job) === 'job' ? NEW_POD : 'the Job is new, and runs'));
+    .map((job) => newJob(job, update.before));
   // Argo CD and Flux don't apply unchanged manifests
   if (!hooksChange && added.length + removed.length === 0 && changes.every(({ fields }) => fields.length === 0)) {
     return;
@@ -24,4 +27,15 @@ export function* jobs({ added, removed, changes, hooks, hooksChange }: Update): 
       yield finding('job-runs', after, 'a scheduled time since the last run counts as missed, so a Job can start at once', { solution: 'limit this with startingDeadlineSeconds' });
     }
   }
+}
+
+function newJob(job: KubeObject, before: ObjectSet): Finding {
+  if (componentOf(job) !== 'job') {
+    return finding('job-runs', job, 'the Job is new, and runs');
+  }
+  const previous = before.ofType('Job')
+    .find((one) => componentOf(one) === 'job' && namespaceOf(one) === namespaceOf(job) && differByEdition(one, job));
+  const props = previous ? propsToKeep(previous, job).join(' and ') : '';
+  const solution = `only the defaults of the edition have changed: to keep the previous Job, set ${props}`;
+  return finding('job-runs', job, NEW_POD, props ? { solution } : {});
 }

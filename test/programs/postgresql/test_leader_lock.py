@@ -36,7 +36,7 @@ class ForceDeletedPrimary(unittest.TestCase):
             release.side_effect = lambda *_: withdraw.assert_called()
             withdraw.side_effect = lambda _: stop.assert_called()
             leader_lock.switchover(member.Member(ME, 'bin', 'data', 'socket'), seen, away=False)
-        stop.assert_called_once_with('bin', 'data')
+        stop.assert_called_once_with('bin', 'data', leader_lock.FORCED_STOP_SECONDS)
         withdraw.assert_called_once_with(ME)
         release.assert_called_once_with(ME, 'data')
         call.assert_not_called()

@@ -160,3 +160,18 @@ class StalledCopy(WithServer):
         self.server.run('pg_ctl', 'stop', '-m', 'fast', '-t', '10', '-D', self.server.data)
         os.killpg(self.group, signal.SIGCONT)
         self.assertFalse(self.copy.result(10))
+
+
+@unittest.skipUnless(PROGRAMS, 'POSTGRES_PROGRAMS is not set')
+class ForcedStop(unittest.TestCase):
+    def test_does_not_wait_for_an_unreachable_store_and_keeps_the_rows(self):
+        server = Server(self.addCleanup, PROGRAMS, 'archive_mode = on', "archive_command = 'sleep 60'")
+        server.sql('postgres', 'create table orders as select 1 as id')
+        started = time.monotonic()
+
+        leader_lock.stop(PROGRAMS, server.data, leader_lock.FORCED_STOP_SECONDS)
+
+        self.assertLess(time.monotonic() - started, 15)
+        self.assertIsNone(leader_lock.postmaster(server.data))
+        server.control('start')
+        self.assertEqual('1', server.sql('postgres', 'select id from orders'))

@@ -25,7 +25,7 @@ def server() -> Server:
     return current().cluster.running[current().actor].server.server
 
 
-def stop(programs: str, data: str) -> None:
+def stop(programs: str, data: str, patience: float | None = None) -> None:
     if not server().runs:
         raise OSError('no server is running')
     server().stop(clean=True)

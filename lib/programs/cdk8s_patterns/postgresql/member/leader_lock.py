@@ -15,6 +15,7 @@ import re
 import socket
 import subprocess
 import time
+from typing import Optional
 
 from ...common import kube_api, logger
 from ...engine.member import peers, role_label
@@ -36,6 +37,9 @@ LOOP_SECONDS = 0.4
 REQUEST_SECONDS = 0.5
 # For each standby, after a force deletion in a scale-down: the kubelet ends the hook after a second or two.
 REACH_SECONDS = 0.1
+# After a force deletion. The standbys have the remaining WAL by then, but a checkpoint or the archiving can outlast the
+# pod, which would leave the lock to its replacement.
+FORCED_STOP_SECONDS = 0.35
 
 
 def switchover(member, seen, away):
@@ -45,7 +49,7 @@ def switchover(member, seen, away):
     # after a force deletion no client reaches this member, so every check prolongs the outage
     if forced and not away:
         disconnect_consumers(member, seen.status)
-        stop(programs, data)
+        stop(programs, data, FORCED_STOP_SECONDS)
         withdraw_status(me)
         release(me, data)
         return
@@ -103,9 +107,13 @@ def disconnect_consumers(member, status):
             logger.warning('can\'t disconnect the logical consumers: %s' % error)
 
 
-def stop(programs, data):
-    """Stops the server. Patroni detects that in its next loop."""
-    subprocess.run([programs + '/pg_ctl', 'stop', '-D', data, '-m', 'fast', '-t', str(TIMEOUT_SECONDS)], check=True)
+def stop(programs: str, data: str, patience: Optional[float] = None) -> None:
+    """Stops the server, and aborts its shutdown after `patience` seconds. Patroni detects that in its next loop."""
+    command = [programs + '/pg_ctl', 'stop', '-D', data, '-t', str(TIMEOUT_SECONDS)]
+    try:
+        subprocess.run([*command, '-m', 'fast'], check=True, timeout=patience)
+    except subprocess.TimeoutExpired:
+        subprocess.run([*command, '-m', 'immediate'], check=False)  # it fails if the server has just stopped
 
 
 def end_of_wal(programs, data):

@@ -1,8 +1,9 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 import { Chart, Size } from 'cdk8s';
-import { AwsEbsOptions, Health, PatternApp, Port, StatefulApp, StorageClass, Volume } from '../../../lib';
+import { AwsEbsOptions, Health, Port, StatefulApp, StorageClass, Volume } from '../../../lib';
 import { NAMESPACE, apply, find, get, kubectl, waitFor } from '../helpers/cluster';
+import { newApp } from '../helpers/new-app';
 import { scenario } from '../helpers/scenario';
 
 const CLASS = `${NAMESPACE}-replaceable`;
@@ -10,7 +11,7 @@ const CLAIM = 'pvc/data-archive-0';
 
 /** The pod need not start: only the API server takes part. */
 function manifests(options: AwsEbsOptions): string {
-  const app = new PatternApp();
+  const app = newApp();
   const storageClass = StorageClass.awsEbs({ name: CLASS, retain: false, ...options });
   new StatefulApp(new Chart(app, 'archive', { namespace: NAMESPACE }), 'archive', {
     image: 'ghcr.io/cdk8s-patterns/shop-api:1.0.0',

@@ -3,6 +3,7 @@ import { FileSource, Health, Peer, PodManagementPolicy, Port, Probe, StatefulApp
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 import { KubeObject, NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 import { LOAD_LABELS, LOAD_IMAGE } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 
 /** Options of the members. */
 export interface MembersOptions {
@@ -30,7 +31,7 @@ const connect = (host) => new Promise((resolve) => {
 Promise.all(process.argv.slice(1).map(connect)).then((names) => console.log(JSON.stringify(names)));`;
 
 function synth(name: string, { members = 3, version = '1', order }: MembersOptions): string {
-  const chart = new Chart(new App(), 'members', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'members', { namespace: NAMESPACE });
   const app = new StatefulApp(chart, name, {
     image: LOAD_IMAGE,
     command: ['node', '/program/member.js'],

@@ -1,4 +1,4 @@
-import { App, Chart } from 'cdk8s';
+import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { CloudNativePgDatabase, Peer, ReplicatedDatabase } from '../../../lib';
 import { aDatabase } from '../../given';
@@ -6,6 +6,7 @@ import { anOperatorDatabase, postgresqlWith } from '../../replicated/cloudnative
 import { KubeObject, NAMESPACE, get, waitFor } from '../helpers/cluster';
 import { settled } from '../helpers/engine';
 import { LOAD_LABELS } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 import { HEALTHY_SECONDS, healthyPrimary } from '../operators/cloudnative-pg';
 
 /** One of the two databases that are compared. */
@@ -26,7 +27,7 @@ export interface Contender {
 const PROPS = { engine: postgresqlWith({}), members: 3 };
 
 function synth(create: (scope: Construct) => ReplicatedDatabase | CloudNativePgDatabase): string {
-  const app = new App();
+  const app = newApp();
   create(new Chart(app, 'comparison', { namespace: NAMESPACE })).networkPolicy.allowFrom(Peer.pods(LOAD_LABELS), [5432]);
   return app.synthYaml();
 }

@@ -1,11 +1,12 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 // @set-up real/set-up.ts
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { Health, StatefulApp, StatefulAppProps, Volume } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { LOAD_IMAGE } from '../helpers/load';
+import { newApp, objectsIn } from '../helpers/new-app';
 import { scenario } from '../helpers/scenario';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
@@ -14,7 +15,7 @@ const RESTORE = { restoreFrom: { backup: 'queue-20261124-020000' } };
 
 /** Without the restored claims, as a tool that applies them last. */
 function synth(props: Partial<StatefulAppProps> = {}): string {
-  const chart = new Chart(new App(), 'queue', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'queue', { namespace: NAMESPACE });
   new StatefulApp(chart, 'queue', {
     image: LOAD_IMAGE,
     command: ['sh', '-c', 'trap exit TERM; sleep 86400 & wait'],
@@ -24,7 +25,7 @@ function synth(props: Partial<StatefulAppProps> = {}): string {
     volumes: { '/data': Volume.perPod(Size.gibibytes(1)) },
     ...props,
   });
-  const items = chart.toJson().filter(({ kind }) => kind !== 'PersistentVolumeClaim');
+  const items = objectsIn(chart).filter(({ kind }) => kind !== 'PersistentVolumeClaim');
   return JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
 }
 

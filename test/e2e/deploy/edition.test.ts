@@ -8,7 +8,7 @@ import { POSTGRES_VERSION } from '../engines/images';
 import { NAMESPACE } from '../helpers/cluster';
 import { Project, worker } from './project';
 
-const project = new Project(NAMESPACE);
+const project = new Project(NAMESPACE, {});
 const synth = (edition?: Edition): Project => project.synth((chart) => {
   PatternDefaults.of(chart).set({ edition, strict: false });
   const database = new ReplicatedDatabase(chart, 'orders', {

@@ -1,7 +1,7 @@
 // @engines postgresql-18
 // @needs s3 helm main readme postgresql-17
 // @set-up deploy/set-up.ts
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection, FileSource, Migration, OneOffJob } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
@@ -32,8 +32,9 @@ function synth(VERSION: string, props = {}): void {
 /** Gives `dist` the layout of `cdk8s synth --format helm`. */
 function synthChart(...args: Parameters<typeof synth>): void {
   synth(...args);
+  const files = readdirSync(project.dist);
   mkdirSync(join(project.dist, 'templates'));
-  renameSync(join(project.dist, 'shop.k8s.yaml'), join(project.dist, 'templates/shop.yaml'));
+  files.forEach((name) => renameSync(join(project.dist, name), join(project.dist, 'templates', name)));
   writeFileSync(join(project.dist, 'Chart.yaml'), 'apiVersion: v2\nname: shop\nversion: 1.0.0\n');
 }
 
@@ -49,7 +50,7 @@ scenario('the commands for kubectl and for deploy work one after the other', asy
 });
 
 scenarioIf(HELM !== undefined, 'HELM_PROGRAM isn\'t set', 'Helm rolls back without running an old Job again, and deploy refuses its objects', async () => {
-  const [install, upgrade, rollBack] = commandsOf('With Helm');
+  const [, install, upgrade, rollBack] = commandsOf('With Helm');
   await resetNamespaces();
   synthChart('1');
   await type(install);

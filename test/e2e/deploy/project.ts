@@ -7,6 +7,7 @@ import { Health, PatternApp, PatternDefaults, Rollout, Stage, StatelessWebApp, S
 import { PYTHON } from '../../analysis/status/cases';
 import { warningsOf } from '../../given';
 import { NAMESPACE, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
+import { NEW_DEFAULTS } from '../helpers/new-app';
 
 export type Build = (chart: Chart) => unknown;
 
@@ -56,12 +57,12 @@ export class Project {
   public readonly folder = mkdtempSync(join(tmpdir(), 'deploy-'));
   public readonly dist = join(this.folder, 'dist');
 
-  constructor(public readonly namespace: string) {}
+  constructor(public readonly namespace: string, private readonly defaults: object = NEW_DEFAULTS) {}
 
   public synth(build: Build, id = 'shop'): this {
     rmSync(this.dist, { recursive: true, force: true });
     const app = new PatternApp({ outdir: this.dist });
-    PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
+    PatternDefaults.of(app).set({ ...this.defaults, stage: Stage.DEVELOPMENT });
     warningsOf(() => {
       build(new Chart(app, id, { namespace: this.namespace }));
       app.synth();

@@ -23,8 +23,9 @@ scenario('the first sync with waves runs a BootstrapJob', async () => {
 });
 
 scenario('a rejected setting holds back its correction until the timeout of the manual', async () => {
+  const before = await generation();
   await commit({ version: 1, ordering: 'argoCd', ...REJECTED });
-  await delivery.expectMessage(/"Degraded"/);
+  await waitFor('the broken commit', SECONDS, async () => await generation() > before);
   const broken = await generation();
 
   await commit({ version: 1, ordering: 'argoCd' });

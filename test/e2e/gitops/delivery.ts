@@ -84,10 +84,8 @@ export class Delivery {
     process.stdout.write(`e2e ${this.tool.name}: ${what}, ${this.secondsSinceCommit} s after the commit\n`);
   }
 
-  /** The namespace is that of the set-up, whose labels an apply would remove. */
   private objects(): any[] {
-    const all = documented(this.tool, this.tool.heading, this.repository.url);
-    return this.adapt(all.filter(({ kind }) => kind !== 'Namespace'));
+    return this.adapt(documented(this.tool, this.tool.heading, this.repository.url));
   }
 
   private async expectReport(what: string, isThere: () => boolean): Promise<void> {

@@ -1,15 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseAllDocuments, stringify } from 'yaml';
-import { blocksOf } from '../../markdown';
+import { stringify } from 'yaml';
 import { NAMESPACE, OUTSIDE, get, kubectl, list } from '../helpers/cluster';
 import { scenario } from '../helpers/scenario';
 import type { Delivery } from './delivery';
+import { usePolicies } from './policies';
 import { APP_IMAGES, Shop, synthShop } from './shop';
 import { expectRuns } from './shop-data';
-import { create } from './tool';
 
-const POLICIES = 'validatingadmissionpolicies,validatingadmissionpolicybindings';
+const FILES = ['shop.k8s.yaml', 'zz-shop-programs.k8s.yaml'];
 const DATA = `${NAMESPACE}-data`;
 const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Gi' }];
 /** Without any protection. They are bound at once, and no pod mounts them. */
@@ -20,28 +19,17 @@ const VOLUME_AND_CLAIM = [
 
 export const webContainer = async (): Promise<any> => (await get('deployment/web')).spec.template.spec.containers[0];
 
-/** A policy of the manual, for the namespaces of this run. */
-function policy(heading: string): object[] {
-  const [text] = blocksOf('docs/how-to/kustomize.md', heading, 'yaml');
-  const [rules, binding] = parseAllDocuments(text.replace(/(?<=ame: )cdk8s-patterns/g, NAMESPACE))
-    .map((document) => document.toJS());
-  const matchExpressions = [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: [NAMESPACE, OUTSIDE] }];
-  binding.spec.matchResources = { namespaceSelector: { matchExpressions } };
-  return [rules, binding];
-}
-
 /** Commits the app with a kustomization.yaml. */
 export const commitWith = (delivery: Delivery, fields: object, shop: Partial<Shop> = {}): Promise<void> =>
   delivery.commit((dist) => {
     synthShop(dist, { version: 1, ...shop });
     writeFileSync(join(dist, 'claim.yaml'), VOLUME_AND_CLAIM);
-    writeFileSync(join(dist, 'kustomization.yaml'), JSON.stringify({ resources: ['shop.k8s.yaml'], ...fields }));
+    writeFileSync(join(dist, 'kustomization.yaml'), JSON.stringify({ resources: FILES, ...fields }));
   });
 
 /** The rows of the manual's table that apply to both tools. */
 export function describeRewriting(delivery: Delivery): void {
-  beforeAll(() => create(['Reject rewritten workloads', 'Keep the tools from deleting data'].flatMap(policy)));
-  afterAll(() => kubectl(['delete', POLICIES, NAMESPACE, DATA]));
+  usePolicies();
 
   for (const fields of [{ namespace: OUTSIDE }, { namePrefix: 'staging-' }]) {
     scenario(`another ${Object.keys(fields)} is rejected before a pod starts`, async () => {
@@ -75,7 +63,7 @@ export function describeRewriting(delivery: Delivery): void {
 
   scenario('a claim without annotations remains until it is deleted by hand', async () => {
     const shop = { lacksNamespace: true, isImageMissing: true };
-    await commitWith(delivery, { ...moved, resources: ['shop.k8s.yaml', 'claim.yaml'] }, shop);
+    await commitWith(delivery, { ...moved, resources: [...FILES, 'claim.yaml'] }, shop);
     await delivery.expectHealthy([]);
     await commitWith(delivery, moved, shop);
 

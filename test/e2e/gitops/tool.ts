@@ -26,7 +26,7 @@ export interface Tool {
 /** Returns the YAML below a heading of a tool's page, with the names of this run. */
 export function documented({ name, namespace }: Tool, heading: string, url = ''): any[] {
   const text = blocksOf(`docs/how-to/${name}.md`, heading, 'yaml').join('\n---\n')
-    .replace(/(name|namespace): shop/g, `$1: ${NAMESPACE}`)
+    .replace(/(name|namespace): shop(-production)?/g, `$1: ${NAMESPACE}`)
     .replace(/namespace: (argocd|flux-system)/g, `namespace: ${namespace}`)
     .replace('https://git.example.com/deployments.git', url);
   return parseAllDocuments(text).map((document) => document.toJS());

@@ -2,11 +2,12 @@
 // @needs prometheus
 // @needs(postgresql-18) readme postgresql-17
 // @set-up real/set-up.ts
-import { App, Chart, Duration } from 'cdk8s';
+import { Chart, Duration } from 'cdk8s';
 import { HostSpread, Metrics, Peer, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, apply, isReady, resetNamespaces, waitFor } from '../helpers/cluster';
 import { engine, memberPods, settled } from '../helpers/engine';
 import { LOAD_LABELS } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 import { HAS_PROMETHEUS, dashboardQueries, loadedRules, values, waitForData } from '../helpers/prometheus';
 import { print, scenarioIf } from '../helpers/scenario';
 import { startManifests } from '../helpers/start-app';
@@ -20,7 +21,7 @@ const scenario = (name: string, body: () => Promise<void>) => scenarioIf(isPossi
 const PATIENCE_SECONDS = 180;
 
 function synth(hibernate = false): string {
-  const app = new App();
+  const app = newApp();
   const database = new ReplicatedDatabase(new Chart(app, 'alone', { namespace: NAMESPACE }), engine.cluster, {
     engine: incidents.engine,
     databases: incidents.databases.map((name) => ({ name })),

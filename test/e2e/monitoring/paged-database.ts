@@ -1,10 +1,11 @@
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import {
   DatabaseEngine, HostSpread, Metrics, PatternDefaults, ReplicatedDatabase, ReplicatedDatabaseProps,
 } from '../../../lib';
 import { POSTGRES_VERSION } from '../engines/images';
 import { apply, get, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { newApp, objectsIn } from '../helpers/new-app';
 import { print } from '../helpers/scenario';
 import type { Page, Pager } from './pager';
 
@@ -48,7 +49,7 @@ export class PagedDatabase {
   /** Applies the manifests. Prometheus gets the rules at the worst time: at once, but late for a hibernation. */
   async apply(changes: Props = {}): Promise<void> {
     this.props = { ...this.props, ...changes };
-    const chart = new Chart(new App(), 'shop', { namespace: this.namespace });
+    const chart = new Chart(newApp(), 'shop', { namespace: this.namespace });
     if (this.props.members === 1) PatternDefaults.of(chart).acknowledge('single-member', 'most faults need no replica');
     new ReplicatedDatabase(chart, this.name, {
       engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),
@@ -58,7 +59,7 @@ export class PagedDatabase {
       metrics: Metrics.prometheus({ alertLabels: { team: `team-${this.namespace}` } }),
       ...this.props,
     });
-    const objects = chart.toJson();
+    const objects = objectsIn(chart);
     const ofOperator = objects.filter(({ apiVersion }) => apiVersion.startsWith('monitoring.coreos.com/'));
     const items = objects.filter((object) => !ofOperator.includes(object));
     await apply(items.map((item) => JSON.stringify(item)).join('\n'), '-n', this.namespace);

@@ -1,7 +1,7 @@
 // @engines postgresql-17
 // @needs cloudnative-pg
 // @set-up real/set-up.ts
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { DatabasePrivileges, IDatabase, PatternDefaults, Peer, Stage } from '../../../lib';
 import { aDatabase, aWebApp } from '../../given';
 import { anOperatorDatabase, postgresqlWith } from '../../replicated/cloudnative-pg/given';
@@ -9,6 +9,7 @@ import { NAMESPACE, apply } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { memberPods, settled } from '../helpers/engine';
 import { LOAD_IMAGE, LOAD_LABELS } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 import { addressOf, up } from '../real/application';
 import { prepareNamespaces } from '../real/set-up';
 import { print, scenario } from '../helpers/scenario';
@@ -21,7 +22,7 @@ const API = 'http://api/orders';
 
 /** The shop's API and its databases at a step of the page. The targets have one member each. */
 function synth(step: typeof STEPS[number], memoryMi = MORE_MEMORY_MI): string {
-  const app = new App();
+  const app = newApp();
   const chart = new Chart(app, 'shop', { namespace: NAMESPACE });
   const reached = (other: typeof step) => STEPS.indexOf(step) >= STEPS.indexOf(other);
   PatternDefaults.of(chart).set({ stage: Stage.DEVELOPMENT });

@@ -2,7 +2,7 @@
 // @needs snapshots cert-manager prometheus cloudnative-pg postgresql-18
 // @set-up real/set-up.ts
 import { readFileSync } from 'node:fs';
-import { App, Chart, Duration, Size } from 'cdk8s';
+import { Chart, Duration, Size } from 'cdk8s';
 import { CloudNativePgDatabaseProps, DataImport, Metrics, PostgresVersion, StorageClass, Worker } from '../../../lib';
 import { aDatabase } from '../../given';
 import { anOperatorDatabase, postgresqlWith } from '../../replicated/cloudnative-pg/given';
@@ -10,6 +10,7 @@ import { ISSUED, installIssuer } from '../cert-manager/issuer';
 import { NAMESPACE, apply, exec, list, resetNamespaces, waitFor } from '../helpers/cluster';
 import { NEW, OLD, sql, waitForPhase } from '../import/stock';
 import { IDLE, LOAD_IMAGE } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 import { HAS_PROMETHEUS, dashboardQueries, loadedRules, unhealthyRules, waitForData } from '../helpers/prometheus';
 import { print, scenario, scenarioIf } from '../helpers/scenario';
 import { SETTLED_SECONDS } from '../helpers/time-budgets';
@@ -23,7 +24,7 @@ const storage = { size: Size.gibibytes(5), storageClass: StorageClass.existing(S
 const expanded = { storage: { ...storage, expansion: { size: Size.gibibytes(6) } } };
 
 function applyWith(props: Partial<CloudNativePgDatabaseProps>, dataImport?: Omit<DataImport, 'sources'>): Promise<string> {
-  const app = new App();
+  const app = newApp();
   const chart = new Chart(app, 'years', { namespace: NAMESPACE });
   const shared = { databases: NAMES.map((name) => ({ name })), resources: { cpu: '50m' }, storage, metrics };
   const source = anOperatorDatabase(chart, { ...shared, engine: postgresqlWith({ tls: ISSUED }), ...props }, OLD);

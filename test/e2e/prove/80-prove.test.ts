@@ -10,6 +10,7 @@ import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../helpers/clust
 import { engine } from '../helpers/engine';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 import { CLIENT } from '../helpers/load';
+import { newApp } from '../helpers/new-app';
 import { print, scenarioWhere } from '../helpers/scenario';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
@@ -30,7 +31,7 @@ function prove(args: string[], manifests = '') {
 
 /** A database without replicas, whose Secrets and backup store don't exist. */
 function singleMember(): string {
-  const chart = new Chart(new App(), 'shop', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'shop', { namespace: NAMESPACE });
   const credentials = AppSecret.existing('keys', ['access-key-id', 'secret-access-key']);
   const store = BackupStore.s3({ endpoint: 'https://store.invalid', bucket: 'backups', region: 'r', cidrs: ['203.0.113.0/24'], credentials });
   new ReplicatedDatabase(chart, 'orders', {

@@ -9,6 +9,7 @@ import { AppSecret, BackupStore, BrokerEngine, DatabaseEngine, MessageBroker, Re
 import { NAMESPACE, apply, find, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
+import { newApp } from '../helpers/new-app';
 import { STORE, STORE_PODS, STORE_POD_PORT, STORE_SECRET, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
 import { print } from '../helpers/scenario';
 import { ROLLED_SECONDS } from '../helpers/time-budgets';
@@ -27,7 +28,7 @@ const store = BackupStore.s3({
 const location = { store, path: 'orders', passphrase: STORE_SECRET };
 
 function manifests(props: object): string {
-  const chart = new Chart(new App(), 'shop', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'shop', { namespace: NAMESPACE });
   const common = { members: 1, storage: { size: Size.gibibytes(5) }, resources: { cpu: '500m' }, ...props };
   if (PRODUCT === 'rabbitmq') {
     new MessageBroker(chart, 'orders', { ...common, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE }) });

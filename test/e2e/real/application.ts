@@ -1,7 +1,8 @@
 import { App } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
-import { PatternApp, PatternDefaults, Stage } from '../../../lib';
+import { PatternDefaults, Stage } from '../../../lib';
 import { apply, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
+import { newApp } from '../helpers/new-app';
 
 /** Kinds for which the test cluster may have no controller. */
 const CUSTOM_RESOURCES = ['CiliumNetworkPolicy', 'ExternalSecret', 'HTTPRoute', 'Ingress', 'Middleware', 'PodMonitor', 'PrometheusRule'];
@@ -10,7 +11,7 @@ const MOST_CPU = 100;
 
 /** The manifests of a public application, with small CPU requests and numbers of replicas. */
 export function manifests(fill: (app: App) => unknown, replicas: Record<string, number>): string {
-  const app = new PatternApp();
+  const app = newApp();
   PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
   fill(app);
   // without autoscaling, which depends on the load of the machine

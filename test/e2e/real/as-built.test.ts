@@ -2,9 +2,10 @@
 // @needs test/e2e/real/runtimes.image test/e2e/status/servers.image web main readme postgresql-17
 // @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
-import { FileSource, Health, PatternApp, PatternDefaults, Port, RandomSecret, Stage, StatefulApp, Volume } from '../../../lib';
+import { FileSource, Health, PatternDefaults, Port, RandomSecret, Stage, StatefulApp, Volume } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
 import { NAMESPACE, apply, exec, find, isReady, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
+import { newApp } from '../helpers/new-app';
 import { scenario } from '../helpers/scenario';
 
 /** Like the entry points of official images: it writes files as root, and serves as another user, without a chown. */
@@ -22,7 +23,7 @@ describe('an image that runs as it was built', () => {
   afterAll(resetNamespaces);
 
   scenario('starts as root and changes its user within the baseline standard, beside a restricted container', async () => {
-    const app = new PatternApp();
+    const app = newApp();
     PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
     const chart = new Chart(app, 'shop', { namespace: NAMESPACE });
     new StatefulApp(chart, 'site', {

@@ -3,10 +3,11 @@
 // @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import {
-  DatabaseEngine, KeyValueEngine, KeyValueStore, PatternApp, PatternDefaults, ReplicatedDatabase, Stage, ValkeyPurpose, Worker,
+  DatabaseEngine, KeyValueEngine, KeyValueStore, PatternDefaults, ReplicatedDatabase, Stage, ValkeyPurpose, Worker,
 } from '../../../lib';
 import { NAMESPACE, apply, exec, kubectl, resetNamespaces, waitFor } from '../helpers/cluster';
 import { IMAGES, MYSQL_IMAGE, MYSQL_VERSION, VALKEY_IMAGE, VALKEY_VERSION } from '../engines/images';
+import { newApp } from '../helpers/new-app';
 import { scenario } from '../helpers/scenario';
 
 const START_SECONDS = 480;
@@ -14,7 +15,7 @@ const SMALL = { storage: { size: Size.gibibytes(5) }, resources: { cpu: '100m' }
 
 /** Applies a server, and a client that has its image. */
 async function deploy(image: string, build: (chart: Chart, client: Worker) => void): Promise<void> {
-  const app = new PatternApp();
+  const app = newApp();
   PatternDefaults.of(app).set({ stage: Stage.DEVELOPMENT });
   const chart = new Chart(app, 'shop', { namespace: NAMESPACE });
   build(chart, new Worker(chart, 'client', { image, command: ['sh', '-c', 'trap exit TERM; sleep infinity & wait'] }));

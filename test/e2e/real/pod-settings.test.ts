@@ -6,11 +6,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
 import {
-  Account, BootstrapJob, Capability, EnvFrom, FileSource, Health, OneOffJob, PatternApp, PlainConfigMap, Port, Probe, ResourceField, Variable, Volume,
+  Account, BootstrapJob, Capability, EnvFrom, FileSource, Health, OneOffJob, PlainConfigMap, Port, Probe, ResourceField, Variable, Volume,
   Worker,
 } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
 import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { newApp } from '../helpers/new-app';
 
 const { image } = PYTHON;
 const SECONDS = 180;
@@ -18,7 +19,7 @@ const sh = (script: string): string[] => ['sh', '-c', script];
 const inWorker = async (script: string, container = 'settings') => (await exec('deployment/settings', sh(script), { container })).trim();
 
 async function deploy<T>(build: (chart: Chart) => T): Promise<T> {
-  const app = new PatternApp();
+  const app = newApp();
   const built = build(new Chart(app, 'pod-settings', { namespace: NAMESPACE }));
   await apply(app.synthYaml());
   return built;

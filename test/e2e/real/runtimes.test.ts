@@ -3,9 +3,10 @@
 // @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import {
-  Migration, OneOffJob, PatternApp, Peer, ProgramProps, RandomSecret, SecretFormat, Variable, Volume, Worker,
+  Migration, OneOffJob, Peer, ProgramProps, RandomSecret, SecretFormat, Variable, Volume, Worker,
 } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
+import { newApp } from '../helpers/new-app';
 
 const SECONDS = 300;
 const IMAGES = {
@@ -51,7 +52,7 @@ const NEEDS: { [runtime in Runtime]: [need: string, script: string, output: stri
 };
 
 async function deploy<T>(build: (chart: Chart) => T): Promise<T> {
-  const app = new PatternApp();
+  const app = newApp();
   const built = build(new Chart(app, 'runtimes', { namespace: NAMESPACE }));
   await apply(app.synthYaml());
   return built;

@@ -1,10 +1,11 @@
 // @engines postgresql-18
 // @needs snapshots readme postgresql-17
 // @set-up real/set-up.ts
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { BackupStore, FolderBackup, Health, Metrics, PersistentFolder, SnapshotBackup, StatefulApp, StorageClass, Volume, Worker } from '../../../lib';
 import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 import { LOAD_IMAGE } from '../helpers/load';
+import { newApp, objectsIn } from '../helpers/new-app';
 import { print } from '../helpers/scenario';
 import { SNAPSHOT_CLASS, applyClaimsLast, backUp, backupsOf, runJob, runSection, scenarioWithSnapshots } from './jobs';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
@@ -37,10 +38,10 @@ const instance = (name: string): string => `app.kubernetes.io/instance=${name}`;
 type Build = (chart: Chart) => unknown;
 
 function objectsOf(build: Build): any[] {
-  const chart = new Chart(new App(), 'snapshots', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'snapshots', { namespace: NAMESPACE });
   build(chart);
   // the test scrapes the metrics itself, and needs no Prometheus Operator
-  return chart.toJson().filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.'));
+  return objectsIn(chart).filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.'));
 }
 
 /** Applies a chart, and returns the names of the pods of `name` when `count` are ready. */

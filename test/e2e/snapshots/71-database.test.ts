@@ -7,6 +7,7 @@ import { BackupStore, DatabaseEngine, Engine, HostSpread, ReplicatedDatabase, St
 import { NAMESPACE, apply, get, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
 import { MEMBERS, SELECTOR, engine, memberPods, settled, switchOver } from '../helpers/engine';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
+import { newApp, objectsIn } from '../helpers/new-app';
 import { print, scenarioIf } from '../helpers/scenario';
 import { HAS_SNAPSHOTS, SNAPSHOT_CLASS, applyClaimsLast, backUp, runSection } from './jobs';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
@@ -23,7 +24,7 @@ const REFUSED_SECONDS = 30;
 const store = BackupStore.snapshots({ snapshotClass: SNAPSHOT_CLASS });
 
 function chartOn(node: string, path?: string): Chart {
-  const chart = new Chart(new App(), 'snapshots', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'snapshots', { namespace: NAMESPACE });
   new ReplicatedDatabase(chart, engine.cluster, {
     engine: databaseEngine!,
     storage: { size: Size.gibibytes(10), storageClass: StorageClass.existing(SNAPSHOT_CLASS) },
@@ -57,7 +58,7 @@ describe('a database with volume snapshots', () => {
     await write('insert into e2e.marks values (2)');
 
     await runSection('Databases', engine.cluster);
-    await applyClaimsLast(chartOn(second, backup).toJson());
+    await applyClaimsLast(objectsIn(chartOn(second, backup)));
     await waitFor('the refusal of the empty claims', ROLLED_SECONDS, async () => {
       const why = (await get(`statefulset/${engine.cluster}`)).metadata.annotations?.['cdk8s-patterns/why'];
       if (!why?.includes('no empty database starts')) throw new Error(`the annotation is: ${why}`);

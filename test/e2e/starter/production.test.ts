@@ -1,19 +1,16 @@
 // @engines postgresql-18
 // @needs build kubelet s3 traefik-definitions monitoring-definitions recipe:django readme valkey-9.1
 // @set-up recipes/set-up.ts
-import {
-  NAMESPACE, apply, discardNamespaces, kubectl, list, resetNamespaces, sleep, waitFor,
-} from '../helpers/cluster';
+import { NAMESPACE, discardNamespaces, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
 import { documentedCommands } from '../helpers/documented-commands';
-import { CLIENT, LOAD_LABELS, installPrograms, startPod } from '../helpers/load';
 import { CAN_LOSE_NODE } from '../helpers/lost-node';
-import { deleteObjects, installStoreSecret, newPrefix } from '../helpers/object-store';
+import { deleteObjects, newPrefix } from '../helpers/object-store';
 import { print, scenario, scenarioIf } from '../helpers/scenario';
 import { Browser } from '../recipes/browser';
-import { PYTHON } from '../recipes/deploy';
 import { GROUPS, addGroup, signIn } from '../recipes/django-admin';
 import { outageWithout, outcomesDuring } from '../recipes/lost-nodes';
-import { FIRST_MIGRATION, HOST, Project } from './project';
+import { HOST, Project } from './project';
+import { furnishNamespace } from './running-project';
 
 const SERVES_AGAIN_SECONDS = 40;
 
@@ -24,17 +21,9 @@ const sql = (name: string, query: string) => inShell(name, `-Atc "${query}"`);
 const inShell = async (name: string, args: string) => (await project.type(
   `npx --no-install cdk8s-patterns shell ${name} -n ${NAMESPACE} -- ${args} 2> /dev/null`)).trim();
 
-/** Creates the namespace with its Secrets, and a client in place of the ingress controller. */
 async function newNamespace(): Promise<void> {
   await resetNamespaces();
-  await installStoreSecret();
-  await kubectl(['create', 'secret', 'generic', 'settings', '--from-literal=DJANGO_SECRET_KEY=only-for-this-test']);
-  const podSelector = { matchLabels: { 'app.kubernetes.io/instance': 'web' } };
-  const spec = { podSelector, ingress: [{ from: [{ podSelector: { matchLabels: LOAD_LABELS } }] }] };
-  const metadata = { name: 'e2e' };
-  await apply(JSON.stringify({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec }));
-  await installPrograms();
-  await startPod(CLIENT, ['sleep', '86400'], { labels: LOAD_LABELS, image: PYTHON });
+  await furnishNamespace();
 }
 
 async function archive(name: string): Promise<void> {
@@ -79,8 +68,7 @@ describe('the production stage of a new project, with the image of Django', () =
   scenario('fails no request during a release with a migration', async () => {
     const migrated = () => sql('database', `select count(*) from django_migrations where name like '0012%'`);
     expect(await migrated()).toBe('0');
-    project.edit('main.ts',
-      [FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['env: { DJ', `env: { RELEASE: '2', DJ`]);
+    project.editRelease();
     await project.type('npm test -- -u');
 
     const outcomes = await outcomesDuring(browser.request('GET', GROUPS),

@@ -7,11 +7,11 @@ import { typeIn } from '../readme/user-shell';
 
 export const HOST = 'shop.example.com';
 /** The first release leaves out the newest migration of Django's users. */
-export const FIRST_MIGRATION = `['sh', '-c', 'python manage.py migrate && python manage.py migrate auth 0011']`;
+const FIRST_MIGRATION = `['sh', '-c', 'python manage.py migrate && python manage.py migrate auth 0011']`;
 
 /** A project of `init` outside of the checkout. */
 export class Project {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'starter-'));
+  public readonly folder = mkdtempSync(join(tmpdir(), 'starter-'));
 
   /** Writes and installs it, with the facts of Django's image and of the test cluster. */
   public async create(prefix: string): Promise<void> {
@@ -49,6 +49,12 @@ export class Project {
       expect(readFileSync(file, 'utf8')).toMatch(old);
       writeFileSync(file, readFileSync(file, 'utf8').replace(old, next));
     }
+  }
+
+  /** Changes a variable, and adds the newest migration. */
+  public editRelease(): void {
+    this.edit('main.ts',
+      [FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['env: { DJ', `env: { RELEASE: '2', DJ`]);
   }
 
   public type(commands: string): Promise<string> {

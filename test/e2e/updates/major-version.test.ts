@@ -1,11 +1,12 @@
 // @engines postgresql-18
 // @needs main readme postgresql-17
 // @set-up updates/set-up.ts
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { DatabaseEngine, DatabasePrivileges, PostgresVersion, ReplicatedDatabase } from '../../../lib';
 import { analyzeUpdate } from '../../../lib/analysis/updates';
 import { NAMESPACE, apply, exec, get, kubectl, list, waitFor } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
+import { newApp, objectsIn } from '../helpers/new-app';
 import { scenario } from '../helpers/scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
@@ -13,7 +14,7 @@ const { V17, V18 } = PostgresVersion;
 const COUNT = 'select count(*) from items where id <= 100';
 
 function objectsOf(name: string, version: PostgresVersion, gibibytes = 1): any[] {
-  const chart = new Chart(new App(), name, { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), name, { namespace: NAMESPACE });
   new ReplicatedDatabase(chart, name, {
     engine: DatabaseEngine.postgresql({ version, extensions: [{ name: 'pgcrypto' }] }),
     members: 1,
@@ -21,7 +22,7 @@ function objectsOf(name: string, version: PostgresVersion, gibibytes = 1): any[]
     resources: { cpu: '500m' },
     databases: [{ name: 'orders', users: [{ name: 'reports', privileges: DatabasePrivileges.READ_ONLY }] }],
   });
-  return chart.toJson();
+  return objectsIn(chart);
 }
 
 const applyAll = (items: object[]) => apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -5,6 +5,7 @@ import { App, Chart, Size } from 'cdk8s';
 import { DatabaseEngine, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, apply, exec, get, kubectl, waitFor } from '../helpers/cluster';
 import { MYSQL_IMAGE, MYSQL_VERSION } from '../engines/images';
+import { newApp } from '../helpers/new-app';
 import { scenarioWhere } from '../helpers/scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 
@@ -25,7 +26,7 @@ const allLogIn = async () => (await Promise.all(ACCOUNTS.map((account) => runAs(
 
 scenarioWhere(process.env.E2E_ENGINE === 'mysql', 'it needs MySQL', 'the passwords that a dump brings along are replaced, without a restart', async () => {
   jest.spyOn(console, 'warn').mockImplementation();
-  const chart = new Chart(new App(), 'blog', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'blog', { namespace: NAMESPACE });
   const engine = DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE });
   new ReplicatedDatabase(chart, 'posts', { engine, members: 1, storage: { size: Size.gibibytes(5) } });
   await apply(App.of(chart).synthYaml());

@@ -5,6 +5,7 @@ import { App, Chart, Duration, Size } from 'cdk8s';
 import { FileSource, Health, PodManagementPolicy, Port, Probe, StatefulApp, StatelessWebApp, UpdateStrategy } from '../../../lib';
 import { PYTHON } from '../../../lib/workload';
 import { KubeObject, NAMESPACE, apply, isReady, kubectl, list, sleep, waitFor } from '../helpers/cluster';
+import { newApp } from '../helpers/new-app';
 import { scenario } from '../helpers/scenario';
 import { ROLLOUT_SECONDS } from '../helpers/time-budgets';
 
@@ -15,7 +16,7 @@ const LEFT_ALONE_SECONDS = 15;
 
 /** The broken version lacks the file that the readiness probe requests. */
 function synth(version: 'good' | 'broken'): string {
-  const chart = new Chart(new App(), 'rollback', { namespace: NAMESPACE });
+  const chart = new Chart(newApp(), 'rollback', { namespace: NAMESPACE });
   const program = {
     image: PYTHON.image,
     command: ['python3', '-c', 'import os, runpy, signal; signal.signal(15, lambda *_: os._exit(0)); os.chdir("/site"); runpy.run_module("http.server", run_name="__main__")'],

@@ -1,8 +1,9 @@
-import { App, Chart, Size } from 'cdk8s';
+import { Chart, Size } from 'cdk8s';
 import { DatabaseEngine, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
 import { NAMESPACE, apply } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { POSTGRES_VERSION } from '../engines/images';
+import { newApp } from '../helpers/new-app';
 import { print, scenarioNumber } from '../helpers/scenario';
 
 /** Runs blocks of a page with these manifests in `dist`, and prints their output, from which the page quotes. */
@@ -18,7 +19,7 @@ export const failing = (block: string): string => `code=0; ${block.trim()} || co
 
 /** Applies a PostgreSQL cluster, and returns its manifests. */
 export async function applyDatabase(name: string, props: Partial<ReplicatedDatabaseProps> = {}): Promise<string> {
-  const app = new App();
+  const app = newApp();
   new ReplicatedDatabase(new Chart(app, 'shop', { namespace: NAMESPACE }), name, {
     engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION }),
     storage: { size: Size.gibibytes(5) },

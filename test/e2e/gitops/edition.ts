@@ -18,33 +18,34 @@ const NEW: Shop = {
 
 const uidsOf = async (kind: string, selector: string): Promise<string[]> =>
   (await list(kind, selector)).map(({ metadata }) => metadata.uid);
-/** The member and both Jobs. */
-const lasting = async (): Promise<string[]> =>
-  [...await uidsOf('pods', MEMBERS), ...await uidsOf('jobs', 'app.kubernetes.io/instance in (import, migrate)')];
+const jobs = (): Promise<string[]> => uidsOf('jobs', 'app.kubernetes.io/instance in (import, migrate)');
 
 export function describeEdition(tool: Tool): void {
   const delivery = new Delivery(tool);
   const commit = (shop: Shop): Promise<void> => delivery.commit((dist) => synthShop(dist, shop));
 
   async function expectOneCommit(what: string, shop: Shop): Promise<void> {
-    const before = await lasting();
+    const before = await jobs();
 
     await commit(shop);
 
-    await delivery.expectHealthy();
-    expect([before.length, await lasting()]).toEqual([3, before]);
+    // no pod changes, so the tool can't see that the controller reports in its new place only after its next loop
+    await delivery.expectHealthy([delivery.repository.dist, '--wait', '--timeout=30s']);
+    expect([before.length, await jobs()]).toEqual([2, before]);
     await expectRuns([1]);
     delivery.print(`the edition is ${what}: healthy`);
   }
 
-  scenario('one commit sets the edition, and replaces no member and no Job', async () => {
+  scenario('one commit sets the edition, and another removes it, and neither replaces a member or a Job', async () => {
     await commit(OLD);
     await delivery.expectHealthy();
+    const member = await uidsOf('pods', MEMBERS);
 
     await expectOneCommit('set', NEW);
-  });
+    await expectOneCommit('removed', OLD);
 
-  scenario('one commit removes it', () => expectOneCommit('removed', OLD));
+    expect([member.length, await uidsOf('pods', MEMBERS)]).toEqual([1, member]);
+  });
 
   scenario('one commit sets it, and corrects a rejected setting', async () => {
     await commit({ ...OLD, parameters: { shared_preload_libraries: 'nowhere' } });

@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, parseQuantity } from '../objects';
+import { KubeObject, containersOf, parseQuantity, podTemplateOf } from '../objects';
 import { ObjectSet, idFor, namespaceOf } from './object-set';
 
 /** The annotation of a StatefulSet with the `size` and the `maxSize` of the claims of each template, as JSON. */
@@ -16,6 +16,8 @@ export const AWAIT_SERVERS = 'await-servers';
 /** The container that opens the gate after a `Migration` with `before`. */
 export const RECORD_MIGRATION = 'record-migration';
 
+const MANAGED_BY = 'app.kubernetes.io/managed-by';
+
 /** Returns the sizes to which the claims of a template are expanded. */
 export function expansionOf({ metadata }: KubeObject, template: string): { size: string; maxSize?: string } | undefined {
   try {
@@ -27,8 +29,16 @@ export function expansionOf({ metadata }: KubeObject, template: string): { size:
 }
 
 /** Returns the role of a workload that this library has rendered: `web`, `database`, `controller`, … */
-export function componentOf({ metadata: { labels } }: KubeObject): string | undefined {
-  return labels?.['app.kubernetes.io/managed-by'] === 'cdk8s' ? labels['app.kubernetes.io/component'] : undefined;
+export function componentOf(object: KubeObject): string | undefined {
+  return isOfLibrary(object) ? object.metadata.labels['app.kubernetes.io/component'] : undefined;
+}
+
+/** Helm overwrites the label of each object that it installs, but not that of its pods. */
+function isOfLibrary(object: KubeObject): boolean {
+  const manager = object.metadata.labels?.[MANAGED_BY];
+  const ofPods = podTemplateOf(object)?.metadata?.labels?.[MANAGED_BY];
+  return manager === 'cdk8s'
+    || (manager === 'Helm' && (isVersioned(object) || ofPods === 'cdk8s'));
 }
 
 /** Whether a workload is one of this library's reconcile loops, which have no data and serve no client. */

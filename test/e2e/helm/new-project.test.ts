@@ -19,6 +19,7 @@ describe('the production stage of a new project, with the manual\'s commands for
     await type(synth, install);
 
     await project.addFirstRow();
+    expect(await type(`npx --no-install cdk8s-patterns status -n ${NAMESPACE}`)).toMatch(/database +database +done/);
   });
 
   scenario('gets a release with a migration', async () => {

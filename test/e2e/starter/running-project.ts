@@ -47,8 +47,8 @@ export class RunningProject extends Project {
 
   public async expectRelease(): Promise<void> {
     const query = `select count(*) from django_migrations where name like '0012%'`;
-    const shell = `npx --no-install cdk8s-patterns shell database -n ${NAMESPACE} -- -Atc "${query}" 2> /dev/null`;
-    expect(await this.type(shell)).toBe('1\n');
+    const shell = `npx --no-install cdk8s-patterns shell database -n ${NAMESPACE} -- -Atc "${query}"`;
+    expect(await this.type(shell)).toMatch(/^1\n/);
     expect(await kubectl(['exec', 'deployment/web', '--', 'printenv', 'RELEASE'])).toBe('2\n');
     expect(await this.browser.get(GROUPS)).toContain('first-group');
   }

@@ -13,11 +13,11 @@ const chart = new Chart(app, 'shop');
 `;
 
 /** Runs the command in a process of its own, because it loads the program with the hooks of Node. */
-function synth(files: { [path: string]: string }) {
+function synth(files: { [path: string]: string }, env = {}) {
   const folder = folderWith({ 'dist/old.yaml': '', ...files });
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
   const { status, stderr } = spawnSync(process.execPath, ['-r', 'ts-node/register', `${ROOT}/lib/cli/main.ts`, 'synth'],
-    { cwd: folder, encoding: 'utf8', env: { ...process.env, TS_NODE_PROJECT: `${ROOT}/tsconfig.json` } });
+    { cwd: folder, encoding: 'utf8', env: { ...process.env, ...env, TS_NODE_PROJECT: `${ROOT}/tsconfig.json` } });
   const dist = join(folder, 'dist');
   return { status, lines: stderr.split('\n').slice(0, -1), files: existsSync(dist) ? readdirSync(dist) : [] };
 }
@@ -27,6 +27,11 @@ describe('synth', () => {
   testIfFull('replaces the earlier output', () => {
     expect(synth(program(`new Worker(chart, 'a', { image: 'a:1' });`)))
       .toEqual({ status: 0, lines: [], files: [expect.stringMatching(/^shop.*\.k8s\.yaml$/)] });
+  });
+
+  testIfFull('writes to the folder of CDK8S_OUTDIR, and deletes nothing then', () => {
+    expect(synth(program(`new Worker(chart, 'a', { image: 'a:1' });`), { CDK8S_OUTDIR: 'dist/other' }).files)
+      .toEqual(['old.yaml', 'other']);
   });
 
   testIfFull('reports the error of a call at its line, without a stack, and leaves no manifests', () => {

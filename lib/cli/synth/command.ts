@@ -13,8 +13,9 @@ const STACK_FRAMES = 100;
 /** `cdk8s-patterns synth`. */
 export const command: Command = {
   usage: ['[FILE]'],
-  details: `FILE defaults to main.ts. Like cdk8s synth, the command first deletes ${OUTPUT}/. It needs esbuild in the `
-    + 'project, and checks the types only if the program fails.',
+  details: `FILE defaults to main.ts. Like cdk8s synth, the command first deletes ${OUTPUT}/. With the variable `
+    + 'CDK8S_OUTDIR, it writes to that folder, and deletes nothing. It needs esbuild in the project, and checks the '
+    + 'types only if the program fails.',
   options: {},
   run({ args: [file = 'main.ts', ...more], warn }) {
     if (more.length > 0) {
@@ -25,8 +26,10 @@ export const command: Command = {
     }
     const load = createRequire(resolve(file));
     const transpiler = new Transpiler(load);
-    rmSync(OUTPUT, { recursive: true, force: true });
-    process.env.CDK8S_OUTDIR = OUTPUT;
+    if (!process.env.CDK8S_OUTDIR) {
+      rmSync(OUTPUT, { recursive: true, force: true });
+      process.env.CDK8S_OUTDIR = OUTPUT;
+    }
     Error.stackTraceLimit = STACK_FRAMES;
     try {
       load(resolve(file));

@@ -1,4 +1,5 @@
 import { KubeObject, commandLine } from '../../analysis/objects';
+import { TASK_LABEL } from '../../analysis/status';
 import type { ObjectSet } from '../../analysis/updates';
 import { Command, ExitCode, InputError } from '../command';
 import { NAMESPACE_OPTIONS, openSession } from '../session';
@@ -72,7 +73,8 @@ function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Co
       const found = pods.find(({ status }) => status.phase === 'Running' && status.podIP === address)?.metadata;
       const labels = found?.labels ?? {};
       const suffix = labels['app.kubernetes.io/component'] === 'pooler' ? '-pooler' : '';
-      return found ? (labels['app.kubernetes.io/instance'] ?? found.name) + suffix : address ?? 'localhost';
+      const workload = labels[TASK_LABEL] ?? labels['app.kubernetes.io/instance'];
+      return found ? (workload ?? found.name) + suffix : address ?? 'localhost';
     },
     commandFor: (statement, database = server.database?.name) => {
       const scope = [...kubectl.flags, '-n', namespace, ...database === undefined ? [] : [`--database=${database}`]];

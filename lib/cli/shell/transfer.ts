@@ -21,7 +21,8 @@ export function sqlOf<T>(server: Server, option: string, engines: { [engine: str
 /** Returns a database's name for messages, with its namespace and its cluster. */
 export function placeOf({ name, database, session: { kubectl, namespace } }: Server): string {
   const cluster = kubectl.context === undefined ? 'this pod\'s cluster' : `the cluster '${kubectl.context}'`;
-  return `the database ${database!.name} of ${name} in the namespace ${namespace} of ${cluster}`;
+  const owner = database!.name === name ? '' : ` of ${name}`;
+  return `the database ${database!.name}${owner} in the namespace ${namespace} of ${cluster}`;
 }
 
 /** Like `execIn`, for a command that starts after a line of input. kubectl can discard output that comes earlier. */

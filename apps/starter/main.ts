@@ -55,7 +55,8 @@ function declareApp({ chart, expose, data, tls }: StageValues): void {
     rerunOnUpgrade: true,
   });
 
-  // These programs reach only the servers below. For payments and mail, add the second line.
+  // These programs reach only the servers below, and the migration the API server.
+  // For payments and mail, add the second line.
   const clients = [web, worker, nightly, migrate];
   // clients.forEach((client) => client.networkPolicy.allowTo(Peer.internet(), [443, 587]));
 

@@ -42,7 +42,7 @@ function production(app: App): StageValues {
     storageClass,
     metrics,
     backup: { store, passphrase: keys, autoRecover: true },
-    // Database pods may reach the ports 443 and 6443 of any address, until you name those of the API server.
+    // The migration and the servers may reach the ports 443 and 6443 of any address, until you name the API server's.
     // apiServer: { cidrs: ['10.0.0.0/24'] },
   });
   const chart = chartIn(app, 'starter-production');

@@ -104,6 +104,7 @@ function sinceServerSideApply(declared: KubeObject, live: KubeObject, isAdjusted
     (!WITH_KNOWN_DEFAULTS.test(live.apiVersion) && path.includes('].') && other === undefined)
     // Flux owns an omitted strategy as a whole, and only some clusters have this default
     || (path === 'spec.updateStrategy.rollingUpdate.maxUnavailable' && value === 1 && other === undefined)
+    || (live.kind === 'Namespace' && path === 'spec.finalizers')
     || /^spec\.volumeClaimTemplates\[\d+\]\.(apiVersion|kind|status)$/.test(path) || isAdjusted(path, value, other);
   return missingField(compact(withMetadata(declared)), live, isRewritten)
     ?? missingField(compact(contentOf(applied)), stored(declared), isDefault);

@@ -26,6 +26,13 @@ test.each([
   expect(unappliedField(declared, appliedBy('an-operator', applied))).toBeUndefined();
 });
 
+test('the finalizer that the API server gives a Namespace is no difference', () => {
+  const declared = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
+  const live = appliedBy('kustomize-controller', { ...declared, spec: { finalizers: ['kubernetes'] } });
+
+  expect(unappliedField(declared, live)).toBeUndefined();
+});
+
 test('an object that Flux only creates may change afterwards', () => {
   const once = { 'metadata.annotations': { 'kustomize.toolkit.fluxcd.io/ssa': 'IfNotPresent' } };
   const [declared, changed] = ['1', '2'].map((a) => configMap({ ...once, data: { a } }));

@@ -44,11 +44,12 @@ class Configuration(WithFiles):
 
 
 class SentinelsFile(WithFiles):
-    def started(self, down=()):
+    def started(self, down=(), promoted=None):
         one = sentinel.Sentinel(self.desired, '', lambda: self.desired.names())
         one.start(one.lines(VIEW, 9, 'secret'), '', tls=False)
         self.files[one.path + '.conf'] = self.files[one.path + '.next']
-        others = [['ip', address, 'flags', 's_down' if name in down else ''] for name, address in ADDRESSES.items()]
+        others = [['ip', address, 'flags', 's_down' if name in down else '',
+                   'role-reported', 'master' if name == promoted else 'slave'] for name, address in ADDRESSES.items()]
         one.call = lambda _, kind, group: ['flags', 'master'] if kind == 'PRIMARY' else others
         return one
 
@@ -61,6 +62,12 @@ class SentinelsFile(WithFiles):
         self.desired.declared = 3
         self.assertIsNone(stopping.outdated(VIEW))
         self.assertIn('forget', stopped.outdated(VIEW))
+
+    def test_is_replaced_only_if_it_has_lost_a_promoted_replica_together_with_its_quorum(self):
+        for down, has_quorum, is_replaced in [(['kv-2'], False, True), (['kv-2'], True, False), ([], False, False)]:
+            one = self.started(down, promoted='kv-2')
+            one.has_quorum = mock.Mock(return_value=has_quorum)
+            self.assertEqual(is_replaced, one.outdated(VIEW) is not None)
 
     def test_is_replaced_for_a_new_epoch_or_address(self):
         one = self.started()

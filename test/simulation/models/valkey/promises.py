@@ -14,9 +14,9 @@ if TYPE_CHECKING:
 # A write for each second: those before the fence closes, and those after it opens again, if a partition ends during
 # the failover.
 WINDOW = 6
-# While its successor exists. A replica that hasn't been redirected yet opens the fence once more, which stays open for
-# four seconds if the primary is then cut off again. The successor may also have been a second behind.
-REPLACED_WINDOW = 9
+# If a replica that hasn't been redirected yet opens the fence again after the promotion of a successor. It stays open
+# for four seconds if the primary is then cut off again, and the successor may have been a second behind.
+REOPENED_WINDOW = 9
 # A member of a cache that is unreachable for less than this keeps its keys.
 BRIEF_SECONDS = 10
 # Until a replica has learnt from another member that it lacks writes, and Sentinel has read its priority.
@@ -33,6 +33,9 @@ class Promises:
         self.last_planned: int | None = None
         # since when each replica that lacks writes has been able to know that
         self.informed: dict[Server, float] = {}
+        self.written_at: dict[Server, float] = {}
+        # the primaries whose fence has opened again although they have a successor
+        self.reopened: set[Server] = set()
 
     def write(self, server: Server) -> None:
         """A write is promised when its primary has accepted a whole window of later ones."""
@@ -41,7 +44,13 @@ class Promises:
             self.world.violate('promotion', '%s accepts writes without the acknowledged %s' % (server.name, missing))
         server.write(self.ledger.write())
         is_replaced = any(one is not server and one.upstream is None for one in self.model.servers())
-        while len(server.accepted) > (REPLACED_WINDOW if is_replaced else WINDOW):
+        was_fenced = self.world.now - self.written_at.get(server, self.world.now) > 1
+        self.written_at[server] = self.world.now
+        if not is_replaced:
+            self.reopened.discard(server)
+        elif was_fenced:
+            self.reopened.add(server)
+        while len(server.accepted) > (REOPENED_WINDOW if server in self.reopened else WINDOW):
             write = server.accepted.pop(0)
             self.ledger.acknowledge(write if server.is_persistent else 0)
 

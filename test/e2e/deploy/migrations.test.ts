@@ -4,8 +4,8 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import { k8s } from 'cdk8s-plus-28';
 import {
-  AppSecret, DatabaseEngine, Edition, EnvFrom, ImagePullPolicy, Migration, MigrationProps, PatternDefaults,
-  PostgresImage, PostgresVersion, ReplicatedDatabase,
+  AppSecret, DatabaseEngine, EnvFrom, ImagePullPolicy, Migration, MigrationProps, PostgresImage, PostgresVersion,
+  ReplicatedDatabase,
 } from '../../../lib';
 import { statusesOf } from '../../../lib/analysis/status';
 import { NAMESPACE, sleep, tryKubectl, waitFor } from '../helpers/cluster';
@@ -24,7 +24,6 @@ const project = new Project(NAMESPACE);
 /** The migration notes its run in a table, and continues with the script. */
 function synth(name: string, script = '', props: Partial<MigrationProps> = {}, add?: Build): Project {
   return project.synth((chart) => {
-    PatternDefaults.of(chart).set({ edition: Edition.V2027 });
     const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18 });
     const database = new ReplicatedDatabase(chart, 'db',
       { engine, resources: { cpu: '100m' }, storage: { size: Size.gibibytes(5) } });

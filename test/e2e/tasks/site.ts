@@ -1,7 +1,6 @@
 import { Chart, Duration, Size } from 'cdk8s';
 import {
-  DatabaseEngine, Edition, Health, Migration, PatternDefaults, PostgresVersion, ReplicatedDatabase, Rollout,
-  StatelessWebApp,
+  DatabaseEngine, Health, Migration, PostgresVersion, ReplicatedDatabase, Rollout, StatelessWebApp,
 } from '../../../lib';
 import { worker } from '../deploy/project';
 
@@ -18,9 +17,8 @@ while True:
         print('failed:', error, flush=True)
     time.sleep(0.2)`;
 
-/** A database of one member, with the defaults of the edition. */
+/** A database of one member. */
 export function database(chart: Chart, engine = POSTGRESQL, names = ['database']): ReplicatedDatabase {
-  PatternDefaults.of(chart).set({ edition: Edition.V2027, strict: false });
   const props = { members: 1, storage: { size: Size.gibibytes(10) }, resources: { cpu: '50m' } };
   return new ReplicatedDatabase(chart, 'database', { ...props, engine, databases: names.map((name) => ({ name })) });
 }

@@ -38,12 +38,13 @@ beforeAll(() => Promise.all([production, development].map(async (stage) => {
 afterAll(() => Promise.all([production, development].map(({ project }) => project.remove())));
 
 describe('the administrator of a namespace with Django', () => {
-  test('opens a console', async () => {
+  test('opens a console, whose connection inspect names', async () => {
     const running = production.start(['run', 'web', '--', './manage.py', 'shell'], ON_TERMINAL);
     await shows(running, '>>>');
 
     running.child.stdin!.write(`${GROUPS}; print(Group.objects.create(name='console').name.upper())\n`);
     await shows(running, 'CONSOLE');
+    expect(await production.succeeds('cli inspect database')).toMatch(/^Connections: .* run-web-\w+ 1\b/m);
     running.child.stdin!.write('exit(7)\n');
 
     expect(await running.ended).toMatchObject({ code: 7 });

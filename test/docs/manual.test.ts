@@ -7,7 +7,9 @@ const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
 
 describe('the manual', () => {
   test('has each page in the index of its part', () => {
-    const isListed = (page: string) => read(join(page, '../README.md')).includes(`](${basename(page)})`);
+    // the site takes its navigation from the items of these lists
+    const isListed = (page: string) => read(join(page, '../README.md')).match(/^(-|\d+\.) .*(\n +\S.*)*/gm)!
+      .some((item) => item.includes(`](${basename(page)})`));
 
     expect(MANUAL.filter((page) => !page.endsWith('/README.md') && !isListed(page))).toEqual([]);
   });

@@ -101,6 +101,8 @@ describe('shell --load', () => {
     const sessions = IS_MYSQL
       ? 'select count(*) from information_schema.processlist where db in ("source", "target") and id <> connection_id()'
       : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
+    // the connection can buffer 30 MB, and a dump that fits into it ends its session without a reader
+    await sql('source', `alter table orders add padding varchar(16000) default '${'x'.repeat(16000)}'`);
     const stop = developer.inBackground(`${DUMP} | { head -c 1000000; sleep 600; } | ${LOAD} --replace`);
     await waitFor('both sessions', 60, async () => await sql('source', sessions) === '2').finally(stop);
 

@@ -19,6 +19,9 @@ const SOURCE = IS_MYSQL
     insert into orders (note) select repeat(md5(n::text), 40) from generate_series(1, 20000) n;
     grant select on orders to source, pg_monitor;`;
 const DIGEST = `select count(*), sum(${IS_MYSQL ? 'crc32' : 'hashtext'}(note)) from recent`;
+const SESSIONS = IS_MYSQL
+  ? 'select count(*) from information_schema.processlist where db in ("source", "target") and id <> connection_id()'
+  : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
 
 const developer = new Developer(NAMESPACE);
 const sql = (name: string, text: string): Promise<string> =>
@@ -83,6 +86,7 @@ describe('shell --load', () => {
     const { code, stderr } = await developer.sh(`${DUMP} --database target | ${LOAD} --replace`);
     expect(code).toBe(stderr.includes('Loaded.') ? 0 : 2);
     expect(await sql('target', DIGEST)).toBe(before);
+    await waitFor('the end of the dump\'s session', 60, async () => await sql('source', SESSIONS) === '0');
   });
 
   test('fails for a dump that is cut short, and keeps the data unless MySQL reads a pipe', async () => {
@@ -98,14 +102,11 @@ describe('shell --load', () => {
   });
 
   test('leaves no session behind when either command is killed', async () => {
-    const sessions = IS_MYSQL
-      ? 'select count(*) from information_schema.processlist where db in ("source", "target") and id <> connection_id()'
-      : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
     // the connection can buffer 30 MB, and a dump that fits into it ends its session without a reader
     await sql('source', `alter table orders add padding varchar(16000) default '${'x'.repeat(16000)}'`);
     const stop = developer.inBackground(`${DUMP} | { head -c 1000000; sleep 600; } | ${LOAD} --replace`);
-    await waitFor('both sessions', 60, async () => await sql('source', sessions) === '2').finally(stop);
+    await waitFor('both sessions', 60, async () => await sql('source', SESSIONS) === '2').finally(stop);
 
-    await waitFor('their end', 60, async () => await sql('source', sessions) === '0');
+    await waitFor('their end', 60, async () => await sql('source', SESSIONS) === '0');
   });
 });

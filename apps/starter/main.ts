@@ -76,7 +76,9 @@ function declareApp({ chart, expose, data, tls }: StageValues): void {
       'pg_stat_statements.track_utility': 'off',
     },
   });
-  const database = new ReplicatedDatabase(chart, 'database', { ...data, engine });
+  // Keep this name after the first deploy: another one is a new, empty database.
+  const databases = [{ name: 'app' }];
+  const database = new ReplicatedDatabase(chart, 'database', { ...data, engine, databases });
   clients.forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri', PGSSLMODE: 'sslmode' } }));
 
   // Valkey as a job queue, which evicts nothing.

@@ -42,13 +42,14 @@ export interface Session {
   readonly kubectl: Kubectl;
   readonly cluster: ClusterReader;
   readonly namespace: string;
+  readonly warn: Invocation['warn'];
 }
 
 /** Pins the context, and logs in. */
 export async function openSession(invocation: Invocation): Promise<Session> {
   const kubectl = await pinnedKubectl(invocation);
   const namespace = invocation.options.namespace ?? await kubectl.defaultNamespace();
-  return { kubectl, namespace, cluster: await ClusterReader.open(kubectl) };
+  return { kubectl, namespace, warn: invocation.warn, cluster: await ClusterReader.open(kubectl) };
 }
 
 /** Returns a function that runs kubectl in a namespace of the pinned context. */

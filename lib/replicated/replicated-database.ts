@@ -1,5 +1,6 @@
 import type { ApiObject } from 'cdk8s';
 import type { Construct } from 'constructs';
+import { FIRST_DATABASE } from '../analysis/updates';
 import { Check } from '../core';
 import type { Connection, NetworkPolicy } from '../pod/network';
 import type { DataImport } from './data-import';
@@ -60,6 +61,9 @@ export class ReplicatedDatabase extends ReplicatedWorkload implements IDatabase 
   public constructor(scope: Construct, id: string, given: ReplicatedDatabaseProps) {
     super(scope, id, given, 'database');
     warnAboutDefaultDatabase(new Check(this), this._cluster, given);
+    if (given.databases !== undefined && given.databases.length > 1) {
+      this.statefulSet.metadata.addAnnotation(FIRST_DATABASE, given.databases[0].name);
+    }
     this.pooledEndpoint = emitPooledEndpoint(this, this._cluster, this.networkPolicy);
     const pooler = this.pooledEndpoint?.pooler;
     this.poolerDeployment = pooler?.workload.deployment;

@@ -9,6 +9,7 @@ import { cloudNativePg, cloudNativePgNames } from './rules/cloudnative-pg';
 import { cloudNativePgBackups } from './rules/cloudnative-pg-backups';
 import { configuration } from './rules/configuration';
 import { customResources } from './rules/custom-resources';
+import { emptyDatabases } from './rules/empty-databases';
 import { ephemeralData } from './rules/ephemeral-data';
 import { duplicates, ignoredChanges } from './rules/ignored';
 import { irreversible } from './rules/irreversible';
@@ -42,7 +43,7 @@ const OBJECT_RULES: ((change: Change, update: Update) => Iterable<Finding>)[] = 
 /** The rules that compare all objects. */
 const SET_RULES: ((update: Update) => Iterable<Finding>)[] = [
   removals, hooksWithData, configuration, routes, networkPolicies, jobs, openGates, disruptionBudgets, duplicates, cloudNativePgNames,
-  invalidObjects, repeatedKeys, unservedVersions, rejectedPods, irreversible,
+  invalidObjects, repeatedKeys, unservedVersions, rejectedPods, irreversible, emptyDatabases,
 ];
 
 /** An object that an update adds, changes or removes. */

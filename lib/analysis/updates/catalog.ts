@@ -22,7 +22,7 @@ const rule = (effect: Effect, severity: Severity, summary: string) => ({ effect,
 /** All rules, each with its highest severity. The ids are a contract, because users name them in `--allow`. */
 export const RULES = {
   'data-removed': rule('data-loss', 'error', 'An object that holds data leaves the manifests'),
-  'data-renamed': rule('data-loss', 'error', 'An object that holds data gets another name or namespace'),
+  'data-renamed': rule('data-loss', 'error', 'An object that holds data gets another name or namespace, or apps get a new, empty database'),
   'volume-replaced': rule('data-loss', 'error', 'Pods get another volume, or mount it at another path'),
   'volume-shrunk': rule('data-loss', 'error', 'A volume gets smaller, which requires a new volume'),
   'storage-class-changed': rule('data-loss', 'error', 'A volume gets another StorageClass, which requires a new volume'),

@@ -9,6 +9,8 @@ export const USAGE_SIDECAR = 'volume-usage';
 export const HIBERNATED = 'cdk8s-patterns/hibernated';
 /** The annotation of a StatefulSet whose controller deletes the claims of removed members, with the value `Delete`. */
 export const WHEN_SCALED = 'cdk8s-patterns/when-scaled';
+/** The annotation of a StatefulSet with several databases, with the first declared one. Its configuration sorts them. */
+export const FIRST_DATABASE = 'cdk8s-patterns/first-database';
 /** The init container in which a `Migration` with `after` waits. */
 export const AWAIT_ROLLOUT = 'await-rollout';
 /** The init container in which a `Migration` with `singleAttempt` waits. */

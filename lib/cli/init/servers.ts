@@ -9,7 +9,9 @@ const engine = DatabaseEngine.mysql({
   // It frees the locks of a client on a lost node. Set it to false if a policy rejects sysctls.
   tcpKeepalive: true,
 });
-const database = new ReplicatedDatabase(chart, 'database', { ...data, engine });
+// Keep this name after the first deploy: another one is a new, empty database.
+const databases = [{ name: 'app' }];
+const database = new ReplicatedDatabase(chart, 'database', { ...data, engine, databases });
 clients.forEach((client) => client.connectTo(database, { env: { DATABASE_URL: 'uri' } }));`;
 
 const CACHE = `

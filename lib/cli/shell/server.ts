@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../analysis/objects';
 import { isReady } from '../../analysis/status';
-import { ObjectSet, controllerConfigOf, isOfMembers } from '../../analysis/updates';
+import { FIRST_DATABASE, ObjectSet, controllerConfigOf, isOfMembers } from '../../analysis/updates';
 import { InputError } from '../command';
 import { labelOf } from '../prove/instance';
 import type { Session } from '../session';
@@ -26,6 +26,8 @@ export interface Server {
   /** The command of its client, with all privileges. */
   readonly client: string[];
   readonly database?: Database;
+  /** The names of all declared databases, if there are several and the user has named none. */
+  readonly choices?: string[];
 }
 
 /** Returns the name of the pod that serves, from the StatefulSet of the members and the objects of its namespace. */
@@ -40,7 +42,8 @@ export async function serverCalled(
   const objects = new ObjectSet(await cluster.list(resources, namespace));
   const members = membersCalled(name, namespace, objects);
   const declared: Database[] = controllerConfigOf(members, objects)?.databases ?? [];
-  const found = declared.find((one) => database === undefined || one.name === database);
+  const wanted = database ?? members.metadata.annotations?.[FIRST_DATABASE];
+  const found = declared.find((one) => one.name === wanted) ?? (database === undefined ? declared[0] : undefined);
   const engine = labelOf(members, 'name');
   if (database !== undefined && (found === undefined || labelOf(members, 'component') !== 'database')) {
     const solution = declared.length > 0 && !found
@@ -52,7 +55,13 @@ export async function serverCalled(
     throw new InputError(`${name} has the engine ${engine}, whose client isn't known: `
       + `use kubectl -n ${namespace} exec -it ${name}-0`);
   }
-  return { session, name: name!, engine, client, database: found, pod: await podOf(members, objects) };
+  const hasChoice = database === undefined && declared.length > 1 && labelOf(members, 'component') === 'database';
+  const choices = hasChoice ? declared.map((one) => one.name) : undefined;
+  if (choices && found!.name !== wanted) {
+    // releases up to 0.5.0 haven't recorded the order
+    session.warn(`warning: using the database ${found!.name}: select one of ${choices.join(', ')} with --database`);
+  }
+  return { session, name: name!, engine, client, database: found, choices, pod: await podOf(members, objects) };
 }
 
 /** Returns the arguments of kubectl that run a command beside the server. */

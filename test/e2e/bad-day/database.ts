@@ -21,6 +21,7 @@ export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string 
     engine: IS_MYSQL
       ? DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters })
       : DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, extensions }),
+    databases: [{ name: 'app' }],
     members: 1,
     resources: { cpu: '100m' },
     storage: { size: Size.gibibytes(10) },
@@ -31,11 +32,11 @@ export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string 
 
 /** Runs a script in the member, in which `sql` runs its standard input as the app. */
 export async function besideServer(script: string, input = ''): Promise<string> {
-  const password = Buffer.from((await get('secret/database-db-database')).data!.password, 'base64').toString();
+  const password = Buffer.from((await get('secret/database-db-app')).data!.password, 'base64').toString();
   const client = IS_MYSQL
-    ? 'mysql --no-defaults -h database-primary -u database -NB --unbuffered database'
+    ? 'mysql --no-defaults -h database-primary -u app -NB --unbuffered app'
     : 'psql -Atq -v ON_ERROR_STOP=1';
-  const variables = 'MYSQL_PWD=$0 PGPASSWORD=$0 PGHOST=database-primary PGUSER=database PGDATABASE=database';
+  const variables = 'MYSQL_PWD=$0 PGPASSWORD=$0 PGHOST=database-primary PGUSER=app PGDATABASE=app';
   const command = ['sh', '-c', `export ${variables}; sql() { ${client}; }; ${script}`, password];
   return (await exec(POD, command, { container: engine.clients.driver, input, seconds: 600 })).trim();
 }

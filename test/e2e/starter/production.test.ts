@@ -117,9 +117,9 @@ describe('the production stage of a new project, with the image of Django', () =
     await archive('database');
     project.edit('main.ts',
       ['ReplicatedDatabase,', 'RecoveryTarget, $&'],
-      ['{ ...data, engine });', `$&
+      ['{ ...data, engine, databases });', `$&
         const restored = data.backup && new ReplicatedDatabase(chart, 'restored', {
-          ...data, engine, databases: [{ name: 'database' }],
+          ...data, engine, databases,
           restoreFrom: database.restoreSource(RecoveryTarget.time('${time}')),
         });
         clients.forEach((client) => client.connectTo(database, { networkOnly: true }));`],

@@ -3,6 +3,7 @@ import { differences } from '../differences';
 import { Finding, finding } from '../finding';
 import { componentOf, isOfMembers } from '../library-objects';
 import { ObjectSet, idFor, namespaceOf } from '../object-set';
+import { mapsIn } from '../references';
 import type { Change, Update } from '../update';
 
 /** Changes of `restoreFrom` and `backup.passphrase` that an existing database or broker doesn't follow. */
@@ -49,6 +50,12 @@ export function changesStore(workload: KubeObject, { before, after }: Update): b
   const members = { ...workload, metadata: { ...workload.metadata, name: workload.metadata.labels['app.kubernetes.io/instance'] } };
   const [old, next] = [before, after].map((objects) => configOf(members, objects));
   return ['backup', 'restoreFrom'].some((prop) => old[prop] && differences(old[prop].location, next[prop]?.location).length > 0);
+}
+
+/** Whether new members start with the data of a backup or a snapshot. */
+export function hasRestoreSource(members: KubeObject, objects: ObjectSet): boolean {
+  return configOf(members, objects).restoreFrom !== undefined
+    || mapsIn(members.spec.volumeClaimTemplates).some(({ spec }) => spec?.dataSource);
 }
 
 /** A standby reads its source until it is promoted. */

@@ -3,7 +3,7 @@
 import { once } from 'events';
 import { createWriteStream } from 'fs';
 import { join } from 'path';
-import { asRoot } from '../../lib/cli/shell/clients';
+import { asRoot } from '../../lib/cli/databases/clients';
 import { commandLine } from '../../lib/analysis/objects';
 import { NAMESPACE, discardNamespaces } from '../../test/e2e/helpers/cluster';
 import { Developer } from '../../test/e2e/tasks/developer';

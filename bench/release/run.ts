@@ -19,7 +19,7 @@ const MIN_READY_SECONDS = 5;
 const AIMS = { ratio: 1, secondsBeforeApply: 5 };
 const TIMEOUT_SECONDS = 900;
 const NAMESPACES = { deploy: `${NAMESPACE}-deploy`, helm: `${NAMESPACE}-helm` };
-const CLI = join(ROOT, 'dist/cli/bench-release.js');
+const CLI = join(ROOT, 'dist/cli/bundles/bench-release.js');
 
 type Tool = keyof typeof NAMESPACES;
 

@@ -1,5 +1,5 @@
-import type { Command, CommandOption } from './command';
 import type { CommandEntry } from './commands';
+import type { Command, CommandOption } from './terminal';
 
 const EXIT_CODES = 'Exit codes: 0 success, 1 the check failed, 2 invalid input or another error.';
 

@@ -1,9 +1,7 @@
 #!/usr/bin/env node
 import { isatty } from 'tty';
-import { confirm } from './confirm';
-import { forTerminal } from './escape';
-import { redrawOn } from './redraw';
 import { run } from './run';
+import { confirm, forTerminal, redrawOn } from './terminal';
 
 // a reader such as `head` may close the pipe before the end
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {

@@ -1,9 +1,9 @@
 import { parseArgs } from 'util';
-import { Command, ExitCode, InputError, Invocation, Terminal } from './command';
 import { COMMANDS, CommandEntry } from './commands';
 import { helpOf, overview } from './help';
-import { packageInfo } from './package-info';
 import { adviceOnRights } from './missing-rights';
+import { packageInfo } from './system';
+import { Command, ExitCode, InputError, Invocation, Terminal } from './terminal';
 
 const HELP = ['--help', '-h'];
 

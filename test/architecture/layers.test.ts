@@ -12,7 +12,9 @@ const LAYERS = [
   'engines', 'engines/mysql', 'engines/postgresql', 'engines/rabbitmq', 'engines/valkey',
   'app/exposure', 'app', 'app/migration',
   'replicated/pooler', 'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
-  'defaults', '.', 'cli', 'cli/jest',
+  'defaults', '.',
+  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/topology', 'cli/cluster', 'cli/progress', 'cli/releases',
+  'cli/databases/default-instance', 'cli/databases', 'cli/commands', 'cli', 'cli/jest',
 ];
 
 /** Imports that the order would allow, and that tie independent parts together. */
@@ -35,7 +37,7 @@ function folderOf(file: string): string {
 
 /** The files that a file imports, also for types alone. */
 function importsOf(file: string): string[] {
-  return [...readFileSync(join(LIB, file), 'utf8').matchAll(/from '(\.[^']*)'/g)]
+  return [...readFileSync(join(LIB, file), 'utf8').matchAll(/(?:from |import\()'(\.[^']*)'/g)]
     .map(([, path]) => normalize(join(file, '..', path)))
     .map((path) => existsSync(join(LIB, `${path}.ts`)) ? `${path}.ts` : join(path, 'index.ts'));
 }
@@ -61,6 +63,12 @@ describe('the library', () => {
       return reached;
     };
     expect(SOURCES.filter((file) => reachedFrom(file).has(file))).toEqual([]);
+  });
+
+  test('has no command that imports another', () => {
+    const commandOf = (file: string) => /^cli\/commands\/([^/]+)\//.exec(file)?.[1];
+    expect([...imports].filter(([file]) => commandOf(file)).flatMap(([file, targets]) => targets
+      .filter((target) => ![undefined, commandOf(file)].includes(commandOf(target))))).toEqual([]);
   });
 
   test('has no upward or forbidden import', () => {

@@ -48,7 +48,7 @@ class Namespace {
 }
 
 let mockNamespace: Namespace;
-jest.mock('../../lib/cli/process', () => ({ run: (_: string, args: string[], { input }: any) => mockNamespace.run(args, input) }));
+jest.mock('../../lib/cli/system/process', () => ({ run: (_: string, args: string[], { input }: any) => mockNamespace.run(args, input) }));
 beforeEach(() => {
   mockNamespace = new Namespace();
 });

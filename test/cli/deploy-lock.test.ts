@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../lib/analysis/objects';
-import { Conflict, LOCK_SECONDS, RecordStore } from '../../lib/cli/deploy/record-store';
+import { Conflict, LOCK_SECONDS, RecordStore } from '../../lib/cli/releases/record-store';
 
 const OBJECT = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
 const RECORD = { name: 'shop', namespace: 'shop', entries: [{ object: OBJECT, fingerprints: [] }], repositories: [] };

@@ -3,7 +3,7 @@ import { writeFileSync } from 'fs';
 import { join } from 'path';
 import fc from 'fast-check';
 import { ClusterReader, InputError, forMarkdown, forTerminal, markdownCode } from '../../lib/cli';
-import { liveObjects } from '../../lib/cli/diff/live-objects';
+import { liveObjects } from '../../lib/cli/cluster/live-objects';
 import { LAST_APPLIED } from '../../lib/analysis/updates';
 import { MAIN, claim, deployment, secret, statefulSet } from '../analysis/updates/cases/objects';
 import { folderWith, invoke } from './invoke';

@@ -3,8 +3,8 @@ import * as cdk8s from 'cdk8s';
 import * as fc from 'fast-check';
 import * as library from '../../lib';
 import { InputError } from '../../lib/cli';
-import { constructCode } from '../../lib/cli/from-image/construct-code';
-import { parseImageConfig } from '../../lib/cli/from-image/image-config';
+import { constructCode } from '../../lib/cli/commands/from-image/construct-code';
+import { parseImageConfig } from '../../lib/cli/commands/from-image/image-config';
 import { aChart } from '../given';
 import { folderWith, invoke } from './invoke';
 

@@ -1,8 +1,8 @@
 import { readFileSync, readdirSync } from 'fs';
 import { join } from 'path';
 import { containersOf, parseQuantity, podTemplateOf } from '../../lib/analysis/objects';
-import { PROFILES } from '../../lib/cli/init/profiles';
-import { CACHES, ENGINES } from '../../lib/cli/init/servers';
+import { PROFILES } from '../../lib/cli/commands/init/profiles';
+import { CACHES, ENGINES } from '../../lib/cli/commands/init/servers';
 import { warningsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { sampleOf, testIfFull } from '../sweep';

@@ -1,6 +1,6 @@
-import { findingsOf } from '../../lib/cli/inspect/findings';
-import { POSTGRESQL } from '../../lib/cli/inspect/postgresql';
-import { inspectionOf, reportOf } from '../../lib/cli/inspect/report';
+import { findingsOf } from '../../lib/cli/commands/inspect/findings';
+import { POSTGRESQL } from '../../lib/cli/commands/inspect/postgresql';
+import { inspectionOf, reportOf } from '../../lib/cli/commands/inspect/report';
 
 const context = {
   clientAt: (address) => address === '10.0.0.1' ? 'web' : address,

@@ -1,7 +1,7 @@
 import { execFileSync } from 'child_process';
 import { isMap } from '../../lib/analysis/objects';
 import { InputError } from '../../lib/cli';
-import { DocumentParser } from '../../lib/cli/input/documents';
+import { DocumentParser } from '../../lib/cli/manifests/documents';
 import { runs } from '../sweep';
 import { ODD_FILES, randomFiles } from './odd-files';
 

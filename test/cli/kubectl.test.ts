@@ -2,7 +2,7 @@ import { chmodSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import fc from 'fast-check';
 import { Kubectl } from '../../lib/cli';
-import { messagesIn } from '../../lib/cli/kubectl-messages';
+import { messagesIn } from '../../lib/cli/cluster/kubectl-messages';
 import { folderWith } from './invoke';
 
 const FORBIDDEN = 'Error from server (Forbidden): pods is forbidden';

@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../lib/analysis/objects';
 import { ObjectSet } from '../../lib/analysis/updates';
-import { InputError } from '../../lib/cli/command';
-import { MigrationLog } from '../../lib/cli/deploy/migration-log';
-import { Narrator } from '../../lib/cli/status/narrator';
+import { InputError } from '../../lib/cli/terminal/command';
+import { MigrationLog } from '../../lib/cli/releases/migration-log';
+import { Narrator } from '../../lib/cli/progress/narrator';
 
 const LABELS = {
   'app.kubernetes.io/managed-by': 'cdk8s',

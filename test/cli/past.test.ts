@@ -1,9 +1,9 @@
 import { Size } from 'cdk8s';
 import fc from 'fast-check';
 import { AppSecret, BackupStore, Edition, PatternDefaults } from '../../lib';
-import { copyObjects, restoresFromStore } from '../../lib/cli/past/copy-job';
-import { tableCalled } from '../../lib/cli/past/rows';
-import { parseTime } from '../../lib/cli/past/time';
+import { copyObjects, restoresFromStore } from '../../lib/cli/databases/past/copy-job';
+import { tableCalled } from '../../lib/cli/databases/past/rows';
+import { parseTime } from '../../lib/cli/databases/past/time';
 import { aChart, aDatabase, mysql, objectOf, postgresql } from '../given';
 import { runs } from '../sweep';
 

@@ -2,8 +2,8 @@ import { chmodSync, readFileSync } from 'fs';
 import { join } from 'path';
 import { statusOf } from '../../lib/analysis/status';
 import { InputError } from '../../lib/cli';
-import { redrawOn } from '../../lib/cli/redraw';
-import { waitForResult } from '../../lib/cli/status/wait';
+import { redrawOn } from '../../lib/cli/terminal/redraw';
+import { waitForResult } from '../../lib/cli/progress/wait';
 import { readRecording } from '../analysis/status/recording';
 import { folderWith, invoke } from './invoke';
 

@@ -3,9 +3,9 @@ import { join } from 'path';
 import { allowanceProblem } from '../../lib/analysis/updates';
 import { Command, ExitCode, InputError, Invocation } from '../../lib/cli';
 import { COMMANDS } from '../../lib/cli/commands';
-import { parseTime } from '../../lib/cli/past/time';
+import { parseTime } from '../../lib/cli/databases/past/time';
 import { run } from '../../lib/cli/run';
-import { secondsOf } from '../../lib/cli/session';
+import { secondsOf } from '../../lib/cli/cluster/session';
 import { MANUAL } from '../markdown';
 
 /** A command in a block or in backticks, up to the end of its line or an operator of the shell. */

@@ -3,7 +3,7 @@ import {
   AppSecret, Connection, DataImport, DatabaseEngine, Metrics, MysqlVersion, PostgresVersion, ReplicatedDatabaseProps, ServerTls,
 } from '../../lib';
 import { analyzeUpdate } from '../../lib/analysis/updates';
-import { isolatedCopy } from '../../lib/cli/prove/isolated-copy';
+import { isolatedCopy } from '../../lib/cli/commands/prove/isolated-copy';
 import { aStore } from '../backup/given';
 import { aChart, aDatabase, filesOf, mysql, objectOf, objectsOf, postgresql, warningsOf } from '../given';
 import { sampleOf } from '../sweep';

@@ -1,4 +1,4 @@
-import { checkHistory } from '../../lib/cli/prove/ledger/check-history';
+import { checkHistory } from '../../lib/cli/commands/prove/ledger/check-history';
 
 const BEGAN = 1_700_000_000_000;
 

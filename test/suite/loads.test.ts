@@ -1,6 +1,6 @@
 import { execFileSync } from 'child_process';
-import { checkHistory } from '../../lib/cli/prove/ledger/check-history';
-import { LoadRecord } from '../../lib/cli/prove/ledger/load-record';
+import { checkHistory } from '../../lib/cli/commands/prove/ledger/check-history';
+import { LoadRecord } from '../../lib/cli/commands/prove/ledger/load-record';
 import { folderWith } from '../cli/invoke';
 import { loadPrograms } from '../e2e/helpers/load';
 

@@ -1,7 +1,7 @@
 import { basename } from 'path';
-import { findingLines, parseManifests, readManifests } from '..';
 import type { KubeObject } from '../../analysis/objects';
 import { SEVERITIES, acknowledge, allowanceProblem, analyzeUpdate, failures } from '../../analysis/updates';
+import { findingLines, parseManifests, readManifests } from '..';
 
 const OPTIONS = ['allow', 'failOn', 'namespace', 'serverSide'];
 

@@ -1,7 +1,7 @@
 import { parseQuantity } from '../../analysis/objects';
 import { ClusterOptions, MAX_NODES, Topology, TopologyError, topologyOf } from '../../analysis/topology';
-import { Command, ExitCode, InputError, Invocation } from '../command';
-import { SOURCES_HELP, readManifests } from '../input/read';
+import { SOURCES_HELP, readManifests } from '../manifests';
+import { Command, ExitCode, InputError, Invocation } from '../terminal';
 
 /** Returns a command that reads manifests and the shape of a cluster, and prints what `report` returns. */
 export function topologyCommand(options: Command['options'], report: (topology: Topology, invocation: Invocation) => string): Command {

@@ -2,7 +2,7 @@ import { DatabaseEngine, PostgresVersion } from '../../../lib';
 import { OldFailures } from '../../../lib/analysis/deploy';
 import { statusOf } from '../../../lib/analysis/status';
 import { ObjectSet, analyzeUpdate, remnantsOf } from '../../../lib/analysis/updates';
-import { planOf } from '../../../lib/cli/deploy/plan';
+import { planOf } from '../../../lib/cli/releases/plan';
 import { aDatabase, aWorker } from '../../given';
 import { Build, beside, clusterAfter, deployed, manifestsOf } from './given';
 

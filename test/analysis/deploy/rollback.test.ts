@@ -5,8 +5,8 @@ import {
 } from '../../../lib';
 import { Aftermath, rollbackOf } from '../../../lib/analysis/deploy';
 import { ObjectSet, analyzeUpdate, idOf } from '../../../lib/analysis/updates';
-import { planOf } from '../../../lib/cli/deploy/plan';
-import { liveObjects } from '../../../lib/cli/diff/live-objects';
+import { planOf } from '../../../lib/cli/releases/plan';
+import { liveObjects } from '../../../lib/cli/cluster/live-objects';
 import { aStore } from '../../backup/given';
 import {
   aBroker, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aStatefulApp, aWebApp, aWorker, mysql, postgresql, rabbitmq, valkey,

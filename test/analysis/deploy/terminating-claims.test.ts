@@ -1,7 +1,7 @@
 import { Size } from 'cdk8s';
 import { Volume } from '../../../lib';
 import { rollbackOf } from '../../../lib/analysis/deploy';
-import { planOf } from '../../../lib/cli/deploy/plan';
+import { planOf } from '../../../lib/cli/releases/plan';
 import { aDatabase, aStatefulApp } from '../../given';
 import { Build, beside, deployed, manifestsOf } from './given';
 

@@ -6,7 +6,7 @@ import {
 } from '../../../lib';
 import { Diagnosis } from '../../../lib/analysis/status';
 import { addressesIn, pathIn } from '../../../lib/analysis/status/logs/names';
-import { KeptEvidence } from '../../../lib/cli/status/kept-evidence';
+import { KeptEvidence } from '../../../lib/cli/progress/kept-evidence';
 import { aDatabase, aWebApp } from '../../given';
 import {
   CRASH, ago, claimAt, crashed, diagnosisOf, probed, running, toMysql, toPostgres, toRabbitmq, toValkey, unready,

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { statusOf } from '../../../lib/analysis/status';
-import { reportOf } from '../../../lib/cli/status/text';
+import { reportOf } from '../../../lib/cli/progress/text';
 import { readRecording } from './recording';
 
 const [[CRASHED], [CLOSED]] = [readRecording('not-connected'), readRecording('other-port')];

@@ -1,6 +1,6 @@
 import { Health, Peer } from '../../../lib';
 import type { Diagnosis } from '../../../lib/analysis/status';
-import { reportOf } from '../../../lib/cli/status/text';
+import { reportOf } from '../../../lib/cli/progress/text';
 import { CRASH, ago, crashed, diagnosisOf, probed, running, toPostgres, unready } from './failing-app';
 
 const APP = running();

@@ -7,7 +7,7 @@ import { RECORD } from './play';
 import { SimulatedWorld } from './simulated-world';
 
 export let mockWorld: SimulatedWorld;
-jest.mock('../../../lib/cli/process', () =>
+jest.mock('../../../lib/cli/system/process', () =>
   ({ run: async (_: string, args: string[], { input }: any) => mockWorld.call(args, input) }));
 beforeEach(() => mockWorld = new SimulatedWorld());
 

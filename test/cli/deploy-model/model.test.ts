@@ -14,7 +14,7 @@ const KNOWN = [94, 222, 2326];
 const TIMEOUT_MS = 600_000 + 1000 * SEQUENCES;
 
 let mockWorld: SimulatedWorld;
-jest.mock('../../../lib/cli/process', () =>
+jest.mock('../../../lib/cli/system/process', () =>
   ({ run: async (_: string, args: string[], { input }: any) => mockWorld.call(args, input) }));
 
 test('no sequence of deploys harms another source, loses data, or starts an unwanted version', async () => {

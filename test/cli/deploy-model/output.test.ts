@@ -5,7 +5,7 @@ import { join } from 'path';
 import { gunzipSync } from 'zlib';
 import { deploy, live, mockWorld, shop } from './given';
 import { AppSecret, Connection, EnvFrom } from '../../../lib';
-import { decodedHistory, withDeploy } from '../../../lib/cli/deploy/history';
+import { decodedHistory, withDeploy } from '../../../lib/cli/releases/history';
 import { manifestsOf } from '../../analysis/deploy/given';
 import { aMigration, aWebApp, aWorker } from '../../given';
 import { folderWith, invoke } from '../invoke';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, idOf } from '../../../lib/analysis/updates';
-import type { CommandResult } from '../../../lib/cli/process';
+import type { CommandResult } from '../../../lib/cli/system/process';
 import { Start, observed, withReports } from './controllers';
 
 const RESOURCES = [

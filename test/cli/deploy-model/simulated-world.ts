@@ -1,8 +1,8 @@
 import timers from 'timers/promises';
 import type { KubeObject } from '../../../lib/analysis/objects';
-import type { CommandResult } from '../../../lib/cli/process';
+import type { CommandResult } from '../../../lib/cli/system/process';
 import { run } from '../../../lib/cli/run';
-import { Waiting } from '../../../lib/cli/waiting';
+import { Waiting } from '../../../lib/cli/system/waiting';
 import type { Outcome, World } from './play';
 import type { Step } from './sequence';
 import { SimulatedCluster } from './simulated-cluster';

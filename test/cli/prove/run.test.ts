@@ -3,7 +3,7 @@ import { folderWith, invoke } from '../invoke';
 import { SimulatedCluster } from './simulated-cluster';
 
 let mockCluster: SimulatedCluster;
-jest.mock('../../../lib/cli/process', () => ({ run: (_: string, args: string[], { input }: any) => mockCluster.run(args, input) }));
+jest.mock('../../../lib/cli/system/process', () => ({ run: (_: string, args: string[], { input }: any) => mockCluster.run(args, input) }));
 
 const manifests = folderWith({ 'shop.json': { apiVersion: 'v1', kind: 'List', items: objectsOf(aDatabase(aChart())) } });
 const ONE = '--scenario=delete-primary';

@@ -1,4 +1,4 @@
-import { Sandbox } from '../../../lib/cli/prove/sandbox';
+import { Sandbox } from '../../../lib/cli/commands/prove/sandbox';
 import { CLAIM, statefulSet } from '../../analysis/updates/cases/objects';
 
 const aDefault = (name: string, creationTimestamp: string, provisioner: string) =>

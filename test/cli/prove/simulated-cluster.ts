@@ -1,4 +1,4 @@
-import type { CommandResult } from '../../../lib/cli/process';
+import type { CommandResult } from '../../../lib/cli/system/process';
 
 const aVolume = (name: string, namespace: string) => ({
   metadata: { name, uid: name, annotations: { 'pv.kubernetes.io/provisioned-by': 'disk' } },

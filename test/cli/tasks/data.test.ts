@@ -4,12 +4,12 @@ import { PassThrough, Readable } from 'stream';
 import { buffer } from 'stream/consumers';
 import { gzipSync } from 'zlib';
 import fc from 'fast-check';
-import { Kubectl } from '../../../lib/cli/kubectl';
-import type { Session } from '../../../lib/cli/session';
-import { dump, untilMark } from '../../../lib/cli/shell/dump';
-import { load } from '../../../lib/cli/shell/load';
-import { MYSQL_LOADER } from '../../../lib/cli/shell/mysql-loader';
-import type { Server } from '../../../lib/cli/shell/server';
+import { Kubectl } from '../../../lib/cli/cluster/kubectl';
+import type { Session } from '../../../lib/cli/cluster/session';
+import { dump, untilMark } from '../../../lib/cli/databases/dumps/dump';
+import { load } from '../../../lib/cli/databases/dumps/load';
+import { MYSQL_LOADER } from '../../../lib/cli/databases/dumps/mysql-loader';
+import type { Server } from '../../../lib/cli/databases/server';
 import { runs } from '../../sweep';
 import { folderWith, invoke } from '../invoke';
 

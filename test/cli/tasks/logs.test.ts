@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../lib/analysis/objects';
 import { ObjectSet } from '../../../lib/analysis/updates';
-import { podsOf, sourcesOf } from '../../../lib/cli/logs/sources';
-import { workloadsCalled } from '../../../lib/cli/workloads';
+import { podsOf, sourcesOf } from '../../../lib/cli/commands/logs/sources';
+import { workloadsCalled } from '../../../lib/cli/cluster/workloads';
 import { clusterAfter, manifestsOf, podOf } from '../../analysis/deploy/given';
 import { aDatabase, aMigration, aWebApp } from '../../given';
 

@@ -6,11 +6,11 @@ import { KubeObject, containersOf, podTemplateOf, selects } from '../../../lib/a
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { TASK_LABEL, statusOf } from '../../../lib/analysis/status';
 import { ObjectSet } from '../../../lib/analysis/updates';
-import { afterAttach } from '../../../lib/cli/task/launcher';
-import { Plan, TaskObjects } from '../../../lib/cli/task/plan';
-import type { Process } from '../../../lib/cli/task/pod';
-import { namespacesOfServers, policiesOfTask } from '../../../lib/cli/task/policies';
-import { sourceOf } from '../../../lib/cli/task/source';
+import { afterAttach } from '../../../lib/cli/commands/run/launcher';
+import { Plan, TaskObjects } from '../../../lib/cli/commands/run/plan';
+import type { Process } from '../../../lib/cli/cluster/tasks/pod';
+import { namespacesOfServers, policiesOfTask } from '../../../lib/cli/commands/run/policies';
+import { sourceOf } from '../../../lib/cli/cluster/tasks/source';
 import { Build, clusterAfter, manifestsOf } from '../../analysis/deploy/given';
 import { aDatabase, aMigration, aScheduledJob, aStatefulApp, aWebApp, aWorker } from '../../given';
 import { runs } from '../../sweep';

@@ -1,6 +1,6 @@
 import { Readable } from 'stream';
-import { load } from '../../../lib/cli/shell/load';
-import { serverCalled } from '../../../lib/cli/shell/server';
+import { load } from '../../../lib/cli/databases/dumps/load';
+import { serverCalled } from '../../../lib/cli/databases/server';
 import { aChart, aDatabase, objectsOf } from '../../given';
 
 async function open(database?: string, isOfEarlierRelease = false) {

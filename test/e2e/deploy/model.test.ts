@@ -12,9 +12,9 @@ const SEEDS = [...Array(20).keys()];
 const KINDS = 'deployments,pods,persistentvolumeclaims,secrets,configmaps';
 
 let mockWorld: SimulatedWorld | undefined;
-jest.mock('../../../lib/cli/process', () => ({
+jest.mock('../../../lib/cli/system/process', () => ({
   run: async (program: string, args: string[], options: any) => mockWorld?.call(args, options.input)
-    ?? jest.requireActual('../../../lib/cli/process').run(program, args, options),
+    ?? jest.requireActual('../../../lib/cli/system/process').run(program, args, options),
 }));
 
 const namespacesOf = (seed: number) => ['one', 'two'].map((name) => `${NAMESPACE}-${seed}-${name}`);

@@ -8,7 +8,7 @@ const ROOT = join(__dirname, '../../..');
 export default async function setUp(): Promise<void> {
   await createNamespaces();
   if (process.env.E2E_CLI === undefined) {
-    const outfile = join(ROOT, `dist/cli/${NAMESPACE}.js`);
+    const outfile = join(ROOT, `dist/cli/bundles/${NAMESPACE}.js`);
     await build({ entryPoints: [join(ROOT, 'lib/cli/main.ts')], outfile, bundle: true, platform: 'node', packages: 'external', logLevel: 'error' });
     process.env.E2E_CLI = outfile;
   }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Faults } from '../../../lib/cli/prove/faults';
+import { Faults } from '../../../lib/cli/commands/prove/faults';
 import { KubeObject, exec, kubectl, waitFor } from '../helpers/cluster';
 import type { Change, EngineUnderTest, Settled } from '../helpers/engine-under-test';
 import { CLIENT } from '../helpers/load';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { checkHistory, summary, violationOf } from '../../../lib/cli/prove/ledger/check-history';
+import { checkHistory, summary, violationOf } from '../../../lib/cli/commands/prove/ledger/check-history';
 
 // `node -r ts-node/register test/e2e/helpers/check-history.ts FILE …`: exit 1 for lost, unexpected or reordered rows, 2 for an inconclusive history
 if (require.main === module) {

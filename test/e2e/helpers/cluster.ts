@@ -1,7 +1,7 @@
 import { DECLARATION, reportsName, reportsOf } from '../../../lib/analysis/objects';
-import { isReady } from '../../../lib/cli/prove/members';
-import { CommandResult, RunOptions, run } from '../../../lib/cli/process';
-import { Condition, Waiting } from '../../../lib/cli/waiting';
+import { isReady } from '../../../lib/cli/commands/prove/members';
+import { CommandResult, RunOptions, run } from '../../../lib/cli/system/process';
+import { Condition, Waiting } from '../../../lib/cli/system/waiting';
 import { listDirectly } from './api-reader';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';
 

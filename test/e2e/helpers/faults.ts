@@ -1,4 +1,4 @@
-import { Faults } from '../../../lib/cli/prove/faults';
+import { Faults } from '../../../lib/cli/commands/prove/faults';
 import { KubeObject, OUTSIDE, exec, kubectl } from './cluster';
 import { tellCluster } from './cluster-program';
 import { IDLE, startPod, stopPod } from './load';

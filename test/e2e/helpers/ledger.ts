@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { HistoryReport, checkHistory, orderingSummary, violationOf } from '../../../lib/cli/prove/ledger/check-history';
-import type { WriteReport, WriteWindow } from '../../../lib/cli/prove/ledger/load-record';
+import { HistoryReport, checkHistory, orderingSummary, violationOf } from '../../../lib/cli/commands/prove/ledger/check-history';
+import type { WriteReport, WriteWindow } from '../../../lib/cli/commands/prove/ledger/load-record';
 import { allowFromOutside, asClient } from './clients';
 import { NAMESPACE, OUTSIDE, sleep, waitFor } from './cluster';
 import { engine, memberHosts } from './engine';

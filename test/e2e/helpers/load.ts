@@ -10,7 +10,7 @@ export const LOAD_IMAGE = process.env.E2E_LOAD_IMAGE ?? 'ghcr.io/cdk8s-patterns/
 const PROGRAMS = join(__dirname, '../load');
 /** The NATS client of the example's worker. */
 const NATS = join(__dirname, '../../../apps/events/worker/nats.js');
-const LEDGER = join(__dirname, '../../../lib/cli/prove/ledger');
+const LEDGER = join(__dirname, '../../../lib/cli/commands/prove/ledger');
 const CONFIG_MAP = 'e2e-load';
 /** The client pod of the tests. */
 export const CLIENT = 'e2e-client';

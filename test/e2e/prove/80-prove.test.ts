@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';
 import { AppSecret, BackupStore, Credentials, DatabaseEngine, ReplicatedDatabase } from '../../../lib';
-import { FORMATS, Report } from '../../../lib/cli/prove/report';
+import { FORMATS, Report } from '../../../lib/cli/commands/prove/report';
 import { NAMESPACE, apply, find, kubectl, list, waitFor } from '../helpers/cluster';
 import { engine } from '../helpers/engine';
 import { IMAGES, POSTGRES_VERSION } from '../engines/images';

@@ -1,5 +1,5 @@
 // @engines rabbitmq-4.3
-import { queueReplicas } from '../../../lib/cli/prove/rabbitmq-api';
+import { queueReplicas } from '../../../lib/cli/databases/rabbitmq-api';
 import { find, get, isReady, kubectl, sleep, waitFor } from '../helpers/cluster';
 import { memberName, replaced, settled } from '../helpers/engine';
 import { cordon, deleteByForce, uncordon } from '../helpers/faults';

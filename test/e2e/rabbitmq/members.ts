@@ -1,4 +1,4 @@
-import { QueueReplica, managementRequest, memberOf, queueReplicas } from '../../../lib/cli/prove/rabbitmq-api';
+import { QueueReplica, managementRequest, memberOf, queueReplicas } from '../../../lib/cli/databases/rabbitmq-api';
 import { KubeObject, exec, isReady, kubectl, list } from '../helpers/cluster';
 import { CLIENT } from '../helpers/load';
 

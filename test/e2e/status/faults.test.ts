@@ -4,8 +4,8 @@
 // With E2E_RECORD=1, this renews the recordings of test/analysis/status.
 import { Snapshot, Status } from '../../../lib/analysis/status';
 import { ClusterReader, Kubectl } from '../../../lib/cli';
-import { StatusReader } from '../../../lib/cli/status/reader';
-import { reportOf } from '../../../lib/cli/status/text';
+import { StatusReader } from '../../../lib/cli/progress/reader';
+import { reportOf } from '../../../lib/cli/progress/text';
 import { FAULTS, WAITS, manifestsOf } from '../../analysis/status/cases';
 import { writeRecording } from '../../analysis/status/recording';
 import { NAMESPACE, apply, kubectl, sleep } from '../helpers/cluster';

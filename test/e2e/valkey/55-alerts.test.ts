@@ -2,7 +2,7 @@
 // @needs prometheus
 import { Duration } from 'cdk8s';
 import { AppSecret, ServerTls } from '../../../lib';
-import { Faults } from '../../../lib/cli/prove/faults';
+import { Faults } from '../../../lib/cli/commands/prove/faults';
 import { putCertificate } from '../helpers/certificates';
 import { NAMESPACE, exec, kubectl, resetNamespaces, sleep } from '../helpers/cluster';
 import { engine, settled } from '../helpers/engine';

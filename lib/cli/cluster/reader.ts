@@ -1,0 +1,71 @@
+import { KubeObject, groupOf } from '../../analysis/objects';
+import type { Kubectl } from './kubectl';
+
+/** The first call of a command may include a login in a browser. */
+const LOGIN_SECONDS = 600;
+/** kubectl lists the other resources if an aggregated API, such as that of metrics-server, is down. */
+const PARTIAL_DISCOVERY = /unable to retrieve the complete list of server APIs/;
+
+/** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
+export function resourceOf(object: KubeObject): string {
+  return [object.kind, groupOf(object)].filter(Boolean).join('.');
+}
+
+/** Reads objects from a cluster. It never writes. */
+export class ClusterReader {
+  /** Reads which resources the cluster has. */
+  public static async open(kubectl: Kubectl): Promise<ClusterReader> {
+    const options = { harmless: PARTIAL_DISCOVERY, seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
+    return new ClusterReader(kubectl, await kubectl.run(['api-resources', '--no-headers'], options));
+  }
+
+  /** The plural of each resource of the cluster, with its group. */
+  private readonly plurals: Map<string, string>;
+  private readonly clusterWide = new Set<string>();
+
+  private constructor(private readonly kubectl: Kubectl, resources: string) {
+    const rows = resources.trim().split('\n').map((row) => row.trim().split(/\s+/));
+    this.plurals = new Map(rows.map((row) => {
+      const [apiVersion, namespaced, kind] = row.slice(-3);
+      if (namespaced === 'false') {
+        this.clusterWide.add(resourceOf({ apiVersion, kind, metadata: {} }));
+      }
+      return [resourceOf({ apiVersion, kind, metadata: {} }), resourceOf({ apiVersion, kind: row[0], metadata: {} })];
+    }));
+  }
+
+  /** Returns the resource that messages of the API server call by its plural, such as `deployments.apps`. */
+  public resourceCalled(plural: string): string | undefined {
+    return [...this.plurals].find(([, one]) => one === plural)?.[0];
+  }
+
+  /** Whether the cluster has a resource, such as `Cluster.postgresql.cnpg.io`. */
+  public serves(resource: string): boolean {
+    return this.plurals.has(resource);
+  }
+
+  /** Whether the objects of a resource have no namespace. */
+  public isClusterWide(resource: string): boolean {
+    return this.clusterWide.has(resource);
+  }
+
+  /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */
+  public async list(resources: string[], namespace?: string, selector?: string): Promise<KubeObject[]> {
+    const served = resources.filter((resource) => this.serves(resource));
+    const scope = [namespace ? `--namespace=${namespace}` : '--all-namespaces', ...selector ? [`--selector=${selector}`] : []];
+    return served.length === 0 ? [] : this.get([served.join(','), ...scope]);
+  }
+
+  /** Returns the live versions of the objects that exist, with `managedFields`. Objects without a namespace are in `namespace`. */
+  public async find(objects: KubeObject[], namespace: string): Promise<KubeObject[]> {
+    const items = objects.filter((object) => object.metadata.name && this.serves(resourceOf(object))).map(({ apiVersion, kind, metadata }) =>
+      ({ apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace || namespace } }));
+    return items.length === 0 ? [] : this.get(['--filename=-', '--ignore-not-found'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  }
+
+  private async get(args: string[], input?: string): Promise<KubeObject[]> {
+    const output = await this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields'], { input });
+    const result = JSON.parse(output.trim() || '{"items":[]}');
+    return result.items ?? [result];
+  }
+}

@@ -1,0 +1,94 @@
+import type { KubeObject } from '../../../analysis/objects';
+import { resourceOf } from '../../cluster';
+import { KubectlCall, Waiting } from '../../system';
+import { InputError } from '../../terminal';
+import { CONTAINER, ListingObjects, RUN } from './listing-pod';
+
+const POLL_MS = 1000;
+/** The reasons for which a container waits until someone acts. */
+const STUCK = ['ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'CreateContainerConfigError'];
+/** The listing is one line, and the lines before it explain a crash. */
+const LOG_LINES = 20;
+
+/** Creates the pod of a listing, reads its log, and deletes what it has created. */
+export class ListingRun {
+  private readonly name: string;
+
+  public constructor(private readonly kubectl: KubectlCall, private readonly objects: ListingObjects) {
+    this.name = objects.pod.metadata.name;
+  }
+
+  /** Returns the end of the log. Requests aren't aborted, so that none creates an object after the clean-up. */
+  public async log(signal: AbortSignal): Promise<string> {
+    const { account, pod, parts } = this.objects;
+    if (account && !await this.exists('serviceaccount', account.metadata.name)) {
+      await this.create([account]);
+    }
+    signal.throwIfAborted();
+    const uid = await this.create([pod], '--output=jsonpath={.metadata.uid}');
+    // if the command is killed, deleting the pod deletes its parts
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: this.name, uid }];
+    await this.create(parts.map((part) => ({ ...part, metadata: { ...part.metadata, ownerReferences } })));
+    await this.awaitEnd(signal);
+    return this.kubectl(['logs', this.name, `--container=${CONTAINER}`, `--tail=${LOG_LINES}`]);
+  }
+
+  /** Returns the errors. A ServiceAccount that an apply has taken over in the meantime has more labels, and remains. */
+  public async cleanUp(): Promise<string[]> {
+    const { account, parts } = this.objects;
+    const steps = [
+      [['Pod', ...new Set(parts.map(resourceOf))].join(','), `--selector=${RUN}=${this.name}`],
+      ...account ? [['ServiceAccount', `--selector=${RUN}=${this.name},!app.kubernetes.io/instance`]] : [],
+    ];
+    const errors: string[] = [];
+    for (const step of steps) {
+      await this.kubectl(['delete', ...step, '--ignore-not-found', '--timeout=60s'])
+        .catch((error) => errors.push(`${error.message}: run kubectl delete ${step[0]} '${step[1]}'`));
+    }
+    return errors;
+  }
+
+  /** Fails if a Secret is missing. They are optional for the pod, and the user may lack the permission to get them. */
+  public async checkSecrets(names: string[]): Promise<void> {
+    for (const name of names) {
+      if (!await this.exists('secret', name).catch(() => true)) {
+        throw new InputError(`the Secret ${name} doesn't exist: create the Secrets of the store and the passphrase first`);
+      }
+    }
+  }
+
+  private async exists(kind: string, name: string): Promise<boolean> {
+    return await this.kubectl(['get', kind, name, '--ignore-not-found', '--output=name']) !== '';
+  }
+
+  private create(items: KubeObject[], ...flags: string[]): Promise<string> {
+    const input = JSON.stringify(items.length === 1 ? items[0] : { apiVersion: 'v1', kind: 'List', items });
+    return this.kubectl(['create', '--filename=-', ...flags], { input });
+  }
+
+  /** Waits for the container, not for the pod: the proxy of a service mesh may keep that running. */
+  private async awaitEnd(signal: AbortSignal): Promise<void> {
+    const waiting = new Waiting(POLL_MS, signal);
+    for (;;) {
+      const { status = {} } = JSON.parse(await this.kubectl(['get', 'pod', this.name, '--output=json']));
+      const containers: any[] = [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []];
+      if (containers.some(({ name, state }) => name === CONTAINER && state.terminated)) {
+        return;
+      }
+      const reasons = containers.flatMap(({ state }) => state.waiting ?? []);
+      const stuck = status.phase === 'Failed' ? status : reasons.find(({ reason }) => STUCK.includes(reason));
+      if (stuck) {
+        throw new InputError(`the pod ${this.name} can't run: ${stuck.message ?? stuck.reason ?? 'an init container has failed'}`);
+      }
+      await waiting.sleep(POLL_MS / 1000).catch(async (error) => {
+        throw new InputError(`${error.message}, while the pod ${this.name} was ${status.phase}${await this.lastWarning()}`);
+      });
+    }
+  }
+
+  private async lastWarning(): Promise<string> {
+    const selector = `--field-selector=involvedObject.name=${this.name},type=Warning`;
+    const message = await this.kubectl(['get', 'events', selector, '--output=jsonpath={.items[-1:].message}']).catch(() => '');
+    return message && `: ${message}`;
+  }
+}

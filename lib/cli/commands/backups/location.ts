@@ -1,0 +1,66 @@
+import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import { InputError } from '../../terminal';
+
+/** The props that name a path in a store. */
+export const PROPS = ['backup', 'restoreFrom'];
+/** The volume with `config.json` and the keys of the stores. */
+export const STORE_VOLUME = 'backup';
+
+/** The path of `backup` or `restoreFrom` of a database or broker. */
+export interface Location {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly prop: string;
+  /** A workload whose pods have the keys, the identity and the egress for the store. */
+  readonly user: KubeObject;
+  /** The CronJob of full backups, if there is one. */
+  readonly cronJob?: KubeObject;
+  /** All objects of its namespace. */
+  readonly neighbours: KubeObject[];
+}
+
+/** Returns the location of the only cluster with an object store, or of the one called `wanted`: `NAME` or `NAMESPACE/NAME`. */
+export function findLocation(objects: KubeObject[], wanted?: string, wantedProp?: string): Location {
+  const all = objects.flatMap((object) => {
+    const [config, { namespace }] = [configIn(object), object.metadata];
+    const name: string = config?.name;
+    return config ? [{ object, config, name, namespace, fullName: namespace ? `${namespace}/${name}` : name }] : [];
+  });
+  const found = all.filter(({ name, fullName }) => [undefined, name, fullName].includes(wanted));
+  if (all.length === 0) {
+    throw new InputError('no ReplicatedDatabase, MessageBroker or KeyValueStore has an object store: for volume '
+      + 'snapshots and CloudNativePG, use kubectl get volumesnapshots or kubectl get backups.postgresql.cnpg.io');
+  }
+  if (found.length !== 1) {
+    throw new InputError(`found ${found.length} instances with an object store${wanted ? ` called '${wanted}'` : ''}: `
+      + `set --instance to one of ${all.map(({ fullName }) => fullName).join(', ')}`);
+  }
+  const [{ object, config, name, namespace }] = found;
+  const prop = wantedProp ?? PROPS.find((one) => config[one])!;
+  if (!config[prop]) {
+    throw new InputError(`${name} has no ${prop} with an object store: leave --of out`);
+  }
+  const neighbours = objects.filter(({ metadata }) => metadata.namespace === namespace);
+  const users = neighbours.filter((one) => storeSources(one).some(({ configMap }) => configMap?.name === object.metadata.name));
+  const cronJob = users.find(({ kind, metadata }) => kind === 'CronJob' && metadata.name === `${name}-backup`);
+  // the Jobs have no access to the source of a restore
+  const user = prop === 'backup' ? cronJob : users.find(({ kind }) => ['StatefulSet', 'Deployment'].includes(kind));
+  if (user === undefined) {
+    throw new InputError(`no workload of ${name} uses the store of ${prop}: give the complete output of cdk8s synth`);
+  }
+  return { name, namespace, prop, user, cronJob, neighbours };
+}
+
+/** Returns the Secrets and ConfigMaps that a workload mounts for its stores. */
+export function storeSources(workload: KubeObject): any[] {
+  return podTemplateOf(workload)?.spec.volumes?.find(({ name }: any) => name === STORE_VOLUME)?.projected?.sources ?? [];
+}
+
+function configIn({ kind, metadata, data }: KubeObject): any {
+  try {
+    const config = kind === 'ConfigMap' ? JSON.parse(data['config.json']) : undefined;
+    return metadata.name === `${config.name}-backup-config` && PROPS.some((prop) => config[prop]) ? config : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,69 @@
+import { randomBytes } from 'crypto';
+import { hasStarted } from '../../../analysis/deploy';
+import type { KubeObject } from '../../../analysis/objects';
+import { constructName, isRunningJob } from '../../../analysis/status';
+import { HIBERNATED, ObjectSet, componentOf, idFor } from '../../../analysis/updates';
+import { ClusterReader, pinnedKubectl, secondsOf } from '../../cluster';
+import { POLL_MS, StatusReader, reportOf, waitForResult } from '../../progress';
+import { Waiting } from '../../system';
+import { ExitCode, InputError, Invocation, forTerminal } from '../../terminal';
+
+/** Starts the Job of a backup or a drill from its CronJob, and ends with its log and its result. */
+export async function runNow(task: 'backup' | 'drill', invocation: Invocation): Promise<ExitCode> {
+  const { options, print, warn } = invocation;
+  const seconds = options.timeout ? secondsOf(options, 'timeout') : Infinity;
+  const kubectl = await pinnedKubectl(invocation);
+  const namespace = options.namespace ?? await kubectl.defaultNamespace();
+  const call = async (...args: string[]): Promise<string> => (await kubectl.run([...args, `--namespace=${namespace}`])).trimEnd();
+  const cluster = await ClusterReader.open(kubectl);
+  const cronJob = cronJobOf(task, await cluster.list(['CronJob.batch', 'StatefulSet.apps'], namespace), namespace, invocation);
+  const name = `${cronJob.metadata.name}-${randomBytes(3).toString('hex')}`;
+  const create = ['create', 'job', name, `--from=cronjob/${cronJob.metadata.name}`];
+  if (options['dry-run']) {
+    print(await call(...create, '--dry-run=server', '--output=json'));
+    return ExitCode.OK;
+  }
+  // a Job that is created manually ignores `concurrencyPolicy`
+  const selector = `app.kubernetes.io/instance=${constructName(cronJob)}`;
+  const running = async (): Promise<KubeObject | undefined> => (await cluster.list(['Job.batch'], namespace, selector))
+    .find((job) => componentOf(job)?.startsWith(task) && isRunningJob(job));
+  const other = (await running())?.metadata.name;
+  if (other !== undefined) {
+    warn(`waiting for the end of the Job ${other}`);
+    await new Waiting(POLL_MS).until(other, seconds, async () => !await running())
+      .catch(() => Promise.reject(new InputError(`the Job ${other} is still running after --timeout ${options.timeout}: wait longer, or delete it`)));
+  }
+  await call(...create);
+  warn(`started the Job ${name}, which continues if you stop this command`);
+  const reader = new StatusReader(kubectl, { namespaces: [namespace], names: [name], withLogs: true }, cluster);
+  const { status, snapshot } = await waitForResult(reader, seconds, invocation);
+  const { stdout: log } = await kubectl.attempt(['logs', `--namespace=${namespace}`, `--selector=job-name=${name}`, '--all-containers', '--tail=-1', '--ignore-errors']);
+  print([...log.split('\n').map(forTerminal), ...status.state === 'done' ? [] : reportOf(status, snapshot.now)].join('\n'));
+  const live = new ObjectSet(snapshot.live);
+  const job = live.get(idFor('Job', namespace, name));
+  // a finished pod keeps its scratch volume, and one that can't start would block the next run
+  if (status.state === 'done' || (status.state === 'failed' && job && !hasStarted(job, live))) {
+    await call('delete', 'job', name, '--ignore-not-found');
+  }
+  print(`The ${task} of ${constructName(cronJob)} ${{ done: 'has succeeded', failed: 'has failed', waiting: 'is still running' }[status.state]}.`);
+  return status.state === 'done' ? ExitCode.OK : ExitCode.FAILED;
+}
+
+function cronJobOf(task: string, objects: KubeObject[], namespace: string, { options: { instance }, warn }: Invocation): KubeObject {
+  const all = objects.filter(({ kind }) => kind === 'CronJob')
+    .filter((object) => componentOf(object) === task && object.metadata.name === `${constructName(object)}-${task}`);
+  const found = all.filter((object) => [undefined, constructName(object), `${namespace}/${constructName(object)}`].includes(instance));
+  if (found.length !== 1) {
+    const solution = all.length > 0 ? `set --instance to one of ${all.map(constructName).join(', ')}` : 'set the prop backup, or give another --namespace';
+    const operator = task === 'backup' && found.length === 0 ? `. With CloudNativePG, use kubectl cnpg backup ${instance ?? 'NAME'} -n ${namespace}` : '';
+    throw new InputError(`the namespace ${namespace} has ${found.length} instances with a ${task}${instance ? ` called '${instance}'` : ''}: ${solution}${operator}`);
+  }
+  const [cronJob] = found;
+  if (objects.some(({ metadata }) => metadata.name === constructName(cronJob) && metadata.annotations?.[HIBERNATED])) {
+    throw new InputError(`${constructName(cronJob)} is hibernated, and a ${task} needs its members: wake it first`);
+  }
+  if (cronJob.spec.suspend) {
+    warn(`warning: the CronJob ${cronJob.metadata.name} is suspended, which doesn't stop this run`);
+  }
+  return cronJob;
+}

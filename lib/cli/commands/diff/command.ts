@@ -1,0 +1,89 @@
+import { existsSync } from 'fs';
+import { commandLine } from '../../../analysis/objects';
+import { PLUGINS } from '../../../analysis/reachability';
+import {
+  Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures, idOf, inNamespace,
+} from '../../../analysis/updates';
+import { ClusterReader, KUBECTL_OPTIONS, Kubectl, liveObjects } from '../../cluster';
+import { DiffReport, Manifests, SOURCES_HELP, json, readManifests, text } from '../../manifests';
+import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { markdown } from './markdown';
+import { sarif } from './sarif';
+
+const FORMATS: { [name: string]: (report: DiffReport) => string } = { text, json, sarif, markdown };
+
+/** `cdk8s-patterns diff`. */
+export const command: Command = {
+  usage: ['OLD NEW', '--cluster NEW'],
+  options: {
+    'format': { choices: Object.keys(FORMATS), value: 'FORMAT', default: 'text', description: Object.keys(FORMATS).join(', ') },
+    'fail-on': { choices: [...SEVERITIES, 'never'], value: 'SEVERITY', default: 'error', description: 'The lowest severity that fails: error, warning, note, never' },
+    'allow': { value: 'RULE[:KIND/NAME]', multiple: true, description: 'Accepts the findings of a rule, for all objects or for one' },
+    'namespace': { value: 'NAME', short: 'n', description: 'The namespace of objects without one' },
+    'server-side': { description: 'The manifests are applied server-side' },
+    'network-plugin': { choices: Object.keys(PLUGINS), value: 'NAME', default: 'standard', description: Object.keys(PLUGINS).join(', ') },
+    'allow-empty': { description: 'Accepts a source without objects, for a first installation or a removal' },
+    'cluster': { description: 'Compares with the objects in the cluster, which are only read' },
+    'selector': { value: 'LABELS', short: 'l', description: 'The objects in the cluster that count as removed if NEW lacks them' },
+    ...KUBECTL_OPTIONS,
+  },
+  details: `${SOURCES_HELP}\nA revision without a path has the path of the other source: cdk8s-patterns diff origin/main dist`,
+  async run(invocation) {
+    const { options, print } = invocation;
+    checkArguments(invocation);
+    const { findings, objects } = options.cluster ? await compareWithCluster(invocation) : compareSources(invocation);
+    const acknowledged = acknowledge(findings, options.allow);
+    print(FORMATS[options.format]({ findings: acknowledged, objects }));
+    return options['fail-on'] !== 'never' && failures(acknowledged, options['fail-on']).length > 0 ? ExitCode.FAILED : ExitCode.OK;
+  },
+};
+
+function checkArguments({ args, options }: Invocation): void {
+  if (args.length !== (options.cluster ? 1 : 2)) {
+    throw new InputError(`diff compares OLD NEW, or --cluster NEW, got ${args.length} ${args.length === 1 ? 'source' : 'sources'}: see cdk8s-patterns diff --help`);
+  }
+  if (args[0] === '-' && args[1] === '-') {
+    throw new InputError('only one source can be standard input: write the other to a file');
+  }
+  const needsCluster = ['selector', ...Object.keys(KUBECTL_OPTIONS)].find((name) => options[name] && !options.cluster);
+  if (needsCluster) {
+    throw new InputError(`--${needsCluster} has no effect without --cluster: leave it out`);
+  }
+  const problem = options.allow.map(allowanceProblem).find(Boolean);
+  if (problem) {
+    throw new InputError(`--allow ${problem}`);
+  }
+}
+
+function read({ args, options, warn }: Invocation): Manifests[] {
+  const gitPath = args.map((source) => existsSync(source) ? source : /:(.*)/s.exec(source)?.[1]).find(Boolean);
+  return args.map((source) => readManifests(source, warn, { gitPath, allowEmpty: options['allow-empty'] }));
+}
+
+function updateOptions({ options }: Invocation): UpdateOptions {
+  return { namespace: options.namespace, serverSide: options['server-side'], networkPlugin: PLUGINS[options['network-plugin'] as keyof typeof PLUGINS] };
+}
+
+function compareSources(invocation: Invocation): DiffReport {
+  const [{ namespace }, [old, next]] = [invocation.options, read(invocation)];
+  const { findings, objects } = analyzeUpdate(old.objects, next.objects, updateOptions(invocation));
+  return { findings: located(findings, [old, next], namespace), objects };
+}
+
+async function compareWithCluster(invocation: Invocation): Promise<DiffReport> {
+  const { options, warn } = invocation;
+  const [[next], kubectl] = [read(invocation), new Kubectl(options, warn)];
+  const namespace = options.namespace ?? await kubectl.defaultNamespace();
+  const { previous, others } = await liveObjects(await ClusterReader.open(kubectl), next.objects, { namespace, selector: options.selector, warn });
+  const { findings, objects } = analyzeUpdate(previous, next.objects, { ...updateOptions(invocation), namespace, others });
+  // a command must not reach another cluster than the comparison
+  const forCluster = (line: string) => line.replace(/(?<=^|^kubectl patch pv \$\()kubectl/g, () => commandLine('kubectl', ...kubectl.flags));
+  return { findings: located(findings.map((found) => ({ ...found, commands: found.commands?.map(forCluster) })), [next], namespace), objects };
+}
+
+/** Adds the place of each object in the last source that has it. An object that is only in the cluster gets the start of the first file. */
+function located(findings: Finding[], sources: Manifests[], namespace: string | undefined): DiffReport['findings'] {
+  const origins = new Map(sources.flatMap((source) => [...source.origins]).map(([object, origin]) => [idOf(inNamespace(object, namespace)), origin]));
+  const [first] = origins.values();
+  return findings.map((found) => ({ ...found, location: origins.get(idOf(found.object)) ?? (first && { ...first, line: 1 }) }));
+}

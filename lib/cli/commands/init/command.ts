@@ -1,0 +1,77 @@
+import { lstatSync, mkdirSync, writeFileSync } from 'fs';
+import { basename, dirname, join, resolve } from 'path';
+import { packageInfo } from '../../system';
+import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { packedLibrary } from './packed-library';
+import { PROFILES, namespaceOnly } from './profiles';
+import { filesOf } from './project';
+import { CACHES, ENGINES } from './servers';
+
+/** It leaves room for the suffixes of the namespaces and the bucket. */
+const NAME = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
+/** The synthesis checks the rest of the syntax. */
+const IMAGE = /^\w[\w.:/@-]*:(?!latest$)\w[\w.-]*$/;
+
+/** `cdk8s-patterns init`. */
+export const command: Command = {
+  usage: ['[FOLDER]'],
+  details: 'FOLDER defaults to the current one. The command needs no network, and overwrites no file.',
+  options: {
+    'image': { value: 'IMAGE', description: 'The image of the app, with its tag' },
+    'engine': { choices: Object.keys(ENGINES), default: 'postgresql', description: 'The database' },
+    'cache': { choices: Object.keys(CACHES), default: 'queue', description: 'The purpose of Valkey' },
+    'profile': { choices: Object.keys(PROFILES), default: 'generic', description: 'The production cluster' },
+    'name': { value: 'NAME', description: 'The start of the namespaces, instead of the name of the folder' },
+    'namespace-only': { description: 'Declares nothing that needs the cluster\'s administrator' },
+    'library': { value: 'SPEC', description: 'The npm dependency on this library, instead of a copy in vendor/' },
+  },
+  run({ args: [folder = '.', ...more], options, print }) {
+    if (more.length > 0) {
+      throw new InputError(`init takes one folder, got '${folder}' and '${more[0]}': give the image with --image`);
+    }
+    const tarball = `vendor/cdk8s-patterns-${packageInfo().version}.tgz`;
+    const { name, image } = checkedNames(folder, options);
+    const files = filesOf({
+      name,
+      image,
+      library: options.library || `file:${tarball}`,
+      variants: [
+        PROFILES[options.profile], options['namespace-only'] ? namespaceOnly(options.profile) : {},
+        ENGINES[options.engine], CACHES[options.cache],
+      ],
+    });
+    const all = options.library ? files : { ...files, [tarball]: packedLibrary() };
+    write(folder, all);
+    print(`Wrote ${Object.keys(all).sort().join(', ')} to ${resolve(folder)}.`);
+    print(`Its namespaces are ${name}-development and ${name}-production, which --name would change.`);
+    print('Go through the comments in main.ts and stages.ts, and then follow README.md.');
+    return ExitCode.OK;
+  },
+};
+
+function checkedNames(folder: string, options: Invocation['options']): { name: string; image: string } {
+  const { name = basename(resolve(folder)).toLowerCase().replace(/[ ._]+/g, '-') } = options;
+  const { image = `registry.example.com/${name}:1.0.0` } = options;
+  if (!NAME.test(name)) {
+    throw new InputError('the name must begin with a letter, and have at most 40 lower-case letters, digits and '
+      + `dashes, got '${name}': give one such as --name shop`);
+  }
+  if (!IMAGE.test(image)) {
+    throw new InputError(`--image needs a fixed tag or a digest, got '${image}': use one such as acme/shop:1.4.2`);
+  }
+  return { name, image };
+}
+
+function write(folder: string, files: { readonly [path: string]: string | Buffer }): void {
+  try {
+    const existing = Object.keys(files).filter((path) => lstatSync(join(folder, path), { throwIfNoEntry: false }));
+    if (existing.length > 0) {
+      throw new Error(`it has ${existing.sort().join(', ')} already`);
+    }
+    Object.keys(files).forEach((path) => mkdirSync(dirname(join(folder, path)), { recursive: true }));
+    Object.entries(files).forEach(([path, content]) => writeFileSync(join(folder, path), content, { flag: 'wx' }));
+  } catch (error) {
+    throw new InputError(`the project can't be written to '${folder}' (${(error as Error).message}): `
+      + 'name a new folder, as in cdk8s-patterns init deploy --name shop');
+  }
+}

@@ -1,0 +1,73 @@
+import { readFileSync } from 'fs';
+import { join } from 'path';
+import { PACKAGE_FOLDER } from '../../system';
+import type { Variant } from './variant';
+
+/** The checked options of a new project. */
+export interface Project {
+  readonly name: string;
+  readonly image: string;
+  /** The dependency on this library, in any form that npm accepts. */
+  readonly library: string;
+  readonly variants: Variant[];
+}
+
+/** Contents by their paths in a project. */
+export interface Files {
+  [path: string]: string;
+}
+
+const TEMPLATE = join(PACKAGE_FOLDER, 'apps', 'starter');
+const PROGRAMS = ['main.ts', 'stages.ts'];
+const FILES = [...PROGRAMS, 'README.md', 'cdk8s.yaml', 'main.test.js', 'package.json', 'tsconfig.json'];
+/** The classes and types in the programs that aren't the library's. */
+const OF_OTHERS = ['ApiObject', 'App', 'Chart', 'Duration', 'Error', 'Map', 'Object', 'Size', 'StageValues'];
+/** A class whose member or constructor is used, or a type. */
+const NAME_OF_CLASS = /(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()|(?<=: |& |<)[A-Z][a-z]\w+(?= [={&}]|[;,])/g;
+
+/** Returns the files of a project. */
+export function filesOf({ name, image, library, variants }: Project): Files {
+  // a checkout on Windows can have other line endings
+  const read = (file: string): string => readFileSync(join(TEMPLATE, file), 'utf8').replace(/\r\n/g, '\n');
+  const files: Files = Object.fromEntries(FILES.map((file) => [file, read(file)]));
+  variants.forEach((variant) => apply(variant, files));
+  PROGRAMS.forEach((file) => files[file] = withImports(files[file]));
+  FILES.forEach((file) => files[file] = files[file].replace(/\bstarter\b/g, name));
+  return {
+    ...files,
+    'main.ts': replaced(files['main.ts'], /(?<=IMAGE \?\? )'.*'/, `'${image}'`),
+    'package.json': replaced(files['package.json'], '"file:../.."', JSON.stringify(library)),
+    // npm leaves a file with this name out of a package
+    '.gitignore': 'dist/\nnode_modules/\n',
+  };
+}
+
+function apply({ declarations = {}, readme = [] }: Variant, files: Files): void {
+  for (const [name, text] of Object.entries(declarations)) {
+    const paragraph = paragraphWith(name);
+    const file = PROGRAMS.find((one) => paragraph.test(files[one])) ?? PROGRAMS[0];
+    const indent = paragraph.exec(files[file])?.[1] ?? '';
+    files[file] = replaced(files[file], paragraph, text && `${text.replace(/\n/g, `\n${indent}`)}\n`);
+  }
+  files['README.md'] = readme.reduce((text, [old, next]) => replaced(text, old, next), files['README.md']);
+}
+
+/** Matches the paragraph that has a declaration, with the empty line before it. It stays within its block. */
+function paragraphWith(name: string): RegExp {
+  return new RegExp(`^\\n(?=( *))(?:\\1.+\\n)*\\1(?:const|function) ${name}\\b.*\\n(?:\\1.+\\n)*`, 'm');
+}
+
+/** Also imports the classes that only comments name, so that their code can be pasted. */
+function withImports(program: string): string {
+  const used = program.match(NAME_OF_CLASS)!.filter((name) => !OF_OTHERS.includes(name));
+  const lines = `${[...new Set(used)].sort().join(', ')},`.match(/\w.{0,116},/g)!;
+  const imports = `import {\n  ${lines.join('\n  ')}\n} from 'cdk8s-patterns';`;
+  return replaced(program, /^import \{\n[^]*?;$/m, imports);
+}
+
+function replaced(text: string, old: string | RegExp, next: string): string {
+  if (typeof old === 'string' ? !text.includes(old) : !old.test(text)) {
+    throw new Error(`the template has no ${old}`);
+  }
+  return text.replace(old, () => next);
+}

@@ -1,0 +1,120 @@
+import { isatty } from 'tty';
+import {
+  NAMESPACE_OPTIONS, Process, Session, StartError, Task, checkMemory, logSeconds, openSession, secondsOf,
+} from '../../cluster';
+import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { Attachment } from './attachment';
+import { afterAttach, lacksShell } from './launcher';
+import { Plan } from './plan';
+
+/** With the exit codes that shells give a process that they end. */
+const SIGNALS = new Map([['SIGHUP', 129], ['SIGINT', 130], ['SIGTERM', 143]]);
+
+/** `cdk8s-patterns run`. */
+export const command: Command = {
+  usage: ['NAME [options] -- COMMAND [ARGUMENTS...]'],
+  details: 'It starts a new pod with the image, user, variables, files and connections of an app or a job, which gets\n'
+    + 'no requests, and which no release ends. It runs once, and ends with the exit code of your command.',
+  options: {
+    detach: { short: 'd', description: 'Leaves the command running, and prints the name of its Job' },
+    memory: { value: 'SIZE', description: 'The memory of the pod, such as 2Gi, instead of the app\'s' },
+    timeout: { value: 'TIME', default: '24h', description: 'The time after which Kubernetes stops the command' },
+    ...NAMESPACE_OPTIONS,
+  },
+  async run(invocation) {
+    const { args: [name, ...words], options: { detach, memory }, warn } = invocation;
+    if (words.length === 0) {
+      throw new InputError('run needs NAME and a command: use it as in run web -- bin/rails console');
+    }
+    checkMemory(memory);
+    const seconds = secondsOf(invocation.options, 'timeout');
+    const session = await openSession(invocation);
+    const plan = await Plan.read(session, name, warn);
+    if (plan.source.remark !== undefined) {
+      warn(plan.source.remark);
+    }
+    const input = detach ? 'none' : isatty(0) && isatty(1) ? 'terminal' : 'pipe';
+    const run = new Run(invocation, session, plan, seconds);
+    return run.untilSignal({ command: words, input, memory });
+  },
+};
+
+/** One call of the command. Its task is deleted at the end, unless it is to continue without this process. */
+class Run {
+  private readonly controller = new AbortController();
+  private task?: Task;
+  private continues = false;
+
+  constructor(
+    private readonly invocation: Invocation,
+    private readonly session: Session,
+    private readonly plan: Plan,
+    private readonly seconds: number,
+  ) {}
+
+  /** Ctrl-C and SIGTERM stop the task. SIGHUP is a lost terminal, which doesn't. */
+  public async untilSignal(given: Process): Promise<number> {
+    const { signal } = this.controller;
+    const interrupt = (name: string): void => this.controller.abort(name);
+    SIGNALS.forEach((_, name) => process.on(name, interrupt));
+    // a closed terminal must not end the clean-up
+    process.stderr.on('error', () => {});
+    try {
+      return await (given.input === 'none' ? this.detached(given) : this.attached(given));
+    } catch (error) {
+      if (!signal.aborted) {
+        throw error;
+      }
+      this.continues &&= signal.reason === 'SIGHUP';
+      this.invocation.warn(`${signal.reason}: ${this.task!.name} ${this.continues ? 'continues' : 'is being stopped'}`);
+      return SIGNALS.get(signal.reason)!;
+    } finally {
+      if (this.continues) {
+        this.task!.advice.forEach((line) => this.invocation.warn(line));
+      } else {
+        await this.task?.remove();
+      }
+      SIGNALS.forEach((_, name) => process.off(name, interrupt));
+    }
+  }
+
+  private async detached(given: Process): Promise<number> {
+    const { print, warn, options } = this.invocation;
+    await this.start(given);
+    this.continues = true;
+    const kept = logSeconds(this.seconds) === this.seconds ? options.timeout : '24h';
+    warn(`it has started. After its end, its log remains for ${kept}, and then all of it is deleted`);
+    print(this.task!.name);
+    return ExitCode.OK;
+  }
+
+  private async attached(given: Process): Promise<number> {
+    const { warn } = this.invocation;
+    const waits = await this.start(afterAttach(given)).then(() => true, async (error) => {
+      if (!(error instanceof StartError && lacksShell(error.message))) {
+        throw error;
+      }
+      warn('the image has no /bin/sh, so the output comes from the log, which mixes both streams');
+      await this.task!.remove();
+      await this.start(given);
+      return false;
+    });
+    this.continues = true;
+    const { code, message, isDetached = false } =
+      await new Attachment(this.session, this.task!, this.controller.signal).run(given.input, waits);
+    this.continues = isDetached;
+    if (message !== undefined) {
+      warn(`error: ${message}`);
+    }
+    return code;
+  }
+
+  private start(given: Process): Promise<void> {
+    const { warn, options } = this.invocation;
+    const { job, policies } = this.plan.objectsFor(given, this.seconds);
+    const { image } = job.spec.template.spec.containers[0];
+    this.task = new Task(this.session, job, policies, warn);
+    warn(`starting ${this.task.name} in ${this.session.namespace} with ${image}, for at most ${options.timeout}`);
+    return this.task.start(this.controller.signal);
+  }
+}

@@ -1,0 +1,74 @@
+import { isatty } from 'tty';
+import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { Server, dump, execIn, load, loadCopy, rowsCommand, serverCalled, stream } from '../../databases';
+import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+
+/** `cdk8s-patterns shell`. */
+export const command: Command = {
+  usage: [
+    'NAME [options] [-- ARGUMENTS...]',
+    'NAME --dump [options] [-- ARGUMENTS...] > FILE',
+    'NAME --load [--replace] [options] < FILE',
+    'NAME --at TIME --rows TABLE... [options] > FILE',
+  ],
+  details: 'It runs psql, mysql, valkey-cli or rabbitmqctl with all privileges, and ends with the exit code of that client.\n'
+    + 'With --dump, the arguments are those of pg_dump or mysqldump.',
+  options: {
+    dump: { description: 'Writes a dump of PostgreSQL or MySQL to standard output' },
+    load: { description: 'Loads the dump on standard input, as the owner of the database' },
+    replace: { description: 'With --load, first drops all tables of the database' },
+    at: { value: 'TIME', description: 'Uses a read-only copy from the backups, as of a time such as \'10m ago\'' },
+    rows: { value: 'TABLE', multiple: true, description: 'With --at, writes a script that inserts the missing rows' },
+    database: { value: 'NAME', description: 'The database, instead of the first declared one' },
+    ...NAMESPACE_OPTIONS,
+  },
+  async run(invocation) {
+    const { args: [name, ...args], options, warn } = invocation;
+    checkOptions(invocation);
+    const session = await openSession(invocation);
+    // it needs the whole library, which takes a moment to load
+    const copy = options.at === undefined ? undefined : new (await loadCopy()).Copy(session, options.at, warn);
+    const server = await serverCalled(name, session, options.database, copy && copy.open.bind(copy));
+    if (options.rows.length > 0) {
+      await stream(server, await rowsCommand(server, options.rows), process.stdout, warn);
+    } else if (options.dump) {
+      if (copy && server.engine === 'postgresql' && args.some((arg) => ['-a', '--data-only'].includes(arg))) {
+        warn('warning: this dump sets sequences back, after which inserts fail: to copy rows back, use --rows');
+      }
+      await dump(server, args, process.stdout, warn);
+    } else if (options.load) {
+      await load(server, process.stdin, options.replace === true, warn);
+    } else {
+      return openClient(server, args, copy ? () => {} : warn);
+    }
+    return ExitCode.OK;
+  },
+};
+
+function checkOptions({ args, options }: Invocation): void {
+  if (options.dump && options.load) {
+    throw new InputError('--dump and --load are two commands: join them with a pipe');
+  }
+  if (options.at !== undefined && options.load) {
+    throw new InputError('the copy of --at is read-only, so nothing can be loaded into it: leave --at out');
+  }
+  if (options.rows.length > 0 && (options.at === undefined || options.dump || args.length > 1)) {
+    throw new InputError('--rows needs --at, and takes neither --dump nor arguments: repeat it for each table');
+  }
+  if (options.replace && !options.load) {
+    throw new InputError('--replace is an option of --load: add that, or leave it out');
+  }
+  if (options.load && (args.length > 1 || isatty(0))) {
+    const given = args.length > 1 ? `'${args[1]}'` : 'a terminal';
+    throw new InputError(`--load reads its dump from standard input, got ${given}: use a pipe, or < FILE`);
+  }
+}
+
+function openClient(server: Server, args: string[], warn: Invocation['warn']): ExitCode {
+  const { engine, database, session } = server;
+  const exec = execIn(server, [...server.client, ...args], '--stdin', `--tty=${isatty(0) && isatty(1)}`);
+  if (engine === 'postgresql' && database?.owner) {
+    warn(`you are the superuser, whose new tables the app can't use: before you create any, run SET ROLE "${database.owner}";`);
+  }
+  return session.kubectl.attach(exec) ?? ExitCode.ERROR;
+}

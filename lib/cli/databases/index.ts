@@ -1,0 +1,9 @@
+export * from './dumps/dump';
+export * from './dumps/load';
+export * from './instance';
+export * from './past/rows';
+export * from './products';
+export * from './server';
+
+/** A copy needs the programs of the library, which most commands don't load. */
+export const loadCopy = (): Promise<typeof import('./past/copy')> => import('./past/copy');

@@ -1,0 +1,56 @@
+import { KubeObject, displayName } from '../../analysis/objects';
+import { Reference, targetsOfPod } from '../../analysis/updates';
+import { InputError } from '../terminal';
+import { PRODUCTS, Product, WANT } from './products';
+
+/** A database, broker or key-value store, with the objects that it needs to run. */
+export interface Instance {
+  readonly name: string;
+  readonly product: Product;
+  readonly objects: KubeObject[];
+}
+
+/** Returns one of the recommended labels. */
+export const labelOf = ({ metadata }: KubeObject, key: string): string => metadata.labels?.[`app.kubernetes.io/${key}`];
+
+/** Returns the StatefulSet of the only database or broker, or of the one called `wanted`: `NAME` or `NAMESPACE/NAME`. */
+export function findMembers(objects: KubeObject[], wanted?: string): KubeObject {
+  const all = objects.filter((object) => object.kind === 'StatefulSet' && ['database', 'broker', 'key-value-store'].includes(labelOf(object, 'component'))
+    && objects.some(({ kind, metadata }) => kind === 'Deployment' && metadata.name === `${object.metadata.name}-controller`) && productOf(object));
+  const fullName = ({ metadata: { namespace, name } }: KubeObject) => namespace ? `${namespace}/${name}` : name;
+  const found = all.filter((object) => [undefined, object.metadata.name, fullName(object)].includes(wanted));
+  if (all.length === 0) {
+    throw new InputError(`the manifests have no ReplicatedDatabase, MessageBroker or KeyValueStore of ${PRODUCTS.map(({ name }) => name).join(', ')}: give the output of cdk8s synth, or use --engine`);
+  }
+  if (found.length !== 1) {
+    throw new InputError(`the manifests have ${found.length} instances${wanted ? ` called '${wanted}'` : ''}: set --instance to one of ${all.map(fullName).join(', ')}`);
+  }
+  return found[0];
+}
+
+export function productOf(members: KubeObject): Product | undefined {
+  return PRODUCTS.find(({ name }) => name === labelOf(members, 'name'));
+}
+
+/** Returns the object of an instance that is called `<name><suffix>`. */
+export function partOf({ name, objects }: Instance, kind: string, suffix = ''): KubeObject {
+  const found = objects.find((object) => object.kind === kind && object.metadata.name === `${name}${suffix}`);
+  if (found === undefined) {
+    throw new InputError(`the manifests have no ${kind} ${name}${suffix}: give the complete output of cdk8s synth`);
+  }
+  return found;
+}
+
+/** Returns the configuration of the controller, which lists the logins and their Secrets. */
+export function wantOf(instance: Instance): any {
+  const want = JSON.parse(instance.objects.find(({ data }) => data?.[WANT])?.data[WANT] ?? '{}');
+  if (!want.databases?.[0]?.secretName || !want.system || !want.secrets) {
+    throw new InputError(`${displayName(partOf(instance, 'Deployment', '-controller'))} has no known configuration: synthesise the manifests with this version of cdk8s-patterns`);
+  }
+  return want;
+}
+
+/** Returns the ConfigMaps and Secrets that the `spec` of a pod uses. The kubelet ignores a missing image pull Secret. */
+export function referencesOf(pod: any): Pick<Reference, 'type' | 'name' | 'optional'>[] {
+  return targetsOfPod(pod).filter(({ name, read }) => name !== undefined && read !== undefined);
+}

@@ -1,0 +1,111 @@
+import { createInterface } from 'readline';
+import { KubeObject, commandLine, podTemplateOf } from '../../../analysis/objects';
+import { TASK_LABEL, statusesOf } from '../../../analysis/status';
+import { ObjectSet, idFor } from '../../../analysis/updates';
+import { Session, Task } from '../../cluster';
+import { Waiting } from '../../system';
+import { InputError, Terminal } from '../../terminal';
+import { labelOf } from '../instance';
+import { COPY_OF, TIME, TYPED, copyObjects, restoresFromStore } from './copy-job';
+import { parseTime } from './time';
+
+/** A line of copy_job.py for the user, with its level and its text. */
+const MARKED = /^\S+ (INFO|ERROR) copy: (.*)/;
+const READY = 'ready';
+
+/** A temporary server with the data of an earlier time. */
+export class Copy {
+  private readonly time: string;
+
+  constructor(
+    private readonly session: Session, private readonly typed: string, private readonly warn: Terminal['warn'],
+  ) {
+    this.time = parseTime(typed, Date.now());
+  }
+
+  /** Returns the name of its pod, once that serves. A copy that exists for the same time or the same words is used. */
+  public async open(members: KubeObject, objects: ObjectSet): Promise<string> {
+    // a copy of the present must have the latest writes
+    const isPresent = Date.now() - Date.parse(this.time) < 60_000;
+    const found = objects.ofType('Pod').find(({ metadata: { labels, annotations, deletionTimestamp }, status }) =>
+      labels?.[COPY_OF] === members.metadata.name && !deletionTimestamp && ['Pending', 'Running'].includes(status.phase)
+      && (annotations[TIME] === this.time || (annotations[TYPED] === this.typed && !isPresent)));
+    const { metadata } = found ?? await this.create(members, objects);
+    const { kubectl, namespace } = this.session;
+    const remove = ['kubectl', 'delete', 'job', metadata.labels[TASK_LABEL], ...kubectl.flags, '-n', namespace];
+    const summary = await this.awaitServer(metadata.name, found === undefined);
+    this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations[TIME]}${summary}`);
+    if (metadata.annotations[TIME] !== this.time) {
+      this.warn(`it is the copy of your first '${this.typed}'. For a new one, use --at ${this.time}`);
+    }
+    if (found === undefined) {
+      this.warn(`it is deleted after 30 minutes without use, or by: ${commandLine(...remove)}`);
+    }
+    return metadata.name;
+  }
+
+  private async create(members: KubeObject, objects: ObjectSet): Promise<KubeObject> {
+    const { session, time, typed, warn } = this;
+    const [{ name }, engine] = [members.metadata, labelOf(members, 'name')];
+    if (!['postgresql', 'mysql'].includes(engine)) {
+      throw new InputError(`--at needs PostgreSQL or MySQL, and ${name} is ${engine}: use restoreFrom instead`);
+    }
+    const drill = (await session.cluster.list(['CronJob.batch'], session.namespace))
+      .find((one) => one.metadata.name === `${name}-drill` && restoresFromStore(one));
+    if (drill === undefined) {
+      throw new InputError(`--at restores in the pod of the drill, and ${name} has none for a store: `
+        + 'set the prop backup with a store, and leave its drill on');
+    }
+    const { job, programs } = copyObjects(drill, { name, engine, time, typed, timeZone: timeZoneOf(members, objects) });
+    const task = new Task(session, job, [programs], warn);
+    warn(`restoring ${name} as of ${time} into ${task.name}. If you stop this command, the next one continues`);
+    await task.start(new AbortController().signal).catch(async (error) => {
+      await task.remove();
+      throw error;
+    });
+    return (await task.read())!;
+  }
+
+  /** Shows the progress in the log, and returns what the server says of its data. */
+  private async awaitServer(pod: string, isNew: boolean): Promise<string> {
+    const { kubectl, namespace, cluster } = this.session;
+    const began = Date.now();
+    for (let hasEnded = false; ; await new Waiting(0).sleep(1)) {
+      const child = kubectl.start(['logs', pod, `--namespace=${namespace}`, '--follow'], ['ignore', 'pipe', 'ignore']);
+      const others: string[] = [];
+      let problem: string | undefined;
+      for await (const line of createInterface({ input: child.stdout! })) {
+        const [, level, text] = MARKED.exec(line) ?? [];
+        if (level === 'INFO' && text.startsWith(READY)) {
+          child.kill();
+          return text.slice(READY.length);
+        }
+        if (level === 'INFO' && (isNew || Date.parse(line.split(' ')[0]) > began)) {
+          this.warn(text);
+        }
+        problem = level === 'ERROR' ? text : problem;
+        others.push(line);
+      }
+      const live = (await cluster.list(['Pod'], namespace, COPY_OF)).find(({ metadata }) => metadata.name === pod);
+      if (problem !== undefined || hasEnded) {
+        throw new InputError(problem ?? `the copy has ended: ${causeOf(live) ?? others.slice(-5).join(' ')}`);
+      }
+      // the log of a pod that has just ended is read once more
+      hasEnded = !['Pending', 'Running'].includes(live?.status.phase);
+      isNew = false;
+    }
+  }
+}
+
+function causeOf(pod: KubeObject | undefined): string | undefined {
+  const isKilled = pod && statusesOf(pod).some(({ state }) => state.terminated?.reason === 'OOMKilled');
+  return isKilled ? 'it needs more memory than the drill has' : pod ? pod.status.message : 'its pod was deleted';
+}
+
+function timeZoneOf(members: KubeObject, objects: ObjectSet): string {
+  const { namespace } = members.metadata;
+  const sources: any[] = podTemplateOf(members).spec.volumes.flatMap((one: any) => one.projected?.sources ?? one);
+  const files = sources.map(({ configMap }) => objects.get(idFor('ConfigMap', namespace, configMap?.name)));
+  const settings = files.map((file) => file?.data?.['my.cnf'] ?? '').join('\n');
+  return /^default[-_]time[-_]zone *= *["']?([^"'\n]+)/m.exec(settings)?.[1] ?? 'SYSTEM';
+}

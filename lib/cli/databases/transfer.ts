@@ -1,0 +1,43 @@
+import type { ChildProcess } from 'child_process';
+import { createInterface } from 'readline';
+import { exitOf } from '../system';
+import { InputError } from '../terminal';
+import { Database, Server, execIn } from './server';
+
+/** kubectl's own line after the error of a program. */
+const EXIT_LINE = /^command terminated with exit code \d+$/;
+
+/** Returns the database of a dump or a load, and what the engine has for it. */
+export function sqlOf<T>(server: Server, option: string, engines: { [engine: string]: T }): [Database, T] {
+  const { name, engine, database } = server;
+  if (database === undefined || !Object.keys(engines).includes(engine)) {
+    const solution = Object.keys(engines).includes(engine) ? 'declare one, and deploy' : 'use its backups';
+    throw new InputError(`${option} needs a database of PostgreSQL or MySQL, `
+      + `and ${name} (${engine}) has none: ${solution}`);
+  }
+  return [database, engines[engine]];
+}
+
+/** Returns a database's name for messages, with its namespace and its cluster. */
+export function placeOf({ name, database, session: { kubectl, namespace } }: Server): string {
+  const cluster = kubectl.context === undefined ? 'this pod\'s cluster' : `the cluster '${kubectl.context}'`;
+  const owner = database!.name === name ? '' : ` of ${name}`;
+  return `the database ${database!.name}${owner} in the namespace ${namespace} of ${cluster}`;
+}
+
+/** Like `execIn`, for a command that starts after a line of input. kubectl can discard output that comes earlier. */
+export function execAfterLine(server: Server, command: string[]): string[] {
+  return execIn(server, ['sh', '-c', 'read -r _ && exec "$@"', 'sh', ...command], '--stdin');
+}
+
+/** Runs the server's client with these arguments, and returns its output. */
+export async function outputOfClient(server: Server, args: string[]): Promise<string> {
+  const exec = execAfterLine(server, [...server.client, ...args]);
+  return (await server.session.kubectl.run(exec, { input: '\n' })).trim();
+}
+
+/** Passes on the errors of a program in a pod, which may quote data, and returns the exit code of kubectl. */
+export function relayed(child: ChildProcess, warn: (line: string) => void): Promise<number> {
+  createInterface({ input: child.stderr! }).on('line', (line) => EXIT_LINE.test(line) || warn(line));
+  return exitOf(child);
+}

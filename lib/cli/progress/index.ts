@@ -1,0 +1,4 @@
+export * from './narrator';
+export * from './reader';
+export * from './text';
+export * from './wait';

@@ -1,0 +1,177 @@
+import {
+  ChartRecord, Owners, hasMark, recordAfter, recordBefore, replacedMigrations, reportedIn, withoutTaken,
+} from '../../analysis/deploy';
+import type { KubeObject } from '../../analysis/objects';
+import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
+import { resourceOf, secondsOf } from '../cluster';
+import { Narrator, reportOf } from '../progress';
+import { Waiting } from '../system';
+import { ExitCode, InputError, Invocation } from '../terminal';
+import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
+import { Plan, planOf, planText, unchangedOf } from './plan';
+import { deployOf } from './provenance';
+import { Conflict, LOCK_SECONDS } from './record-store';
+import { secretNotice } from './secret-notice';
+import type { Site, Survey } from './site';
+
+const POLL_SECONDS = 2;
+
+/** A plan that has passed all checks, and the state that it is for. */
+export interface Approved {
+  readonly plan: Plan;
+  readonly before: Survey;
+}
+
+/** The steps before the apply: the plan, the checks, the confirmation and the lock. */
+export class Preparation {
+  /** The text of the last plan, and whether the user has confirmed it. */
+  private shown = { text: '', isConfirmed: false };
+
+  constructor(
+    private readonly site: Site, private readonly invocation: Invocation, private readonly narrator: Narrator, private readonly signal: AbortSignal,
+  ) {}
+
+  /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
+  public async run(): Promise<Approved | ExitCode> {
+    await this.awaitTurn();
+    const before = await this.site.survey();
+    const plan = planOf(before, this.invocation.options, this.site.source.duplicates);
+    checkOwners(this.site, before, plan, this.invocation.options['take-over']);
+    this.show({ plan, before });
+    try {
+      return await this.earlyResult({ plan, before }) ?? await this.checkAndLock({ plan, before });
+    } catch (error) {
+      if (!(error instanceof Conflict)) {
+        throw error;
+      }
+      await this.site.store.release();
+      return this.run();
+    }
+  }
+
+  private show({ plan, before }: Approved): void {
+    const { options, print, warn } = this.invocation;
+    const text = planText(plan, before, this.site.kubectl.flags, options);
+    if (text !== this.shown.text) {
+      this.shown = { text, isConfirmed: false };
+      warningsOf(this.site, before, plan, options).forEach((line) => warn(line));
+      print(text);
+    }
+  }
+
+  private async awaitTurn(): Promise<void> {
+    const { options, warn } = this.invocation;
+    const end = Date.now() + secondsOf(options, 'timeout') * 1000;
+    let holder = await this.site.readRecords();
+    if (holder !== undefined) {
+      warn(`another deploy has the lock (${holder}). If it was killed, the lock expires in ${LOCK_SECONDS} s`);
+    }
+    while (holder !== undefined && !options['dry-run']) {
+      if (Date.now() > end) {
+        throw new InputError(`the other deploy is still running after --timeout ${options.timeout}: try again when it has ended`);
+      }
+      this.narrator.awaited = `the lock of another deploy (${holder})`;
+      await new Waiting(0, this.signal).sleep(POLL_SECONDS);
+      holder = await this.site.readRecords();
+    }
+    this.narrator.awaited = 'the API server';
+  }
+
+  private async earlyResult({ plan, before }: Approved): Promise<ExitCode | undefined> {
+    const { manifests, own, live, status, snapshot } = before;
+    const rules = new Set(failures(plan.findings, 'error').map(({ rule }) => `--allow ${rule}`));
+    if (rules.size > 0) {
+      this.invocation.print(`Nothing was changed. Correct the errors, or accept them with ${[...rules].join(' ')}`);
+      return ExitCode.FAILED;
+    }
+    const owners = new Owners(before);
+    const takesOver = this.invocation.options['take-over'] && manifests.some((object) => owners.of(live.get(idOf(object)) ?? object).length > 0);
+    const left = new ObjectSet([...plan.keep.keys(), ...reportedIn(before)]);
+    const isRecorded = (): boolean => this.site.charts.every((chart, i) =>
+      chart.objects.flatMap((object) => live.get(idOf(object)) ?? []).every((object) => hasMark(object, chart))
+      && differences(essenceOf(own[i]), essenceOf(recordAfter(chart, own[i], live, left))).length === 0);
+    const isRunning = status.state === 'done' && replacedMigrations(before).jobs.length === 0
+      && !manifests.some((object) => live.get(idOf(object))?.metadata.deletionTimestamp);
+    if (plan.objects.length + plan.prune.length + plan.strays.unreported.length > 0 || !isRunning || takesOver || !isRecorded()) {
+      return undefined;
+    }
+    this.invocation.print([...reportOf(status, snapshot.now), ...await secretNotice(this.site, live), 'Up to date.'].join('\n'));
+    return ExitCode.OK;
+  }
+
+  private async checkAndLock({ plan, before }: Approved): Promise<Approved | ExitCode> {
+    const { site: { charts, store, writer }, invocation: { options, print } } = this;
+    const { manifests, own, live } = before;
+    const namespaces = await this.missingNamespaces(before);
+    namespaces.forEach(({ metadata }) => print(`The namespace ${metadata.name} will be created.`));
+    const [deploy, checked] = await Promise.all([
+      options['dry-run'] ? undefined : deployOf(this.site, this.invocation), this.dryRun({ plan, before }, namespaces, 'nothing was changed'),
+    ]);
+    let predicted = checked;
+    if (options['dry-run']) {
+      print('The dry run has passed. Nothing was changed.');
+      return ExitCode.OK;
+    }
+    if (this.needsConfirmation(plan)) {
+      return this.ask(plan);
+    }
+    this.signal.throwIfAborted();
+    if (namespaces.length > 0) {
+      await writer.apply(namespaces, live).catch((error) => Promise.reject(/\(AlreadyExists\)/.test(error.message) ? new Conflict() : error));
+      predicted = await this.dryRun({ plan, before }, [], 'only the namespace was created');
+    }
+    const taken = manifests.filter((object) => options['take-over'] || !live.get(idOf(object)));
+    this.site.takeOver(taken);
+    store.deploy = { ...deploy!, id: store.deploy?.id ?? deploy!.id };
+    await store.save([
+      ...store.records.filter((record) => !own.includes(record)).map((record) => withoutTaken(record, new ObjectSet(taken))),
+      ...charts.map((chart, i) => recordBefore(chart, own[i], live, predicted)),
+    ]);
+    return { plan, before };
+  }
+
+  /** A namespace with objects exists, which a user may not be allowed to check. */
+  private async missingNamespaces({ manifests, live }: Survey): Promise<KubeObject[]> {
+    const empty = this.site.namespacesOf(manifests).filter((name) => !live.all.some(({ metadata }) => metadata.namespace === name))
+      .map((name) => new ObjectSet(manifests).get(idFor('Namespace', '', name)) ?? { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+    const existing = new ObjectSet(await this.site.writer.send(['get', '--ignore-not-found'], empty));
+    return empty.filter((namespace) => !existing.get(idOf(namespace)));
+  }
+
+  private dryRun({ plan, before }: Approved, namespaces: KubeObject[], outcome: string): Promise<ObjectSet> {
+    const [{ manifests, live }, unchanged] = [before, unchangedOf(plan, before, this.invocation.options)];
+    const served = [...new Set([...namespaces, ...manifests])]
+      .filter((object) => !unchanged.has(object) && this.site.cluster.serves(resourceOf(object)));
+    const dependent = served.filter((object) => namespaces.some(({ metadata }) => metadata.name === object.metadata.namespace)
+      || (object.kind === 'Pod' && !live.get(idOf(object)))
+      || (object.roleRef && !live.get(idOf(object)) && !live.get(idFor(object.roleRef.kind, namespaceOf(object), object.roleRef.name))));
+    const changed = manifests.filter((manifest) => plan.objects.some(({ action, object }) => action === 'changed' && idOf(object) === idOf(manifest)));
+    const adviceFor = ({ message }: Error): string => /Apply failed with \d+ conflict/.test(message) ? ': take these fields with --force-conflicts' : '';
+    return this.site.writer.dryRun(served.filter((object) => !dependent.includes(object)), dependent, changed, plan.prune, live)
+      .catch((error) => Promise.reject(new InputError(`the dry run was rejected, and ${outcome}: ${error.message}${adviceFor(error)}`)));
+  }
+
+  private needsConfirmation({ prune, findings }: Plan): boolean {
+    const { options, confirm } = this.invocation;
+    const isFinal = findings.some(({ effect, allowed }) => ['data-loss', 'irreversible'].includes(effect) && !allowed);
+    const isAstray = foreignNamespaces(this.site.manifests, options).length > 0;
+    return confirm !== undefined && !options.yes && !this.shown.isConfirmed && (prune.length > 0 || isFinal || isAstray);
+  }
+
+  /** The cluster can change while the prompt is open, so a yes leads to a new plan. */
+  private async ask({ prune }: Plan): Promise<Approved | ExitCode> {
+    const question = prune.length > 0 ? 'Deploy, and delete the objects that are marked with -?' : 'Deploy despite these warnings?';
+    this.shown.isConfirmed = await this.invocation.confirm!(question, this.signal);
+    if (this.shown.isConfirmed) {
+      return this.run();
+    }
+    this.invocation.print('Nothing was changed.');
+    return ExitCode.FAILED;
+  }
+}
+
+/** Leaves out the folder of a whole chart and the fields of earlier versions, so an unchanged deploy only reads. */
+function essenceOf({ entries, isWhole, isUnfinished, workloads, repositories }: ChartRecord): object {
+  const objects = entries.map((entry) => ({ ...entry, rewritten: undefined, files: isWhole || entry.files }));
+  return { objects, isUnfinished, workloads, repositories };
+}

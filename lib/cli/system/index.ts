@@ -1,0 +1,4 @@
+export * from './package-info';
+export * from './process';
+export * from './program';
+export * from './waiting';

@@ -1,0 +1,6 @@
+export * from './command';
+export * from './confirm';
+export * from './escape';
+export * from './redraw';
+export * from './sizes';
+export * from './table';

@@ -37,7 +37,7 @@ async function dispatch([name, ...argv]: string[], terminal: Terminal, commands:
   return command.run({ ...terminal, ...parse(name, command, argv) });
 }
 
-function parse(name: string, command: Command, argv: string[]): Pick<Invocation, 'args' | 'options'> {
+function parse(name: string, command: Command, argv: string[]): Pick<Invocation, 'args' | 'passed' | 'options'> {
   const declared = Object.entries(command.options);
   const config = Object.fromEntries(declared.map(([option, { value, choices, short }]) =>
     [option, { type: value || choices ? 'string' as const : 'boolean' as const, multiple: true, ...short && { short } }]));
@@ -59,5 +59,6 @@ function parse(name: string, command: Command, argv: string[]): Pick<Invocation,
     }
     return [option, multiple ? values : values[0]];
   });
-  return { args: parsed.positionals, options: Object.fromEntries(options) };
+  const passed = argv.includes('--') ? argv.slice(argv.indexOf('--') + 1) : [];
+  return { args: parsed.positionals, passed, options: Object.fromEntries(options) };
 }

@@ -1,5 +1,6 @@
 export * from './dumps/dump';
 export * from './dumps/load';
+export * from './dumps/stream';
 export * from './instance';
 export * from './past/rows';
 export * from './products';

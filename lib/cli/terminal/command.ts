@@ -37,6 +37,8 @@ export interface Terminal {
 /** One call of a command. */
 export interface Invocation extends Terminal {
   readonly args: string[];
+  /** The last ones of `args`, which follow `--`. */
+  readonly passed?: string[];
   readonly options: { readonly [name: string]: any };
 }
 

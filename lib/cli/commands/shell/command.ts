@@ -1,6 +1,8 @@
 import { isatty } from 'tty';
 import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import { Server, dump, execIn, load, loadCopy, rowsCommand, serverCalled, stream } from '../../databases';
+import {
+  Server, checkDumpOfPast, dump, execIn, load, loadCopy, rowsCommand, serverCalled, stream,
+} from '../../databases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 
 /** `cdk8s-patterns shell`. */
@@ -32,8 +34,8 @@ export const command: Command = {
     if (options.rows.length > 0) {
       await stream(server, await rowsCommand(server, options.rows), process.stdout, warn);
     } else if (options.dump) {
-      if (copy && server.engine === 'postgresql' && args.some((arg) => ['-a', '--data-only'].includes(arg))) {
-        warn('warning: this dump sets sequences back, after which inserts fail: to copy rows back, use --rows');
+      if (copy) {
+        checkDumpOfPast(server, args, warn);
       }
       await dump(server, args, process.stdout, warn);
     } else if (options.load) {

@@ -1,76 +1,31 @@
-import { randomBytes } from 'crypto';
 import type { Writable } from 'stream';
-import { pipeline } from 'stream/promises';
-import { InputError, Terminal } from '../../terminal';
-import { asRoot } from '../clients';
+import type { Terminal } from '../../terminal';
 import type { Server } from '../server';
-import { execAfterLine, placeOf, relayed, sqlOf } from '../transfer';
+import { sqlOf } from '../transfer';
+import { mysqlDumper } from './mysql-dumper';
+import { stream } from './stream';
 
-/** With GTIDs, the dump would turn the binary log off, which a group refuses. */
-export const MYSQLDUMP = [
-  ...asRoot('mysqldump'), '--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces',
-  '--max-allowed-packet=1G',
-];
-/** The command that writes a consistent dump of a database. The user's arguments follow it. */
-const DUMPERS: { [engine: string]: (database: string) => string[] } = {
-  postgresql: (database) => ['env', `PGDATABASE=${database}`, 'pg_dump'],
-  mysql: (database) => [...MYSQLDUMP, '--routines', '--events', database],
+export { MYSQLDUMP } from './mysql-dumper';
+
+/** Returns the command that writes a consistent dump of the server's database, with the user's arguments. */
+type Dumper = (server: Server, args: string[], warn: Terminal['warn']) => Promise<string[]>;
+
+const DUMPERS: { [engine: string]: Dumper } = {
+  postgresql: async ({ database }, args) => ['env', `PGDATABASE=${database!.name}`, 'pg_dump', ...args],
+  mysql: mysqlDumper,
 };
-/**
- * kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. Without a reader, it
- * would hold its locks indefinitely, so it is ended when standard input closes. The shell also waits for its
- * input: a connection that the pod closes can be reset while a slow reader still has data to read.
- */
-const SUPERVISOR = `exec 3<&0
-"$@" & program=$!
-{ read -r _ <&3; kill $program; } > /dev/null 2>&1 & watcher=$!
-wait $program; code=$?
-kill $watcher 2> /dev/null
-[ $code = 0 ] && printf %s "$0" && { read -r _ || :; }`;
 
-/** Writes a dump of the server's database. Throws unless all of it has reached `output`. */
-export async function dump(server: Server, args: string[], output: Writable, warn: Terminal['warn']): Promise<void> {
-  const [database, dumper] = sqlOf(server, '--dump', DUMPERS);
-  return stream(server, [...dumper(database.name), ...args], output, warn);
-}
-
-/** Writes the output of a program that dumps. Throws unless all of it has reached `output`. */
-export async function stream(
-  server: Server, program: string[], output: Writable, warn: Terminal['warn'],
+/** Writes a dump of the server's database to a stream, or to the file of that name. Throws unless it is whole. */
+export async function dump(
+  server: Server, args: string[], output: string | Writable, warn: Terminal['warn'],
 ): Promise<void> {
-  const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
-  const command = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...program]);
-  warn(`dumping ${placeOf(server)}`);
-  const child = server.session.kubectl.start(command, 'pipe');
-  child.stdin!.on('error', () => {}).write('\n');
-  const ended = relayed(child, warn);
-  const problem = await pipeline(untilMark(child.stdout!, Buffer.from(mark)), output, { end: false })
-    .then(() => undefined, (error: NodeJS.ErrnoException) => {
-      child.kill();
-      return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
-    });
-  // more than a minute after its last write, kubectl fails to pass on the end of the input, and hangs
-  child.stdin!.end('\n');
-  await ended;
-  if (problem !== undefined) {
-    throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);
-  }
+  const [, dumper] = sqlOf(server, 'a dump', DUMPERS);
+  return stream(server, await dumper(server, args, warn), output, warn);
 }
 
-/** Yields the bytes before the mark, without copying large chunks. Fails if there is no mark. */
-export async function* untilMark(chunks: AsyncIterable<Buffer>, mark: Buffer): AsyncGenerator<Buffer> {
-  let held: Buffer = Buffer.alloc(0);
-  for await (const chunk of chunks) {
-    if (chunk.length < mark.length) {
-      held = Buffer.concat([held, chunk]);
-    }
-    const passed = chunk.length < mark.length ? held.subarray(0, -mark.length) : held;
-    held = chunk.length < mark.length ? held.subarray(passed.length) : chunk;
-    yield passed;
-    if (held.subarray(-mark.length).equals(mark)) {
-      yield held.subarray(0, -mark.length);
-      return;
-    }
+/** Warns if these arguments make a dump of the past that would damage the present. */
+export function checkDumpOfPast({ engine }: Server, args: string[], warn: Terminal['warn']): void {
+  if (engine === 'postgresql' && args.some((arg) => ['-a', '--data-only'].includes(arg))) {
+    warn('warning: this dump sets sequences back, after which inserts fail: to copy rows back, use shell with --rows');
   }
-  throw new Error('its program has failed or the connection was lost');
 }

@@ -20,7 +20,7 @@ const ADVICE: [error: RegExp, advice: string][] = [
 
 /** Loads a dump as the owner of the server's database. Throws unless the server has confirmed all of it. */
 export async function load(server: Server, dump: Readable, replace: boolean, warn: Terminal['warn']): Promise<void> {
-  const [database, loader] = sqlOf<Loader>(server, '--load', LOADERS);
+  const [database, loader] = sqlOf<Loader>(server, 'a load', LOADERS);
   if (server.choices !== undefined) {
     throw new InputError(`${server.name} has several databases, and a load must name its target: `
       + `set --database to one of ${server.choices.join(', ')}`);

@@ -1,0 +1,47 @@
+import { createReadStream, openSync, statSync } from 'fs';
+import type { Readable } from 'stream';
+import { isatty } from 'tty';
+import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { load, serverCalled } from '../../databases';
+import { Command, ExitCode, InputError } from '../../terminal';
+
+const BUFFER_BYTES = 256 * 1024;
+
+export const command: Command = {
+  usage: ['NAME [FILE] [options]'],
+  details: 'Without FILE, it reads standard input. It takes a dump of pg_dump, mysqldump or mariadb-dump,\n'
+    + 'or a script of SQL, with or without gzip.',
+  options: {
+    replace: { description: 'Drops all tables of the database, once the input has loaded' },
+    database: { value: 'NAME', description: 'The database, if several are declared' },
+    ...NAMESPACE_OPTIONS,
+  },
+  async run(invocation) {
+    const { args: [name, file = '-', ...others], options, warn } = invocation;
+    if (others.length > 0) {
+      throw new InputError(`load takes one FILE, got also '${others[0]}': load one after the other`);
+    }
+    const input = inputOf(file);
+    const server = await serverCalled(name, await openSession(invocation), options.database);
+    await load(server, input, options.replace === true, warn);
+    return ExitCode.OK;
+  },
+};
+
+function inputOf(file: string): Readable {
+  if (file === '-') {
+    if (isatty(0)) {
+      throw new InputError('load needs a dump, got a terminal: give FILE after NAME, or use a pipe');
+    }
+    return process.stdin;
+  }
+  if (statSync(file, { throwIfNoEntry: false })?.isDirectory()) {
+    throw new InputError(`${file} is a folder: name a file, or convert pg_dump's directory format `
+      + 'with pg_restore --file=dump.sql FOLDER');
+  }
+  try {
+    return createReadStream('', { fd: openSync(file, 'r'), highWaterMark: BUFFER_BYTES });
+  } catch (error: any) {
+    throw new InputError(`${file} can't be read (${error.message.split(',')[0]}): name the file of a dump`);
+  }
+}

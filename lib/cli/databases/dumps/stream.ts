@@ -1,0 +1,68 @@
+import { randomBytes } from 'crypto';
+import type { Writable } from 'stream';
+import { pipeline } from 'stream/promises';
+import { InputError, Terminal } from '../../terminal';
+import type { Server } from '../server';
+import { execAfterLine, placeOf, relayed } from '../transfer';
+import { writeWhole } from './output-file';
+
+/**
+ * kubectl can exit with 0 after a lost connection, so a program that has succeeded appends a mark. Without a reader, it
+ * would hold its locks indefinitely, so it is ended when standard input closes. The shell also waits for its
+ * input: a connection that the pod closes can be reset while a slow reader still has data to read.
+ */
+const SUPERVISOR = `exec 3<&0
+"$@" & program=$!
+{ read -r _ <&3; kill $program; } > /dev/null 2>&1 & watcher=$!
+wait $program; code=$?
+kill $watcher 2> /dev/null
+[ $code = 0 ] && printf %s "$0" && { read -r _ || :; }`;
+
+/**
+ * Writes the output of a program in the pod to a stream, or to the file of that name. Throws unless all of it has
+ * arrived, and a file then has what it had before.
+ */
+export async function stream(
+  server: Server, program: string[], output: string | Writable, warn: Terminal['warn'],
+): Promise<void> {
+  if (typeof output === 'string') {
+    await writeWhole(output, (file) => stream(server, program, file, warn));
+    warn(`Wrote ${output}.`);
+    return;
+  }
+  const mark = `end-of-dump-${randomBytes(8).toString('hex')}`;
+  const command = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...program]);
+  warn(`dumping ${placeOf(server)}`);
+  const child = server.session.kubectl.start(command, 'pipe');
+  child.stdin!.on('error', () => {}).write('\n');
+  const ended = relayed(child, warn);
+  const problem = await pipeline(untilMark(child.stdout!, Buffer.from(mark)), output, { end: false })
+    .then(() => undefined, (error: NodeJS.ErrnoException) => {
+      child.kill();
+      return error.code === 'EPIPE' ? 'its reader has ended' : error.message;
+    });
+  // more than a minute after its last write, kubectl fails to pass on the end of the input, and hangs
+  child.stdin!.end('\n');
+  await ended;
+  if (problem !== undefined) {
+    throw new InputError(`the dump is incomplete, because ${problem}: don't use it`);
+  }
+}
+
+/** Yields the bytes before the mark, without copying large chunks. Fails if there is no mark. */
+export async function* untilMark(chunks: AsyncIterable<Buffer>, mark: Buffer): AsyncGenerator<Buffer> {
+  let held: Buffer = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    if (chunk.length < mark.length) {
+      held = Buffer.concat([held, chunk]);
+    }
+    const passed = chunk.length < mark.length ? held.subarray(0, -mark.length) : held;
+    held = chunk.length < mark.length ? held.subarray(passed.length) : chunk;
+    yield passed;
+    if (held.subarray(-mark.length).equals(mark)) {
+      yield held.subarray(0, -mark.length);
+      return;
+    }
+  }
+  throw new Error('its program has failed or the connection was lost');
+}

@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import fc from 'fast-check';
 import { AppSecret, BackupStore, Edition, PatternDefaults } from '../../lib';
 import { copyObjects, restoresFromStore } from '../../lib/cli/databases/past/copy-job';
-import { tableCalled } from '../../lib/cli/databases/past/rows';
+import { tableCalled } from '../../lib/cli/databases/past/rows/table';
 import { parseTime } from '../../lib/cli/databases/past/time';
 import { aChart, aDatabase, mysql, objectOf, postgresql } from '../given';
 import { runs } from '../sweep';
@@ -87,9 +87,8 @@ describe.each([['postgresql', postgresql], ['mysql', mysql]])('the copy of %s', 
 });
 
 describe('the tables of --rows', () => {
-  const table = (schema: string, name: string, hasKey = true) =>
-    ({ names: [name, `${schema}.${name}`], quoted: name, hasKey });
-  const all = [table('public', 'User'), table('a', 'orders'), table('b', 'orders'), table('a', 'tags', false)];
+  const table = (schema: string, name: string): any => ({ names: [name, `${schema}.${name}`] });
+  const all = [table('public', 'User'), table('a', 'orders'), table('b', 'orders')];
 
   test.each([['User', 0], ['b.orders', 2]])('finds %s', (name, index) =>
     expect(tableCalled(name, all)).toBe(all[index]));
@@ -97,6 +96,5 @@ describe('the tables of --rows', () => {
   test.each([
     ['users', 'use one such as User'],
     ['orders', 'use one such as a.orders, b.orders'],
-    ['tags', 'has no unique key'],
   ])('refuses %s', (name, message) => expect(() => tableCalled(name, all)).toThrow(message));
 });

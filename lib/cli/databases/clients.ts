@@ -3,7 +3,7 @@ const AS_ROOT =
 /** The client of each engine. Passwords are read in the pod, because the audit log records the arguments of `exec`. */
 const CLIENTS = new Map<string, (database?: string) => string[]>([
   ['postgresql', (database = 'postgres') => ['env', `PGDATABASE=${database}`, 'psql']],
-  ['mysql', (database = 'mysql') => [...asRoot('mysql'), `--database=${database}`]],
+  ['mysql', (database = 'mysql') => [...asRoot('mysql'), '--max-allowed-packet=1G', `--database=${database}`]],
   ['valkey', () => ['sh', '/etc/valkey/cli.sh']],
   ['rabbitmq', () => ['rabbitmqctl']],
 ]);

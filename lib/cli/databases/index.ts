@@ -2,7 +2,7 @@ export * from './dumps/dump';
 export * from './dumps/load';
 export * from './dumps/stream';
 export * from './instance';
-export * from './past/rows';
+export * from './past/rows/write-rows';
 export * from './products';
 export * from './server';
 

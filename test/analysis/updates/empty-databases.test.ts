@@ -32,7 +32,8 @@ describe.each([['PostgreSQL', postgresql], ['MySQL', mysql]])('an update of %s',
     ['names the default database', TODAY, [{ orders: named('store') }, 'orders/store'], 'api'],
     ['keeps the old database', TODAY, [{ orders: named('orders', 'store') }, 'orders/store'], 'api'],
     ['adds a server', TODAY, [{ orders: {}, next: named('store') }, 'next/store'], 'api'],
-    ['keeps the Secret', [{ orders: mine('orders') }, 'orders/orders'], [{ orders: mine('store') }, 'orders/store'], 'api'],
+    ['keeps the Secret', [{ orders: mine('orders') }, 'orders/orders'], [{ orders: mine('store') }, 'orders/store'],
+      'api'],
     ['has no app', [{ orders: {} }], [{ orders: named('store') }], 'its apps'],
   ])('is an error if it leads to an empty database, and %s', (__, old, next, apps) => {
     expect(errorsOf(old, next)).toEqual([
@@ -43,8 +44,10 @@ describe.each([['PostgreSQL', postgresql], ['MySQL', mysql]])('an update of %s',
   test.each<[string, Project, Project]>([
     ['adds a user', TODAY, [{ orders: withUser }, 'orders/orders']],
     ['gives the app a second database', TODAY, [{ orders: named('orders', 'b') }, 'orders/orders', 'orders/b']],
-    ['moves the app to a database that exists', [{ orders: named('a', 'b') }, 'orders/a'], [{ orders: named('b') }, 'orders/b']],
-    ['moves the app to a restored server', TODAY, [{ orders: {}, next: { ...named('orders'), restoreFrom } }, 'next/orders']],
+    ['moves the app to a database that exists', [{ orders: named('a', 'b') }, 'orders/a'],
+      [{ orders: named('b') }, 'orders/b']],
+    ['moves the app to a restored server', TODAY,
+      [{ orders: {}, next: { ...named('orders'), restoreFrom } }, 'next/orders']],
   ])('passes if it %s', (__, old, next) => {
     expect(errorsOf(old, next)).toEqual([]);
   });

@@ -9,7 +9,8 @@ async function open(database?: string, isOfEarlierRelease = false) {
     delete objects.find(({ kind }) => kind === 'StatefulSet').metadata.annotations['cdk8s-patterns/first-database'];
   }
   const warnings: string[] = [];
-  const session: any = { cluster: { list: async () => objects }, namespace: 'shop', warn: (line: string) => warnings.push(line) };
+  const session: any = { cluster: { list: async () => objects }, namespace: 'shop', warn: (line: string) =>
+    warnings.push(line) };
   return { server: await serverCalled('orders', session, database, () => 'orders-0'), warnings };
 }
 
@@ -26,6 +27,7 @@ describe('a server with several databases', () => {
   test.each([false, true])('takes no load without --database', async (isOfEarlierRelease) => {
     const { server } = await open(undefined, isOfEarlierRelease);
 
-    await expect(load(server, Readable.from([]), true, () => {})).rejects.toThrow('set --database to one of other, shop');
+    await expect(load(server, Readable.from([]), true,
+      () => {})).rejects.toThrow('set --database to one of other, shop');
   });
 });

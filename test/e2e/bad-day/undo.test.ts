@@ -27,6 +27,7 @@ const OF_POSTGRESQL = `
     as 'begin insert into audit values (new.id); return new; end';
   create trigger audited after insert on orders for each row execute function audited();
   create table padding as select n, md5(n::text) from generate_series(1, 1000000) n;`;
+const STAMP = `create function stamp() returns trigger language plpgsql as $$begin new.note = 'new'; return new; end$$;`;
 
 const NOTE = IS_MYSQL ? 'hex(note)' : 'md5(note)';
 const ordersOf = (): Promise<string> => asApp(`select concat(id, ':', ${NOTE}) from orders order by id`);
@@ -76,9 +77,24 @@ describe('a mistake in the data', () => {
 
     print('operations', `${seconds} s to copy the rows back:\n${output}`);
     expect([(await ordersOf()).split('\n').slice(0, 3).join('\n'), await prices()]).toEqual([before, '10 20 21 30']);
-    await typed(rows);
+    expect(await typed(rows)).toMatch(/orders[\s|]+0[\s|]+0[\s|]+0/);
     await asApp('insert into orders (note) values (\'next\'); insert into items (order_id, price) values (4, 40)');
     expect([await asApp('select count(*) from orders'), await prices()]).toEqual(['5', '10 20 21 30 40']);
+  });
+
+  scenarioWithStore('is refused while a trigger would change a row, and undone without triggers', async () => {
+    const rows = guide('Undo a mistake')[1];
+    const body = IS_MYSQL ? 'set new.note = \'new\'' : 'execute function stamp()';
+    await asApp(`delete from orders where id = 3; ${IS_MYSQL ? '' : STAMP}
+      create trigger stamp before insert on orders for each row ${body};`);
+
+    expect(await typed(`${rows.trim()} || echo failed`))
+      .toMatch(/nothing has changed: .*column note.*--no-triggers[^]*failed/);
+    await typed(rows.replace('--output', '--no-triggers --output'));
+
+    await asApp('insert into orders (note) values (\'stamped\')');
+    expect([(await ordersOf()).split('\n').slice(0, 3).join('\n'), await prices()]).toEqual([before, '10 20 21 30 40']);
+    expect(await asApp('select note from orders order by id desc limit 1')).toBe('new');
   });
 
   scenarioWithStore('is undone for a dropped table', async () => {

@@ -1,7 +1,8 @@
+import { openSync, statSync } from 'fs';
 import { isatty } from 'tty';
 import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
 import {
-  Server, checkDumpOfPast, dump, execIn, load, loadCopy, rowsCommand, serverCalled, stream,
+  Server, checkDumpOfPast, dump, execIn, load, loadCopy, serverCalled, writeRows,
 } from '../../databases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 
@@ -11,17 +12,20 @@ export const command: Command = {
     'NAME [options] [-- ARGUMENTS...]',
     'NAME --dump [options] [-- ARGUMENTS...] > FILE',
     'NAME --load [--replace] [options] < FILE',
-    'NAME --at TIME --rows TABLE... [options] > FILE',
+    'NAME --at TIME --rows TABLE... [--output FILE] [options]',
   ],
   details: 'It runs psql, mysql, valkey-cli or rabbitmqctl with all privileges, and ends with the exit code of that client.\n'
     + 'With --dump, the arguments are those of pg_dump or mysqldump.',
   options: {
-    dump: { description: 'Writes a dump of PostgreSQL or MySQL to standard output' },
-    load: { description: 'Loads the dump on standard input, as the owner of the database' },
-    replace: { description: 'With --load, first drops all tables of the database' },
-    at: { value: 'TIME', description: 'Uses a read-only copy from the backups, as of a time such as \'10m ago\'' },
-    rows: { value: 'TABLE', multiple: true, description: 'With --at, writes a script that inserts the missing rows' },
-    database: { value: 'NAME', description: 'The database, instead of the first declared one' },
+    'dump': { description: 'Writes a dump of PostgreSQL or MySQL to standard output' },
+    'load': { description: 'Loads the dump on standard input, as the owner of the database' },
+    'replace': { description: 'With --load, first drops all tables of the database' },
+    'at': { value: 'TIME', description: 'Uses a read-only copy from the backups, as of a time such as \'10m ago\'' },
+    'rows': { value: 'TABLE', multiple: true, description: 'With --at, writes a script that inserts the missing rows' },
+    'no-triggers': { description: 'With --rows, the script fires no triggers' },
+    'output': { value: 'FILE', description: 'With --rows, the file of the script, instead of standard output' },
+    'file': { value: 'FILE', description: 'The input of the client, such as a script of --rows' },
+    'database': { value: 'NAME', description: 'The database, instead of the first declared one' },
     ...NAMESPACE_OPTIONS,
   },
   async run(invocation) {
@@ -32,7 +36,9 @@ export const command: Command = {
     const copy = options.at === undefined ? undefined : new (await loadCopy()).Copy(session, options.at, warn);
     const server = await serverCalled(name, session, options.database, copy && copy.open.bind(copy));
     if (options.rows.length > 0) {
-      await stream(server, await rowsCommand(server, options.rows), process.stdout, warn);
+      const live = await serverCalled(name, session, server.database?.name).catch(() => undefined);
+      const [tables, withoutTriggers] = [options.rows, options['no-triggers'] === true];
+      await writeRows(server, live, { tables, withoutTriggers, output: options.output ?? process.stdout }, warn);
     } else if (options.dump) {
       if (copy) {
         checkDumpOfPast(server, args, warn);
@@ -41,7 +47,7 @@ export const command: Command = {
     } else if (options.load) {
       await load(server, process.stdin, options.replace === true, warn);
     } else {
-      return openClient(server, args, copy ? () => {} : warn);
+      return openClient(server, args, options.file, copy ? () => {} : warn);
     }
     return ExitCode.OK;
   },
@@ -57,6 +63,13 @@ function checkOptions({ args, options }: Invocation): void {
   if (options.rows.length > 0 && (options.at === undefined || options.dump || args.length > 1)) {
     throw new InputError('--rows needs --at, and takes neither --dump nor arguments: repeat it for each table');
   }
+  const ofRows = ['output', 'no-triggers'].find((option) => options[option] !== undefined);
+  if (ofRows !== undefined && options.rows.length === 0) {
+    throw new InputError(`--${ofRows} is an option of --rows: add that, or leave it out`);
+  }
+  if (options.file !== undefined && (options.dump || options.load || options.rows.length > 0)) {
+    throw new InputError('--file is the input of the client: use the commands dump and load, or --output with --rows');
+  }
   if (options.replace && !options.load) {
     throw new InputError('--replace is an option of --load: add that, or leave it out');
   }
@@ -66,11 +79,19 @@ function checkOptions({ args, options }: Invocation): void {
   }
 }
 
-function openClient(server: Server, args: string[], warn: Invocation['warn']): ExitCode {
+function openClient(server: Server, args: string[], file: string | undefined, warn: Invocation['warn']): ExitCode {
   const { engine, database, session } = server;
-  const exec = execIn(server, [...server.client, ...args], '--stdin', `--tty=${isatty(0) && isatty(1)}`);
+  const input = file === undefined ? 0 : opened(file);
+  const exec = execIn(server, [...server.client, ...args], '--stdin', `--tty=${isatty(input) && isatty(1)}`);
   if (engine === 'postgresql' && database?.owner) {
     warn(`you are the superuser, whose new tables the app can't use: before you create any, run SET ROLE "${database.owner}";`);
   }
-  return session.kubectl.attach(exec) ?? ExitCode.ERROR;
+  return session.kubectl.attach(exec, input) ?? ExitCode.ERROR;
+}
+
+function opened(file: string): number {
+  if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) {
+    throw new InputError(`--file must be a file, got '${file}': check its path`);
+  }
+  return openSync(file, 'r');
 }

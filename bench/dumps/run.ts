@@ -1,4 +1,4 @@
-// The rates of `shell --dump` and `--load`, beside those of the plain tools through `kubectl exec`, on the cluster of
+// The rates of `dump` and `load`, beside those of the plain tools through `kubectl exec`, on the cluster of
 // KUBECONFIG. Arguments: `postgresql` or `mysql`, and the size of the dump in GiB. It needs GNU time.
 import { once } from 'events';
 import { createWriteStream } from 'fs';
@@ -19,7 +19,7 @@ const AIM = 1.11;
 /** A row has 1 kB, which a server neither compresses nor stores apart. A statement of mysqldump has 1 MB. */
 const [NOTE, BATCH] = ['A line of text. '.repeat(62), 1000];
 const EXEC = `kubectl exec -i database-0 -c ${ENGINE} --`;
-const SHELL = '/usr/bin/time --format=%M --output=memory node "$E2E_CLI" shell database';
+const CLI = '/usr/bin/time --format=%M --output=memory node "$E2E_CLI"';
 /** The largest peak of the processes that a load has in the pod, in KiB. */
 const PEAK = 'grep -lE "^Name:.(python3|psql|mysql)$" /proc/[0-9]*/status | xargs grep -h VmHWM | tr -dc "0-9\\n"';
 
@@ -80,12 +80,12 @@ async function main(): Promise<void> {
   const plainLoad = await seconds(`${EXEC} ${engine.load} < dump`);
   await developer.succeeds(`cli shell database -- ${engine.drop}`);
   const sampling = `while sleep 20; do ${EXEC} sh -c '${PEAK}' < /dev/null; done > peaks 2> /dev/null &`;
-  await report('load', await seconds(`${sampling} ${SHELL} --load < dump; kill $!`), plainLoad);
+  await report('load', await seconds(`${sampling} ${CLI} load database dump; kill $!`), plainLoad);
   console.log(`  and at most ${await developer.succeeds('sort -n peaks | tail -n 1')} KiB for a client in the pod`);
   // the first read after a load also writes
   await developer.succeeds(`rm dump; cli shell database -- ${engine.settle}`);
   const plainDump = await seconds(`${EXEC} ${engine.dump} < /dev/null > dump; rm dump`);
-  await report('dump', await seconds(`${SHELL} --dump > dump; rm dump`), plainDump);
+  await report('dump', await seconds(`${CLI} dump database dump; rm dump`), plainDump);
 }
 
 void main().finally(() => discardNamespaces().then(() => developer.project.remove()));

@@ -36,7 +36,7 @@ test('shell runs the client in the primary, with the arguments, and returns its 
 
   const { code, calls } = await withCluster([...DATABASE, ...pods], 'shell orders -- --help');
 
-  expect(calls).toMatch(/^exec orders-1 --namespace=shop --container=postgresql .* -- env PGDATABASE=sales psql --help$/m);
+  expect(calls).toMatch(/^exec orders-1 --namespace=shop --container=postgresql .* env PGDATABASE=sales psql --help$/m);
   expect(code).toBe(7);
 });
 

@@ -75,8 +75,8 @@ export class Kubectl {
   }
 
   /** Runs kubectl with the streams of this process, and returns its exit code. */
-  public attach(args: string[], input = 0): number | null {
-    return spawnSync(this.program, [...this.flags, ...args], { stdio: [input, 'inherit', 'inherit'], env: this.env }).status;
+  public attach(args: string[]): number | null {
+    return spawnSync(this.program, [...this.flags, ...args], { stdio: 'inherit', env: this.env }).status;
   }
 
   /** Starts kubectl for streams of any size, without a time limit. */

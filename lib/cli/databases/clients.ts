@@ -17,3 +17,9 @@ export function clientOf(engine: string, database?: string): string[] | undefine
 export function asRoot(program: string): string[] {
   return ['sh', '-c', AS_ROOT, program, '--default-character-set=utf8mb4'];
 }
+
+/** Returns the command of `mysql` in which `\G` works without a terminal. Newer versions need an option for that. */
+export function withClientCommands(client: string[]): string[] {
+  const [shell, flag, script, ...args] = client;
+  return [shell, flag, `mysql --help | grep -q -e ' --commands' && set -- --commands "$@"; ${script}`, ...args];
+}

@@ -1,6 +1,8 @@
+export { withClientCommands } from './clients';
 export * from './dumps/dump';
 export * from './dumps/load';
 export * from './dumps/stream';
+export * from './fed-program';
 export * from './instance';
 export * from './past/rows/write-rows';
 export * from './products';

@@ -5,7 +5,7 @@ import { InputError } from '../terminal';
 import { Database, Server, execIn } from './server';
 
 /** kubectl's own line after the error of a program. */
-const EXIT_LINE = /^command terminated with exit code \d+$/;
+export const EXIT_LINE = /^command terminated with exit code \d+$/;
 
 /** Returns the database of a dump or a load, and what the engine has for it. */
 export function sqlOf<T>(server: Server, option: string, engines: { [engine: string]: T }): [Database, T] {

@@ -1,35 +1,33 @@
-import { chmodSync } from 'fs';
+import { chmodSync, readFileSync, readdirSync, statSync } from 'fs';
 import { join } from 'path';
 import { PassThrough, Readable } from 'stream';
 import { buffer } from 'stream/consumers';
-import { gzipSync } from 'zlib';
+import { gunzipSync, gzipSync } from 'zlib';
 import fc from 'fast-check';
 import { Kubectl } from '../../../lib/cli/cluster/kubectl';
 import type { Session } from '../../../lib/cli/cluster/session';
 import { dump } from '../../../lib/cli/databases/dumps/dump';
-import { untilMark } from '../../../lib/cli/databases/dumps/stream';
+import { inputFrom } from '../../../lib/cli/databases/dumps/input';
 import { load } from '../../../lib/cli/databases/dumps/load';
-import { MYSQL_LOADER } from '../../../lib/cli/databases/dumps/mysql-loader';
+import { mysqlDumper } from '../../../lib/cli/databases/dumps/mysql-dumper';
+import { stream, untilMark } from '../../../lib/cli/databases/dumps/stream';
+import { runFed } from '../../../lib/cli/databases/fed-program';
 import type { Server } from '../../../lib/cli/databases/server';
 import { runs } from '../../sweep';
 import { folderWith, invoke } from '../invoke';
 
 const DATABASE = { name: 'shop', owner: 'shop', secretName: 'secret' };
-const [HEADER, TRAILER] = ['-- MySQL dump 10.13\n', '-- Dump completed on 2027-01-01\n'];
-const END = 'COMMIT;\nSELECT \'loaded\';\n';
+const [OF_POSTGRESQL, OF_MYSQL] = ['--\n-- PostgreSQL database dump\n--\n', '-- MySQL dump 10.13\n'];
+/** Runs the command of an `exec` on this machine. */
+const EXEC = 'while [ "$1" != -- ]; do shift; done; shift; "$@"';
 
 function chunksOf(bytes: Buffer, size: number): Readable {
   const length = Math.ceil(bytes.length / size);
   return Readable.from(Array.from({ length }, (_, i) => bytes.subarray(i * size, (i + 1) * size)));
 }
 
-/** Returns what MySQL's client gets after the password. */
-async function sent(bytes: string | Buffer, size = 1000, replace = false, answer = '0'): Promise<string> {
-  const settings = { database: DATABASE, password: 'a', replace, warn: () => {}, query: async () => answer };
-  const chunks = chunksOf(typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes, size);
-  const input = MYSQL_LOADER.input(chunks, settings);
-  return (await buffer(Readable.from(input))).toString('latin1').replace(/^a\n/, '');
-}
+const sourceOf = (text: string | Buffer): Readable =>
+  chunksOf(typeof text === 'string' ? Buffer.from(text, 'latin1') : text, 3);
 
 /** A server whose kubectl is a script. */
 function serverWith(script: string, engine = 'postgresql'): Server {
@@ -42,7 +40,7 @@ function serverWith(script: string, engine = 'postgresql'): Server {
   return { session, name: 'orders', engine, pod: 'orders-0', client: ['psql'], database: DATABASE };
 }
 
-describe('shell --dump', () => {
+describe('dump', () => {
   test('passes on exactly the bytes before its mark, and fails without the mark', () => fc.assert(
     fc.asyncProperty(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 30 }), async (data, size) => {
       const mark = Buffer.from('end-of-dump');
@@ -58,82 +56,111 @@ describe('shell --dump', () => {
     await expect(dump(serverWith('echo COPY'), [], new PassThrough(), () => {})).rejects
       .toThrow('the dump is incomplete');
   });
+
+  test('gives a private file the bytes, and compresses one whose name says so', async () => {
+    const folder = folderWith({});
+
+    for (const name of ['a.sql', 'a.sql.gz']) {
+      await stream(serverWith(EXEC), ['printf', 'M\\374\\r\\n'], join(folder, name), () => {});
+    }
+
+    const [plain, packed] = ['a.sql', 'a.sql.gz'].map((name) => readFileSync(join(folder, name)));
+    expect([plain.toString('latin1'), gunzipSync(packed)]).toEqual(['Mü\r\n', plain]);
+    expect(statSync(join(folder, 'a.sql')).mode % 0o1000).toBe(0o600);
+  });
+
+  test('keeps an existing file, and leaves no other, if its program fails', async () => {
+    const folder = folderWith({ 'old.sql': 'old' });
+
+    for (const name of ['old.sql', 'new.sql']) {
+      await expect(stream(serverWith(EXEC), ['sh', '-c', 'echo part; exit 1'], join(folder, name), () => {})).rejects
+        .toThrow('incomplete');
+    }
+
+    expect([readdirSync(folder), readFileSync(join(folder, 'old.sql'), 'utf8')]).toEqual([['old.sql'], 'old']);
+  });
+
+  test.each([
+    ['', true, true], ['--where a --ignore_table shop.b', true, true], ['-w a', true, true], ['-B', true, true],
+    ['--no-data', true, false], ['places', false, true], ['--hex-blob items', false, false], ['-ct', false, true],
+  ])('of MySQL with "%s" has routines: %s, and warns of a FLOAT: %s', async (line, hasRoutines, warns) => {
+    const server = serverWith('echo \'["float", "places", "latitude"]\'', 'mysql');
+    const warnings: string[] = [];
+
+    const command = await mysqlDumper(server, line.split(' ').filter(Boolean), (one) => warnings.push(one));
+
+    expect([command.includes('--routines'), command.includes('--events')]).toEqual([hasRoutines, hasRoutines]);
+    expect(warnings).toEqual(warns ? [expect.stringContaining('places.latitude may not be exact')] : []);
+  });
 });
 
-describe('shell --load', () => {
+test('a program in a pod ends although input is left, of which kubectl wants all to be read', async () => {
+  const endless = (async function* () {
+    for (;;) yield Buffer.alloc(65536, 'select 1;\n');
+  })();
+  const lines: string[] = [];
+
+  const end = await runFed(serverWith(`${EXEC}; cat > /dev/null`), ['sh', '-c', 'printf refused >&2; exit 3'], {
+    input: endless, output: 'ignore', onErrorLine: (line) => lines.push(line),
+  });
+
+  expect([end.code, lines]).toEqual([3, ['refused']]);
+});
+
+describe('load', () => {
   const answering = (tables: number, loader: string): string =>
     `case "$*" in *secret*) printf cGFzc3dvcmQ= ;; *count*) echo ${tables} ;; *) ${loader} ;; esac`;
 
-  test('names the place, and loads nothing over tables without --replace', async () => {
-    await expect(load(serverWith(answering(3, 'echo loaded')), Readable.from([]), false, () => {})).rejects
+  test('names the place, and loads no dump over tables without --replace', async () => {
+    await expect(load(serverWith(answering(3, 'exit 0')), sourceOf(OF_POSTGRESQL), false, () => {})).rejects
       .toThrow('the database shop of orders in the namespace dev of the cluster \'laptop\' has 3 tables: add');
   });
 
   test('fails without the confirmation of the pod, although kubectl exits with 0', async () => {
-    await expect(load(serverWith(answering(0, 'head -c 1 > /dev/null')), new PassThrough(), false, () => {})).rejects
-      .toThrow('It has either all of the dump, or what it had before');
+    await expect(load(serverWith(answering(0, 'exit 0')), sourceOf(OF_POSTGRESQL), false, () => {})).rejects
+      .toThrow('It has either all of the input, or what it had before');
   });
 
   test.each([
     ['shell a --dump --load', 'join them with a pipe'],
     ['shell a --replace', '--replace is an option of --load'],
     ['shell a --load a.sql', 'got \'a.sql\': use a pipe, or < FILE'],
+    ['load a missing.sql', 'missing.sql can\'t be read'],
+    ['load a .', 'is a folder'],
+    ['load a b c', 'load takes one FILE'],
+    ['dump a b c', 'put the arguments of its program after --'],
   ])('%s fails before it calls kubectl', async (line, message) => {
     expect(await invoke(...line.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
-});
-
-describe('a dump for MySQL', () => {
-  const table = (...lines: string[]): string => `CREATE TABLE \`t\` (\n  ${lines.join(',\n  ')}\n) ENGINE=InnoDB;\n`;
-  const ROW_ID = ['`my_row_id` bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE', 'UNIQUE KEY (`my_row_id`)'];
-  const KEY = 'UNIQUE KEY `k` (`a`)';
-  const BODY = 'DELIMITER ;;\nCREATE PROCEDURE p()\nCREATE TABLE t (\na int\n);;\nDELIMITER ;\n';
 
   test.each([
-    ['SET @@SESSION.SQL_LOG_BIN= 0;\nSET @@GLOBAL.GTID_PURGED=/*!80000 \'+\'*/ \'a:1,\nb:1\';\nSET a = 1;\n',
-      'SET a = 1;\n'],
-    ['/*!40000 DROP DATABASE IF EXISTS `old`*/;\nCREATE DATABASE `old`;\nUSE `old`;\nUSE `old`;\n', ''],
-    ['/*!50013 DEFINER=`a b`@`%` SQL SECURITY DEFINER */\n', '/*!50013 SQL SECURITY DEFINER */\n'],
-    ['/*!50003 CREATE*/ /*!50017 DEFINER=`a`@`%`*/ /*!50003 TRIGGER\n',
-      '/*!50003 CREATE*/ /*!50017 */ /*!50003 TRIGGER\n'],
-    ['CREATE DEFINER=`a`@`%` FUNCTION `f`()\n', 'CREATE FUNCTION `f`()\n'],
-    ['/*!50003 SET sql_mode = \'ANSI,NO_AUTO_CREATE_USER\' */ ;\n', '/*!50003 SET sql_mode = \'ANSI\' */ ;\n'],
-    ['ALTER DATABASE `old` CHARACTER SET latin1 ;\n', 'ALTER DATABASE CHARACTER SET latin1 ;\n'],
-    [table('`a` int NOT NULL'), table('`a` int NOT NULL', ...ROW_ID)],
-    [table('`a` int COMMENT \' NOT NULL\'', KEY), table('`a` int COMMENT \' NOT NULL\'', KEY, ...ROW_ID)],
-    [table('`a` int NOT NULL', KEY), table('`a` int NOT NULL', KEY)],
-    [BODY, BODY],
-  ])('has %j adapted', async (given, expected) => {
-    expect(await sent(HEADER + given + TRAILER)).toBe(expected + TRAILER + END);
+    ['postgresql', `\xef\xbb\xbf${OF_POSTGRESQL.replace(/\n/g, '\r\n')}-- Name: t\n-- Data for Name: t\n`, 'dump'],
+    ['postgresql', 'PGDMP\x01\0', 'dump'],
+    ['postgresql', `${OF_POSTGRESQL}-- Data for Name: t\n`, 'script'],
+    ['postgresql', 'insert into t values (1);', 'script'],
+    ['mysql', `${OF_MYSQL}-- Table structure for table t\n-- Dumping data for table t\n`, 'dump'],
+    ['mysql', `${OF_MYSQL}-- Dumping data for table t\n`, 'script'],
+  ])('for %s takes %j as a %s, also with gzip', async (engine, text, kind) => {
+    for (const bytes of [Buffer.from(text, 'latin1'), gzipSync(Buffer.from(text, 'latin1'))]) {
+      const input = await inputFrom(sourceOf(bytes), engine);
+
+      expect([input.kind, await buffer(Readable.from(input.chunks))]).toEqual([kind, bytes]);
+    }
   });
 
-  test('keeps the bytes of any rows, and no beginning of it is complete', () => {
-    const value = fc.oneof(fc.constantFrom('DEFINER=`a`@`b`', TRAILER.trim(), '\r', 'USE `a`;'),
-      fc.uint8Array().map((bytes) => Buffer.from(bytes).toString('latin1').replace(/\n/g, '\\n')));
-    const row = fc.tuple(fc.constantFrom(' ', '\n'), value)
-      .map(([gap, text]) => `INSERT INTO \`t\` VALUES${gap}('${text}');\n`);
+  const tar = (name: string): string => `${name.padEnd(257, '\0')}ustar\0`;
 
-    const sizes = fc.integer({ min: 1, max: 99 });
-    return fc.assert(fc.asyncProperty(fc.array(row), sizes, fc.nat(), async (rows, size, cut) => {
-      const plain = Buffer.from(HEADER + rows.join('') + TRAILER, 'latin1');
-      const packed = gzipSync(plain);
-
-      for (const whole of [plain, packed]) {
-        expect(await sent(whole, size)).toBe(rows.join('') + TRAILER + END);
-      }
-      const beforeTrailer = plain.length - TRAILER.length;
-      for (const part of [plain.subarray(0, cut % beforeTrailer), packed.subarray(0, cut % packed.length)]) {
-        await expect(sent(part, size)).rejects.toThrow(/cut short|ends before|no dump/);
-      }
-    }), { seed: 1, numRuns: runs(500) });
-  });
-
-  test.each([
-    ['create table t (a int);\n', 'no dump of mysqldump'],
-    ['\x28\xb5\x2f\xfd', 'pipe it through zstd -dc'],
-    [`${HEADER}USE \`a\`;\nUSE \`b\`;\n`, 'several databases'],
-  ])('is refused if it is %j', (given, message) => expect(sent(given)).rejects.toThrow(message));
-
-  test('doesn\'t replace the database that it comes from', () =>
-    expect(sent(HEADER + TRAILER, 1000, true, '1')).rejects.toThrow('this same database is being dumped'));
+  test.each<[string, string | Buffer]>([
+    ['is empty', ''],
+    ['pipe it through zstd -dc', '\x28\xb5\x2f\xfd'],
+    ['is a zip archive', 'PK\x03\x04'],
+    ['is a tar archive', gzipSync(tar('backup/export'))],
+    ['has the tar format of pg_dump', tar('toc.dat')],
+    ['is UTF-16', Buffer.from(`\ufeff${OF_POSTGRESQL}`, 'utf16le')],
+    ['is UTF-16', Buffer.from(OF_POSTGRESQL, 'utf16le').swap16()],
+    ['is a binary file', '\x7fELF\x02\0'],
+    ['has only carriage returns', OF_POSTGRESQL.replace(/\n/g, '\r')],
+    ['is a dump of MySQL', OF_MYSQL],
+  ])('says that the input %s', (message, bytes) =>
+    expect(inputFrom(sourceOf(bytes), 'postgresql')).rejects.toThrow(message));
 });

@@ -18,15 +18,31 @@ const SOURCE = IS_MYSQL
   : `set role source; create table orders (id serial primary key, note text); create view recent as table orders;
     insert into orders (note) select repeat(md5(n::text), 40) from generate_series(1, 20000) n;
     grant select on orders to source, pg_monitor;`;
+/** The forms of MariaDB 11.8, and those of Heroku and Cloud SQL. */
+const OF_ANOTHER_SERVER = IS_MYSQL
+  ? `/*M!999999\\- enable the sandbox mode */\n-- MariaDB dump 10.19\n-- Host: localhost    Database: old
+    CREATE TABLE people (name text DEFAULT 'a', loud text GENERATED ALWAYS AS (ucase(name)) STORED, height float)
+      ENGINE=Aria DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_uca1400_ai_ci PAGE_CHECKSUM=1;
+    SET @OLD_AUTOCOMMIT=@@AUTOCOMMIT, @@AUTOCOMMIT=0;
+    INSERT INTO people VALUES\n('Müller','MÜLLER',1.8);
+    CREATE DEFINER=root@localhost FUNCTION one() RETURNS int RETURN 1;
+    CREATE VIEW names AS select old.people.loud AS name from old.people where one();\n-- Dump completed\n`
+  : `\ufeff-- PostgreSQL database dump
+    CREATE SCHEMA heroku_ext; CREATE EXTENSION IF NOT EXISTS citext WITH SCHEMA heroku_ext;
+    CREATE EXTENSION IF NOT EXISTS google_vacuum_mgmt WITH SCHEMA google_vacuum_mgmt;
+    CREATE TABLE people (name heroku_ext.citext); INSERT INTO people VALUES ('Müller');
+    CREATE VIEW names AS SELECT upper(name::text COLLATE unicode) name FROM people;
+    -- PostgreSQL database dump complete\n`;
+const STOP_AT_ERROR = IS_MYSQL ? '' : '-v ON_ERROR_STOP=1';
 const DIGEST = `select count(*), sum(${IS_MYSQL ? 'crc32' : 'hashtext'}(note)) from recent`;
 const SESSIONS = IS_MYSQL
-  ? 'select count(*) from information_schema.processlist where db in ("source", "target") and id <> connection_id()'
+  ? 'select count(*) from information_schema.processlist where db regexp "source|target|_load_" and id <> connection_id()'
   : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
 
 const developer = new Developer(NAMESPACE);
 const sql = (name: string, text: string): Promise<string> =>
   developer.succeeds(`cli shell database --database ${name} -- ${IS_MYSQL ? '-N' : '-Atq -v ON_ERROR_STOP=1'}`, text);
-const [DUMP, LOAD] = ['cli shell database --dump', 'cli shell database --database target --load'];
+const [DUMP, LOAD] = ['cli dump database', 'cli load database --database target'];
 
 beforeAll(async () => {
   await developer.logIn();
@@ -35,8 +51,8 @@ beforeAll(async () => {
 });
 afterAll(() => developer.project.remove());
 
-describe('shell --load', () => {
-  test('takes a pipe from --dump, and needs --replace the second time', async () => {
+describe('load', () => {
+  test('takes a pipe from dump, and needs --replace the second time', async () => {
     await developer.succeeds(`${DUMP} | ${LOAD}`);
 
     expect(await sql('target', DIGEST)).toBe(await sql('source', DIGEST));
@@ -46,7 +62,7 @@ describe('shell --load', () => {
 
   const forms = ['| gzip', ...IS_MYSQL ? ['-- --databases --set-gtid-purged=ON'] : ['-- -Fc', '-- --clean --create']];
 
-  test.each(forms)('replaces the tables by those of --dump %s', async (form) => {
+  test.each(forms)('replaces the tables by those of dump %s', async (form) => {
     await sql('target', 'create table leftover (id int primary key); delete from orders where id < 9;');
 
     const { code, stderr } = await developer.sh(`${DUMP} ${form} | ${LOAD} --replace`);
@@ -89,17 +105,63 @@ describe('shell --load', () => {
     await waitFor('the end of the dump\'s session', 60, async () => await sql('source', SESSIONS) === '0');
   });
 
-  test('fails for a dump that is cut short, and keeps the data unless MySQL reads a pipe', async () => {
+  test('fails for a dump that is cut short, and keeps the data', async () => {
     const before = await sql('target', DIGEST);
-    await developer.succeeds(`${DUMP} > dump; head -c 1000000 dump > part`);
-    expect(await developer.sh(`${LOAD} --replace < part`)).toMatchObject({ code: 2 });
+    await developer.succeeds(`${DUMP} dump; head -c 1000000 dump > part`);
+    expect(await developer.sh(`${LOAD} --replace part`)).toMatchObject({ code: 2 });
     expect(await sql('target', DIGEST)).toBe(before);
 
     const { code, stderr } = await developer.sh(`cat part | ${LOAD} --replace`);
 
     expect([code, stderr]).toEqual([2, expect.stringContaining('cut short')]);
-    expect(await sql('target', DIGEST).catch(() => 'lost')).toBe(IS_MYSQL ? 'lost' : before);
+    expect(await sql('target', DIGEST)).toBe(before);
   });
+
+  test('keeps the data after an error in the last statement, and ends after one in the first', async () => {
+    const before = await sql('target', DIGEST);
+    const error = 'echo "create table bad (a nope);"';
+
+    const late = await developer.sh(`{ cat dump; ${error}; } | ${LOAD} --replace`);
+    const early = await developer.sh(`{ ${error}; yes 'select 1;'; } | ${LOAD} --replace || echo "\${PIPESTATUS[1]}"`);
+    const client = await developer.sh(`{ ${error}; cat dump; } > bad; cli shell database -- ${STOP_AT_ERROR} < bad`);
+
+    expect([late.code, late.stderr]).toEqual([2, expect.stringContaining('has what it had before')]);
+    expect([early.stdout, client.code]).toEqual(['2\n', IS_MYSQL ? 1 : 3]);
+    expect(await sql('target', DIGEST)).toBe(before);
+  });
+
+  test('runs a script among the tables as their owner, all of it or nothing', async () => {
+    const seeds = 'create table seeds (id int primary key); insert into seeds values (1)';
+    const { stderr } = await developer.sh(`echo '${seeds}' | ${LOAD}`);
+
+    for (const second of ['insert into seeds values (1)', 'drop table seeds; create table bad (a nope)']) {
+      expect(await developer.sh(`echo 'insert into seeds values (2); ${second};' | ${LOAD}`)).toMatchObject({ code: 2 });
+    }
+
+    expect(stderr).toMatch(/can't know that it is whole\nLoaded/);
+    expect(await sql('target', `${IS_MYSQL ? '' : 'set role target;'} select * from seeds`)).toBe('1');
+  });
+
+  test('takes the dump of another kind of server twice, also with the flags of shell', async () => {
+    await developer.succeeds('cat > foreign', OF_ANOTHER_SERVER);
+    await developer.succeeds(`${LOAD} --replace foreign`);
+    await sql('target', IS_MYSQL ? 'do 1' : 'alter extension citext set schema public');
+
+    await developer.succeeds('cli shell database --database target --load --replace < foreign');
+
+    expect(await sql('target', 'select name from names')).toBe('MÜLLER');
+    expect(await developer.succeeds('cli shell database --database target --dump')).toContain('Müller');
+  });
+
+  if (IS_MYSQL) {
+    test('leaves no database or user behind, and dumps only the named table', async () => {
+      const { stdout, stderr } = await developer.sh(`${DUMP} --database target -- people`);
+
+      expect([stdout.includes('FUNCTION'), stderr]).toEqual([false, expect.stringContaining('people.height may not')]);
+      expect(await sql('target', 'show databases; select user from mysql.user')).not.toContain('_load_');
+      expect(await sql('target', 'show create function one\\G')).toContain('DEFINER=`target`');
+    });
+  }
 
   test('leaves no session behind when either command is killed', async () => {
     // the connection can buffer 30 MB, and a dump that fits into it ends its session without a reader

@@ -5,7 +5,7 @@ import { NAMESPACE, createNamespaces } from '../helpers/cluster';
 
 const ROOT = join(__dirname, '../../..');
 
-/** `--load` reads its programs relative to its source. */
+/** `load` reads its programs relative to its source. */
 const KEEP_FOLDERS: Plugin = {
   name: 'keep-folders',
   setup: ({ onLoad }) => onLoad({ filter: /\.ts$/ }, ({ path }) =>

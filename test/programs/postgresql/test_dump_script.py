@@ -1,11 +1,13 @@
-"""The parts of `shell --load` that need no server."""
+"""The parts of `load` that need no server."""
 import gzip
 import io
 import random
 import unittest
 
 from cdk8s_patterns.postgresql.dumps.adaptation import HEADER, TRAILER, Adaptation
-from cdk8s_patterns.postgresql.dumps.formats import InvalidDump, sql_of
+from cdk8s_patterns.postgresql.dumps import statements as rules
+from cdk8s_patterns.postgresql.dumps.extensions import Extensions
+from cdk8s_patterns.postgresql.dumps.formats import InvalidDump, Unframed, sql_of
 from cdk8s_patterns.postgresql.dumps.script import Script
 
 # What would end a statement, or be left out, if it weren't quoted.
@@ -53,26 +55,35 @@ class RandomDumps(unittest.TestCase):
     def test_no_beginning_of_a_dump_is_complete(self):
         for seed in range(10):
             dump = dump_of(*random_statements(random.Random(seed)))
-            for length in range(len(dump) - 1):
+            # one dash before the header is a statement, which the server rejects
+            for length in range(len(b'--\n--'), len(dump) - 1):
                 with self.assertRaises(InvalidDump, msg=(seed, length)):
                     adapted(dump[:length])
 
     def test_no_beginning_of_a_compressed_dump_is_complete(self):
         dump = gzip.compress(dump_of(*random_statements(random.Random(0))))
-        for length in range(len(dump)):
+        for length in range(2, len(dump)):
             with self.assertRaises(InvalidDump, msg=length), sql_of(io.BytesIO(dump[:length])) as sql:
                 list(Adaptation().of(Script(sql)))
+
+    def test_no_beginning_of_a_transfer_is_complete(self):
+        sent = b'9\nselect 1;10\n0\nselect 2' + b'0\n'
+        self.assertEqual(b'select 1;0\nselect 2', Unframed(io.BytesIO(sent)).read())
+        for length in range(len(sent)):
+            with self.assertRaises(InvalidDump, msg=length):
+                Unframed(io.BytesIO(sent[:length])).read()
 
 
 class Statements(unittest.TestCase):
     def test_invalid_input_is_named(self):
         for dump, message in [
-            (b'', 'the input is empty'),
-            (b'create table t ();', 'no dump of pg_dump'),
+            (b'-- a comment', 'the input has no statement'),
+            (b"select 'a", 'a quote or a parenthesis'),
+            (b'begin; delete from t;', 'a BEGIN without a COMMIT'),
             (b'--\n-- PostgreSQL database cluster dump\n', 'pg_dumpall'),
             (dump_of(b'\\! id'), 'the command \\! of psql'),
             (dump_of(b'select 1 \\gexec\n;'), 'a command of psql'),
-            (dump_of(b'commit work;'), 'would end the transaction'),
+            (dump_of(b'commit and chain;'), 'would end the transaction'),
             (dump_of() + b'--\n' + HEADER + b'\n', 'cut short'),
         ]:
             with self.subTest(message), self.assertRaises(InvalidDump) as caught:
@@ -92,3 +103,55 @@ class Statements(unittest.TestCase):
         text = b"SET standard_conforming_strings = off;\nSELECT 'a\\';\nGRANT b;';\n"
 
         self.assertEqual(text, adapted(dump_of(text)))
+
+    def test_a_byte_order_mark_is_removed(self):
+        text = b'\xef\xbb\xbfselect 1;'
+        for given in (text, gzip.compress(text)):
+            with sql_of(io.BytesIO(given)) as sql:
+                self.assertEqual(b'select 1;', sql.read())
+
+    def test_a_dump_drops_only_what_it_has_created(self):
+        dump = dump_of(b'DROP TABLE a;', b'CREATE TABLE a ();', b'DROP TABLE a;')
+
+        self.assertEqual(b'CREATE TABLE a ();\nDROP TABLE a;\n', adapted(dump))
+
+    def test_the_extension_of_a_provider_is_reported(self):
+        adaptation = Adaptation()
+        dump = dump_of(b'CREATE EXTENSION IF NOT EXISTS google_vacuum_mgmt WITH SCHEMA google_vacuum_mgmt;')
+
+        self.assertEqual(b'', adapted(dump, adaptation=adaptation))
+        self.assertEqual(['google_vacuum_mgmt'], list(adaptation.left_out))
+
+    def test_an_extension_is_found_in_the_schema_that_it_has_here(self):
+        adaptation = Adaptation(extensions=Extensions([b'citext\tpublic\tcitext', b'citext\tpublic\t=']))
+        create = b'CREATE EXTENSION IF NOT EXISTS "citext" WITH SCHEMA ext;\n'
+        view = b'CREATE VIEW ext.v AS SELECT a::%s."citext" OPERATOR(%s.=) b;\n'
+        row = b"INSERT INTO t VALUES ('ext.citext');\n"
+
+        self.assertEqual(create + view % (b'public', b'public') + row,
+                         adapted(dump_of(create, view % (b'"ext"', b'ext'), row), adaptation=adaptation))
+
+
+class Scripts(unittest.TestCase):
+    def test_statements_get_a_form_for_one_transaction_of_the_owner(self):
+        for given, expected in [
+            (b'drop table t; delete from u -- all', b'drop table t;\ndelete from u -- all\n;'),
+            (b'alter table t rename column owner to author;', None),
+            (b'alter table t add a int, owner to b;', None),
+            (b'copy t from STDIN (format csv);\ncommit;\n\\.', None),
+            (b'\\set ON_ERROR_STOP on\nalter table t owner to a; vacuum; select 1;', b'select 1;'),
+            (b'begin; commit; start transaction; rollback;',
+             b'SAVEPOINT load;\nRELEASE load;\nSAVEPOINT load;\nROLLBACK TO load; RELEASE load;'),
+            (b'create unique index concurrently on t (a);', b'create unique index on t (a);'),
+            (b'grant all on t to a;', rules.IF_POSSIBLE % b'grant all on t to a;'),
+            (b'SET session_replication_role = replica;', rules.TRIGGERS_OFF + b'\n' + rules.TRIGGERS_ON),
+        ]:
+            with self.subTest(given):
+                adaptation = Adaptation()
+                self.assertEqual((expected or given) + b'\n', adapted(given, adaptation=adaptation))
+                self.assertFalse(adaptation.is_complete)
+
+    def test_one_for_another_database_does_not_run_among_the_tables(self):
+        self.assertEqual(b'select 1;\n', adapted(b'\\c shop\nselect 1;', adaptation=Adaptation(in_place=b'shop')))
+        with self.assertRaisesRegex(InvalidDump, 'connects to the database other'):
+            adapted(b'\\c other\nselect 1;', adaptation=Adaptation(in_place=b'shop'))

@@ -1,8 +1,8 @@
-import { openSync, statSync } from 'fs';
+import { createReadStream, openSync, statSync } from 'fs';
 import { isatty } from 'tty';
 import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
 import {
-  Server, checkDumpOfPast, dump, execIn, load, loadCopy, serverCalled, writeRows,
+  Server, checkDumpOfPast, dump, execIn, load, loadCopy, runFed, serverCalled, withClientCommands, writeRows,
 } from '../../databases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 
@@ -79,14 +79,26 @@ function checkOptions({ args, options }: Invocation): void {
   }
 }
 
-function openClient(server: Server, args: string[], file: string | undefined, warn: Invocation['warn']): ExitCode {
+async function openClient(
+  server: Server, args: string[], file: string | undefined, warn: Invocation['warn'],
+): Promise<ExitCode> {
   const { engine, database, session } = server;
-  const input = file === undefined ? 0 : opened(file);
-  const exec = execIn(server, [...server.client, ...args], '--stdin', `--tty=${isatty(input) && isatty(1)}`);
+  const client = [...engine === 'mysql' ? withClientCommands(server.client) : server.client, ...args];
   if (engine === 'postgresql' && database?.owner) {
     warn(`you are the superuser, whose new tables the app can't use: before you create any, run SET ROLE "${database.owner}";`);
   }
-  return session.kubectl.attach(exec, input) ?? ExitCode.ERROR;
+  if (file === undefined && isatty(0)) {
+    return session.kubectl.attach(execIn(server, client, '--stdin', `--tty=${isatty(1)}`)) ?? ExitCode.ERROR;
+  }
+  const input = file === undefined ? process.stdin : createReadStream('', { fd: opened(file) });
+  const onErrorLine = (line: string): void => void process.stderr.write(`${line}\n`);
+  const end = await runFed(server, client, { input, output: 'inherit', onErrorLine });
+  // a pipe that is still open would keep this process running
+  input.destroy();
+  if (end.code === undefined && end.codeOfKubectl <= 0) {
+    throw new InputError('the connection was lost before the client had ended: look at what it has done');
+  }
+  return end.code || Math.abs(end.codeOfKubectl);
 }
 
 function opened(file: string): number {

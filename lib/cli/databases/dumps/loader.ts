@@ -1,30 +1,42 @@
-import type { Readable } from 'stream';
 import type { Database } from '../server';
+import type { Input } from './input';
+
+/** The exit code with which a program in the pod says that the database has what it had before. */
+export const UNCHANGED = 3;
+
+/** A program in the pod. It exits with 0 only if it has read all of its input, and has committed that. */
+export interface LoadProgram {
+  readonly command: string[];
+  /** It throws if the dump is invalid. */
+  readonly input: AsyncIterable<Buffer | string>;
+  /** The state of the database after any other end than with 0 or `UNCHANGED`. */
+  readonly afterFailure: string;
+  /** What the user can do after a failure. */
+  readonly advice?: string;
+}
 
 /** What a load needs to know. */
 export interface LoadSettings {
   readonly database: Database;
   readonly password: string;
   readonly replace: boolean;
-  /** Reads the dump in advance, if it is a file. */
-  readonly preview?: () => Readable;
+  readonly hasTables: boolean;
   readonly warn: (line: string) => void;
   /** Runs a statement with all privileges, and returns its values. */
   readonly query: (sql: string) => Promise<string>;
+  /** Runs a program, and throws if that fails. */
+  readonly run: (program: LoadProgram) => Promise<void>;
 }
 
-/** How an engine loads a dump. */
+/** How an engine loads a dump or a script. */
 export interface Loader {
   /** The arguments of its client, before a statement, with which it prints only values. */
   readonly queryArguments: string[];
   /** The statement that counts the tables and views which `--replace` drops. */
   readonly countTables: string;
   /** The statement whose rows warn of what the app will miss after a load. */
-  readonly warnings?: string;
-  /** Returns the program in the pod. It prints `loaded` at its end, or `unchanged` if that is certain. */
-  command(database: Database): string[];
-  /** Returns its standard input, with the password. It throws if the dump is invalid. */
-  input(dump: Readable, settings: LoadSettings): AsyncIterable<Buffer | string>;
-  /** The state of the database after the program has ended without a result. */
-  readonly afterFailure: string;
+  readonly warnings: string;
+  /** The errors of its programs that have a way out. */
+  readonly advice: [error: RegExp, advice: string][];
+  load(input: Input, settings: LoadSettings): Promise<void>;
 }

@@ -1,106 +1,144 @@
-import { Readable, pipeline } from 'stream';
+import { randomBytes } from 'crypto';
+import { FileHandle, open, unlink } from 'fs/promises';
+import { tmpdir } from 'os';
+import { join } from 'path';
+import { pipeline } from 'stream';
 import { createGunzip } from 'zlib';
 import { InputError } from '../../terminal';
-import type { LoadSettings, Loader } from './loader';
+import type { Input } from './input';
+import type { LoadProgram, LoadSettings, Loader } from './loader';
+import { LOAD_BESIDE, REHEARSE, RUN_IN_PLACE } from './mysql-programs';
 import { MysqlScript } from './mysql-script';
 
-/** The first line is the password. With `--binary-mode`, the client runs none of its own commands. */
-const AS_OWNER = 'IFS= read -r MYSQL_PWD && export MYSQL_PWD && exec mysql -S /run/mysqld/mysqld.sock "$@"';
-const OPTIONS = ['--default-character-set=utf8mb4', '--binary-mode', '--max-allowed-packet=1G', '--skip-column-names'];
-/** By their first bytes. */
-const COMPRESSIONS = { gzip: '1f8b', zstd: '28b52ffd', xz: 'fd377a58', bzip2: '425a68', lz4: '04224d18' };
-const MAGIC_BYTES = 4;
-const CHARACTER_SET = `select concat('character set ', default_character_set_name, ' collate ', default_collation_name)
-  from information_schema.schemata where schema_name = database()`;
+const BUFFER_BYTES = 256 * 1024;
 const RUNNING_DUMPS = `select count(*) from performance_schema.session_connect_attrs a
   join performance_schema.threads t using (processlist_id)
   where attr_name = 'program_name' and attr_value = 'mysqldump' and processlist_db = database()`;
 
-/** MySQL can't roll a schema back, so nothing is dropped before a pipe's dump has begun, or a file is checked. */
+/** MySQL can't roll a schema back, so the app's database is touched only after the input has worked in another one. */
 export const MYSQL_LOADER: Loader = {
   queryArguments: ['--batch', '--skip-column-names', '--execute'],
   countTables: 'select count(*) from information_schema.tables where table_schema = database()',
-  command: ({ name, owner }) => ['sh', '-c', AS_OWNER, 'load', ...OPTIONS, `--user=${owner}`, `--database=${name}`],
-  async* input(dump, settings) {
-    if (settings.replace && settings.preview !== undefined) {
-      await checkWhole(settings.preview());
-    }
-    const script = new MysqlScript();
-    let hasStarted = false;
-    for await (const lines of linesOf(decompressed(dump))) {
-      const text = lines.map((line) => script.adapt(line)).join('');
-      if (script.hasBegun && !hasStarted) {
-        hasStarted = true;
-        yield `${settings.password}\n${settings.replace ? await emptying(settings) : ''}`;
-      }
-      if (hasStarted) {
-        yield Buffer.from(text, 'latin1');
-      }
-    }
-    script.checkEnd();
-    const leftOut = [...script.leftOut].filter(Boolean).sort();
-    if (leftOut.length > 0) {
-      settings.warn(`left out: ${leftOut.join(', ')}`);
-    }
-    if (script.keyless.length > 0) {
-      settings.warn(`added the invisible key my_row_id, which replication needs, to ${script.keyless.join(', ')}`);
-    }
-    // a dump with --no-autocommit has turned it off
-    yield 'COMMIT;\nSELECT \'loaded\';\n';
+  warnings: `select concat('the event ', event_name, ' is disabled, as on a replica: run ALTER EVENT with ENABLE')
+    from information_schema.events where event_schema = database() and status not in ('ENABLED', 'DISABLED')`,
+  advice: [
+    [/^ERROR 1045/, 'The server doesn\'t have the password of the Secret yet: run status'],
+    [/^ERROR 1205/, 'A transaction or a dump holds a lock on a table: end it'],
+    [/^ERROR (1044|1142|1143|1227)/, 'A load has only the privileges of the owner: remove that statement, '
+      + 'or the name of a database in it'],
+    [/^ERROR (1197|3100)/, 'A transaction is too large for the group: split the statement or the script, '
+      + 'or raise group_replication_transaction_size_limit in parameters of the engine'],
+    [/^ERROR 1273/, 'MySQL lacks that collation: replace it in the file by one of SHOW COLLATION'],
+    [/^ERROR 3098/, 'The group needs a primary key in that table: add one'],
+    [/^ERROR 1064/, 'MySQL doesn\'t have that syntax: change the statement in that line of the file'],
+    [/Incorrect string value/, 'The file has another encoding than it declares, or than UTF-8: convert it'],
+  ],
+  async load(input, settings) {
+    const isInPlace = settings.hasTables && !settings.replace;
+    const script = new MysqlScript(settings.database.name, isInPlace);
+    await (isInPlace ? runInPlace(script, input, settings) : loadBeside(script, input, settings));
+    script.notes.forEach((line) => settings.warn(line));
   },
-  afterFailure: 'It may have a part of the dump: load a whole one with --replace',
 };
 
-async function checkWhole(dump: Readable): Promise<void> {
-  const script = new MysqlScript();
-  for await (const lines of linesOf(decompressed(dump))) {
-    lines.forEach((line) => script.adapt(line));
-  }
-  script.checkEnd();
-}
-
-/** The privileges of users belong to the name of a database, so they remain. */
-async function emptying({ database, query }: LoadSettings): Promise<string> {
-  if (await query(RUNNING_DUMPS) !== '0') {
-    throw new InputError('this same database is being dumped, and would be lost: '
+async function loadBeside(script: MysqlScript, input: Input, settings: LoadSettings): Promise<void> {
+  if (settings.replace && await settings.query(RUNNING_DUMPS) !== '0') {
+    throw new InputError('this same database is being dumped, and would lose its latest writes: '
       + 'check --namespace and --context of both sides');
   }
-  const name = `\`${database.name.replace(/`/g, '``')}\``;
-  return `SET lock_wait_timeout = 10;\nDROP DATABASE ${name};\n`
-    + `CREATE DATABASE IF NOT EXISTS ${name} ${await query(CHARACTER_SET)};\n`
-    + `USE ${name};\nSET lock_wait_timeout = DEFAULT;\n`;
+  await settings.run({
+    ...programOf(LOAD_BESIDE, adapted(script, input), settings),
+    afterFailure: 'It has what it had before, unless the failure came while the new tables took its place: '
+      + 'load again with --replace',
+  });
 }
 
-async function* decompressed(dump: Readable): AsyncGenerator<Buffer> {
-  const chunks: AsyncIterableIterator<Buffer> = dump[Symbol.asyncIterator]();
-  let head = Buffer.alloc(0);
-  for (let next; head.length < MAGIC_BYTES && !(next = await chunks.next()).done;) {
-    head = Buffer.concat([head, next.value]);
-  }
-  const whole = (async function* () {
-    yield head;
-    yield* chunks;
-  })();
-  const [program] = Object.entries(COMPRESSIONS)
-    .find(([, magic]) => head.toString('hex', 0, MAGIC_BYTES).startsWith(magic)) ?? [];
-  if (program !== undefined && program !== 'gzip') {
-    throw new InputError(`the dump is compressed with ${program}: pipe it through ${program} -dc`);
-  }
+/** All of the script is read before it runs, and it may run twice, so it waits in a temporary file. */
+async function runInPlace(script: MysqlScript, input: Input, settings: LoadSettings): Promise<void> {
+  const file = await namelessFile();
+  const program = (text: string): Pick<LoadProgram, 'command' | 'input'> => programOf(text, contentOf(file), settings);
   try {
-    yield* program === undefined ? whole : pipeline(whole, createGunzip({ chunkSize: 256 * 1024 }), () => {});
-  } catch (error) {
-    throw new InputError(`the dump is cut short or damaged: ${(error as Error).message}`);
+    for await (const chunk of adapted(script, input)) {
+      await file.appendFile(chunk);
+    }
+    if (script.commits) {
+      settings.warn('MySQL can\'t undo all statements of this script, so it first runs on empty copies of the tables');
+      await settings.run({
+        ...program(REHEARSE),
+        afterFailure: 'The database has what it had before',
+        advice: 'If the only cause is that the copies have no rows, pipe the script into shell',
+      });
+    }
+    await settings.run({
+      ...program(RUN_IN_PLACE),
+      afterFailure: script.commits
+        ? 'MySQL has kept what the script did up to its last change of the schema before that line: look at it'
+        : 'The script is one transaction, so after the error of a statement, the database has what it had before',
+    });
+  } finally {
+    await file.close();
   }
 }
 
-/** Yields the whole lines of each chunk. A last line without its break is passed on only if it is a comment. */
-async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string[]> {
-  let rest = '';
-  for await (const chunk of chunks) {
-    const parts = chunk.toString('latin1').split('\n');
-    parts[0] = rest + parts[0];
-    rest = parts.pop()!;
-    yield parts.map((line) => `${line}\n`);
+async function namelessFile(): Promise<FileHandle> {
+  const path = join(tmpdir(), `cdk8s-patterns-${randomBytes(8).toString('hex')}.sql`);
+  const file = await open(path, 'wx+', 0o600);
+  await unlink(path);
+  return file;
+}
+
+async function* contentOf(file: FileHandle): AsyncGenerator<Buffer> {
+  for (let position = 0; ;) {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(BUFFER_BYTES), 0, BUFFER_BYTES, position);
+    if (bytesRead === 0) {
+      return;
+    }
+    position += bytesRead;
+    yield buffer.subarray(0, bytesRead);
   }
-  yield rest === '' ? [] : [`${rest.startsWith('--') ? rest : '--'}\n`];
+}
+
+function programOf(
+  text: string, sql: AsyncIterable<Buffer>, { database: { name, owner }, password, replace }: LoadSettings,
+): Pick<LoadProgram, 'command' | 'input'> {
+  const quoted = `\`${name.replace(/`/g, '``')}\``;
+  const inGrants = quoted.replace(/_/g, '\\_');
+  return {
+    command: ['sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : ''],
+    input: (async function* () {
+      // a policy for passwords may ask for all kinds of characters
+      yield `${password}\nAa1-${randomBytes(14).toString('hex')}\n`;
+      yield* sql;
+    })(),
+  };
+}
+
+/** Yields the SQL for the client, whose last statements follow only an input that is whole. */
+export async function* adapted(script: MysqlScript, { chunks, compressions }: Input): AsyncGenerator<Buffer> {
+  let rest = '';
+  let hasReturns: boolean | undefined;
+  const adapt = (lines: string): string => {
+    const isFirst = hasReturns === undefined;
+    // the client also reads a file of Windows in this way, unless it is in the binary mode
+    hasReturns ??= /^[^\n]*\r\n/.test(lines);
+    const text = hasReturns ? lines.replace(/\r\n/g, '\n') : lines;
+    return script.adapt(isFirst ? text.replace(/^\xef\xbb\xbf/, '') : text);
+  };
+  for await (const chunk of decompressed(chunks, compressions)) {
+    const end = chunk.lastIndexOf('\n') + 1;
+    if (end > 0) {
+      yield Buffer.from(adapt(rest + chunk.toString('latin1', 0, end)), 'latin1');
+    }
+    rest = (end > 0 ? '' : rest) + chunk.toString('latin1', end);
+  }
+  yield Buffer.from(adapt(`${rest}\n`) + script.end(), 'latin1');
+}
+
+async function* decompressed(chunks: AsyncIterable<Buffer>, times: number): AsyncGenerator<Buffer> {
+  try {
+    yield* times === 0 ? chunks
+      : pipeline(decompressed(chunks, times - 1), createGunzip({ chunkSize: BUFFER_BYTES }), () => {});
+  } catch (error) {
+    throw new InputError(`the input is cut short or damaged: ${(error as Error).message}`);
+  }
 }

@@ -1,113 +1,181 @@
-// The output of mysqldump is adapted line by line: it escapes the line breaks in data. Lines are read as Latin-1, which
-// keeps every byte.
 import { InputError } from '../../terminal';
+import { removeDefiner, removeQualifiers, replaceCollations } from './mysql-names';
+import { MysqlSplitter, Part } from './mysql-splitter';
+import { MysqlTables } from './mysql-tables';
+import { Token, erase, textOf, tokensOf } from './mysql-tokens';
 
+/** The last line of the client's output, if it has run all statements. */
+export const LOADED = 'cdk8s-patterns: loaded';
 const HEADER = /^-- (MySQL|MariaDB) dump /;
 const TRAILER = /^-- Dump completed/;
-/** A line of MariaDB for its own client, before the header. */
-const SANDBOX = /^\/\*M?!999999\\- /;
-const NAME = '(?:`(?:[^`]|``)*`|\'[^\']*\'|"[^"]*")';
-const DEFINER = new RegExp(`^((?:/\\*!\\d+ |CREATE ).*?)DEFINER=${NAME}(?:@${NAME})? ?`);
-const ALTER_DATABASE = new RegExp(`^ALTER DATABASE ${NAME} `);
+const SOURCE = /^-- Host: .* Database: (\S+)/;
+const ROWS = /^(?:INSERT|REPLACE) +(?:IGNORE +)?INTO +(?:`([^`]+)`|(\w+))\s*(?:\([^()]*\)\s*)?VALUES/i;
+/** Far below the group's limit for a transaction, and enough that single rows don't each wait for the group. */
+const TRANSACTION_BYTES = 256 * 1024;
+/** A statement is recognised by this many tokens. */
+const HEAD_TOKENS = 16;
+const AUTOCOMMIT = '(@ @ (SESSION \\. )?|SESSION |@ OLD_)?AUTOCOMMIT = (@ )*\\w+';
 /** The statements that are left out, by the name under which they are reported. */
-const LEFT_OUT: [kind: string, pattern: RegExp][] = [
-  ['replication settings', /^SET (@@GLOBAL\.GTID_PURGED|GLOBAL gtid_slave_pos)/],
-  ['replication settings', /^CHANGE (MASTER|REPLICATION SOURCE) TO /],
-  ['', /^(SET @@SESSION\.SQL_LOG_BIN|SET @MYSQLDUMP_TEMP_LOG_BIN|CREATE DATABASE |\/\*!40000 DROP DATABASE |USE `)/],
+const LEFT_OUT: [kind: string, head: RegExp][] = [
+  ['replication settings', /^(SET (@ @ GLOBAL \.|GLOBAL) GTID_(PURGED|SLAVE_POS)|CHANGE (MASTER|REPLICATION)) /],
+  ['users and grants', /^((CREATE|ALTER|DROP) (USER|ROLE)|GRANT|REVOKE|FLUSH PRIVILEGES) /],
+  ['', /^(SET (@ @ SESSION \. )?SQL_LOG_BIN|SET @ MYSQLDUMP_TEMP_LOG_BIN|(CREATE|DROP) (DATABASE|SCHEMA)|USE) /],
+  // the load has its own transactions
+  ['', /^(START TRANSACTION|BEGIN|COMMIT|(UN)?LOCK TABLES?|ALTER TABLE .* (DIS|EN)ABLE KEYS) /],
+  ['', new RegExp(`^SET ${AUTOCOMMIT}( , ${AUTOCOMMIT})? $`)],
 ];
-/** The column that the controller adds to an empty table, without which the group rejects rows. */
-const ROW_ID = '  `my_row_id` bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE,\n  UNIQUE KEY (`my_row_id`)\n';
+/** The statements that a rollback undoes. */
+const TRANSACTIONAL = /^(INSERT|REPLACE|UPDATE|DELETE|SELECT|WITH|DO|SHOW|SET(?!.* AUTOCOMMIT )|\w+ TEMPORARY) /;
 
-/** Adapts the dump of any server to the owner of a database in a group. */
+/** Adapts a dump or a script of any server to the owner of a database in a group. Each statement stays in its line. */
 export class MysqlScript {
-  /** What was changed. */
-  public readonly leftOut = new Set<string>();
-  public readonly keyless: string[] = [];
-  public hasBegun = false;
-  private isComplete = false;
-  private isSkipping = false;
-  /** Inside of a routine or a trigger, lines are the user's. */
-  private isInBody = false;
-  private database?: string;
-  /** The lines of a CREATE TABLE. */
-  private table?: string[];
+  /** Whether a statement commits by itself, as each change of the schema does. */
+  public commits = false;
+  private readonly leftOut = new Set<string>();
+  private readonly changes = new Set<string>();
+  private readonly tables = new MysqlTables(this.changes);
+  private readonly splitter = new MysqlSplitter();
+  /** The names by which the input may call its database. */
+  private readonly names: Set<string>;
+  private used?: string;
+  private state: 'script' | 'dump' | 'complete' = 'script';
+  private hasStatements = false;
+  private uncommitted = 0;
 
-  /** Returns what takes the place of a line, which has its line break. */
-  public adapt(line: string): string {
-    if (!this.hasBegun) {
-      this.hasBegun = HEADER.test(line);
-      if (!this.hasBegun && line.trim() !== '' && !line.startsWith('--') && !SANDBOX.test(line)) {
-        throw new InputError('the input is no dump of mysqldump, or lacks its comments, which show its end');
-      }
-      return '';
-    }
-    this.isComplete = (!this.isInBody && TRAILER.test(line)) || (this.isComplete && line.trim() === '');
-    if (line.startsWith('INSERT INTO ') || SANDBOX.test(line)) {
-      return SANDBOX.test(line) ? '' : line;
-    }
-    if (this.table !== undefined) {
-      return this.inTable(line, this.table);
-    }
-    this.isInBody = line.startsWith('DELIMITER ') ? line.trim() !== 'DELIMITER ;' : this.isInBody;
-    return this.isInBody ? this.forOwner(line) : this.statement(line);
+  /** `isInPlace`: whether it runs among the app's tables, as one transaction. */
+  constructor(private readonly database: string, private readonly isInPlace: boolean) {
+    this.names = new Set([database]);
   }
 
-  /** Throws unless the last line was that of mysqldump. */
-  public checkEnd(): void {
-    if (!this.isComplete) {
-      throw new InputError(this.hasBegun ? 'the dump is cut short' : 'the input is empty, or ends before a dump');
+  /** Returns what takes the place of whole lines. */
+  public adapt(lines: string): string {
+    let adapted = '';
+    for (const part of this.splitter.split(lines)) {
+      adapted += this.part(part);
     }
+    return adapted;
   }
 
-  private statement(line: string): string {
-    if (line.startsWith('USE `') && (this.database ??= line) !== line) {
-      throw new InputError('the dump has several databases: dump only one');
+  /** Returns the statements that end the load. Throws if the input is cut short. */
+  public end(): string {
+    if (this.state === 'dump') {
+      throw new InputError('the dump is cut short: it lacks the last line of its program, -- Dump completed');
     }
-    const [kind] = LEFT_OUT.find(([, pattern]) => pattern.test(line)) ?? [];
-    if (kind !== undefined || this.isSkipping) {
-      this.leftOut.add(kind ?? '');
-      this.isSkipping = !line.trimEnd().endsWith(';');
-      return '';
+    const text = this.splitter.end();
+    const last = text === undefined ? '' : this.part({ kind: 'statement', text });
+    if (!this.hasStatements && this.state === 'script') {
+      throw new InputError('the input has no statement: check the command that wrote it');
     }
-    if (/^CREATE TABLE .*\(\s*$/.test(line)) {
-      this.table = [line];
-      return '';
-    }
-    return this.forOwner(line);
+    return `${last}\nDELIMITER ;\nCOMMIT;\nSELECT '${LOADED}';\n`;
   }
 
-  private forOwner(line: string): string {
-    if (DEFINER.test(line)) {
+  /** What the user should know after the load. */
+  public get notes(): string[] {
+    const list = (start: string, items: Set<string>): string[] => items.size === 0 ? []
+      : [Buffer.from(`${start} ${[...items].sort().join(', ')}`, 'latin1').toString()];
+    return [
+      ...list('left out:', this.leftOut),
+      ...list('changed for MySQL:', this.changes),
+      ...list('added the invisible key my_row_id, which replication needs, to', this.tables.keyless),
+      ...this.state === 'complete' ? []
+        : ['warning: the input doesn\'t end like a dump of mysqldump, so the load can\'t know that it is whole'],
+    ];
+  }
+
+  private part({ kind, text }: Part): string {
+    if (kind === 'command') {
+      return text;
+    }
+    if (kind === 'gap') {
+      this.state = HEADER.test(text) ? 'dump' : TRAILER.test(text) ? 'complete' : this.state;
+      this.names.add(SOURCE.exec(text)?.[1] ?? this.database);
+      return breaksOf(text);
+    }
+    this.state = this.state === 'complete' && text !== '' ? 'script' : this.state;
+    const [, quoted, table = quoted] = ROWS.exec(text) ?? [];
+    const adapted = table !== undefined && !this.tables.hasGenerated(table) ? text : this.statement(text);
+    if (adapted === undefined) {
+      return breaksOf(text);
+    }
+    this.hasStatements = true;
+    this.uncommitted += table === undefined ? TRANSACTION_BYTES : text.length;
+    const { delimiter } = this.splitter;
+    if (this.isInPlace || this.uncommitted < TRANSACTION_BYTES) {
+      return adapted + delimiter;
+    }
+    this.uncommitted = 0;
+    return `${adapted}${delimiter}COMMIT${delimiter}`;
+  }
+
+  /** Returns nothing for a statement that is left out. */
+  private statement(text: string): string | undefined {
+    const tokens = tokensOf(text, this.splitter.hasEscapes);
+    const head = tokens.slice(0, HEAD_TOKENS).map(({ word }) => word).join(' ');
+    this.check(head, tokens);
+    const [kind] = LEFT_OUT.find(([, pattern]) => pattern.test(head)) ?? [];
+    if (kind) {
+      this.leftOut.add(kind);
+    }
+    if (kind !== undefined || head === '') {
+      return undefined;
+    }
+    this.commits ||= !TRANSACTIONAL.test(head);
+    if (/^SET .*SQL_MODE = /.test(head)) {
+      this.splitter.hasEscapes = !/NO_BACKSLASH_ESCAPES/i.test(text);
+      // MySQL 8 has removed this mode
+      return text.replace(/NO_AUTO_CREATE_USER,|,?NO_AUTO_CREATE_USER/i, '');
+    }
+    if (removeDefiner(tokens)) {
       this.leftOut.add('definers');
     }
-    // MySQL 8 has removed this mode
-    const modes = /^\/\*!50003 SET sql_mode/.test(line)
-      ? line.replace(/NO_AUTO_CREATE_USER,|,?NO_AUTO_CREATE_USER/, '') : line;
-    return modes.replace(DEFINER, '$1').replace(ALTER_DATABASE, 'ALTER DATABASE ');
+    if (/^ALTER (DATABASE|SCHEMA) (?!(DEFAULT|CHARACTER|CHARSET|COLLATE) )/.test(head)) {
+      erase([tokens[2]]);
+    }
+    removeQualifiers(tokens, this.names);
+    replaceCollations(tokens, this.changes);
+    this.adaptTable(head, tokens);
+    return textOf(tokens);
   }
 
-  private inTable(line: string, lines: string[]): string {
-    if (!line.startsWith(')')) {
-      lines.push(line);
-      return '';
+  private adaptTable(head: string, tokens: Token[]): void {
+    const [start] = /^(CREATE TABLE (IF NOT EXISTS )?|ALTER TABLE |(INSERT|REPLACE) (IGNORE )?INTO )/.exec(head) ?? [];
+    const first = (start ?? '').split(' ').length - 1;
+    const table = tokens[first + 1]?.word === '.' ? first + 2 : first;
+    if (start === undefined || tokens[table + 1] === undefined) {
+      return;
     }
-    this.table = undefined;
-    // a line without a semicolon is followed by partitions, which a unique key would have to include
-    if (hasKey(lines) || !line.trimEnd().endsWith(';')) {
-      return [...lines, line].join('');
+    if (start.startsWith('ALTER')) {
+      this.tables.alter(tokens, table);
+    } else if (!start.startsWith('CREATE')) {
+      this.tables.insert(tokens, table);
+    } else if (tokens[table + 1].word === '(' && tokens[0].space === '') {
+      // in a comment, it is the placeholder of a view
+      this.tables.create(tokens, table + 1);
     }
-    this.keyless.push(/`(.*)`/.exec(lines[0])?.[1] ?? '');
-    return `${lines.join('').trimEnd()},\n${ROW_ID}${line}`;
+  }
+
+  private check(head: string, tokens: Token[]): void {
+    if (/^(ROLLBACK|SOURCE|\\) /.test(head)) {
+      const what = head.startsWith('ROLLBACK') ? 'a ROLLBACK' : 'a command of the client, such as SOURCE';
+      throw new InputError(`the input has ${what}, which a load doesn't run: remove it, or pipe the file into shell`);
+    }
+    const [start] = /^(USE |(CREATE|DROP) (DATABASE|SCHEMA) (IF (NOT )?EXISTS )?)/.exec(head) ?? [];
+    const name = start && tokens[start.split(' ').length - 1].name;
+    if (!name) {
+      return;
+    }
+    if (this.isInPlace && (name !== this.database || start.startsWith('DROP'))) {
+      throw new InputError(`the script selects, creates or drops the database ${name}: remove that statement `
+        + `to run it in ${this.database}, or add --replace to drop all tables first`);
+    }
+    if (start === 'USE ' && ((this.used ??= name) !== name || tokens.length > 3)) {
+      throw new InputError(tokens.length > 3 ? `the input has no semicolon after USE ${name}: add one`
+        : 'the dump has several databases: dump only one');
+    }
+    this.names.add(name);
   }
 }
 
-/** Whether a table has a key that the group accepts, or a column that excludes `my_row_id`. */
-function hasKey(lines: string[]): boolean {
-  const columns = lines.map((line) => line.replace(/'(\\.|[^'\\])*'/g, '')).filter((line) => line.startsWith('  `'));
-  const isRequired = (name: string): boolean =>
-    columns.some((line) => line.startsWith(`  ${name} `) && line.includes(' NOT NULL'));
-  const unique = lines.flatMap((line) => /^ {2}UNIQUE KEY `.*?` \((.*)\)/.exec(line)?.[1] ?? []);
-  return lines.some((line) => line.startsWith('  PRIMARY KEY '))
-    || columns.some((line) => / AUTO_INCREMENT\b/.test(line))
-    || unique.some((key) => key.split(',').every((part) => isRequired(part.replace(/ DESC$/, ''))));
+function breaksOf(text: string): string {
+  return text.replace(/[^\n]+/g, '');
 }

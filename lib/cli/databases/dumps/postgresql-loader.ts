@@ -16,7 +16,7 @@ with tempfile.TemporaryDirectory() as folder:
   sys.path.insert(0, folder)
   from cdk8s_patterns.postgresql.dumps.load import main
 code = main(first, sys.stdin.buffer)
-sys.stdout.flush()
+sys.stderr.flush()
 os._exit(code)`;
 
 /** A program in the primary reads the dump, because only the server's pg_restore can read the custom format. */
@@ -30,13 +30,38 @@ export const POSTGRESQL_LOADER: Loader = {
   warnings: `select format('the app doesn''t find the functions and operators of %s: in shell, run '
       'ALTER EXTENSION %1$I SET SCHEMA public', extname)
     from pg_extension join pg_namespace n on n.oid = extnamespace where extrelocatable and nspname = 'heroku_ext'`,
-  command: () => ['python3', '-IBc', BOOTSTRAP],
-  async* input(dump, { database: { name, owner }, password, replace }) {
-    yield `${JSON.stringify({ files: programs(), database: name, owner, password, replace })}\n`;
-    yield* dump;
+  advice: [
+    [/permission denied to create extension/, 'Add it to extensions of the engine'],
+    [/extension ".*" is not available/, 'Use an image that has it, and add it to extensions of the engine. '
+      + 'If the app doesn\'t need it, dump with --exclude-extension, and --exclude-schema for its schema'],
+    [/password authentication failed/, 'The server doesn\'t have the password of the Secret yet: run status'],
+    [/due to lock timeout/, 'A transaction or a dump holds a lock on a table: end it'],
+    [/unsupported version .* in file header/, 'The dump is of a newer pg_dump: dump in the plain format'],
+    [/max_locks_per_transaction/, 'Raise max_locks_per_transaction in parameters of the engine'],
+    [/invalid byte sequence for encoding/, 'The file has another encoding: save it as UTF-8, or begin it with '
+      + 'a line such as SET client_encoding = \'WIN1252\';'],
+    [/ERROR: +relation ".*" already exists/, 'To drop all tables first, add --replace'],
+    [/inside a transaction block|unsafe use of new value|pending trigger events/,
+      'A load is one transaction: split the file before that statement, or run it in shell after SET ROLE'],
+  ],
+  load({ chunks }, { database: { name, owner }, password, replace, hasTables, run }) {
+    const settings = JSON.stringify({ files: programs(), database: name, owner, password, replace, hasTables });
+    return run({
+      command: ['python3', '-IBc', BOOTSTRAP],
+      input: framed(`${settings}\n`, chunks),
+      afterFailure: 'It has either all of the input, or what it had before: look at it',
+    });
   },
-  afterFailure: 'It has either all of the dump, or what it had before: look at it',
 };
+
+/** Each chunk follows its length, and an empty one is the last. So a lost connection isn't the end of a script. */
+async function* framed(first: string, chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer | string> {
+  yield first;
+  for await (const chunk of chunks) {
+    yield* chunk.length === 0 ? [] : [Buffer.concat([Buffer.from(`${chunk.length}\n`), chunk])];
+  }
+  yield '0\n';
+}
 
 /** The files as loader.py expects them. */
 function programs(): { [file: string]: string } {

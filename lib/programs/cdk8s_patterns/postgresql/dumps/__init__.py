@@ -1,1 +1,1 @@
-"""Loads a dump in the primary. `cdk8s-patterns shell --load` sends these modules, so no pod mounts them."""
+"""Loads a dump in the primary. `cdk8s-patterns load` sends these modules, so no pod mounts them."""

@@ -1,4 +1,5 @@
 """Turns a dump of any format into SQL, as a stream."""
+import codecs
 import contextlib
 import gzip
 import io
@@ -8,14 +9,33 @@ import zlib
 from typing import Any, Iterator
 
 BUFFER_BYTES = 256 * 1024
-# Enough for the first header of a tar file.
-HEAD_BYTES = 512
-GZIP = b'\x1f\x8b'
-OTHER_COMPRESSIONS = {b'\x28\xb5\x2f\xfd': 'zstd', b'\xfd7zXZ': 'xz', b'BZh': 'bzip2', b'\x04\x22\x4d\x18': 'lz4'}
+GZIP, CUSTOM = b'\x1f\x8b', b'PGDMP'
 
 
 class InvalidDump(Exception):
     """Its message is for the user."""
+
+
+class Unframed(io.RawIOBase):
+    """The input as the command sends it: each chunk follows a line with its length, and an empty one is the last."""
+
+    def __init__(self, stream: Any) -> None:
+        self.stream, self.left, self.has_ended = stream, 0, False
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        if not self.left and not self.has_ended:
+            line = self.stream.readline()
+            self.left, self.has_ended = int(line) if line.endswith(b'\n') else 0, line == b'0\n'
+        if self.has_ended:
+            return 0
+        count = self.stream.readinto1(memoryview(buffer)[:self.left])
+        if not count:
+            raise InvalidDump('the input has not arrived whole')
+        self.left -= count
+        return count
 
 
 class Rejoined(io.RawIOBase):
@@ -39,18 +59,12 @@ class Rejoined(io.RawIOBase):
 def sql_of(stream: Any) -> Iterator[io.BufferedReader]:
     """Raises InvalidDump if the container is damaged, at the latest when the block ends."""
     try:
-        head = stream.read(HEAD_BYTES)
-        whole: Any = io.BufferedReader(Rejoined(head, stream), BUFFER_BYTES)
-        for magic, program in OTHER_COMPRESSIONS.items():
-            if head.startswith(magic):
-                raise InvalidDump('the dump is compressed with %s: pipe it through %s -dc' % (program, program))
+        head = stream.read(len(CUSTOM))
+        whole: Any = io.BufferedReader(Rejoined(head.removeprefix(codecs.BOM_UTF8), stream), BUFFER_BYTES)
         if head.startswith(GZIP):
             with sql_of(gzip.GzipFile(fileobj=whole)) as sql:
                 yield sql
-        elif head[257:262] == b'ustar':
-            # pg_restore can loop indefinitely on one that is cut short
-            raise InvalidDump('the dump has the tar format: convert it with pg_restore --file=- FILE')
-        elif head.startswith(b'PGDMP'):
+        elif head == CUSTOM:
             with restored(whole) as sql:
                 yield sql
         else:

@@ -1,5 +1,6 @@
-"""Loads the dump on standard input in one transaction, which commits only after the dump's last line."""
+"""Loads a dump or a script in one transaction, which commits only after all of the input has arrived."""
 import contextlib
+import io
 import os
 import secrets
 import subprocess
@@ -7,12 +8,16 @@ import sys
 from typing import Any, Iterable
 
 from .adaptation import Adaptation
-from .formats import BUFFER_BYTES, InvalidDump, sql_of
+from .extensions import MEMBERS, Extensions
+from .formats import BUFFER_BYTES, InvalidDump, Unframed, sql_of
 from .script import Script
 
 PSQL = ['psql', '--no-psqlrc', '--no-password', '--quiet', '--no-align', '--tuples-only', '--set=ON_ERROR_STOP=1']
 # The exit code of psql after an error of a statement. With any other, the connection may have ended after the commit.
 STATEMENT_FAILED = 3
+# The exit codes that the command knows.
+LOADED, UNKNOWN, UNCHANGED = 0, 1, 3
+UNCHECKED = "warning: the input doesn't end like a dump of pg_dump, so the load can't know that it is whole"
 PROTECTED = """select nspname || '.' || relname
     from pg_extension, pg_class c join pg_namespace n on n.oid = relnamespace
     where c.oid = any (extconfig) and not has_table_privilege(c.oid, 'update')"""
@@ -21,11 +26,11 @@ BEGIN = b"""
       where name in ('statement_timeout', 'transaction_timeout', 'idle_in_transaction_session_timeout');
     set client_min_messages = warning;
     begin isolation level read committed, read write;
-    set search_path = '';
 """
 # DROP OWNED would also remove the default privileges by which the declared users get the new tables. Extensions remain.
 # A dump of this same database holds locks until it is read, so the wait has a limit.
 EMPTY = b"""
+    set search_path = '';
     set local lock_timeout = '10s';
     do $$ declare
       schemas oid[] := array(select oid from pg_namespace
@@ -47,36 +52,38 @@ EMPTY = b"""
       perform lo_unlink(oid) from pg_largeobject_metadata where pg_has_role(lomowner, 'usage');
     end $$;
     set local lock_timeout = 0;
+    reset search_path;
 """
 # Without statistics, the first queries of the app get poor plans. The warnings are of tables that the owner lacks.
-COMMIT = b'set client_min_messages = error;\nanalyze;\ncommit;\n'
+ANALYZE = b'set client_min_messages = error;\nanalyze;\n'
 
 
 def main(settings: dict, stream: Any) -> int:
-    """Returns the exit code. It prints `loaded` or `unchanged` if that is certain."""
+    """Returns the exit code."""
     # with a login of its own, a dump can't take back the rights of the superuser
     environment = {
         **{name: value for name, value in os.environ.items() if name in ('PATH', 'LD_LIBRARY_PATH', 'PGPORT')},
         'PGHOST': '127.0.0.1', 'PGSSLMODE': 'allow',
         'PGDATABASE': settings['database'], 'PGUSER': settings['owner'], 'PGPASSWORD': settings['password'],
     }
-    protected = subprocess.run([*PSQL, '--command', PROTECTED], env=environment, stdout=subprocess.PIPE,
-                               stdin=subprocess.DEVNULL)
-    if protected.returncode != 0:
-        return report('unchanged')
-    adaptation = Adaptation(protected.stdout.splitlines())
+    try:
+        protected, members = (rows_of(query, environment) for query in (PROTECTED, MEMBERS))
+    except subprocess.CalledProcessError:
+        return UNCHANGED
+    is_in_place = settings['hasTables'] and not settings['replace']
+    adaptation = Adaptation(protected, Extensions(members), settings['database'].encode() if is_in_place else None)
     psql: Any = subprocess.Popen([*PSQL, '--output=/dev/null'], env=environment, stdin=subprocess.PIPE,
                                  bufsize=BUFFER_BYTES)
     try:
-        with sql_of(stream) as sql:
+        with sql_of(io.BufferedReader(Unframed(stream), BUFFER_BYTES)) as sql:
             first = restriction() + BEGIN + (EMPTY if settings['replace'] else b'')
             send(psql.stdin, first, adaptation.of(Script(sql)))
     except (InvalidDump, BrokenPipeError) as error:
         # psql has printed its own error
-        return report('unchanged', *[str(error)] * isinstance(error, InvalidDump))
+        return report(UNCHANGED, *[str(error)] * isinstance(error, InvalidDump))
     else:
         with contextlib.suppress(BrokenPipeError):
-            psql.stdin.write(COMMIT)
+            psql.stdin.write((b'' if is_in_place else ANALYZE) + b'commit;\n')
             psql.stdin.close()
         code = psql.wait()
     finally:
@@ -85,9 +92,15 @@ def main(settings: dict, stream: Any) -> int:
         with contextlib.suppress(BrokenPipeError):
             psql.stdin.close()
     if code != 0:
-        return report('unchanged' if code == STATEMENT_FAILED else 'unknown')
+        return UNCHANGED if code == STATEMENT_FAILED else UNKNOWN
     left_out = sorted(filter(None, adaptation.left_out))
-    return report('loaded', *['left out: ' + ', '.join(left_out)] * bool(left_out))
+    notes = ['left out: ' + ', '.join(left_out)] if left_out else []
+    return report(LOADED, *notes, *[] if adaptation.is_complete else [UNCHECKED])
+
+
+def rows_of(query: str, environment: dict) -> list[bytes]:
+    command = [*PSQL, '--command', 'set search_path = pg_catalog', '--command', query]
+    return subprocess.check_output(command, env=environment, stdin=subprocess.DEVNULL).splitlines()
 
 
 def send(pipe: Any, first: bytes, parts: Iterable[bytes]) -> None:
@@ -103,7 +116,6 @@ def restriction() -> bytes:
     return b'\\restrict %s\n' % secrets.token_hex().encode() if b'\\restrict' in commands else b''
 
 
-def report(result: str, *messages: str) -> int:
+def report(code: int, *messages: str) -> int:
     sys.stderr.writelines(message + '\n' for message in messages)
-    sys.stdout.write(result + '\n')
-    return int(result != 'loaded')
+    return code

@@ -5,14 +5,14 @@ from typing import Iterator
 
 from .formats import InvalidDump
 
-CUT_SHORT = 'the dump is cut short'
+CUT_SHORT = 'the input is cut short'
 NO_WORD_BEFORE = rb'(?<![\w$\x80-\xff])'
 TOKEN = re.compile(rb'''['"();\\]|--|/\*|''' + NO_WORD_BEFORE
                    + rb'''(?:e'|\$(?:[a-z_\x80-\xff][\w\x80-\xff]*)?\$|(?:begin|case|end)(?![\w$\x80-\xff]))''', re.I)
 IN_ESCAPE_STRING = re.compile(rb"\\.|''|'", re.S)
 IN_COMMENT = re.compile(rb'/\*|\*/')
 ROUTINE = re.compile(rb'create\s+(or\s+replace\s+)?(function|procedure)\s', re.I)
-CONFORMING_STRINGS = re.compile(rb'SET standard_conforming_strings = (on|off);')
+CONFORMING_STRINGS = re.compile(rb"SET\s+standard_conforming_strings\s*(?:=|TO)\s*'?(on|off)'?\s*;", re.I)
 
 
 class Script:
@@ -21,6 +21,8 @@ class Script:
     def __init__(self, stream: io.BufferedReader) -> None:
         self.stream = stream
         self.has_escapes = False
+        # in a dump, each statement has its semicolon
+        self.may_end_open = True
         # the lines of the statement before the current line
         self.earlier: list[bytes] = []
         self.line, self.position = b'', 0
@@ -52,6 +54,7 @@ class Script:
                 yield self.stream.read(end + 1)
                 continue
             line = self.stream.readline()
+            line = b'\\.\n' if line == b'\\.' else line
             if not line.endswith(b'\n'):
                 raise InvalidDump(CUT_SHORT)
             yield line
@@ -62,11 +65,11 @@ class Script:
         self.earlier = []
         parentheses = blocks = 0
         while True:
-            token = self.next(TOKEN).lower()
+            token = self.next(TOKEN, at_end=b'\n;' if parentheses == blocks == 0 else b'').lower()
             if token == b';' and parentheses == blocks == 0:
                 text = b''.join([*self.earlier, self.line[:self.position]])
                 setting = CONFORMING_STRINGS.fullmatch(text)
-                self.has_escapes = setting[1] == b'off' if setting else self.has_escapes
+                self.has_escapes = setting[1].lower() == b'off' if setting else self.has_escapes
                 return text
             if token in (b'(', b')'):
                 parentheses = max(0, parentheses + (1 if token == b'(' else -1))
@@ -75,7 +78,7 @@ class Script:
                 if parentheses == 0 and ROUTINE.match(self.earlier[0] if self.earlier else self.line):
                     blocks += 1 if token == b'begin' else 0 if blocks == 0 else 1 if token == b'case' else -1
             elif token == b'\\':
-                raise InvalidDump('the dump has a command of psql inside of a statement')
+                raise InvalidDump('the input has a command of psql inside of a statement: remove it')
             elif token != b';':
                 self.skip_text(token)
 
@@ -100,14 +103,16 @@ class Script:
         while depth:
             depth += 1 if self.next(IN_COMMENT) == b'/*' else -1
 
-    def next(self, pattern: 're.Pattern[bytes]') -> bytes:
+    def next(self, pattern: 're.Pattern[bytes]', at_end: bytes = b'') -> bytes:
         while (match := pattern.search(self.line, self.position)) is None:
-            self.advance()
+            self.advance(at_end)
         self.position = match.end()
         return match[0]
 
-    def advance(self) -> None:
+    def advance(self, at_end: bytes = b'') -> None:
+        """`at_end`: the line that may follow the input. psql runs a last statement that has no semicolon."""
         self.earlier.append(self.line)
         self.line, self.position = self.stream.readline(), 0
-        if not self.line:
-            raise InvalidDump(CUT_SHORT)
+        if not self.line and not (at_end and self.may_end_open):
+            raise InvalidDump(CUT_SHORT + ', or a quote or a parenthesis in it is not closed' * self.may_end_open)
+        self.line = self.line or at_end

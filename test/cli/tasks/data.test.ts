@@ -134,12 +134,13 @@ describe('load', () => {
   });
 
   test.each([
-    ['postgresql', `\xef\xbb\xbf${OF_POSTGRESQL.replace(/\n/g, '\r\n')}-- Name: t\n-- Data for Name: t\n`, 'dump'],
-    ['postgresql', 'PGDMP\x01\0', 'dump'],
-    ['postgresql', `${OF_POSTGRESQL}-- Data for Name: t\n`, 'script'],
+    ['postgresql', `\xef\xbb\xbf${OF_POSTGRESQL.replace(/\n/g, '\r\n')}CREATE TABLE t ();\nCOPY t`, 'dump'],
+    ['postgresql', 'PGDMP\x01\0CREATE TABLE t\0COPY t', 'dump'],
+    ['postgresql', 'PGDMP\x01\0CREATE DATABASE a\0COPY t', 'script'],
+    ['postgresql', `${OF_POSTGRESQL}SET a = 1;\nCOPY t`, 'script'],
     ['postgresql', 'insert into t values (1);', 'script'],
-    ['mysql', `${OF_MYSQL}-- Table structure for table t\n-- Dumping data for table t\n`, 'dump'],
-    ['mysql', `${OF_MYSQL}-- Dumping data for table t\n`, 'script'],
+    ['mysql', `${OF_MYSQL}DROP TABLE t;\nINSERT INTO t`, 'dump'],
+    ['mysql', `${OF_MYSQL}LOCK TABLES t WRITE;\nINSERT INTO t`, 'script'],
   ])('for %s takes %j as a %s, also with gzip', async (engine, text, kind) => {
     for (const bytes of [Buffer.from(text, 'latin1'), gzipSync(Buffer.from(text, 'latin1'))]) {
       const input = await inputFrom(sourceOf(bytes), engine);

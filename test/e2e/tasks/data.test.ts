@@ -25,8 +25,8 @@ const OF_ANOTHER_SERVER = IS_MYSQL
       ENGINE=Aria DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_uca1400_ai_ci PAGE_CHECKSUM=1;
     SET @OLD_AUTOCOMMIT=@@AUTOCOMMIT, @@AUTOCOMMIT=0;
     INSERT INTO people VALUES\n('Müller','MÜLLER',1.8);
-    CREATE DEFINER=root@localhost FUNCTION one() RETURNS int RETURN 1;
-    CREATE VIEW names AS select old.people.loud AS name from old.people where one();\n-- Dump completed\n`
+    CREATE DEFINER=root@localhost FUNCTION answer() RETURNS int RETURN 1;
+    CREATE VIEW names AS select old.people.loud AS name from old.people where answer();\n-- Dump completed\n`
   : `\ufeff-- PostgreSQL database dump
     CREATE SCHEMA heroku_ext; CREATE EXTENSION IF NOT EXISTS citext WITH SCHEMA heroku_ext;
     CREATE EXTENSION IF NOT EXISTS google_vacuum_mgmt WITH SCHEMA google_vacuum_mgmt;
@@ -159,7 +159,7 @@ describe('load', () => {
 
       expect([stdout.includes('FUNCTION'), stderr]).toEqual([false, expect.stringContaining('people.height may not')]);
       expect(await sql('target', 'show databases; select user from mysql.user')).not.toContain('_load_');
-      expect(await sql('target', 'show create function one\\G')).toContain('DEFINER=`target`');
+      expect(await sql('target', 'show create function answer\\G')).toContain('DEFINER=`target`');
     });
   }
 

@@ -27,18 +27,18 @@ const REFUSED: [start: RegExp, problem: string][] = [
   [/^version https:\/\/git-lfs/, 'is a pointer of Git LFS: run git lfs pull'],
   [/^--[^\n]*\r[^\n]+$/, 'has only carriage returns as line ends: save it with those of Unix or Windows'],
 ];
-/** The comments of the dump programs. `first` finds the first table, and has a group if only its rows follow. */
+/** The comments of the dump programs. */
 const PROGRAMS = [{
   engine: 'postgresql',
   title: 'PostgreSQL',
   header: /(?<![^])PGDMP|^-- PostgreSQL database (cluster )?dump\r?$/m,
-  first: /^-- (?:(Data for )|)Name: /m,
 }, {
   engine: 'mysql',
   title: 'MySQL or MariaDB',
   header: /^-- (MySQL|MariaDB) dump /m,
-  first: /^(?:-- (Dumping data) for table|-- Table structure|CREATE |DROP )/m,
 }];
+/** The first object of a dump. It has a group if that is rows. The custom format lists its statements first. */
+const FIRST_OBJECT = /(?:^|\0)(?:(COPY|INSERT|REPLACE) |CREATE (?!DATABASE )|DROP TABLE )/m;
 
 /** The input of a load, whose beginning has been read. */
 export interface Input {
@@ -87,5 +87,5 @@ function kindOf(text: string, engine: string): Input['kind'] {
   if (program !== undefined && program.engine !== engine) {
     throw new InputError(`the input is a dump of ${program.title}: load it into a database of that engine`);
   }
-  return program === undefined || (!text.startsWith('PGDMP') && program.first.exec(text)?.[1]) ? 'script' : 'dump';
+  return program === undefined || FIRST_OBJECT.exec(text)?.[1] ? 'script' : 'dump';
 }

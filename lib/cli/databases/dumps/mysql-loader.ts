@@ -31,6 +31,7 @@ export const MYSQL_LOADER: Loader = {
     [/^ERROR 1273/, 'MySQL lacks that collation: replace it in the file by one of SHOW COLLATION'],
     [/^ERROR 3098/, 'The group needs a primary key in that table: add one'],
     [/^ERROR 1064/, 'MySQL doesn\'t have that syntax: change the statement in that line of the file'],
+    [/^ERROR .*cdk8s_patterns_load_/, 'The database that the error names was the temporary one of the load'],
     [/Incorrect string value/, 'The file has another encoding than it declares, or than UTF-8: convert it'],
   ],
   async load(input, settings) {

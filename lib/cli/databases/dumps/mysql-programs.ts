@@ -55,7 +55,7 @@ settings=$(characters "$database") && root mysql "create database $stage $settin
 client "$owner" "$password" "$database" --execute='show grants' < /dev/null | grep '^GRANT .* ON .[^.]*[^*]\\.' |
   grep -vF -e "ON $3." -e "ON $4." | sed "s/ TO .*/ TO $stage@localhost;/" | client root "$superuser" mysql`;
 
-const VIEWS = 'select table_name from information_schema.views where table_schema = database()';
+const VIEWS = 'select table_name from information_schema.views where table_schema = database() order by 1';
 /** A table with a trigger can't move to another database. */
 const DROP_TRIGGERS = `select concat('drop trigger ', sys.quote_identifier(trigger_name), ';')
   from information_schema.triggers where trigger_schema = database()`;

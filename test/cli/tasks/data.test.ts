@@ -140,6 +140,7 @@ describe('load', () => {
     ['postgresql', `${OF_POSTGRESQL}SET a = 1;\nCOPY t`, 'script'],
     ['postgresql', 'insert into t values (1);', 'script'],
     ['mysql', `${OF_MYSQL}DROP TABLE t;\nINSERT INTO t`, 'dump'],
+    ['mysql', '/*!40101 SET NAMES utf8 */;\nDROP TABLE t;', 'dump'],
     ['mysql', `${OF_MYSQL}LOCK TABLES t WRITE;\nINSERT INTO t`, 'script'],
   ])('for %s takes %j as a %s, also with gzip', async (engine, text, kind) => {
     for (const bytes of [Buffer.from(text, 'latin1'), gzipSync(Buffer.from(text, 'latin1'))]) {

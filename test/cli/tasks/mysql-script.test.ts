@@ -93,7 +93,7 @@ test('any rows keep their bytes, only real statements are left out, and no begin
   }), { seed: 1, numRuns: runs(500) });
 });
 
-test('a large table is loaded in transactions that the group accepts, whatever the dump asks for', async () => {
+test('a large table is loaded in transactions that the group accepts, whatever those of the dump are', async () => {
   const row = `INSERT INTO t VALUES ('${'x'.repeat(100_000)}');\n`;
 
   const text = await sent(`${HEADER}set autocommit=0;\n${row.repeat(30)}commit;\n${TRAILER}`, 65536);

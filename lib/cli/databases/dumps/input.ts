@@ -27,7 +27,7 @@ const REFUSED: [start: RegExp, problem: string][] = [
   [/^version https:\/\/git-lfs/, 'is a pointer of Git LFS: run git lfs pull'],
   [/^--[^\n]*\r[^\n]+$/, 'has only carriage returns as line ends: save it with those of Unix or Windows'],
 ];
-/** The comments of the dump programs. */
+/** The first lines of the dump programs. */
 const PROGRAMS = [{
   engine: 'postgresql',
   title: 'PostgreSQL',
@@ -35,7 +35,8 @@ const PROGRAMS = [{
 }, {
   engine: 'mysql',
   title: 'MySQL or MariaDB',
-  header: /^-- (MySQL|MariaDB) dump /m,
+  // without its comments, and from other tools, a dump also drops the tables that it has
+  header: /^-- ((MySQL|MariaDB) dump |Adminer .* (MySQL|MariaDB) )|^\/\*!(40101|50503) SET /m,
 }];
 /** The first object of a dump. It has a group if that is rows. The custom format lists its statements first. */
 const FIRST_OBJECT = /(?:^|\0)(?:(COPY|INSERT|REPLACE) |CREATE (?!DATABASE )|DROP TABLE )/m;

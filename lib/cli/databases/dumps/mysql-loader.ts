@@ -107,7 +107,7 @@ function programOf(
   return {
     command: ['sh', '-c', text, 'load', name, owner, quoted, inGrants, replace ? `drop database ${quoted}` : ''],
     input: (async function* () {
-      // a policy for passwords may ask for all kinds of characters
+      // a policy for passwords may require all kinds of characters
       yield `${password}\nAa1-${randomBytes(14).toString('hex')}\n`;
       yield* sql;
     })(),

@@ -47,3 +47,10 @@ class AwaitServers(unittest.TestCase):
         read, pause = mock.Mock(side_effect=[OSError('not found'), starting, starting, done]), mock.Mock()
         self.assertEqual(['not found', UNFINISHED], self.wait({**self.server, 'statefulSet': 'orders'}, read, pause))
         self.assertEqual(3, pause.call_count)
+
+    def test_a_server_that_has_answered_gets_no_further_connection(self):
+        later = {**self.server, 'port': 1}
+        with mock.patch('socket.create_connection', side_effect=[mock.Mock(), OSError(), OSError(), mock.Mock()]) as connect:
+            with contextlib.redirect_stdout(Messages()):
+                await_servers.wait([self.server, later], mock.Mock(), mock.Mock())
+        self.assertEqual([self.server['port'], 1, 1, 1], [call.args[0][1] for call in connect.call_args_list])

@@ -37,17 +37,14 @@ def obstacle(server: dict, read: Callable[[str], dict]) -> Optional[str]:
 
 
 def wait(servers: List[dict], read: Callable[[str], dict], pause: Callable[[float], Any] = time.sleep) -> None:
-    """Returns after a round in which all servers were ready."""
+    """Checks each server until its first answer: MySQL blocks an address that often connects without a login."""
     log = LogOnce()
-    while True:
-        for server in servers:
+    for server in servers:
+        reason = obstacle(server, read)
+        while reason is not None:
+            log('waiting for %s:%d: %s' % (server['host'], server['port'], reason))
+            pause(PAUSE_SECONDS)
             reason = obstacle(server, read)
-            if reason is not None:
-                log('waiting for %s:%d: %s' % (server['host'], server['port'], reason))
-                break
-        else:
-            return
-        pause(PAUSE_SECONDS)
 
 
 def main() -> None:

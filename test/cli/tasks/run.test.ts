@@ -230,3 +230,13 @@ describe('run', () => {
     expect(launch(['echo', 'ran'], '')).toMatchObject({ status: 1, stdout: '' });
   });
 });
+
+test.each([
+  ['a task', 'pipe', {}, 'false'],
+  ['a console', 'terminal', {}, undefined],
+  ['a task on Spot nodes', 'none', { 'cloud.google.com/gke-spot': 'true' }, undefined],
+] as const)('only where it needs no new node, the autoscaler may not evict %s', (_, input, nodeSelector, value) => {
+  const { job } = taskOf('mailer', objectsOf((chart) => void aWorker(chart, { scheduling: { nodeSelector } })), { ...PROCESS, input });
+
+  expect(job.spec.template.metadata.annotations['cluster-autoscaler.kubernetes.io/safe-to-evict']).toBe(value);
+});

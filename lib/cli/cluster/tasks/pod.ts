@@ -7,9 +7,10 @@ import type { Source } from './source';
 
 const SHARED_MODES = ['ReadWriteMany', 'ReadOnlyMany'];
 /** The task isn't repeated, so no autoscaler of nodes may evict it. */
-const NO_SCALE_DOWN = {
-  'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false', 'karpenter.sh/do-not-disrupt': 'true',
-};
+const NO_DISRUPTION = { 'karpenter.sh/do-not-disrupt': 'true' };
+/** On GKE Autopilot, this one asks for an extended run time, for which a pod waits for a new node, and gets no Spot node. */
+const NO_SCALE_DOWN = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' };
+const SPOT = 'cloud.google.com/gke-spot';
 /** The annotations that have a pod scraped, which would fail. */
 const SCRAPING = /^prometheus\.io\//;
 
@@ -44,8 +45,9 @@ export function podOfTask({ version }: Source, process: Process): TaskPod {
     .map(({ name }) => name);
   const proxies = JSON.stringify(omitted.map(({ command }) => command));
   const annotations = Object.entries<string>(metadata?.annotations ?? {}).filter(([name]) => !SCRAPING.test(name));
+  const mayBeEvicted = process.input === 'terminal' || JSON.stringify([spec.nodeSelector, spec.affinity]).includes(SPOT);
   return {
-    annotations: { ...Object.fromEntries(annotations), ...NO_SCALE_DOWN },
+    annotations: { ...Object.fromEntries(annotations), ...NO_DISRUPTION, ...!mayBeEvicted && NO_SCALE_DOWN },
     spec: {
       ...spec,
       initContainers,

@@ -7,6 +7,7 @@ import { isBug, isError } from './logs/log-lines';
 import { readingOf } from './logs/read-log';
 import { containersIn, isReady } from './pods/pod-state';
 import { isApp, isMain } from './solutions';
+import { isOfTeam } from './versions';
 
 /** The errors of an older container have little to do with its apply. */
 const NEW_SECONDS = 600;
@@ -46,6 +47,18 @@ export function rewritten(workload: KubeObject, others: Diagnosis[]): Diagnosis[
     message: `it was synthesised as ${former}, and its host names and permissions are still for that name`,
     solutions: [{ advice: 'set the name and the namespace in the cdk8s program (docs/how-to/kustomize.md)' }],
   }];
+}
+
+/** Notes an app or a scheduled job that does nothing, which is easily forgotten after a maintenance window. */
+export function stopped(workload: KubeObject): Diagnosis[] {
+  const { kind, spec } = workload;
+  if (!isOfTeam(workload)) {
+    return [];
+  }
+  if (kind === 'CronJob' && spec.suspend) {
+    return [{ state: 'done', cause: 'suspended', message: 'it is suspended, and starts no runs' }];
+  }
+  return spec.replicas === 0 ? [{ state: 'done', cause: 'no-pods', message: 'it is scaled to zero, and has no pods' }] : [];
 }
 
 /** Says so if an app is done without having answered a request, and shows the errors of its log. */

@@ -8,7 +8,7 @@ import { gatedBy, newestOf } from './jobs';
 import { RULES, WORKLOADS } from './kinds';
 import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
-import { rewritten, terminatingClaims } from './remarks';
+import { rewritten, stopped, terminatingClaims } from './remarks';
 import { unpruned } from './unpruned';
 import { runningVersion } from './versions';
 
@@ -133,7 +133,7 @@ function diagnose(view: ClusterView, object: KubeObject): Diagnosis[] {
   }
   const remarks: Diagnosis[] = live.metadata.annotations?.[HIBERNATED] ? [{ state: 'done', cause: 'hibernated', message: 'hibernated' }] : [];
   const found = RULES.get(typeOf(live))?.(view, live) ?? [];
-  return [...terminatingClaims(view, live), ...found, ...rewritten(live, found), ...remarks];
+  return [...terminatingClaims(view, live), ...found, ...rewritten(live, found), ...remarks.length > 0 ? remarks : stopped(live)];
 }
 
 function podsOf(view: ClusterView, workload: KubeObject): Pick<ConstructStatus, 'pods' | 'primary'> {

@@ -45,6 +45,10 @@ describe('a crash', () => {
     ['plain', 'Errno::EROFS: Read-only file system @ rb_sysopen - /usr/src/redmine/db/schema.rb', /^env: .*SCHEMA/],
     ['plain', 'Errno::EROFS: Read-only file system @ rb_sysopen - /rails/db/production.sqlite3', /^security.asBuilt/],
     ['plain', 'OSError: [Errno 30] Read-only file system: \'/code/data/migrations/0002_a.py\'', /^security.asBuilt/],
+    ['plain', 'exec /docker-entrypoint.sh: exec format error', /^image: .*another CPU.*--platform/],
+    ['mysql', 'Error: Server requested authentication using caching_sha2_password, which needs the server\'s RSA public key. '
+      + 'Anyone can recover the password, so it is disabled by default.', /requires TLS/],
+    ['mysql', 'java.sql.SQLNonTransientConnectionException: Public Key Retrieval is not allowed', /requires TLS/],
     ['plain', 'open /db/state: read-only file system', /^volumes/],
     ['claim', 'mkdir /var/www/html/uploads: permission denied', /^security.fsGroup/],
     ['claim', 'initdb: error: directory "/var/www/html" exists but is not empty', /^volumes.*lost\+found/],

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { statusOf } from '../../../lib/analysis/status';
+import { redacted } from '../../../lib/analysis/status/logs/log-lines';
 import { reportOf } from '../../../lib/cli/progress/text';
 import { readRecording } from './recording';
 
@@ -51,6 +52,15 @@ test.each([
   'create user a password \'hunter2\'', 'got hunter2aBcDeFgHiJkLmNoPqRsTuVwXy', `${'a '.repeat(490)}amqp://a:hunter2aaaaaaaaaa@b`,
 ])('a credential in a log is hidden (%#)', (log) => {
   expect(JSON.stringify(withLog(`fatal ${log}`))).toMatch(/^(?!.*hunter2).*fatal /);
+});
+
+test.each(['AddSubtitleToProduct1799065425626', 'AddS3URL1799065425626AndMore1799065425626', 'AddOauth2TokensToUsersTable'])(
+  'the name of the migration %s is shown', (name) => expect(redacted(`Migration ${name} failed`)).toContain(name));
+
+test('a generated password is hidden', () => {
+  const characters = fc.noBias(fc.constantFrom(...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'));
+  fc.assert(fc.property(fc.string({ unit: characters, minLength: 24, maxLength: 32 }).filter((one) => /\d/.test(one)),
+    (password) => redacted(`using ${password}`) === 'using ***'), { seed: 1, numRuns: 20_000, unbiased: true });
 });
 
 test('no log changes the state, or brings a control character to the terminal', () => {

@@ -19,8 +19,11 @@ const NEEDS_ROOT = anyOf(
 );
 const FULL_HEAP =
   /heap out of memory|\bOutOfMemoryError($|: (Java heap|GC overhead|.*buffer))|\bMemoryError|Perhaps out of memory/;
+/** The kernel can't run a program. */
+export const WRONG_FORMAT = /exec format error/i;
 const REFUSALS: [error: RegExp, explain: (context: ContainerContext, line: string) => Solution[]][] = [
   [FULL_HEAP, heap],
+  [WRONG_FORMAT, otherPlatform],
   [NEEDS_ROOT, root],
   [/(?<!\bdo ?)(not|n't|never|refusing to) (be )?(run|start)\w* (\w+ )?as (the )?root|"root" execution/i, notRoot],
   [/(^exec |\bexec: ).*operation not permitted/i, capability],
@@ -40,6 +43,16 @@ export function moreMemory(context: ContainerContext): Solution {
   const limit = parseQuantity(context.container.resources?.limits?.memory) ?? AMPLE_MEMORY;
   const more = Math.max(2 * limit, Math.min(4 * limit, AMPLE_MEMORY));
   return setProp(context, 'resources.memory', sizeCode(more), 'raise the memory limit');
+}
+
+/** Returns the solutions for a program that the kernel can't run. */
+export function otherPlatform(context: ContainerContext): Solution[] {
+  const node = context.pod.spec.nodeName ?? 'its node';
+  return [
+    adviseProp(context, 'image', `the image is for another CPU than that of ${node}, as after a build on a Mac: `
+      + 'build it for the nodes, such as with docker build --platform linux/amd64'),
+    adviseProp(context, 'command', 'if the program is a script, give it a first line such as #!/bin/sh'),
+  ];
 }
 
 function heap(context: ContainerContext): Solution[] {

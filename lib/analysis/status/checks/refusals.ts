@@ -41,6 +41,7 @@ const REFUSALS: { [type: string]: Rule[] } = {
     [/Unknown database|Access denied for user .* to database/, database],
     [/Access denied for user/, rejectedLogin],
     [/insecure transport are prohibited|ER_SECURE_TRANSPORT_REQUIRED/, needsTls],
+    [/public.key.retrieval.(is )?not.allowed|requires secure connection|needs the server's RSA public key/i, needsTls],
     [UNVERIFIED, unverified],
   ],
   redis: [

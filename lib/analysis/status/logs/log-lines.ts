@@ -5,6 +5,8 @@ const MAX_LINE = 1000;
 const SHOWN_LINES = 5;
 const SHOWN_ERRORS = 3;
 const HIDDEN = '***';
+/** The class of a migration: a name with a timestamp, or one of whole words. No random string has these forms. */
+const MIGRATION_NAME = /(?:[A-Z][A-Za-z\d]*[A-Za-z]\d{13,14}|(?:[A-Z][a-z]{2,}\d{0,4}|To|In|On|Of|At|By|Id|S3|V\d)+)/;
 const SECRETS: [pattern: RegExp, replacement: string][] = [
   [/(:\/\/[^\s:/@]*:)\S*@/g, `$1${HIDDEN}@`],
   [/(\w:)\S+(@(?:tcp|unix)\()/g, `$1${HIDDEN}$2`],
@@ -12,7 +14,7 @@ const SECRETS: [pattern: RegExp, replacement: string][] = [
   [/((?:pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|signature|[_-]key|(?:api|access|secret|private)key)(?:[_-]\w{1,20})?\\?["']?\s*(?:=>|[=:])\s*)(?!(?:YES|NO)\)|no such file|(?:missing|required|is required|not set)$|read-only file|permission denied|unbound variable|parameter not set)(?:\\?"(?:\\.|[^"\\])*"?|'[^']*'?|\S+)/gi, `$1${HIDDEN}`],
   [/(--(?:password|token|secret)\s+|(?:password|identified by)\s+(?=['"]))(?:"[^"]*"|'[^']*'|\S+)/gi, `$1${HIDDEN}`],
   // generated passwords and keys
-  [/\b(?=[A-Za-z]*\d)[A-Za-z\d]{24,}\b/g, HIDDEN],
+  [new RegExp(`\\b(?!${MIGRATION_NAME.source}\\b)(?=[A-Za-z]*\\d)[A-Za-z\\d]{24,}\\b`, 'g'), HIDDEN],
 ];
 const ERROR = anyOf(
   /error|exception|fatal|panic|fail(ed|ure)|emerg|\bcrit|denied|invalid|refused|read-only file/,
@@ -22,7 +24,7 @@ const LEVEL = /(?<![\w/.-])(?:(debug|info|notice|warn(?:ing)?|inf|wrn)|err(?:or)
 /** The level is among the first fields of a line. */
 const LEVEL_COLUMNS = 80;
 /** A program says that it continues without something. */
-export const GOES_ON = /ignor(ed|ing)|continuing|skipping|falling back|using (the )?default|deprecat|\boptional\b(?![.[<])|non-fatal|(?<!or user )is disabled|creating (it|one)/i;
+export const GOES_ON = /ignor(ed|ing)|continuing|skipping|falling back|using (the )?default|deprecat|\boptional\b(?![.[<])|non-fatal|(?<!or user |password, so it )is disabled|creating (it|one)/i;
 const BUG = /\b(Syntax|Indentation|Name|Reference|Attribute|ZeroDivision|NoMethod|Parse) ?Error\b|nil pointer|NullPointer/i;
 /** A line of a stack trace. */
 export const STACK_FRAME = /^\s+(at |from |File "|(errno|code|syscall): |\.\.\. \d+ )|^#\d+ |^\S+\.rb:\d+:in [`'][^']*'$/;

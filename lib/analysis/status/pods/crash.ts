@@ -1,5 +1,5 @@
 import { isOfMembers } from '../../updates';
-import { moreMemory } from '../checks/process';
+import { WRONG_FORMAT, moreMemory, otherPlatform } from '../checks/process';
 import { mentions } from '../checks/settings';
 import { conditionOf, lastSeen, timeOf, timesSeen } from '../cluster-view';
 import { ENDPOINT_SECONDS, prerequisitesOf } from '../dependencies';
@@ -140,7 +140,7 @@ function outOfMemory(context: ContainerContext, hasRecovered: boolean, wasLong: 
 }
 
 function startError(context: ContainerContext, reported: string): Diagnosis {
-  const isOfCommand = /exec: |executable file/.test(reported);
+  const isOfCommand = /exec: |executable file/.test(reported) || WRONG_FORMAT.test(reported);
   const error = reported.replace(/^.*unable to start container process: /, '');
   // a runtime can fail one start, as after its node's return, and earlier restarts may have had other causes
   const failures = timesSeen(containerEvents(context, 'Failed').filter(({ message }) => !OF_PREPARATION.test(message)));
@@ -154,6 +154,9 @@ function startError(context: ContainerContext, reported: string): Diagnosis {
 }
 
 function missingProgram(context: ContainerContext, error: string): Solution[] {
+  if (WRONG_FORMAT.test(error)) {
+    return otherPlatform(context);
+  }
   const ofMounts = readingOf(context, error, true).solutions.filter(({ prop = '' }) => /volumes|files/.test(prop));
   const { command, args } = context.container;
   const isOfImage = command === undefined && !error.includes(`"${args?.[0]}"`);

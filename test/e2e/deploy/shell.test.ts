@@ -21,11 +21,11 @@ afterAll(() => project.remove());
 describe('shell', () => {
   test('opens MySQL in its first database, and runs the documented commands', async () => {
     await project.expect(shell('posts'), 0, /^blog$/m, 'create table posts (id int primary key); select database();');
-    await runDocumented(documentedCommands('how-to/connect-dump-inspect.md', 'MySQL'));
+    await runDocumented(documentedCommands('how-to/mysql.md', 'Inspect the cluster'));
   });
 
   test('exports and imports the definitions of RabbitMQ', async () => {
-    expect(await runDocumented(documentedCommands('how-to/connect-dump-inspect.md', 'RabbitMQ').slice(1))).toMatch(/import/i);
+    expect(await runDocumented(documentedCommands('how-to/rabbitmq.md', 'Inspect the cluster'))).toMatch(/import/i);
   });
 
   test('passes --help on to the client', () => project.expect(shell('jobs', '--help'), 0, 'Usage: valkey-cli'));

@@ -2,6 +2,7 @@
 // @needs s3
 import { RecoveryTarget } from '../../../lib';
 import { apply, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { backupCommand } from '../helpers/backup-commands';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { engine, rolled, settled } from '../helpers/engine';
 import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
@@ -18,8 +19,6 @@ const PREFIX = newPrefix();
 const SOURCE = { store: backupStore(PREFIX), passphrase: STORE_SECRET, path: 'first' };
 const OUTAGE_SECONDS = Number(process.env.E2E_STORE_OUTAGE_SECONDS ?? 600);
 
-const runBackupCommands = (...headings: string[]): Promise<string> =>
-  runDocumented(headings.flatMap((heading) => documentedCommands('how-to/backup.md', heading)).map((block) => block.replace(/orders/g, 'posts')));
 const ids = async (): Promise<string[]> => (await asOwner('select id from ledger')).split('\n');
 
 /** Inserts rows with one client as fast as possible, until the work is done; returns the rows per second. */
@@ -85,7 +84,8 @@ describe('backups of three members under load', () => {
   });
 
   scenarioWithStore('pass the drill across the outage and the failover, by the documented commands', async () => {
-    expect(await runBackupCommands('Test a restore: the drill', 'Status and alerts')).toContain('drill succeeded');
+    const status = documentedCommands('how-to/backup.md', 'Status and alerts').map((block) => block.replace(/orders/g, 'posts'));
+    expect(await runDocumented([backupCommand('posts', '--drill'), ...status])).toContain('drill succeeded');
   });
 
   scenarioWithStore('restore every archived row after all members and claims are deleted under load', async () => {
@@ -93,7 +93,7 @@ describe('backups of three members under load', () => {
     await archived();
     // only the upload of the terminating primary has this
     await asOwner('create table last_write (id int primary key) select 1 id');
-    await runDocumented(documentedCommands('how-to/restore.md', 'Restore with the same name').slice(1));
+    await runDocumented(['kubectl delete statefulset posts --cascade=foreground', 'kubectl delete pvc data-posts-0 data-posts-1 data-posts-2']);
     const began = now();
     await apply(synth({ restoreFrom: SOURCE, backup: { ...SOURCE, path: 'second', retention: { count: 1 } } }));
     await rolled();
@@ -118,7 +118,7 @@ describe('backups of three members under load', () => {
       expect(await asOwner(tenMebibytes.repeat(added))).toBe('');
       await settled();
       const without = await writesDuring(sleep(10));
-      const [began, backup] = [now(), runBackupCommands('Back up now')];
+      const [began, backup] = [now(), runDocumented([backupCommand('posts', '--now')])];
       const during = await writesDuring(backup);
       const summary = await result(began, 'backup.success');
       print(61, `${total} MiB of random rows: ${summary} (${since(began)}); ${during} writes per second, ${without} without a backup`);

@@ -2,6 +2,7 @@
 // @needs s3 prometheus readme postgresql-17
 import { encoded, patch, remountSecrets } from '../helpers/accounts';
 import { apply, exec, kubectl, sleep, waitFor } from '../helpers/cluster';
+import { backupCommand } from '../helpers/backup-commands';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { engine, memberPods, replaced, settled } from '../helpers/engine';
 import { deleteByForce, deleteGracefully } from '../helpers/faults';
@@ -32,7 +33,8 @@ describe('backups under constant writes', () => {
       print(60, summary);
       expect(summary).toMatch(new RegExp(`${type} from (?!${await primaryOf()})`));
     }
-    await runDocumented(['Back up now', 'Test a restore: the drill', 'Status and alerts'].flatMap((heading) => documentedCommands('how-to/backup.md', heading)));
+    await runDocumented([backupCommand('orders', '--now'), backupCommand('orders', '--drill')]);
+    await runDocumented(documentedCommands('how-to/backup.md', 'Status and alerts'));
     await runDocumented(documentedCommands('how-to/postgresql-backup.md', 'Restore points and transaction IDs'));
   });
 

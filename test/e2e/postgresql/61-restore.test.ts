@@ -35,7 +35,7 @@ describe('restores', () => {
     // the newest backup is after all targets
     await runJob('orders-backup-incr');
   });
-  afterEach(() => runForCopy('how-to/clone.md', 'Refresh or delete a clone'));
+  afterEach(() => runForCopy('how-to/copies.md', 'Refresh or delete a clone'));
   afterAll(async () => HAS_STORE && (process.env.E2E_KEEP ?? restartApp()));
 
   for (const [kind, steps] of [['time', '1'], ['transaction', '1,2'], ['name', '1,2,3']]) {
@@ -78,12 +78,12 @@ describe('restores', () => {
     const has = (step: number): Promise<true> => waitFor(`step ${step} on the standby`, SECONDS, async () =>
       (await exec('copy-0', ['psql', '-At', 'orders', '-c', STEPS])).includes(String(step)));
     const began = Date.now();
-    await runForCopy('how-to/clone.md', 'Move from another cluster');
+    await runForCopy('how-to/copies.md', 'Move from another cluster');
     await declare(true);
     await runForCopy('how-to/restore.md', 'Check the restored cluster');
     await has(4);
     await psql('insert into steps values (5)');
-    await runForCopy('how-to/clone.md', 'Standby cluster and disaster recovery');
+    await runForCopy('how-to/copies.md', 'Standby cluster and disaster recovery');
     expect(await exec('service/copy-primary', ['psql', '-At', 'orders', '-c', STEPS])).toContain('5');
     await has(5);
     const [{ uid }, promoted] = [(await get('pod/copy-0')).metadata, Date.now()];

@@ -1,5 +1,6 @@
 import { AppSecret, BackupStore, Peer, ReplicatedDatabaseProps } from '../../../lib';
 import { apply, find, get, kubectl, waitFor } from '../helpers/cluster';
+import { deletionOf } from '../helpers/backup-commands';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { rolled } from '../helpers/engine';
 import { STORE, STORE_POD_PORT, STORE_SECRET, backupStore, installStoreSecret, newPrefix } from '../helpers/object-store';
@@ -76,7 +77,7 @@ export async function archiveNow(): Promise<string> {
 
 /** Deletes a database with its data and Patroni's state. Its Secrets and the shared programs remain. */
 export async function deleteDatabase(name: string): Promise<void> {
-  await runDocumented(documentedCommands('how-to/restore.md', 'Restore with the same name').slice(0, 1).map((block) => block.replace(/=orders/g, `=${name}`)));
+  await runDocumented(deletionOf(name));
 }
 
 export const reportOf = (cluster: string, text: string): Promise<string> => waitFor(`the report "${text}"`, SECONDS, async () => {

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { App, Chart, Size } from 'cdk8s';
 import { AppSecret, BackupStore, BrokerEngine, DatabaseEngine, MessageBroker, ReplicatedDatabase } from '../../../lib';
 import { NAMESPACE, apply, find, kubectl, list, resetNamespaces, waitFor } from '../helpers/cluster';
+import { backupCommand } from '../helpers/backup-commands';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION, RABBITMQ_IMAGE, RABBITMQ_VERSION } from '../engines/images';
 import { newApp } from '../helpers/new-app';
@@ -62,7 +63,7 @@ describe('cdk8s-patterns backups', () => {
     await installStoreSecret();
     await apply(manifests({ backup: location }));
     await waitFor('the first backup', ROLLED_SECONDS, async () => (await find('configmap/orders-backup-status'))?.data?.['backup.success']);
-    await runDocumented(documentedCommands('how-to/backup.md', 'Back up now'));
+    await runDocumented([backupCommand('orders', '--now')]);
 
     const fromCluster = () => backups(['--cluster', `--namespace=${NAMESPACE}`]).result;
     const { code, listing, stderr } = await fromCluster();

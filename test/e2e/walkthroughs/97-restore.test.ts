@@ -3,6 +3,7 @@
 // @set-up real/set-up.ts
 import { RecoveryTarget } from '../../../lib';
 import { exec, find, resetNamespaces, waitFor } from '../helpers/cluster';
+import { backupCommand, deletionOf } from '../helpers/backup-commands';
 import { documentedCommands } from '../helpers/documented-commands';
 import { STORE_SECRET, backupStore, deleteObjects, installStoreSecret, newPrefix, scenarioWithStore } from '../helpers/object-store';
 import { ROLLED_SECONDS } from '../helpers/time-budgets';
@@ -25,7 +26,7 @@ describe('the steps of the manual', () => {
     const manifests = await applyDatabase('orders', { ...common, backup });
     await waitFor('the first backup', ROLLED_SECONDS, async () => (await find('configmap/orders-backup-status'))?.data?.['backup.success']);
     await sql('set role orders; create table invoices (); create table customers ()');
-    await follow(['Back up now', 'Test a restore: the drill'].flatMap((heading) => documentedCommands('how-to/backup.md', heading)));
+    await follow([backupCommand('orders', '--now'), backupCommand('orders', '--drill')]);
     const target = RecoveryTarget.time((await sql('select date_trunc(\'second\', now())')).trim());
     await sql('drop table invoices');
     const segment = (await sql('select pg_walfile_name(pg_switch_wal())')).trim();
@@ -38,13 +39,13 @@ describe('the steps of the manual', () => {
   });
 
   scenarioWithStore('recover the latest state of a deleted database', async () => {
-    await follow(steps('Restore with the same name').slice(0, 1));
+    await follow(deletionOf('orders'));
     await applyDatabase('orders', { ...common, backup });
     await waitFor('the reason', ROLLED_SECONDS, async () => (await find('statefulset/orders'))?.metadata.annotations?.['cdk8s-patterns/why']?.includes('autoRecover'));
     expect(await follow([failing('npx --no-install cdk8s-patterns status --name orders')])).toContain('has the backups of an earlier cluster');
 
     await applyDatabase('orders', { ...common, backup: { ...backup, autoRecover: true } });
-    const output = await follow(steps('Disaster recovery: the namespace is lost'));
+    const output = await follow(steps('Check the restored cluster').map((block) => block.replace('orders-2', 'orders')));
 
     expect(output).toContain('customers');
     expect(output).not.toContain('invoices');

@@ -10,6 +10,6 @@ export function simultaneousRestarts(findings: Finding[], update: Update): Findi
   const message = `${clusters.length} databases, brokers or stores restart at the same time, as after an update of the `
     + `library: ${listed(clusters.map(({ metadata }) => metadata.name))}. None waits for another, so the clients of `
     + 'all reconnect in the same minutes';
-  const solution = 'to spread that, apply one chart at a time (docs/how-to/library-updates.md)';
+  const solution = 'to spread that, apply one chart at a time (docs/how-to/upgrade.md#deploy-one-chart-at-a-time)';
   return clusters.length > 1 ? [finding('simultaneous-restarts', clusters[0], message, { solution })] : [];
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { isatty } from 'tty';
 import { run } from './run';
-import { confirm, forTerminal, redrawOn } from './terminal';
+import { ask, confirm, forTerminal, redrawOn } from './terminal';
 
 // a reader such as `head` may close the pipe before the end
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -15,6 +15,7 @@ void run(process.argv.slice(2), {
   warn: (line) => process.stderr.write(`${forTerminal(line)}\n`),
   redraw: process.stderr.isTTY && process.env.TERM !== 'dumb' ? redrawOn(process.stderr) : undefined,
   confirm: isatty(0) && isatty(2) ? confirm : undefined,
+  ask: isatty(0) && isatty(2) ? ask : undefined,
 }).then((code) => {
   process.exitCode = code;
 });

@@ -13,7 +13,7 @@ const LAYERS = [
   'app/exposure', 'app', 'app/migration',
   'replicated/pooler', 'replicated', 'replicated/operators', 'replicated/cloudnative-pg',
   'defaults', '.',
-  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/topology', 'cli/cluster', 'cli/progress', 'cli/releases',
+  'cli/terminal', 'cli/system', 'cli/manifests', 'cli/cluster', 'cli/topology', 'cli/progress', 'cli/releases',
   'cli/databases/default-instance', 'cli/databases', 'cli/commands', 'cli', 'cli/jest',
 ];
 

@@ -158,8 +158,8 @@ describe('backups reports its result, and leaves nothing behind', () => {
 });
 
 test.each<[string, () => string[], string]>([
-  ['manifests without a store', () => [database({})], 'no ReplicatedDatabase, MessageBroker or KeyValueStore has an object store'],
-  ['an unknown instance', () => [ORDERS, '--instance=sales'], 'found 0 instances with an object store called \'sales\': set --instance to one of shop/orders'],
+  ['manifests without a store', () => [database({})], 'the manifests, there is no server with an object store'],
+  ['an unknown instance', () => [ORDERS, '--instance=sales'], 'got \'sales\': use one of orders'],
   ['a prop that isn\'t set', () => [ORDERS, '--of=restoreFrom'], 'orders has no restoreFrom with an object store: leave --of out'],
   ['two sources', () => [ORDERS, '--cluster'], 'backups needs either --cluster or manifests, got both'],
   ['an engine that would take a backup instead', () => [manifestsOf(aCluster({ backup }, { ...COMPLETE, ...MINIMAL, listing: false }))],

@@ -41,7 +41,7 @@ test('shell runs the client in the primary, with the arguments, and returns its 
 });
 
 test.each([['--now', 'backup'], ['--drill', 'drill']])('backups %s uses the CronJob of its instance', async (flag, task) => {
-  const { calls } = await withCluster(backedUp(['orders', 'stock']), `backups ${flag} --instance=stock --dry-run`);
+  const { calls } = await withCluster(backedUp(['orders', 'stock']), `backups stock ${flag} --dry-run`);
 
   expect(calls).toContain(`--from=cronjob/stock-${task} --dry-run=server`);
 });
@@ -49,11 +49,11 @@ test.each([['--now', 'backup'], ['--drill', 'drill']])('backups %s uses the Cron
 test.each<[string, string, KubeObject[]]>([
   ['shell', 'use one of orders', DATABASE],
   ['shell orders', 'orders has no running primary', [...DATABASE, member('orders-0', { role: 'replica' })]],
-  ['shell api', 'give another --namespace', objectsOf((chart) => aWebApp(chart))],
+  ['shell api', 'check the context and the namespace', objectsOf((chart) => aWebApp(chart))],
   ['shell events', 'whose client isn\'t known', objectsOf((chart) => aBroker(chart))],
   ['shell stock', 'use kubectl cnpg psql stock -n shop', [member('stock-1', { 'cnpg.io/cluster': 'stock' })]],
   ['backups --now', 'set the prop backup', DATABASE],
-  ['backups --now', 'set --instance to one of orders, stock', backedUp(['orders', 'stock'])],
+  ['backups --now', 'use one of orders, stock', backedUp(['orders', 'stock'])],
   ['backups --now', 'orders is hibernated', backedUp(['orders'], { hibernate: true })],
   ['backups --now --drill', 'leave out \'--drill\'', []],
   ['backups --drill dist', 'leave out \'dist\'', []],

@@ -27,7 +27,7 @@ describe('the exit code', () => {
   });
 
   test.each([
-    ['dif', 'unknown command \'dif\': use one of init, synth, deploy, status'],
+    ['dif', 'unknown command \'dif\': use one of init, from-image, synth'],
     ['diff a', 'diff compares OLD NEW, or --cluster NEW, got 1 source: see cdk8s-patterns diff --help'],
     ['diff - -', 'only one source can be standard input: write the other to a file'],
     ['diff a b --colour', 'unknown option \'--colour\': see cdk8s-patterns diff --help'],

@@ -5,11 +5,11 @@ import { Command, ExitCode, InputError, Invocation } from '../../lib/cli';
 import { COMMANDS } from '../../lib/cli/commands';
 import { parseTime } from '../../lib/cli/databases/past/time';
 import { run } from '../../lib/cli/run';
-import { secondsOf } from '../../lib/cli/cluster/session';
+import { secondsOf } from '../../lib/cli/terminal';
 import { MANUAL } from '../markdown';
 
 /** A command in a block or in backticks, up to the end of its line or an operator of the shell. */
-const COMMAND_LINE = /(?:--no-install |`|^)cdk8s-patterns ((?:'[^'\n]*'|"[^"\n]*"|[^`\n|&;<>#)])+)/gm;
+const COMMAND_LINE = /(?:(?:--no-install |`|^)cdk8s-patterns|bin\/(?:development|staging|production|preview)) ((?:'[^'\n]*'|"[^"\n]*"|[^`\n|&;<>#)])+)/gm;
 const WORD = /(?:'[^']*'|"[^"]*"|\S)+/g;
 
 function checkValues(command: Command, { options }: Invocation): ExitCode {
@@ -34,14 +34,15 @@ async function errorsOf(line: string): Promise<string[]> {
 
 test('every command line in the docs parses', async () => {
   const pages = [...MANUAL, 'README.md', 'CHANGELOG.md'].map((page) => readFileSync(join(__dirname, '../..', page), 'utf8').replace(/\\\n/g, ' '));
-  const lines = pages.flatMap((page) => [...page.matchAll(COMMAND_LINE)].map(([, line]) => line));
+  const lines = pages.flatMap((page) => [...page.matchAll(COMMAND_LINE)].map(([, line]) => line))
+    .filter((line) => !/^--stage \w+$/.test(line));
 
   expect(COMMANDS.filter(({ name }) => !lines.some((line) => line.startsWith(name)))).toEqual([]);
   expect((await Promise.all(lines.map(errorsOf))).flat()).toEqual([]);
 });
 
 test.each([
-  ['deplo', 1], ['deploy --wait', 1], ['deploy --allow all', 1], ['status --timeout 2d', 1], ['status --timeout 36h', 0], ['shell a -- -x', 0],
+  ['deplo', 1], ['deploy --wait', 1], ['deploy --allow all', 1], ['status --timeout 2w', 1], ['status --timeout 36h', 0], ['shell a -- -x', 0],
 ])('the line "%s" has %i errors', async (line, count) => {
   expect(await errorsOf(line)).toHaveLength(count);
 });

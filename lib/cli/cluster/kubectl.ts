@@ -1,5 +1,7 @@
 import { ChildProcess, StdioOptions, spawn, spawnSync } from 'child_process';
+import { once } from 'events';
 import { existsSync, readFileSync } from 'fs';
+import { constants } from 'os';
 import { listed } from '../../analysis/updates';
 import { RunOptions, run } from '../system';
 import { CommandOption, InputError } from '../terminal';
@@ -9,7 +11,7 @@ import { withoutPreferences } from './kuberc';
 const NO_CONTEXT = /current-context must exist/;
 const NAMESPACE_OF_POD = '/var/run/secrets/kubernetes.io/serviceaccount/namespace';
 
-/** The options of commands that use a cluster. */
+/** The options that are passed on to kubectl. */
 export const KUBECTL_OPTIONS: { [name: string]: CommandOption } = {
   context: { value: 'NAME', description: 'The kubeconfig context, instead of the current context' },
   kubeconfig: { value: 'FILE', description: 'The kubeconfig file, instead of $KUBECONFIG' },
@@ -79,6 +81,21 @@ export class Kubectl {
     return spawnSync(this.program, [...this.flags, ...args], { stdio: 'inherit', env: this.env }).status;
   }
 
+  /** Runs kubectl as the user would, with these arguments alone, and returns the exit code that a shell would show. */
+  public async handOver(args: string[]): Promise<number> {
+    const child = spawn(this.program, args, { stdio: 'inherit' });
+    // a terminal sends Ctrl-C to both, and a script's `kill` only to this process
+    const forward = (signal: NodeJS.Signals): boolean => child.kill(signal);
+    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+    signals.forEach((name) => process.on(name, forward));
+    try {
+      const [code, signal] = await once(child, 'exit');
+      return code ?? 128 + constants.signals[signal as NodeJS.Signals];
+    } finally {
+      signals.forEach((name) => process.off(name, forward));
+    }
+  }
+
   /** Starts kubectl for streams of any size, without a time limit. */
   public start(args: string[], stdio: StdioOptions): ChildProcess {
     return spawn(this.program, [...this.flags, ...args], { stdio, env: this.env });
@@ -104,6 +121,11 @@ export class Kubectl {
     return context.namespace || 'default';
   }
 
+  /** Pins a context that the caller has chosen. That of a pod has no name. */
+  public use(context: string | undefined): void {
+    this.options = { ...this.options, context };
+  }
+
   /** Returns nothing if there is no context. */
   private async config(format: string): Promise<string | undefined> {
     return this.run(['config', 'view', '--minify', `--output=${format}`])
@@ -114,7 +136,7 @@ export class Kubectl {
 const verbOf = (args: string[]): string => args.find((word) => !word.startsWith('-'))!;
 
 /** Without a context, kubectl uses the ServiceAccount of the pod that it runs in. */
-function namespaceOfPod(): string {
+export function namespaceOfPod(): string {
   const { KUBERNETES_SERVICE_HOST: server, POD_NAMESPACE: given } = process.env;
   if (!server || !(given || existsSync(NAMESPACE_OF_POD))) {
     throw new InputError('kubectl has no current context: select a cluster with --context, --kubeconfig or KUBECONFIG');

@@ -6,6 +6,15 @@ const LOGIN_SECONDS = 600;
 /** kubectl lists the other resources if an aggregated API, such as that of metrics-server, is down. */
 const PARTIAL_DISCOVERY = /unable to retrieve the complete list of server APIs/;
 
+/** The resources that commands read without discovery, as `kubectl api-resources` prints them. */
+const BUILT_IN = `configmaps v1 true ConfigMap
+pods v1 true Pod
+deployments apps/v1 true Deployment
+statefulsets apps/v1 true StatefulSet
+cronjobs batch/v1 true CronJob
+jobs batch/v1 true Job`;
+const FIRST_CALL = { seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
+
 /** Returns the kind with its group, as kubectl accepts it: `Service`, `Deployment.apps`. */
 export function resourceOf(object: KubeObject): string {
   return [object.kind, groupOf(object)].filter(Boolean).join('.');
@@ -15,15 +24,20 @@ export function resourceOf(object: KubeObject): string {
 export class ClusterReader {
   /** Reads which resources the cluster has. */
   public static async open(kubectl: Kubectl): Promise<ClusterReader> {
-    const options = { harmless: PARTIAL_DISCOVERY, seconds: LOGIN_SECONDS, mayPrompt: true, showsWarnings: true };
+    const options = { ...FIRST_CALL, harmless: PARTIAL_DISCOVERY };
     return new ClusterReader(kubectl, await kubectl.run(['api-resources', '--no-headers'], options));
+  }
+
+  /** Returns a reader that knows only workloads, pods and ConfigMaps. Its lists may log in. */
+  public static ofBuiltIn(kubectl: Kubectl): ClusterReader {
+    return new ClusterReader(kubectl, BUILT_IN, false);
   }
 
   /** The plural of each resource of the cluster, with its group. */
   private readonly plurals: Map<string, string>;
   private readonly clusterWide = new Set<string>();
 
-  private constructor(private readonly kubectl: Kubectl, resources: string) {
+  private constructor(private readonly kubectl: Kubectl, resources: string, private readonly isDiscovered = true) {
     const rows = resources.trim().split('\n').map((row) => row.trim().split(/\s+/));
     this.plurals = new Map(rows.map((row) => {
       const [apiVersion, namespaced, kind] = row.slice(-3);
@@ -51,6 +65,9 @@ export class ClusterReader {
 
   /** Lists the objects of the resources that the cluster has. Without a namespace, it lists all namespaces. */
   public async list(resources: string[], namespace?: string, selector?: string): Promise<KubeObject[]> {
+    if (!this.isDiscovered && !resources.every((resource) => this.serves(resource))) {
+      return (await ClusterReader.open(this.kubectl)).list(resources, namespace, selector);
+    }
     const served = resources.filter((resource) => this.serves(resource));
     const scope = [namespace ? `--namespace=${namespace}` : '--all-namespaces', ...selector ? [`--selector=${selector}`] : []];
     return served.length === 0 ? [] : this.get([served.join(','), ...scope]);
@@ -64,7 +81,8 @@ export class ClusterReader {
   }
 
   private async get(args: string[], input?: string): Promise<KubeObject[]> {
-    const output = await this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields'], { input });
+    const options = this.isDiscovered || input !== undefined ? { input } : FIRST_CALL;
+    const output = await this.kubectl.run(['get', ...args, '--output=json', '--show-managed-fields'], options);
     const result = JSON.parse(output.trim() || '{"items":[]}');
     return result.items ?? [result];
   }

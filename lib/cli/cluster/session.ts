@@ -1,87 +1,166 @@
+import { existsSync } from 'fs';
+import { commandLine } from '../../analysis/objects';
+import type { Manifests } from '../manifests';
 import type { KubectlCall } from '../system';
-import { Command, InputError, Invocation } from '../terminal';
+import { Command, InputError, Invocation, STAGE_OPTIONS } from '../terminal';
+import { Context, contextCalled, contextsOf, describeContext } from './contexts';
 import { KUBECTL_OPTIONS, Kubectl } from './kubectl';
 import { ClusterReader } from './reader';
+import { checkCluster, checkNamespace, contextOf, flagsOf, record } from './stages/placement';
+import { NPX, ProjectStage, mainNamespaceOf, stagesIn } from './stages/project-stage';
+import { PREVIEW, Targets } from './stages/targets';
 
-type Options = Invocation['options'];
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
-const UNITS: { [unit: string]: number } = { s: 1, m: 60, h: 3600 };
-/** A restore can take days. The timers of Node.js end at 596 hours. */
-const MAX_HOURS = 500;
-
-/** Returns the value of an option such as `--timeout 10m`. */
-export function secondsOf(options: Options, name: string, maxHours = MAX_HOURS): number {
-  const [, amount, unit] = /^(\d+)([smh])$/.exec(options[name]) ?? [];
-  const seconds = Number(amount) * UNITS[unit];
-  if (!(seconds > 0 && seconds <= maxHours * UNITS.h)) {
-    throw new InputError(`--${name} must be a time from 1s to ${maxHours}h, got '${options[name]}': use one such as 90s or 10m`);
-  }
-  return seconds;
-}
-
-/** Returns a client that stays with one context. */
-export async function pinnedKubectl({ options, warn }: Invocation): Promise<Kubectl> {
-  const kubectl = new Kubectl(options, warn);
-  if (options.context === undefined) {
-    await kubectl.pin();
-  } else {
-    warn(`using the context '${options.context}'`);
-  }
-  return kubectl;
-}
+/** The options of commands that use a cluster. */
+export const CLUSTER_OPTIONS: Command['options'] = { ...KUBECTL_OPTIONS, ...STAGE_OPTIONS };
 
 /** The options of commands that work in one namespace. */
 export const NAMESPACE_OPTIONS: Command['options'] = {
   namespace: { value: 'NAME', short: 'n', description: 'The namespace, instead of the context\'s' },
-  ...KUBECTL_OPTIONS,
+  ...CLUSTER_OPTIONS,
 };
+
+/** What a command opens a cluster for. */
+export interface Purpose {
+  /** Whether it may change something. The first such command of a stage records the target. */
+  readonly writes?: boolean;
+  /** The manifests that the user has named. They must be for the stage, and imply one. */
+  readonly manifests?: Manifests[];
+  /** Whether it will need the manifests of the stage, whose synthesis then starts at once. */
+  readonly synthesizes?: boolean;
+  /** Whether it reads only kinds that each cluster has, which saves the discovery of the others. */
+  readonly builtInOnly?: boolean;
+  /** A namespace that the command creates for itself, in the cluster of the stage. */
+  readonly ownNamespace?: string;
+}
 
 /** A namespace of the pinned context. */
 export interface Session {
   readonly kubectl: Kubectl;
   readonly cluster: ClusterReader;
   readonly namespace: string;
+  /** That of `--stage`, or the one that the project has recorded for the namespace or the manifests. */
+  readonly stage?: ProjectStage;
+  /** It is known if the project has stages. */
+  readonly context?: Context;
   readonly warn: Invocation['warn'];
 }
 
-/** Pins the context, and logs in. */
-export async function openSession(invocation: Invocation): Promise<Session> {
-  const kubectl = await pinnedKubectl(invocation);
-  const namespace = invocation.options.namespace ?? await kubectl.defaultNamespace();
-  return { kubectl, namespace, warn: invocation.warn, cluster: await ClusterReader.open(kubectl) };
+type Place = Pick<Session, 'namespace' | 'stage' | 'context'>;
+
+/** Chooses the cluster and the namespace, checks them against the target of the stage, and pins the context. */
+export async function openSession(invocation: Invocation, purpose: Purpose = {}): Promise<Session> {
+  const { options, warn } = invocation;
+  const [kubectl, stage] = [new Kubectl(options, warn), ProjectStage.named(invocation)];
+  if (purpose.synthesizes) {
+    stage?.prepare();
+  }
+  const place = stage
+    ? await placeOfStage(stage, kubectl, invocation, purpose) : await placeOf(kubectl, invocation, purpose);
+  const isFirst = stage !== undefined && stage.target === undefined && purpose.writes === true;
+  if (isFirst) {
+    await confirmTarget(stage, place, invocation);
+  }
+  // a cluster is recorded only if it responds
+  const cluster = purpose.builtInOnly && !isFirst
+    ? ClusterReader.ofBuiltIn(kubectl) : await ClusterReader.open(kubectl);
+  if (isFirst) {
+    warn(record(stage, place.context!, place.namespace));
+  }
+  return { ...place, namespace: purpose.ownNamespace ?? place.namespace, kubectl, cluster, warn };
 }
 
-/** Returns a function that runs kubectl in a namespace of the pinned context. */
-export async function connect(invocation: Invocation, namespace: string): Promise<KubectlCall> {
-  const kubectl = await pinnedKubectl(invocation);
-  return (args, options) => kubectl.run([`--namespace=${namespace}`, ...args], { ...options, detached: process.platform !== 'win32' });
+/** Returns a command of this program for the place of a session, as the user types it. */
+export function commandFor({ stage, kubectl, namespace }: Session, ...words: string[]): string {
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const scoped = (...scope: string[]): string[] => [...words.slice(0, end), ...scope, ...words.slice(end)];
+  if (!stage?.isNamed) {
+    return commandLine(...NPX, ...scoped(...kubectl.flags, '-n', namespace));
+  }
+  const context = stage.target === undefined && kubectl.context ? [`--context=${kubectl.context}`] : [];
+  return stage.command(...scoped(...context, ...stage.name === PREVIEW ? ['-n', namespace] : []));
 }
 
-/** Aborts the signal at the time limit, or at one of SIGNALS. */
-export function untilStopped<T>(invocation: Invocation, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const { options } = invocation;
-  return untilInterrupted(invocation, (controller) => {
-    const timer = setTimeout(() => controller.abort(new Error(`stopped by --timeout after ${options.timeout}`)), secondsOf(options, 'timeout') * 1000);
-    return work(controller.signal).finally(() => clearTimeout(timer));
-  });
+/** Returns a function that runs kubectl in the namespace of a session, where Ctrl-C doesn't reach it. */
+export function callerOf({ kubectl, namespace }: Session): KubectlCall {
+  const detached = process.platform !== 'win32';
+  return (args, options) => kubectl.run([`--namespace=${namespace}`, ...args], { ...options, detached });
 }
 
-/** Aborts the controller at one of SIGNALS. */
-export async function untilInterrupted<T>({ warn }: Invocation, work: (controller: AbortController) => Promise<T>): Promise<T> {
-  const controller = new AbortController();
-  const interrupt = (name: string) => {
-    controller.abort(new Error(`stopped by ${name}`));
-    warn(`${name}: the command ends after its clean-up`);
-  };
-  // a closed terminal or pipe must not end the clean-up
-  const ignore = () => {};
-  process.stderr.on('error', ignore);
-  SIGNALS.forEach((name) => process.on(name, interrupt));
-  try {
-    return await work(controller);
-  } finally {
-    SIGNALS.forEach((name) => process.off(name, interrupt));
-    process.stderr.off('error', ignore);
+/** Throws unless manifests are for the stage of a session. */
+export function checkManifests({ stage, context, namespace }: Place, manifests: Manifests[]): void {
+  if (stage === undefined) {
+    return;
+  }
+  const stages = [...new Set([...stagesIn(manifests, stage.targets), stage.name])];
+  if (stages.length > 1) {
+    throw new InputError(`a command works on one stage, got ${stages.join(' and ')}: `
+      + 'use the script of a stage or --stage, and name no manifests');
+  }
+  checkNamespace(stage, context!, namespaceIn(manifests) ?? namespace);
+}
+
+async function placeOfStage(
+  stage: ProjectStage, kubectl: Kubectl, invocation: Invocation, purpose: Purpose,
+): Promise<Place> {
+  const [{ options, warn }, { target }, { manifests = [] }] = [invocation, stage, purpose];
+  const contexts = await contextsOf(kubectl);
+  const context = target && options.context === undefined
+    ? contextOf(stage, target, contexts) : contextCalled(options.context, contexts);
+  checkCluster(stage, context);
+  const given = purpose.ownNamespace === undefined ? options.namespace : undefined;
+  const known = stage.name === PREVIEW ? stage.variables.NAMESPACE : target?.namespace;
+  const namespace = known ?? namespaceIn(manifests) ?? await stage.declaredNamespace() ?? given ?? context.namespace;
+  if (given !== undefined && given !== namespace) {
+    throw new InputError(`${stage.name} runs in the namespace ${namespace}, got '${given}': leave out --namespace`);
+  }
+  checkManifests({ stage, context, namespace }, manifests);
+  kubectl.use(context.name);
+  warn(`${stage.name}: using the namespace ${namespace} in ${describeContext(context)}`);
+  return { stage, context, namespace };
+}
+
+/** Without `--stage`, a target never redirects a command. It only refuses another cluster or namespace. */
+async function placeOf(kubectl: Kubectl, invocation: Invocation, purpose: Purpose): Promise<Place> {
+  const [{ args, options, warn }, { manifests = [], ownNamespace }] = [invocation, purpose];
+  const sources = manifests.length > 0 ? args.filter((source) => existsSync(source)) : [];
+  const targets = [...sources, '.'].map(Targets.around).find((one) => one?.exist);
+  if (targets === undefined || ownNamespace !== undefined) {
+    const given = ownNamespace ?? options.namespace;
+    if (given !== undefined && options.context !== undefined && manifests.length === 0) {
+      warn(`using the context '${options.context}'`);
+      return { namespace: given };
+    }
+    const ofContext = await kubectl.pin();
+    return { namespace: given ?? ofContext ?? await kubectl.defaultNamespace() };
+  }
+  const context = contextCalled(options.context, await contextsOf(kubectl));
+  const namespace = options.namespace ?? context.namespace;
+  const name = stagesIn(manifests, targets).pop() ?? stageAt(targets, context, namespaceIn(manifests) ?? namespace);
+  const stage = name === undefined ? undefined : new ProjectStage(name, targets, invocation, false);
+  checkManifests({ stage, context, namespace }, manifests);
+  if (stage !== undefined) {
+    checkCluster(stage, context);
+  }
+  kubectl.use(context.name);
+  warn(`using ${describeContext(context)}`);
+  return { stage, context, namespace };
+}
+
+/** Stages on several clusters can have namespaces of one name. */
+function stageAt(targets: Targets, { server }: Context, namespace: string): string | undefined {
+  const stages = [...targets.all].filter(([, target]) => target.namespace === namespace);
+  return (stages.find(([, { servers }]) => servers.includes(server)) ?? stages[0])?.[0];
+}
+
+function namespaceIn(manifests: Manifests[]): string | undefined {
+  return mainNamespaceOf(manifests.flatMap(({ objects }) => objects));
+}
+
+async function confirmTarget(stage: ProjectStage, { context }: Place, { options, confirm }: Invocation): Promise<void> {
+  const question = `${stage.name} has no cluster yet. Is it ${describeContext(context!)}?`;
+  if (options.context === undefined && !await confirm?.(question, new AbortController().signal)) {
+    const solution = context!.name === undefined
+      ? `run ${stage.command('target', ...flagsOf(context!))}` : 'name its context once, with --context NAME';
+    throw new InputError(`${stage.name} has no cluster yet, and nothing was changed: ${solution}`);
   }
 }

@@ -2,6 +2,7 @@ import type { KubeObject } from '../../analysis/objects';
 import { TASK_LABEL, constructName, isOfTeam } from '../../analysis/status';
 import type { ObjectSet } from '../../analysis/updates';
 import { InputError } from '../terminal';
+import { CHECK_PLACE } from './names';
 
 /** The resources that `workloadsCalled` needs. */
 export const WORKLOAD_RESOURCES = ['Deployment.apps', 'StatefulSet.apps', 'CronJob.batch', 'Job.batch'];
@@ -23,7 +24,7 @@ export function workloadsCalled(name: string | undefined, namespace: string, obj
   if (named.length === 0) {
     const names = new Set(all.filter((one) => isProgram(one) && !one.metadata.ownerReferences).map(constructName));
     const solution = names.size > 0
-      ? `use one of ${[...names].sort().join(', ')}` : 'it has none, so give another --namespace';
+      ? `use one of ${[...names].sort().join(', ')}` : `there is none, so ${CHECK_PLACE}`;
     throw new UnknownWorkload(`NAME must be an app or a job of the namespace ${namespace}, `
       + `got '${name ?? ''}': ${solution}`);
   }

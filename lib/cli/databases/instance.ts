@@ -1,5 +1,6 @@
 import { KubeObject, displayName } from '../../analysis/objects';
 import { Reference, targetsOfPod } from '../../analysis/updates';
+import { oneCalled } from '../cluster';
 import { InputError } from '../terminal';
 import { PRODUCTS, Product, WANT } from './products';
 
@@ -17,15 +18,11 @@ export const labelOf = ({ metadata }: KubeObject, key: string): string => metada
 export function findMembers(objects: KubeObject[], wanted?: string): KubeObject {
   const all = objects.filter((object) => object.kind === 'StatefulSet' && ['database', 'broker', 'key-value-store'].includes(labelOf(object, 'component'))
     && objects.some(({ kind, metadata }) => kind === 'Deployment' && metadata.name === `${object.metadata.name}-controller`) && productOf(object));
-  const fullName = ({ metadata: { namespace, name } }: KubeObject) => namespace ? `${namespace}/${name}` : name;
-  const found = all.filter((object) => [undefined, object.metadata.name, fullName(object)].includes(wanted));
-  if (all.length === 0) {
-    throw new InputError(`the manifests have no ReplicatedDatabase, MessageBroker or KeyValueStore of ${PRODUCTS.map(({ name }) => name).join(', ')}: give the output of cdk8s synth, or use --engine`);
-  }
-  if (found.length !== 1) {
-    throw new InputError(`the manifests have ${found.length} instances${wanted ? ` called '${wanted}'` : ''}: set --instance to one of ${all.map(fullName).join(', ')}`);
-  }
-  return found[0];
+  return oneCalled(wanted, all.map((members) => ({ name: members.metadata.name, namespace: members.metadata.namespace, members })), {
+    what: `ReplicatedDatabase, MessageBroker or KeyValueStore (${PRODUCTS.map(({ name }) => name).join(', ')})`,
+    where: 'the manifests',
+    otherwise: 'give the output of cdk8s synth, or use --engine',
+  }).members;
 }
 
 export function productOf(members: KubeObject): Product | undefined {

@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../analysis/objects';
 import { isReady } from '../../analysis/status';
 import { FIRST_DATABASE, ObjectSet, controllerConfigOf, isOfMembers } from '../../analysis/updates';
-import type { Session } from '../cluster';
-import { InputError } from '../terminal';
+import { Session, confirmEmptying, oneCalled } from '../cluster';
+import { InputError, Invocation } from '../terminal';
 import { clientOf } from './clients';
 import { labelOf } from './instance';
 
@@ -69,20 +69,22 @@ export function execIn({ pod, engine, session }: Server, command: string[], ...f
   return ['exec', pod, `--namespace=${session.namespace}`, `--container=${engine}`, ...flags, '--', ...command];
 }
 
-function membersCalled(name: string | undefined, namespace: string, objects: ObjectSet): KubeObject {
-  const all = objects.ofType('StatefulSet').filter(isOfMembers);
-  const found = all.find(({ metadata }) => metadata.name === name);
-  if (found !== undefined) {
-    return found;
+/** With `--replace`, returns only when the stage needs no confirmation, or has got it. */
+export async function confirmReplacement({ session, name }: Server, invocation: Invocation): Promise<void> {
+  if (invocation.options.replace) {
+    await confirmEmptying(session, invocation, `drops all tables of ${name}`);
   }
+}
+
+function membersCalled(name: string | undefined, namespace: string, objects: ObjectSet): KubeObject {
   const ofOperator = objects.ofType('Pod').flatMap(({ metadata }) => metadata.labels?.['cnpg.io/cluster'] ?? []);
   if (ofOperator.includes(name)) {
     throw new InputError(`CloudNativePG runs ${name}: use kubectl cnpg psql ${name} -n ${namespace}`);
   }
-  const solution = all.length > 0
-    ? `use one of ${all.map(({ metadata }) => metadata.name).join(', ')}` : 'it has none, so give another --namespace';
-  throw new InputError(`NAME must be a database, a broker or a key-value store of the namespace ${namespace}, `
-    + `got '${name ?? ''}': ${solution}`);
+  const all = objects.ofType('StatefulSet').filter(isOfMembers)
+    .map((members) => ({ name: members.metadata.name, members }));
+  const what = 'database, broker or key-value store';
+  return oneCalled(name, all, { what, where: `the namespace ${namespace}`, needsName: true }).members;
 }
 
 /** RabbitMQ has no primary, and each member manages the whole cluster. */

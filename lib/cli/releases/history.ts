@@ -1,4 +1,5 @@
 import { gunzipSync, gzipSync } from 'zlib';
+import type { Variables } from '../cluster';
 
 /** These bound the size of the record. */
 const MAX = { deploys: 50, images: 100, arguments: 20 };
@@ -15,7 +16,7 @@ export interface Revision {
   readonly hasManifests?: boolean;
 }
 
-/** A run of `deploy` that has taken the lock. It has no manifest, and no value of a variable or a Secret. */
+/** A run of `deploy` that has taken the lock. It has no manifest, and no value of a pod's variable or a Secret. */
 export interface Deploy {
   /** Identifies the run. */
   readonly id: string;
@@ -29,8 +30,14 @@ export interface Deploy {
   /** The paths of the manifests, and the options that decide how they are applied. */
   readonly sources: string[];
   readonly flags: string[];
+  /** Those of the synthesis, and the digest of its result, if the command has run it. */
+  readonly variables?: Variables;
+  readonly digest?: string;
   readonly result: Result;
 }
+
+/** Where the manifests of a deploy are from, and how they can be made again. */
+export type Provenance = Pick<Deploy, 'sources' | 'revision' | 'variables' | 'digest'>;
 
 /** A deploy with its number in a namespace, which counts from 1. */
 export interface NumberedDeploy extends Deploy {

@@ -3,10 +3,10 @@ import {
 } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, differences, failures, idFor, idOf, namespaceOf } from '../../analysis/updates';
-import { resourceOf, secondsOf } from '../cluster';
+import { resourceOf } from '../cluster';
 import { Narrator, reportOf } from '../progress';
 import { Waiting } from '../system';
-import { ExitCode, InputError, Invocation } from '../terminal';
+import { ExitCode, InputError, Invocation, secondsOf } from '../terminal';
 import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
 import { Plan, planOf, planText, unchangedOf } from './plan';
 import { deployOf } from './provenance';
@@ -35,6 +35,7 @@ export class Preparation {
   public async run(): Promise<Approved | ExitCode> {
     await this.awaitTurn();
     const before = await this.site.survey();
+    this.site.cargo.check?.(this.site, before);
     const plan = planOf(before, this.invocation.options, this.site.source.duplicates);
     checkOwners(this.site, before, plan, this.invocation.options['take-over']);
     this.show({ plan, before });

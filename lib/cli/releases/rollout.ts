@@ -5,10 +5,9 @@ import {
 import { KubeObject, displayName } from '../../analysis/objects';
 import { Snapshot, State, unappliedField } from '../../analysis/status';
 import { ObjectSet, componentOf, idOf, listed } from '../../analysis/updates';
-import { secondsOf } from '../cluster';
 import { Narrator, POLL_MS, Reading, failedIn, logsOfFailure, reportOf, waitForResult } from '../progress';
 import { Waiting } from '../system';
-import { ExitCode, InputError, Invocation, forTerminal } from '../terminal';
+import { ExitCode, InputError, Invocation, forTerminal, secondsOf } from '../terminal';
 import { mark } from './marking';
 import { MigrationLog } from './migration-log';
 import { OrderedApply } from './ordered-apply';
@@ -21,7 +20,7 @@ import type { Site, Survey } from './site';
 
 const WAY_ON = 'The objects remain as after kubectl apply. Correct the failure, and deploy again.';
 const WAY_BACK = 'To go back, check that the previous version works with the data as it is now. '
-  + 'Then check it out, synthesise it, and deploy it.';
+  + 'Then use the command rollback, or the steps that history prints.';
 
 /** The steps under the lock: the apply, the wait, and then pruning or the rollback. Each change first renews the lock. */
 export class Rollout {

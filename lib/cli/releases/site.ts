@@ -3,11 +3,12 @@ import {
 } from '../../analysis/deploy';
 import type { KubeObject } from '../../analysis/objects';
 import { ObjectSet, idOf, isVersioned } from '../../analysis/updates';
-import { ClusterReader, Kubectl, RELATED, resourceOf, withFinishedJobs } from '../cluster';
+import { ClusterReader, Kubectl, RELATED, Session, resourceOf, withFinishedJobs } from '../cluster';
 import { Reading, StatusReader } from '../progress';
 import type { Invocation } from '../terminal';
+import type { Provenance } from './history';
 import { RecordStore } from './record-store';
-import { PlacedSource, placedIn, readSource } from './source';
+import { Definition, PlacedSource, placedIn } from './source';
 import { ClusterWriter } from './writer';
 
 /** The API server's own limit for a request. */
@@ -16,18 +17,21 @@ const LIST_SECONDS = 60;
 /** The cluster at one moment. */
 export interface Survey extends Inventory, Reading {}
 
+/** What a release deploys. */
+export interface Cargo {
+  readonly definitions: Definition[];
+  provenance(): Provenance;
+  /** Throws if it must not be deployed. It is called before each plan, when no other deploy is running. */
+  check?(site: Site, survey: Survey): void;
+}
+
 /** The charts of a deploy, and the cluster that they are for. */
 export class Site {
-  /** Reads the source, and connects to the cluster. */
-  public static async open(invocation: Invocation): Promise<Site> {
-    const definitions = readSource(invocation);
-    const kubectl = new Kubectl(invocation.options, invocation.warn);
-    const namespace = await kubectl.pin() ?? await kubectl.defaultNamespace();
-    const cluster = await ClusterReader.open(kubectl);
-    const source = placedIn(cluster, definitions, invocation.options.namespace ?? namespace);
+  public static async open(invocation: Invocation, { kubectl, cluster, namespace }: Session, cargo: Cargo): Promise<Site> {
+    const source = placedIn(cluster, cargo.definitions, namespace);
     const objects = await withFinishedJobs([...source.files.keys()], cluster);
     const files = new Map([...source.files.values()].map((paths, i) => [objects[i], paths]));
-    return new Site(invocation, kubectl, cluster, { ...source, files });
+    return new Site(invocation, kubectl, cluster, { ...source, files }, cargo);
   }
 
   public readonly writer: ClusterWriter;
@@ -37,7 +41,7 @@ export class Site {
 
   private constructor(
     private readonly invocation: Invocation, public readonly kubectl: Kubectl, public readonly cluster: ClusterReader,
-    public readonly source: PlacedSource,
+    public readonly source: PlacedSource, public readonly cargo: Cargo,
   ) {
     const { options } = invocation;
     this.manifests = [...source.files.keys()];

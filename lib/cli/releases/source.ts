@@ -5,7 +5,7 @@ import { KubeObject, displayName } from '../../analysis/objects';
 import { grouped } from '../../analysis/status';
 import { Finding, componentOf, differences, finding, hookOf, idOf, inNamespace, listed } from '../../analysis/updates';
 import { ClusterReader, resourceOf } from '../cluster';
-import { readManifests } from '../manifests';
+import { Manifests, readManifests } from '../manifests';
 import { InputError, Invocation } from '../terminal';
 import { locationOf, within } from './locations';
 
@@ -28,13 +28,19 @@ export interface PlacedSource extends Source {
   readonly duplicates: Finding[];
 }
 
-/** Reads the objects, and rejects those that only another tool can deploy. */
-export function readSource({ args, warn }: Invocation): Definition[] {
+/** Reads the sources of the arguments. */
+export function readSource({ args, warn }: Invocation): { manifests: Manifests[]; definitions: Definition[] } {
   const part = args.find((source) => OBJECT_FILE.test(basename(source)));
   if (part !== undefined) {
     throw new InputError(`${part} is only a part of a chart, whose other objects would be pruned: give its folder`);
   }
-  const definitions = (args.length > 0 ? withPrograms(args) : ['dist']).flatMap((source) => definitionsIn(source, warn));
+  const sources = args.length > 0 ? withPrograms(args) : ['dist'];
+  const manifests = sources.map((source) => readManifests(source, warn));
+  return { manifests, definitions: sources.flatMap((source, i) => definitionsOf(manifests[i], pathOf(source))) };
+}
+
+/** Rejects the objects that only another tool can deploy. */
+function checked(definitions: Definition[]): Definition[] {
   for (const { object, place } of definitions) {
     const what = `${place}: ${displayName(object)}`;
     if (!object.metadata.name) {
@@ -55,15 +61,18 @@ function withPrograms(sources: string[]): string[] {
   return [...sources, ...programs.filter((file) => existsSync(file) && !isGiven(resolve(file)))];
 }
 
-function definitionsIn(source: string, warn: Invocation['warn']): Definition[] {
-  const { origins } = readManifests(source, warn);
-  const isPipe = PIPE.test(source);
-  const path = existsSync(source) ? source : /:(.*)/s.exec(source)?.[1] ?? 'dist';
+function pathOf(source: string): string {
+  return PIPE.test(source) || existsSync(source) ? source : /:(.*)/s.exec(source)?.[1] ?? 'dist';
+}
+
+/** Returns the objects of the manifests at a path, which needn't exist. */
+export function definitionsOf({ origins }: Manifests, path: string): Definition[] {
+  const isPipe = PIPE.test(path);
   const { location, account } = locationOf(isPipe ? '.' : path);
   // no folder includes a pipe
   const root = isPipe ? `pipe:${location}/standard input` : location;
-  return [...origins].map(([object, { file, line }]) =>
-    ({ object, place: `${file}:${line}`, root, account, file: isPipe ? root : within(root, path, file) }));
+  return checked([...origins].map(([object, { file, line }]) =>
+    ({ object, place: `${file}:${line}`, root, account, file: isPipe ? root : within(root, path, file) })));
 }
 
 /** Gives each object its namespace, and rejects kinds that the cluster won't have. */

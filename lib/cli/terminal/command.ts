@@ -18,8 +18,21 @@ export interface CommandOption {
   readonly choices?: string[];
   readonly default?: string;
   readonly short?: string;
+  /** Another long name, which the help doesn't show. */
+  readonly alias?: string;
   /** Whether the option can be repeated. Its value is a list then. */
   readonly multiple?: boolean;
+}
+
+/** The options that the script of a stage passes. */
+export const STAGE_OPTIONS: Command['options'] = {
+  stage: { value: 'NAME', description: 'The stage, which gives the cluster, the namespace and the manifests' },
+  project: { value: 'FOLDER', description: 'The project of the stage, instead of the one around the current folder' },
+};
+
+/** Returns the option `--format`, which also has kubectl's names. The first choice is its default. */
+export function formatOption(choices: string[]): CommandOption {
+  return { choices, default: choices[0], short: 'o', alias: 'output', description: 'The format of the result' };
 }
 
 /** The streams of a command. All methods add a line break. */
@@ -32,6 +45,8 @@ export interface Terminal {
   readonly redraw?: (lines: string[]) => void;
   /** Prompts for yes or no. It is missing if standard input or standard error is no terminal. */
   readonly confirm?: (question: string, signal: AbortSignal) => Promise<boolean>;
+  /** Prompts for a line. It is missing when `confirm` is. */
+  readonly ask?: (question: string) => Promise<string>;
 }
 
 /** One call of a command. */
@@ -49,5 +64,11 @@ export interface Command {
   /** The help below the options. */
   readonly details?: string;
   readonly options: { readonly [name: string]: CommandOption };
+  /** The number of arguments before a command of the user, whose options must follow `--`. */
+  readonly ownArguments?: number;
+  /** Whether all words but the declared options are arguments, for another program. */
+  readonly passesOn?: boolean;
+  /** Whether it ends with the exit code of a program that it runs. */
+  readonly returnsCode?: boolean;
   run(invocation: Invocation): ExitCode | Promise<ExitCode>;
 }

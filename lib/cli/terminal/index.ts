@@ -1,5 +1,6 @@
 export * from './command';
 export * from './confirm';
+export * from './duration';
 export * from './escape';
 export * from './redraw';
 export * from './sizes';

@@ -1,23 +1,25 @@
 import { parseQuantity } from '../../analysis/objects';
 import { ClusterOptions, MAX_NODES, Topology, TopologyError, topologyOf } from '../../analysis/topology';
-import { SOURCES_HELP, readManifests } from '../manifests';
-import { Command, ExitCode, InputError, Invocation } from '../terminal';
+import { manifestsOf } from '../cluster';
+import { SOURCES_HELP } from '../manifests';
+import { Command, ExitCode, InputError, Invocation, STAGE_OPTIONS } from '../terminal';
 
 /** Returns a command that reads manifests and the shape of a cluster, and prints what `report` returns. */
 export function topologyCommand(options: Command['options'], report: (topology: Topology, invocation: Invocation) => string): Command {
   return {
-    usage: ['[MANIFESTS...]'],
-    details: `${SOURCES_HELP} The default is dist.`,
+    usage: ['[SOURCE...]'],
+    details: `${SOURCES_HELP} The default is the stage, or dist.`,
     options: {
       ...options,
-      zones: { value: 'ZONES', description: 'the number of zones, or their names with commas (3 by default)' },
-      nodes: { value: 'NUMBER', description: 'the number of nodes (by default, as few as the zones and anti-affinity allow)' },
-      namespace: { value: 'NAME', short: 'n', default: 'default', description: 'the namespace of objects without one' },
+      zones: { value: 'ZONES', description: 'The number of zones, or their names with commas (3 by default)' },
+      nodes: { value: 'NUMBER', description: 'The number of nodes (by default, as few as the zones and anti-affinity allow)' },
+      namespace: { value: 'NAME', short: 'n', default: 'default', description: 'The namespace of objects without one' },
+      ...STAGE_OPTIONS,
     },
-    run(invocation) {
-      const { args, options: given, print, warn } = invocation;
+    async run(invocation) {
+      const { options: given, print } = invocation;
       const cluster = clusterOptions(given);
-      const objects = (args.length > 0 ? args : ['dist']).flatMap((source) => readManifests(source, warn).objects);
+      const objects = (await manifestsOf(invocation)).flatMap((manifests) => manifests.objects);
       try {
         print(report(topologyOf(objects, cluster, given.namespace), invocation));
       } catch (error) {

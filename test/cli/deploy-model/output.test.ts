@@ -110,9 +110,10 @@ describe('the history', () => {
   });
 
   test.each([
-    ['manifests', '', (commit: string, dist: string) => `deploy ${commit}:${dist}\n`],
+    ['manifests', '', (commit: string, dist: string) => `deploy ${commit}:${dist} --context=simulated\n`],
     ['program', 'production', (commit: string, dist: string) => `git switch --detach ${commit}\n  npm ci\n`
-      + `  IMAGE=acme/api:1 STAGE=production npm run synth\n  npx --no-install cdk8s-patterns deploy ${dist}\n`],
+      + '  IMAGE=acme/api:1 STAGE=production npm run synth\n'
+      + `  npx --no-install cdk8s-patterns deploy ${dist} --context=simulated\n`],
   ])('has the way back to the committed %s', async (_, ignored, steps) => {
     const { commit, dist } = repository(ignored);
     const first = commit(1);

@@ -41,7 +41,8 @@ export class SimulatedCluster {
 
   public kubectl(args: string[], input = ''): CommandResult {
     const [verb, ...words] = args.filter((word) => !word.startsWith('-'));
-    const given: KubeObject[] = input.split('\n').filter(Boolean).map((line) => JSON.parse(line));
+    const given: KubeObject[] = input.split('\n').filter(Boolean).map((line) => JSON.parse(line))
+      .flatMap((one) => one.items ?? one);
     const result = (output: unknown) =>
       ({ code: 0, stderr: '', stdout: typeof output === 'string' ? output : JSON.stringify(output) });
     const isDry = args.includes('--dry-run=server');

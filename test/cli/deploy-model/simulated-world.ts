@@ -30,13 +30,19 @@ export class SimulatedWorld implements World {
     Object.assign(this, { faults, calls: [], isKilled: false });
     const lines: string[] = [];
     const print = (line: string) => this.isKilled || lines.push(line);
+    const terminal = { print, warn: print, confirm: this.confirm };
+    const code = await this.inVirtualTime(() => run(['deploy', ...args], terminal));
+    return { code: this.isKilled ? null : code, output: lines.join('\n') };
+  }
+
+  public async inVirtualTime<T>(work: () => Promise<T>): Promise<T> {
     const real = [Date.now, timers.setTimeout, Waiting.prototype.sleep] as const;
     Date.now = () => this.now;
     timers.setTimeout = async (ms = 0): Promise<any> => this.now += Math.max(ms, this.shortestPauseMs);
     Waiting.prototype.sleep = (seconds) => timers.setTimeout(seconds * 1000);
-    const code = await run(['deploy', ...args], { print, warn: print, confirm: this.confirm });
+    const result = await work();
     [Date.now, timers.setTimeout, Waiting.prototype.sleep] = real;
-    return { code: this.isKilled ? null : code, output: lines.join('\n') };
+    return result;
   }
 
   public call(args: string[], input?: string): CommandResult {

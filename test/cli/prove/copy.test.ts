@@ -156,9 +156,10 @@ describe('invalid arguments of prove', () => {
   test.each<[string, string[]]>([
     ['either --engine or one source of manifests, got 0 sources', []],
     ['either --engine or one source of manifests, got both', [two, '--engine=mysql']],
-    ['2 instances: set --instance to one of shop/orders, shop/stock', [two]],
-    ['0 instances called \'sales\'', [two, '--instance=sales']],
-    ['no ReplicatedDatabase, MessageBroker or KeyValueStore', [fileOf(objectsOf(aWebApp(aChart())))]],
+    ['got none: use one of orders, stock', [two]],
+    ['got \'sales\'', [two, '--instance=sales']],
+    ['got \'sales\'', ['sales', two]],
+    ['there is no ReplicatedDatabase, MessageBroker or KeyValueStore', [fileOf(objectsOf(aWebApp(aChart())))]],
     ['--namespace is \'shop\', where the manifests deploy stock', [two, '--instance=shop/stock', '--namespace=shop']],
     ['--namespace must be a DNS label', [two, '--namespace=--all']],
     ['other than default and kube-*', [two, '--namespace=kube-public']],

@@ -3,7 +3,7 @@ import { TASK_LABEL, conditionOf, statusesOf } from '../../../analysis/status';
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import { resourceOf } from '../reader';
-import type { Session } from '../session';
+import { Session, commandFor } from '../session';
 import { timerIn } from './job';
 
 const POLL_SECONDS = 0.3;
@@ -12,7 +12,8 @@ const START_MINUTES = 10;
 /** A start that takes longer gets the warnings of Kubernetes. */
 const QUIET_SECONDS = 5;
 /** The reasons for which a container waits until someone acts. */
-const STUCK = /^(ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(Config)?Error|CrashLoopBackOff)$/;
+export const STUCK =
+  /^(ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(Config)?Error|CrashLoopBackOff)$/;
 const NOT_STARTED = ['StartError', 'ContainerCannotRun'];
 
 /** The command hasn't run. */
@@ -53,7 +54,7 @@ export class Task {
       .map((one) => commandLine('kubectl', 'delete', 'job', this.name, ...kubectl.flags, '-n', one));
     return [
       ...this.job.spec.template.spec.containers[0].tty ? [`return to it: ${attach}`] : [],
-      `follow it: ${commandLine('npx', '--no-install', 'cdk8s-patterns', 'logs', this.name, '--follow', ...scope)}`,
+      `follow it: ${commandFor(this.session, 'logs', this.name, '--follow')}`,
       `stop it: ${deletions.join(' && ')}`,
     ];
   }

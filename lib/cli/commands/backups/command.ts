@@ -1,8 +1,8 @@
 import { randomBytes } from 'crypto';
-import type { KubeObject } from '../../../analysis/objects';
-import { ClusterReader, KUBECTL_OPTIONS, Kubectl, connect, secondsOf, untilStopped } from '../../cluster';
-import { SOURCES_HELP, readManifests } from '../../manifests';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { CLUSTER_OPTIONS, Session, callerOf, manifestsOf, nameAndSources, openSession } from '../../cluster';
+import { SOURCES_HELP } from '../../manifests';
+import { untilStopped } from '../../system';
+import { Command, ExitCode, InputError, Invocation, formatOption, secondsOf } from '../../terminal';
 import { listerOf } from './lister';
 import { isSound, listingText, parseListing } from './listing';
 import { POLICIES, RUN, listingObjects } from './listing-pod';
@@ -16,21 +16,21 @@ const RESOURCES = ['ConfigMap', 'CronJob.batch', 'Deployment.apps', 'StatefulSet
 const FOLDERS: { [prop: string]: string } = { backup: 'store/', restoreFrom: 'source/' };
 
 export const command: Command = {
-  usage: ['[MANIFESTS...]', '--cluster', '--now', '--drill'],
+  usage: ['[NAME] [SOURCE...]', '[NAME] --cluster', '[NAME] --now', '[NAME] --drill'],
   options: {
-    'now': { description: 'Take a full backup in the cluster, and wait for its result' },
-    'drill': { description: 'Test a restore in the cluster, and wait for its result' },
-    'cluster': { description: 'Read the configuration from the cluster, instead of manifests' },
-    'instance': { value: 'NAME', description: 'The database or broker, if there are several' },
+    'now': { description: 'Takes a full backup in the cluster, and waits for its result' },
+    'drill': { description: 'Tests a restore in the cluster, and waits for its result' },
+    'cluster': { description: 'Reads the configuration from the cluster, instead of manifests' },
+    'instance': { value: 'NAME', description: 'The same as the argument NAME: the server, if there are several' },
     'of': { choices: PROPS, description: 'The prop whose path is listed, instead of the first that is set' },
     'namespace': { value: 'NAME', short: 'n', description: 'The namespace, instead of that of the manifests or the context' },
-    'format': { choices: ['text', 'json'], default: 'text', description: 'The format of the listing' },
-    'timeout': { value: 'TIME', description: `Stop after this time: by default ${LISTING_TIMEOUT} for a listing, and otherwise the Job's deadline` },
-    'dry-run': { description: 'Print the objects as JSON, and create nothing' },
-    ...KUBECTL_OPTIONS,
+    'format': formatOption(['text', 'json']),
+    'timeout': { value: 'TIME', description: `Stops after this time: by default ${LISTING_TIMEOUT} for a listing, and otherwise the Job's deadline` },
+    'dry-run': { description: 'Prints the objects as JSON, and creates nothing' },
+    ...CLUSTER_OPTIONS,
   },
   details: [
-    `${SOURCES_HELP} The default is dist.`,
+    `${SOURCES_HELP} The default is the stage, the cluster with NAME, or dist.`,
     'A temporary pod reads the store. With manifests, the namespace needs only the Secrets of the store.',
     'The check fails if the path has no backup, or a problem.',
   ].join('\n'),
@@ -42,7 +42,7 @@ export const command: Command = {
     const invocation: Invocation = { ...given, options: { ...given.options, timeout: given.options.timeout ?? LISTING_TIMEOUT } };
     const { options, print, warn } = invocation;
     const seconds = secondsOf(options, 'timeout');
-    const location = findLocation(await objectsOf(invocation), options.instance, options.of);
+    const { location, session } = await locate(invocation);
     const name = `${location.name}-list-${randomBytes(3).toString('hex')}`;
     const objects = listingObjects(location, await listerOf(location), name, seconds);
     if (options['dry-run']) {
@@ -50,8 +50,8 @@ export const command: Command = {
       print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
       return ExitCode.OK;
     }
-    const namespace = options.namespace ?? location.namespace ?? await new Kubectl(options, warn).defaultNamespace();
-    const run = new ListingRun(await connect(invocation, namespace), objects);
+    const placed = { ...invocation, options: { ...options, namespace: options.namespace ?? location.namespace } };
+    const run = new ListingRun(callerOf(session ?? await openSession(placed, { builtInOnly: true })), objects);
     await run.checkSecrets(secretsOf(location));
     const leftovers: string[] = [];
     const listing = parseListing(await untilStopped(invocation, (signal) => run.log(signal)
@@ -68,23 +68,30 @@ export const command: Command = {
   },
 };
 
-function taskOf({ args, options }: Invocation): 'backup' | 'drill' {
-  const surplus = [options.now && options.drill && '--drill', options.of && '--of', options.format === 'json' && '--format', args[0]].find(Boolean);
+function taskOf(invocation: Invocation): 'backup' | 'drill' {
+  const [{ options }, { sources }] = [invocation, nameAndSources(invocation)];
+  const surplus = [options.now && options.drill && '--drill', options.of && '--of', options.format === 'json' && '--format', sources[0]]
+    .find(Boolean);
   if (surplus) {
-    throw new InputError(`${options.now ? '--now' : '--drill'} runs one Job of the cluster, which --instance and --namespace select: leave out '${surplus}'`);
+    throw new InputError(`${options.now ? '--now' : '--drill'} runs one Job of the cluster, which NAME and --namespace select: leave out '${surplus}'`);
   }
   return options.now ? 'backup' : 'drill';
 }
 
-async function objectsOf({ args, options, warn }: Invocation): Promise<KubeObject[]> {
-  if (!options.cluster) {
-    return (args.length > 0 ? args : ['dist']).flatMap((source) => readManifests(source, warn).objects);
+/** Returns the session too if it has read the cluster. */
+async function locate(invocation: Invocation): Promise<{ location: Location; session?: Session }> {
+  const [{ args, options }, { name, sources }] = [invocation, nameAndSources(invocation)];
+  if (options.cluster && sources.length > 0) {
+    throw new InputError(`backups needs either --cluster or manifests, got both: leave out '${sources[0]}' or --cluster`);
   }
-  if (args.length > 0) {
-    throw new InputError(`backups needs either --cluster or manifests, got both: leave out '${args[0]}' or --cluster`);
+  const isOnlyNamed = args.length > 0 && sources.length === 0 && options.stage === undefined;
+  if (!options.cluster && !isOnlyNamed) {
+    const objects = (await manifestsOf(invocation, sources)).flatMap((manifests) => manifests.objects);
+    return { location: findLocation(objects, 'the manifests', name, options.of) };
   }
-  const kubectl = new Kubectl(options, warn);
-  return (await ClusterReader.open(kubectl)).list(RESOURCES, options.namespace ?? await kubectl.defaultNamespace(), `!${RUN}`);
+  const session = await openSession(invocation);
+  const objects = await session.cluster.list(RESOURCES, session.namespace, `!${RUN}`);
+  return { location: findLocation(objects, `the namespace ${session.namespace}`, name, options.of), session };
 }
 
 function secretsOf({ user, prop }: Location): string[] {

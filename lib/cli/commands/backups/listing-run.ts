@@ -1,12 +1,10 @@
 import type { KubeObject } from '../../../analysis/objects';
-import { resourceOf } from '../../cluster';
+import { STUCK, resourceOf } from '../../cluster';
 import { KubectlCall, Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import { CONTAINER, ListingObjects, RUN } from './listing-pod';
 
 const POLL_MS = 1000;
-/** The reasons for which a container waits until someone acts. */
-const STUCK = ['ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'CreateContainerConfigError'];
 /** The listing is one line, and the lines before it explain a crash. */
 const LOG_LINES = 20;
 
@@ -76,7 +74,7 @@ export class ListingRun {
         return;
       }
       const reasons = containers.flatMap(({ state }) => state.waiting ?? []);
-      const stuck = status.phase === 'Failed' ? status : reasons.find(({ reason }) => STUCK.includes(reason));
+      const stuck = status.phase === 'Failed' ? status : reasons.find(({ reason }) => STUCK.test(reason));
       if (stuck) {
         throw new InputError(`the pod ${this.name} can't run: ${stuck.message ?? stuck.reason ?? 'an init container has failed'}`);
       }

@@ -1,4 +1,5 @@
 import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import { oneCalled } from '../../cluster';
 import { InputError } from '../../terminal';
 
 /** The props that name a path in a store. */
@@ -20,22 +21,18 @@ export interface Location {
 }
 
 /** Returns the location of the only cluster with an object store, or of the one called `wanted`: `NAME` or `NAMESPACE/NAME`. */
-export function findLocation(objects: KubeObject[], wanted?: string, wantedProp?: string): Location {
+export function findLocation(objects: KubeObject[], where: string, wanted?: string, wantedProp?: string): Location {
   const all = objects.flatMap((object) => {
     const [config, { namespace }] = [configIn(object), object.metadata];
     const name: string = config?.name;
-    return config ? [{ object, config, name, namespace, fullName: namespace ? `${namespace}/${name}` : name }] : [];
+    return config ? [{ object, config, name, namespace }] : [];
   });
-  const found = all.filter(({ name, fullName }) => [undefined, name, fullName].includes(wanted));
-  if (all.length === 0) {
-    throw new InputError('no ReplicatedDatabase, MessageBroker or KeyValueStore has an object store: for volume '
-      + 'snapshots and CloudNativePG, use kubectl get volumesnapshots or kubectl get backups.postgresql.cnpg.io');
-  }
-  if (found.length !== 1) {
-    throw new InputError(`found ${found.length} instances with an object store${wanted ? ` called '${wanted}'` : ''}: `
-      + `set --instance to one of ${all.map(({ fullName }) => fullName).join(', ')}`);
-  }
-  const [{ object, config, name, namespace }] = found;
+  const { object, config, name, namespace } = oneCalled(wanted, all, {
+    what: 'server with an object store',
+    where,
+    otherwise: 'set the prop backup. For volume snapshots and CloudNativePG, use kubectl get volumesnapshots or '
+      + 'kubectl get backups.postgresql.cnpg.io',
+  });
   const prop = wantedProp ?? PROPS.find((one) => config[one])!;
   if (!config[prop]) {
     throw new InputError(`${name} has no ${prop} with an object store: leave --of out`);

@@ -3,19 +3,17 @@ import { hasStarted } from '../../../analysis/deploy';
 import type { KubeObject } from '../../../analysis/objects';
 import { constructName, isRunningJob } from '../../../analysis/status';
 import { HIBERNATED, ObjectSet, componentOf, idFor } from '../../../analysis/updates';
-import { ClusterReader, pinnedKubectl, secondsOf } from '../../cluster';
+import { CHECK_PLACE, nameAndSources, oneCalled, openSession } from '../../cluster';
 import { POLL_MS, StatusReader, reportOf, waitForResult } from '../../progress';
 import { Waiting } from '../../system';
-import { ExitCode, InputError, Invocation, forTerminal } from '../../terminal';
+import { ExitCode, InputError, Invocation, forTerminal, secondsOf } from '../../terminal';
 
 /** Starts the Job of a backup or a drill from its CronJob, and ends with its log and its result. */
 export async function runNow(task: 'backup' | 'drill', invocation: Invocation): Promise<ExitCode> {
   const { options, print, warn } = invocation;
   const seconds = options.timeout ? secondsOf(options, 'timeout') : Infinity;
-  const kubectl = await pinnedKubectl(invocation);
-  const namespace = options.namespace ?? await kubectl.defaultNamespace();
+  const { kubectl, cluster, namespace } = await openSession(invocation, { writes: !options['dry-run'] });
   const call = async (...args: string[]): Promise<string> => (await kubectl.run([...args, `--namespace=${namespace}`])).trimEnd();
-  const cluster = await ClusterReader.open(kubectl);
   const cronJob = cronJobOf(task, await cluster.list(['CronJob.batch', 'StatefulSet.apps'], namespace), namespace, invocation);
   const name = `${cronJob.metadata.name}-${randomBytes(3).toString('hex')}`;
   const create = ['create', 'job', name, `--from=cronjob/${cronJob.metadata.name}`];
@@ -49,21 +47,21 @@ export async function runNow(task: 'backup' | 'drill', invocation: Invocation): 
   return status.state === 'done' ? ExitCode.OK : ExitCode.FAILED;
 }
 
-function cronJobOf(task: string, objects: KubeObject[], namespace: string, { options: { instance }, warn }: Invocation): KubeObject {
+function cronJobOf(task: string, objects: KubeObject[], namespace: string, invocation: Invocation): KubeObject {
+  const { name } = nameAndSources(invocation);
   const all = objects.filter(({ kind }) => kind === 'CronJob')
     .filter((object) => componentOf(object) === task && object.metadata.name === `${constructName(object)}-${task}`);
-  const found = all.filter((object) => [undefined, constructName(object), `${namespace}/${constructName(object)}`].includes(instance));
-  if (found.length !== 1) {
-    const solution = all.length > 0 ? `set --instance to one of ${all.map(constructName).join(', ')}` : 'set the prop backup, or give another --namespace';
-    const operator = task === 'backup' && found.length === 0 ? `. With CloudNativePG, use kubectl cnpg backup ${instance ?? 'NAME'} -n ${namespace}` : '';
-    throw new InputError(`the namespace ${namespace} has ${found.length} instances with a ${task}${instance ? ` called '${instance}'` : ''}: ${solution}${operator}`);
-  }
-  const [cronJob] = found;
+  const operator = task === 'backup' ? `. With CloudNativePG, use kubectl cnpg backup ${name ?? 'NAME'} -n ${namespace}` : '';
+  const { cronJob } = oneCalled(name, all.map((one) => ({ name: constructName(one), namespace, cronJob: one })), {
+    what: `server with a ${task}`,
+    where: `the namespace ${namespace}`,
+    otherwise: `set the prop backup, or ${CHECK_PLACE}${operator}`,
+  });
   if (objects.some(({ metadata }) => metadata.name === constructName(cronJob) && metadata.annotations?.[HIBERNATED])) {
     throw new InputError(`${constructName(cronJob)} is hibernated, and a ${task} needs its members: wake it first`);
   }
   if (cronJob.spec.suspend) {
-    warn(`warning: the CronJob ${cronJob.metadata.name} is suspended, which doesn't stop this run`);
+    invocation.warn(`warning: the CronJob ${cronJob.metadata.name} is suspended, which doesn't stop this run`);
   }
   return cronJob;
 }

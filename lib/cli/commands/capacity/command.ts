@@ -1,16 +1,16 @@
 import { readFileSync, statSync } from 'fs';
 import { Prices, capacityOf, pricesFrom } from '../../../analysis/capacity';
 import { DocumentParser, checkSize } from '../../manifests';
-import { InputError, markdownTable, textTable } from '../../terminal';
+import { InputError, formatOption, markdownTable, textTable } from '../../terminal';
 import { topologyCommand } from '../../topology';
 import { capacityTables } from './tables';
 
 /** `cdk8s-patterns capacity` */
 export const command = topologyCommand({
-  'format': { choices: ['text', 'markdown', 'json'], default: 'text', description: 'the output format' },
-  'prices': { value: 'FILE', description: 'a price table in YAML or JSON, with unit, cpu, memory, storage, storageClasses and loadBalancer' },
-  'node-cpu': { value: 'QUANTITY', description: 'the allocatable CPU of a node, such as 3900m' },
-  'node-memory': { value: 'QUANTITY', description: 'the allocatable memory of a node, such as 14Gi' },
+  'format': formatOption(['text', 'markdown', 'json']),
+  'prices': { value: 'FILE', description: 'A price table in YAML or JSON, with unit, cpu, memory, storage, storageClasses and loadBalancer' },
+  'node-cpu': { value: 'QUANTITY', description: 'The allocatable CPU of a node, such as 3900m' },
+  'node-memory': { value: 'QUANTITY', description: 'The allocatable memory of a node, such as 14Gi' },
 }, (topology, { options, warn }) => {
   const prices = options.prices === undefined ? undefined : readPrices(options.prices, warn);
   const capacity = capacityOf(topology, prices);

@@ -1,69 +1,66 @@
-import { allowanceProblem } from '../../../analysis/updates';
-import { KUBECTL_OPTIONS, secondsOf, untilInterrupted } from '../../cluster';
+import { CLUSTER_OPTIONS, Session, Synthesis, checkManifests, openSession, stagesIn } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
-import { Narrator } from '../../progress';
-import { Conflict, LOCK_SECONDS, Preparation, Rollout, Site } from '../../releases';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
-
-/** Several renewals may fail before the lock expires. */
-const RENEW_MS = LOCK_SECONDS * 1000 / 4;
+import {
+  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, provenanceOf, readSource,
+  release,
+} from '../../releases';
+import type { Command, ExitCode, Invocation } from '../../terminal';
 
 /** `cdk8s-patterns deploy`. */
 export const command: Command = {
   usage: ['[SOURCE...]'],
-  details: `${SOURCES_HELP} The default is dist.\nIt never deletes data, and rolls back unless the new version may have changed data.`,
+  details: `A stage is synthesised first. ${SOURCES_HELP} The default is dist.\n`
+    + 'It never deletes data, and rolls back unless the new version may have changed data.',
   options: {
-    'dry-run': { description: 'Shows the plan, lets the API server check it, and changes nothing' },
-    'verbose': { short: 'v', description: 'Lists the changed fields of each object in the plan' },
-    'yes': { short: 'y', description: 'Deletes without a confirmation, as it does without a terminal' },
-    'allow': { value: 'RULE[:KIND/NAME]', multiple: true, description: 'Accepts the errors of a rule of diff, for all objects or for one' },
-    'timeout': { value: 'TIME', default: '1h', description: 'The longest wait for each of the lock, the rollout and the rollback' },
-    'probe-timeout': { value: 'TIME', description: 'Fails an update by its probes before the progress deadline' },
-    'no-rollback': { description: 'Leaves a failed rollout as it is' },
-    'take-over': { description: 'Takes objects from another chart, or lets another repository remove objects' },
-    'namespace': { value: 'NAME', short: 'n', description: 'The namespace of objects without one, instead of the context\'s' },
-    'server-side': { description: 'Applies server-side' },
-    'force-conflicts': { description: 'With --server-side, takes fields from other field managers' },
-    'no-logs': { description: 'Reads and shows no logs of containers' },
-    ...KUBECTL_OPTIONS,
+    ...RELEASE_OPTIONS,
+    'reset-image': { description: 'Deploys the image of the program, although the last deploy got one from IMAGE' },
+    'namespace': {
+      value: 'NAME', short: 'n', description: 'The namespace of objects without one, instead of the context\'s',
+    },
+    ...CLUSTER_OPTIONS,
   },
-  async run(invocation) {
-    ['timeout', 'probe-timeout'].filter((name) => invocation.options[name] !== undefined)
-      .forEach((name) => secondsOf(invocation.options, name));
-    const problem = invocation.options.allow.map(allowanceProblem).find(Boolean);
-    if (problem) {
-      throw new InputError(`--allow ${problem}`);
-    }
-    if (invocation.options['force-conflicts'] && !invocation.options['server-side']) {
-      throw new InputError('--force-conflicts has no effect without --server-side: leave it out');
-    }
-    const site = await Site.open(invocation);
-    return Narrator.during(invocation, (narrator) => {
-      const { print, warn, redraw, confirm } = narrator;
-      const narrated = { ...invocation, print, warn, redraw, confirm };
-      return untilInterrupted(narrated, (stop) => deploy(site, narrated, narrator, stop));
-    });
+  run(invocation) {
+    checkReleaseOptions(invocation);
+    const { args, options } = invocation;
+    return options.stage !== undefined && args.length === 0 ? deployStage(invocation) : deployFiles(invocation);
   },
 };
 
-async function deploy(site: Site, invocation: Invocation, narrator: Narrator, stop: AbortController): Promise<ExitCode> {
-  const { signal } = stop;
-  let renewal: NodeJS.Timeout | undefined;
-  try {
-    const approved = await new Preparation(site, invocation, narrator, signal).run();
-    if (typeof approved === 'number') {
-      return approved;
+async function deployStage(invocation: Invocation): Promise<ExitCode> {
+  const session = await openSession(invocation, { writes: !invocation.options['dry-run'], synthesizes: true });
+  const stage = session.stage!;
+  const deploy = (synthesis: Synthesis): Promise<ExitCode> => {
+    checkManifests(session, [synthesis.manifests]);
+    return deployGuarded(cargoOf(stage, synthesis), session, invocation);
+  };
+  return deploy(await stage.synthesize()).catch(async (error) => {
+    if (!(error instanceof ForgottenImage && error.isOlder)) {
+      throw error;
     }
-    renewal = setInterval(() => site.store.save().catch((error) => error instanceof Conflict && stop.abort(error)), RENEW_MS);
-    return await new Rollout(site, approved, invocation, narrator, signal).run();
-  } catch (error) {
-    if (renewal !== undefined) {
-      site.store.conclude(signal.aborted ? 'stopped' : 'failed');
-      invocation.warn('the objects that were applied remain: deploy again to finish');
-    }
-    throw signal.aborted ? new InputError(signal.reason.message) : error;
-  } finally {
-    clearInterval(renewal);
-    await site.store.release().catch((error) => error instanceof Conflict || invocation.warn(`warning: the lock remains until it expires: ${error.message}`));
+    return deploy(await error.keep(stage, invocation.warn));
+  });
+}
+
+async function deployFiles(invocation: Invocation): Promise<ExitCode> {
+  const { manifests, definitions } = readSource(invocation);
+  const session = await openSession(invocation, { writes: !invocation.options['dry-run'], manifests });
+  const stages = stagesIn(manifests);
+  if (stages.length > 1) {
+    invocation.warn(`warning: the stages ${stages.join(' and ')} go into one cluster: name the folder of one of them`);
   }
+  return deployGuarded({ definitions, provenance: () => provenanceOf(invocation.args) }, session, invocation);
+}
+
+/** The history is compared when no other deploy is running, because that may bring another image. */
+async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocation): Promise<ExitCode> {
+  const { stage } = session;
+  const check: Cargo['check'] = ({ store, manifests, charts }) => {
+    const history = store.historyOf(charts[0].namespace);
+    const forgotten = stage && !invocation.options['reset-image']
+      && forgottenImage(stage, history, manifests, stage.isNamed && invocation.args.length === 0);
+    if (forgotten) {
+      throw forgotten;
+    }
+  };
+  return release(await Site.open(invocation, session, { ...cargo, check }), invocation);
 }

@@ -4,9 +4,10 @@ import { PLUGINS } from '../../../analysis/reachability';
 import {
   Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures, idOf, inNamespace,
 } from '../../../analysis/updates';
-import { ClusterReader, KUBECTL_OPTIONS, Kubectl, liveObjects } from '../../cluster';
+import { CLUSTER_OPTIONS, KUBECTL_OPTIONS, Session, checkManifests, liveObjects, openSession } from '../../cluster';
 import { DiffReport, Manifests, SOURCES_HELP, json, readManifests, text } from '../../manifests';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { forgottenImage, readHistory } from '../../releases';
+import { Command, ExitCode, InputError, Invocation, formatOption } from '../../terminal';
 import { markdown } from './markdown';
 import { sarif } from './sarif';
 
@@ -14,9 +15,9 @@ const FORMATS: { [name: string]: (report: DiffReport) => string } = { text, json
 
 /** `cdk8s-patterns diff`. */
 export const command: Command = {
-  usage: ['OLD NEW', '--cluster NEW'],
+  usage: ['OLD NEW', '--cluster NEW', '--stage NAME'],
   options: {
-    'format': { choices: Object.keys(FORMATS), value: 'FORMAT', default: 'text', description: Object.keys(FORMATS).join(', ') },
+    'format': formatOption(Object.keys(FORMATS)),
     'fail-on': { choices: [...SEVERITIES, 'never'], value: 'SEVERITY', default: 'error', description: 'The lowest severity that fails: error, warning, note, never' },
     'allow': { value: 'RULE[:KIND/NAME]', multiple: true, description: 'Accepts the findings of a rule, for all objects or for one' },
     'namespace': { value: 'NAME', short: 'n', description: 'The namespace of objects without one' },
@@ -25,10 +26,12 @@ export const command: Command = {
     'allow-empty': { description: 'Accepts a source without objects, for a first installation or a removal' },
     'cluster': { description: 'Compares with the objects in the cluster, which are only read' },
     'selector': { value: 'LABELS', short: 'l', description: 'The objects in the cluster that count as removed if NEW lacks them' },
-    ...KUBECTL_OPTIONS,
+    ...CLUSTER_OPTIONS,
   },
-  details: `${SOURCES_HELP}\nA revision without a path has the path of the other source: cdk8s-patterns diff origin/main dist`,
-  async run(invocation) {
+  details: `Without a source, it synthesises the stage, and compares it with its cluster.\n${SOURCES_HELP}\n`
+    + 'A revision without a path has the path of the other source: cdk8s-patterns diff origin/main dist',
+  async run(given) {
+    const invocation = isOfStage(given) ? { ...given, options: { ...given.options, cluster: true } } : given;
     const { options, print } = invocation;
     checkArguments(invocation);
     const { findings, objects } = options.cluster ? await compareWithCluster(invocation) : compareSources(invocation);
@@ -38,8 +41,13 @@ export const command: Command = {
   },
 };
 
-function checkArguments({ args, options }: Invocation): void {
-  if (args.length !== (options.cluster ? 1 : 2)) {
+function isOfStage({ args, options }: Invocation): boolean {
+  return options.stage !== undefined && args.length === 0;
+}
+
+function checkArguments(invocation: Invocation): void {
+  const { args, options } = invocation;
+  if (args.length !== (options.cluster ? 1 : 2) && !isOfStage(invocation)) {
     throw new InputError(`diff compares OLD NEW, or --cluster NEW, got ${args.length} ${args.length === 1 ? 'source' : 'sources'}: see cdk8s-patterns diff --help`);
   }
   if (args[0] === '-' && args[1] === '-') {
@@ -72,13 +80,26 @@ function compareSources(invocation: Invocation): DiffReport {
 
 async function compareWithCluster(invocation: Invocation): Promise<DiffReport> {
   const { options, warn } = invocation;
-  const [[next], kubectl] = [read(invocation), new Kubectl(options, warn)];
-  const namespace = options.namespace ?? await kubectl.defaultNamespace();
-  const { previous, others } = await liveObjects(await ClusterReader.open(kubectl), next.objects, { namespace, selector: options.selector, warn });
+  const manifests = read(invocation);
+  const session = await openSession(invocation, { manifests, synthesizes: isOfStage(invocation) });
+  const [{ kubectl, cluster, namespace }, next] = [session, manifests[0] ?? await nextRelease(session)];
+  const { previous, others } = await liveObjects(cluster, next.objects, { namespace, selector: options.selector, warn });
   const { findings, objects } = analyzeUpdate(previous, next.objects, { ...updateOptions(invocation), namespace, others });
   // a command must not reach another cluster than the comparison
   const forCluster = (line: string) => line.replace(/(?<=^|^kubectl patch pv \$\()kubectl/g, () => commandLine('kubectl', ...kubectl.flags));
   return { findings: located(findings.map((found) => ({ ...found, commands: found.commands?.map(forCluster) })), [next], namespace), objects };
+}
+
+/** Returns the manifests that `deploy` would apply, as far as the user may read the history. */
+async function nextRelease(session: Session): Promise<Manifests> {
+  const stage = session.stage!;
+  const [{ manifests }, history] = await Promise.all([stage.synthesize(), readHistory(session).catch(() => [])]);
+  checkManifests(session, [manifests]);
+  const forgotten = forgottenImage(stage, history, manifests.objects, true);
+  if (forgotten && !forgotten.isOlder) {
+    session.warn(`warning: deploy will stop, because ${forgotten.message}`);
+  }
+  return forgotten?.isOlder ? (await forgotten.keep(stage, session.warn)).manifests : manifests;
 }
 
 /** Adds the place of each object in the last source that has it. An object that is only in the cluster gets the start of the first file. */

@@ -1,14 +1,8 @@
 import { basename } from 'path';
-import { isDeepStrictEqual } from 'util';
 import { commandLine } from '../../../analysis/objects';
-import { grouped } from '../../../analysis/status';
-import type { NumberedDeploy } from '../../releases';
+import { NPX, Session, USUAL_STAGES, commandFor, variablesIn } from '../../cluster';
+import { NumberedDeploy, mainImageOf, shortCommit } from '../../releases';
 import { forTerminal, textTable } from '../../terminal';
-
-/** As many digits of a commit as are unique in a large repository. */
-const SHORT_COMMIT = 10;
-/** The folders into which the project of `init` writes a stage. */
-const STAGES = ['development', 'staging', 'production'];
 
 /** Returns a row for each deploy, the oldest first. The charts have a column only if they differ. */
 export function historyTable(namespace: string, history: NumberedDeploy[]): string {
@@ -21,22 +15,18 @@ export function historyTable(namespace: string, history: NumberedDeploy[]): stri
   return textTable({ title: `Namespace ${forTerminal(namespace)}`, rows: [headings, ...rows] });
 }
 
-/** Returns the last success of the latest deploy's charts with another version than the one that they have now. */
-export function previousOf(history: NumberedDeploy[]): NumberedDeploy | undefined {
-  const { charts } = history[history.length - 1];
-  const [current, ...earlier] = history.filter((one) => isDeepStrictEqual(one.charts, charts))
-    .filter(({ result }) => result !== 'rolled back').reverse();
-  const versionOf = ({ revision, images }: NumberedDeploy): unknown => [revision?.commit, images];
-  return earlier.find((one) => one.result === 'deployed'
-    && (current.result !== 'deployed' || !isDeepStrictEqual(versionOf(one), versionOf(current))));
-}
-
-/** Returns the steps that deploy a version again. `flags` select the cluster. */
-export function wayBack(deploy: NumberedDeploy, flags: string[]): string[] {
+/** Returns the steps that deploy a version again. */
+export function wayBack(deploy: NumberedDeploy, session: Session): string[] {
   const { number, result, revision, sources } = deploy;
-  const commit = revision?.commit.slice(0, SHORT_COMMIT);
+  const caveat = result === 'deployed' ? '' : ', which has not succeeded';
+  if (session.stage !== undefined) {
+    const rollback = session.stage.isNamed
+      ? commandFor(session, 'rollback', `${number}`) : session.stage.command('rollback', `${number}`);
+    return [forTerminal(`To go back to ${number}${caveat}: ${rollback}`)];
+  }
+  const commit = revision && shortCommit(revision.commit);
   const deployOf = (paths: string[]): string =>
-    commandLine('npx', '--no-install', 'cdk8s-patterns', 'deploy', ...paths, ...deploy.flags, ...flags);
+    commandLine(...NPX, 'deploy', ...paths, ...deploy.flags, ...session.kubectl.flags);
   const steps = revision?.hasManifests ? [deployOf(sources.map((path) => `${commit}:${path}`))] : [
     commit ? commandLine('git', 'switch', '--detach', commit) : '# check out the program as it was then',
     'npm ci',
@@ -45,7 +35,6 @@ export function wayBack(deploy: NumberedDeploy, flags: string[]): string[] {
     ...sources.includes('-') ? ['# pipe the manifests into this command'] : [],
     deployOf(sources),
   ];
-  const caveat = result === 'deployed' ? '' : ', which has not succeeded';
   return [
     `To go back to ${number}${caveat}, run this in the project's folder:`,
     ...steps.map((step) => `  ${step}`),
@@ -54,17 +43,17 @@ export function wayBack(deploy: NumberedDeploy, flags: string[]): string[] {
 }
 
 /** The project of `init` takes its image and its stage from these variables, which no commit has. */
-function variablesOf({ images, sources }: NumberedDeploy): string[] {
-  const [commonest] = [...grouped(images, ([, image]) => image)].sort(([, a], [, b]) => b.length - a.length);
-  const stages = sources.map((path) => basename(path)).filter((name) => STAGES.includes(name));
+function variablesOf(deploy: NumberedDeploy): string[] {
+  const { sources, variables = { IMAGE: mainImageOf(deploy) } } = deploy;
+  const stage = sources.length === 1 ? USUAL_STAGES.filter((name) => name === basename(sources[0])) : [];
   return [
-    ...commonest ? [`IMAGE=${commandLine(commonest[0])}`] : [],
-    ...sources.length === 1 ? stages.map((stage) => `STAGE=${stage}`) : [],
+    ...Object.entries(variablesIn(variables)).map(([name, value]) => `${name}=${commandLine(value)}`),
+    ...stage.map((name) => `STAGE=${name}`),
   ];
 }
 
 function revisionOf({ revision }: NumberedDeploy): string {
-  return revision ? `${revision.commit.slice(0, SHORT_COMMIT)}${revision.isModified ? ' (modified)' : ''}` : 'unknown';
+  return revision ? `${shortCommit(revision.commit)}${revision.isModified ? ' (modified)' : ''}` : 'unknown';
 }
 
 function imagesOf({ images }: NumberedDeploy): string {

@@ -1,7 +1,7 @@
 import { KubeObject, commandLine } from '../../../analysis/objects';
 import { TASK_LABEL } from '../../../analysis/status';
 import type { ObjectSet } from '../../../analysis/updates';
-import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { NAMESPACE_OPTIONS, commandFor, openSession } from '../../cluster';
 import { Server, execIn, primaryOf, serverCalled } from '../../databases';
 import { Command, ExitCode, InputError } from '../../terminal';
 import { Context, findingsOf } from './findings';
@@ -28,8 +28,9 @@ export const command: Command = {
     if (surplus !== undefined) {
       throw new InputError(`inspect takes one NAME, got also '${surplus}': leave it out`);
     }
+    const session = await openSession(invocation, { builtInOnly: true });
     let pods: KubeObject[] = [];
-    const server = await serverCalled(name, await openSession(invocation), options.database, (members, objects) => {
+    const server = await serverCalled(name, session, options.database, (members, objects) => {
       pods = objects.ofType('Pod');
       return options.pod === undefined ? primaryOf(members, objects) : memberCalled(options.pod, members, objects);
     });
@@ -65,7 +66,7 @@ function memberCalled(pod: string, members: KubeObject, objects: ObjectSet): str
 
 /** The ID of a session holds on one member only, so a statement for a replica runs in its pod. */
 function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Context {
-  const { name, pod, session: { kubectl, namespace } } = server;
+  const { name, pod, session } = server;
   const isReplica = pods.find(({ metadata }) => metadata.name === pod)?.metadata.labels.role !== 'primary';
   return {
     kill: inspector.kill,
@@ -77,11 +78,11 @@ function contextOf(server: Server, inspector: Inspector, pods: KubeObject[]): Co
       return found ? (workload ?? found.name) + suffix : address ?? 'localhost';
     },
     commandFor: (statement, database = server.database?.name) => {
-      const scope = [...kubectl.flags, '-n', namespace, ...database === undefined ? [] : [`--database=${database}`]];
+      const scope = database === undefined ? [] : [`--database=${database}`];
       const execute = [inspector.execute, statement];
       return isReplica
-        ? commandLine('kubectl', ...kubectl.flags, ...execIn(server, [...server.client, ...execute]))
-        : commandLine('npx', '--no-install', 'cdk8s-patterns', 'shell', name, ...scope, '--', ...execute);
+        ? commandLine('kubectl', ...session.kubectl.flags, ...execIn(server, [...server.client, ...execute]))
+        : commandFor(session, 'shell', name, ...scope, '--', ...execute);
     },
   };
 }

@@ -1,8 +1,8 @@
 import { createReadStream, openSync, statSync } from 'fs';
 import type { Readable } from 'stream';
 import { isatty } from 'tty';
-import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import { load, serverCalled } from '../../databases';
+import { CONFIRM_OPTIONS, NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { confirmReplacement, load, serverCalled } from '../../databases';
 import { Command, ExitCode, InputError } from '../../terminal';
 
 const BUFFER_BYTES = 256 * 1024;
@@ -14,6 +14,7 @@ export const command: Command = {
   options: {
     replace: { description: 'Drops all tables of the database, once the input has loaded' },
     database: { value: 'NAME', description: 'The database, if several are declared' },
+    ...CONFIRM_OPTIONS,
     ...NAMESPACE_OPTIONS,
   },
   async run(invocation) {
@@ -22,7 +23,8 @@ export const command: Command = {
       throw new InputError(`load takes one FILE, got also '${others[0]}': load one after the other`);
     }
     const input = inputOf(file);
-    const server = await serverCalled(name, await openSession(invocation), options.database);
+    const server = await serverCalled(name, await openSession(invocation, { writes: true }), options.database);
+    await confirmReplacement(server, invocation);
     await load(server, input, options.replace === true, warn);
     return ExitCode.OK;
   },

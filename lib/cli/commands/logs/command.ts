@@ -1,5 +1,5 @@
-import { NAMESPACE_OPTIONS, openSession, secondsOf } from '../../cluster';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { Command, ExitCode, InputError, Invocation, secondsOf } from '../../terminal';
 import { Follower } from './follower';
 import { Listing, listingOf } from './listing';
 import { LogReader } from './log-reader';
@@ -18,7 +18,7 @@ export const command: Command = {
   },
   async run(invocation) {
     const limits = limitsOf(invocation);
-    const session = await openSession(invocation);
+    const session = await openSession(invocation, { builtInOnly: true });
     const reader = new LogReader(session, invocation);
     const list = (): Promise<Listing> => listingOf(invocation.args[0], session);
     const listing = await list();
@@ -43,7 +43,7 @@ function limitsOf({ args, options }: Invocation): string[] {
     throw new InputError(`--tail must be a number of lines, got '${options.tail}': use one such as 100`);
   }
   return [
-    ...options.since === undefined ? [] : [`--since=${secondsOf(options, 'since')}s`],
+    ...options.since === undefined ? [] : [`--since=${secondsOf(options, 'since', Infinity)}s`],
     ...options.tail === undefined ? [] : [`--tail=${options.tail}`],
   ];
 }

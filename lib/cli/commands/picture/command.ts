@@ -1,5 +1,5 @@
 import { MERMAID_ARROWS, diagramOf, toMermaid, toSvg } from '../../../analysis/diagram';
-import { markdownBlock } from '../../terminal';
+import { formatOption, markdownBlock } from '../../terminal';
 import { topologyCommand } from '../../topology';
 
 /** Mermaid's default of `maxTextSize`, which a diagram can't raise. */
@@ -7,9 +7,9 @@ const MERMAID_CHARACTERS = 50_000;
 
 /** `cdk8s-patterns picture` */
 export const command = topologyCommand({
-  format: { choices: ['mermaid', 'svg', 'markdown', 'json'], default: 'mermaid', description: 'the output format' },
-  only: { value: 'NAME', multiple: true, description: 'shows only this namespace or workload, and its neighbours' },
-  all: { description: 'also shows controllers and Jobs of databases, DNS, the API server and monitoring' },
+  format: formatOption(['mermaid', 'svg', 'markdown', 'json']),
+  only: { value: 'NAME', multiple: true, description: 'Shows only this namespace or workload, and its neighbours' },
+  all: { description: 'Also shows controllers and Jobs of databases, DNS, the API server and monitoring' },
 }, (topology, { options: { format, only, all }, warn }) => {
   topology.warnings.forEach((warning) => warn(`warning: ${warning}`));
   const diagram = diagramOf(topology, { only, all });

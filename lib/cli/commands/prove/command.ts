@@ -1,8 +1,9 @@
 import { randomBytes } from 'crypto';
-import { KUBECTL_OPTIONS, connect, secondsOf, untilStopped } from '../../cluster';
+import { CLUSTER_OPTIONS, callerOf, manifestsOf, nameAndSources, openSession } from '../../cluster';
 import { Instance, PRODUCTS, findMembers } from '../../databases';
 import { SOURCES_HELP, readManifests } from '../../manifests';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { untilStopped } from '../../system';
+import { Command, ExitCode, InputError, Invocation, formatOption, secondsOf } from '../../terminal';
 import { certificatesFor } from './certificate';
 import { isolatedCopy } from './isolated-copy';
 import { loadObjects } from './load-pod';
@@ -19,23 +20,23 @@ const MAX_REPEATS = 100;
 const MAX_HOURS = 4;
 
 export const command: Command = {
-  usage: ['--engine NAME', 'MANIFESTS'],
+  usage: ['--engine NAME', '[NAME] [SOURCE]'],
   options: {
-    'engine': { choices: PRODUCTS.map(({ name }) => name), description: 'Test three members with the default settings' },
-    'instance': { value: 'NAME', description: 'The instance to copy, if the manifests have several' },
+    'engine': { choices: PRODUCTS.map(({ name }) => name), description: 'Tests three members with the default settings' },
+    'instance': { value: 'NAME', description: 'The same as the argument NAME: the server to copy, if there are several' },
     'namespace': { value: 'NAME', short: 'n', description: 'A new or empty namespace, instead of prove-<random>' },
     'storage-class': { value: 'NAME', description: 'Another StorageClass for the members' },
     'image': { value: 'IMAGE', description: 'Another image for the server' },
     'with': { value: 'FILE', multiple: true, description: 'Secrets and ConfigMaps for the copy, such as certificates and image pull Secrets' },
-    'scenario': { value: 'NAME', choices: Object.keys(SCENARIOS), multiple: true, description: 'Run only these scenarios' },
+    'scenario': { value: 'NAME', choices: Object.keys(SCENARIOS), multiple: true, description: 'Runs only these scenarios' },
     'repeat': { value: 'N', default: '1', description: 'How often the scenarios run' },
     'rate': { value: 'N', default: '50', description: 'Writes per second' },
-    'max-pause': { value: 'TIME', description: 'Fail if writes pause for longer' },
-    'max-recovery': { value: 'TIME', default: '5m', description: 'Fail if the members need longer to be ready after a fault' },
-    'timeout': { value: 'TIME', default: '30m', description: 'Stop and clean up after this time' },
-    'format': { choices: Object.keys(FORMATS), default: 'text', description: 'The format of the report' },
-    'dry-run': { description: 'Print the objects as JSON, without the values of Secrets, and use no cluster' },
-    ...KUBECTL_OPTIONS,
+    'max-pause': { value: 'TIME', description: 'Fails if writes pause for longer' },
+    'max-recovery': { value: 'TIME', default: '5m', description: 'Fails if the members need longer to be ready after a fault' },
+    'timeout': { value: 'TIME', default: '30m', description: 'Stops and cleans up after this time' },
+    'format': formatOption(Object.keys(FORMATS)),
+    'dry-run': { description: 'Prints the objects as JSON, without the values of Secrets, and uses no cluster' },
+    ...CLUSTER_OPTIONS,
   },
   details: [
     'Scenarios:',
@@ -53,7 +54,7 @@ export const command: Command = {
       print(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2));
       return ExitCode.OK;
     }
-    const kubectl = await connect(invocation, plan.namespace);
+    const kubectl = callerOf(await openSession(invocation, { ownNamespace: plan.namespace, builtInOnly: true }));
     const report = await untilStopped(invocation, (signal) => new Proof(kubectl, plan, signal, warn).run());
     print(FORMATS[options.format](report));
     if (report.verdict === 'failed') {
@@ -63,10 +64,12 @@ export const command: Command = {
   },
 };
 
-async function planOf({ args, options, warn }: Invocation): Promise<Plan> {
+async function planOf(invocation: Invocation): Promise<Plan> {
+  const [{ options, warn }, { name, sources }] = [invocation, nameAndSources(invocation)];
   const { engine, image, namespace = `prove-${randomBytes(4).toString('hex')}`, 'storage-class': storageClass } = options;
-  if (args.length !== (engine ? 0 : 1)) {
-    throw new InputError(`prove needs either --engine or one source of manifests, got ${engine ? 'both' : `${args.length} sources`}: see cdk8s-patterns prove --help`);
+  if (engine ? invocation.args.length > 0 : sources.length > 1 || (sources.length === 0 && !options.stage)) {
+    throw new InputError(`prove needs either --engine or one source of manifests, got ${engine ? 'both' : `${sources.length} sources`}: `
+      + 'see cdk8s-patterns prove --help');
   }
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace) || /^(default$|kube-)/.test(namespace)) {
     throw new InputError(`--namespace must be a DNS label other than default and kube-*, got '${namespace}': use a name such as prove`);
@@ -76,8 +79,8 @@ async function planOf({ args, options, warn }: Invocation): Promise<Plan> {
   const limits = { maxRecoverySeconds: secondsOf(options, 'max-recovery'), maxPauseSeconds: options['max-pause'] && secondsOf(options, 'max-pause') };
   const manifests = engine
     ? (await import('../../databases/default-instance')).defaultInstance(engine, namespace, { image })
-    : readManifests(args[0], warn).objects;
-  const members = findMembers(manifests, options.instance);
+    : (await manifestsOf(invocation, sources))[0].objects;
+  const members = findMembers(manifests, name);
   if (!engine && members.metadata.namespace === namespace) {
     throw new InputError(`--namespace is '${namespace}', where the manifests deploy ${members.metadata.name}: name another one, or leave it out`);
   }

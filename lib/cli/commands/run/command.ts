@@ -1,8 +1,9 @@
 import { isatty } from 'tty';
 import {
-  NAMESPACE_OPTIONS, Process, Session, StartError, Task, checkMemory, logSeconds, openSession, secondsOf,
+  NAMESPACE_OPTIONS, Process, Session, StartError, Task, checkMemory, logSeconds, openSession,
 } from '../../cluster';
-import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { Interruption, untilInterrupted } from '../../system';
+import { Command, ExitCode, InputError, Invocation, secondsOf } from '../../terminal';
 import { Attachment } from './attachment';
 import { afterAttach, lacksShell } from './launcher';
 import { Plan } from './plan';
@@ -21,6 +22,8 @@ export const command: Command = {
     timeout: { value: 'TIME', default: '24h', description: 'The time after which Kubernetes stops the command' },
     ...NAMESPACE_OPTIONS,
   },
+  ownArguments: 1,
+  returnsCode: true,
   async run(invocation) {
     const { args: [name, ...words], options: { detach, memory }, warn } = invocation;
     if (words.length === 0) {
@@ -28,20 +31,20 @@ export const command: Command = {
     }
     checkMemory(memory);
     const seconds = secondsOf(invocation.options, 'timeout');
-    const session = await openSession(invocation);
+    const session = await openSession(invocation, { writes: true });
     const plan = await Plan.read(session, name, warn);
     if (plan.source.remark !== undefined) {
       warn(plan.source.remark);
     }
     const input = detach ? 'none' : isatty(0) && isatty(1) ? 'terminal' : 'pipe';
-    const run = new Run(invocation, session, plan, seconds);
-    return run.untilSignal({ command: words, input, memory });
+    // it reports a signal itself
+    return untilInterrupted({ warn: () => {} }, ({ signal }) =>
+      new Run(invocation, session, plan, seconds, signal).untilSignal({ command: words, input, memory }));
   },
 };
 
 /** One call of the command. Its task is deleted at the end, unless it is to continue without this process. */
 class Run {
-  private readonly controller = new AbortController();
   private task?: Task;
   private continues = false;
 
@@ -50,31 +53,27 @@ class Run {
     private readonly session: Session,
     private readonly plan: Plan,
     private readonly seconds: number,
+    private readonly signal: AbortSignal,
   ) {}
 
   /** Ctrl-C and SIGTERM stop the task. SIGHUP is a lost terminal, which doesn't. */
   public async untilSignal(given: Process): Promise<number> {
-    const { signal } = this.controller;
-    const interrupt = (name: string): void => this.controller.abort(name);
-    SIGNALS.forEach((_, name) => process.on(name, interrupt));
-    // a closed terminal must not end the clean-up
-    process.stderr.on('error', () => {});
     try {
       return await (given.input === 'none' ? this.detached(given) : this.attached(given));
     } catch (error) {
-      if (!signal.aborted) {
+      if (!this.signal.aborted) {
         throw error;
       }
-      this.continues &&= signal.reason === 'SIGHUP';
-      this.invocation.warn(`${signal.reason}: ${this.task!.name} ${this.continues ? 'continues' : 'is being stopped'}`);
-      return SIGNALS.get(signal.reason)!;
+      const { signal }: Interruption = this.signal.reason;
+      this.continues &&= signal === 'SIGHUP';
+      this.invocation.warn(`${signal}: ${this.task!.name} ${this.continues ? 'continues' : 'is being stopped'}`);
+      return SIGNALS.get(signal)!;
     } finally {
       if (this.continues) {
         this.task!.advice.forEach((line) => this.invocation.warn(line));
       } else {
         await this.task?.remove();
       }
-      SIGNALS.forEach((_, name) => process.off(name, interrupt));
     }
   }
 
@@ -101,7 +100,7 @@ class Run {
     });
     this.continues = true;
     const { code, message, isDetached = false } =
-      await new Attachment(this.session, this.task!, this.controller.signal).run(given.input, waits);
+      await new Attachment(this.session, this.task!, this.signal).run(given.input, waits);
     this.continues = isDetached;
     if (message !== undefined) {
       warn(`error: ${message}`);
@@ -115,6 +114,6 @@ class Run {
     const { image } = job.spec.template.spec.containers[0];
     this.task = new Task(this.session, job, policies, warn);
     warn(`starting ${this.task.name} in ${this.session.namespace} with ${image}, for at most ${options.timeout}`);
-    return this.task.start(this.controller.signal);
+    return this.task.start(this.signal);
   }
 }

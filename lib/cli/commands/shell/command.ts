@@ -1,8 +1,9 @@
 import { createReadStream, openSync, statSync } from 'fs';
 import { isatty } from 'tty';
-import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { CONFIRM_OPTIONS, NAMESPACE_OPTIONS, openSession } from '../../cluster';
 import {
-  Server, checkDumpOfPast, dump, execIn, load, loadCopy, runFed, serverCalled, withClientCommands, writeRows,
+  Server, checkDumpOfPast, confirmReplacement, dump, execIn, load, loadCopy, runFed, serverCalled, withClientCommands,
+  writeRows,
 } from '../../databases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 
@@ -26,12 +27,14 @@ export const command: Command = {
     'output': { value: 'FILE', description: 'With --rows, the file of the script, instead of standard output' },
     'file': { value: 'FILE', description: 'The input of the client, such as a script of --rows' },
     'database': { value: 'NAME', description: 'The database, instead of the first declared one' },
+    ...CONFIRM_OPTIONS,
     ...NAMESPACE_OPTIONS,
   },
+  returnsCode: true,
   async run(invocation) {
     const { args: [name, ...args], options, warn } = invocation;
     checkOptions(invocation);
-    const session = await openSession(invocation);
+    const session = await openSession(invocation, { writes: !options.dump, builtInOnly: options.at === undefined });
     // it needs the whole library, which takes a moment to load
     const copy = options.at === undefined ? undefined : new (await loadCopy()).Copy(session, options.at, warn);
     const server = await serverCalled(name, session, options.database, copy && copy.open.bind(copy));
@@ -45,6 +48,7 @@ export const command: Command = {
       }
       await dump(server, args, process.stdout, warn);
     } else if (options.load) {
+      await confirmReplacement(server, invocation);
       await load(server, process.stdin, options.replace === true, warn);
     } else {
       return openClient(server, args, options.file, copy ? () => {} : warn);

@@ -1,9 +1,5 @@
-import { InputError } from '../../terminal';
+import { InputError, parseDuration } from '../../terminal';
 
-const UNIT_SECONDS = new Map([
-  [/^(s|secs?|seconds?)$/, 1], [/^(m|mins?|minutes?)$/, 60], [/^(h|hrs?|hours?)$/, 3600], [/^(d|days?)$/, 86_400],
-]);
-const AGO = /^((?:\d+ ?[a-z]+ ?)+) ago$/;
 const DATE = /^(\d{4}-\d\d-\d\d)[t ](\d\d:\d\d)(:\d\d)?(\.\d{1,6})? ?(z|utc|[+-]\d\d(?::?\d\d)?)?$/;
 const MAX_OFFSET_MINUTES = 14 * 60;
 
@@ -30,10 +26,7 @@ export function parseTime(given: string, now: number): string {
 }
 
 function secondsAgo(text: string): number {
-  const parts = [...AGO.exec(text)?.[1].matchAll(/(\d+) ?([a-z]+)/g) ?? []];
-  const secondsOf = (unit: string): number => [...UNIT_SECONDS].find(([names]) => names.test(unit))?.[1] ?? NaN;
-  const seconds = parts.map(([, amount, unit]) => Number(amount) * secondsOf(unit));
-  return seconds.length === 0 ? NaN : seconds.reduce((sum, part) => sum + part);
+  return text.endsWith(' ago') ? parseDuration(text.slice(0, -' ago'.length)) : NaN;
 }
 
 function offsetMinutes(zone: string): number {

@@ -1,0 +1,30 @@
+import { Command, InputError, Invocation } from '../../terminal';
+import type { Session } from '../session';
+import { DEVELOPMENT, PREVIEW } from './targets';
+
+/** The option of commands that call `confirmEmptying`. */
+export const CONFIRM_OPTIONS: Command['options'] = {
+  confirm: { value: 'STAGE', description: 'Confirms the loss of data in this stage, instead of a prompt' },
+};
+
+/**
+ * Returns once the user has named the stage in which data is about to be deleted. Development and previews need no
+ * confirmation. `action` continues a sentence, such as `drops the 12 tables of database`.
+ */
+export async function confirmEmptying(session: Session, invocation: Invocation, action: string): Promise<void> {
+  const [{ stage, namespace }, { options, ask, warn }] = [session, invocation];
+  const expected = stage?.name ?? namespace;
+  const isNeeded = stage !== undefined && ![DEVELOPMENT, PREVIEW].includes(stage.name);
+  const answer: string | undefined = options.confirm
+    ?? (isNeeded ? await ask?.(`This ${action} in ${expected}. To continue, type ${expected}:`) : undefined);
+  if (answer === undefined && isNeeded) {
+    throw new InputError(`this ${action} in ${expected}, which needs a confirmation: add --confirm ${expected}`);
+  }
+  if (answer !== undefined && answer.trim() !== expected) {
+    throw new InputError(`the confirmation must be '${expected}', got '${answer}': nothing was changed`);
+  }
+  if (stage === undefined && answer === undefined && (options.namespace === undefined || /prod/.test(namespace))) {
+    warn(`warning: this ${action} in the namespace ${namespace} without a confirmation, which only a stage asks for `
+      + '(docs/reference/stages.md)');
+  }
+}

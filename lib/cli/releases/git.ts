@@ -1,0 +1,18 @@
+import { outputOf } from '../system';
+
+/** Returns the output of git, or nothing if it fails, as outside of a repository. */
+export function git(folder: string, ...args: string[]): string | undefined {
+  try {
+    return outputOf('git', ['--no-optional-locks', '-C', folder, ...args]).toString().trim();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a value of the history is the name of a commit, and the repository around a folder has that commit. */
+export function hasCommit(folder: string, commit = ''): boolean {
+  return isCommitName(commit) && git(folder, 'cat-file', '-e', `${commit}^{commit}`) !== undefined;
+}
+
+/** Each user of `deploy` can change the history, so nothing else of it becomes an argument of git. */
+export const isCommitName = (commit: string): boolean => /^[0-9a-f]{40,64}$/.test(commit);

@@ -13,10 +13,11 @@ const chart = new Chart(app, 'shop');
 `;
 
 /** Runs the command in a process of its own, because it loads the program with the hooks of Node. */
-function synth(files: { [path: string]: string }, env = {}) {
+function synth(files: { [path: string]: string }, env = {}, ...args: string[]) {
   const folder = folderWith({ 'dist/old.yaml': '', ...files });
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  const { status, stderr } = spawnSync(process.execPath, ['-r', 'ts-node/register', `${ROOT}/lib/cli/main.ts`, 'synth'],
+  const command = ['-r', 'ts-node/register', `${ROOT}/lib/cli/main.ts`, 'synth', ...args];
+  const { status, stderr } = spawnSync(process.execPath, command,
     { cwd: folder, encoding: 'utf8', env: { ...process.env, ...env, TS_NODE_PROJECT: `${ROOT}/tsconfig.json` } });
   const dist = join(folder, 'dist');
   return { status, lines: stderr.split('\n').slice(0, -1), files: existsSync(dist) ? readdirSync(dist) : [] };
@@ -51,11 +52,38 @@ describe('synth', () => {
     ]);
   });
 
-  testIfFull('reports a wrong type at the value, instead of at its use', () => {
+  testIfFull('reports a wrong type at the value, before its use', () => {
     const main = 'const port: number = \'80\';\nport.toFixed();\n';
 
     expect(synth({ 'main.ts': main, 'tsconfig.json': '{ "compilerOptions": { "types": [] } }' }).lines)
-      .toEqual(['main.ts(1,7): error TS2322: Type \'string\' is not assignable to type \'number\'.']);
+      .toEqual(['main.ts(1,7): error TS2322: Type \'string\' is not assignable to type \'number\'.',
+        expect.stringMatching(/^main.ts:2: error/), '  | port.toFixed();']);
+  });
+
+  describe.each([
+    ['without a compiler', { 'node_modules/typescript/package.json': '{}' }, []],
+    ['with one that doesn\'t export its program', {
+      'node_modules/typescript/package.json': '{ "exports": {}, "bin": { "tsc": "run.js" } }',
+      'node_modules/typescript/run.js': 'console.log("another.ts: wrong")',
+    }, ['another.ts: wrong']],
+  ])('%s', (_, compiler, before) => testIfFull('reports a mistake', () => {
+    const files = { ...compiler, 'main.ts': 'throw new Error("mistake");' };
+    const inFolder = Object.fromEntries(Object.entries(files).map(([path, text]) => [`app/${path}`, text]));
+
+    expect(synth({ ...inFolder, 'tsconfig.json': '{}' }, {}, 'app/main.ts'))
+      .toMatchObject({ status: 1, lines: [...before, 'app/main.ts:1: error: mistake', expect.anything()] });
+  }));
+
+  testIfFull('runs the main module, and finds its imports as the compiler does', () => {
+    expect(synth({
+      'main.ts': `import { a } from './a'; import { b } from './b.js'; import { c } from '@/c';
+        if (require.main === module) console.error(a, b, c);`,
+      'a.ts': 'export const a = 1;',
+      'a.js': 'exports.a = "outdated";',
+      'b.ts': 'export const b = 2;',
+      'src/c.ts': 'export const c = 3;',
+      'tsconfig.json': '{ /* a comment */ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+    }, { NO_COLOR: '1' })).toMatchObject({ status: 0, lines: ['1 2 3'] });
   });
 
   test('deletes nothing without a program', async () => {

@@ -11,7 +11,8 @@ export type Project = { [file: string]: string };
 export async function newProject(flags: string, name = 'My Shop'): Promise<Project> {
   const folder = join(folderWith({}), name);
   expect(await invoke('init', folder, '--library=^1.0.0', ...flags.split(' '))).toMatchObject({ code: 0, stderr: '' });
-  return Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), 'utf8')]));
+  return Object.fromEntries(readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file !== 'bin')
+    .map((file) => [file, readFileSync(join(folder, file), 'utf8')]));
 }
 
 /** Replaces a text in the one program that has it. */

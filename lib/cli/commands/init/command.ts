@@ -4,7 +4,7 @@ import { packageInfo } from '../../system';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 import { packedLibrary } from './packed-library';
 import { PROFILES, namespaceOnly } from './profiles';
-import { filesOf } from './project';
+import { SCRIPTS, filesOf } from './project';
 import { CACHES, ENGINES } from './servers';
 
 /** It leaves room for the suffixes of the namespaces and the bucket. */
@@ -69,7 +69,8 @@ function write(folder: string, files: { readonly [path: string]: string | Buffer
       throw new Error(`it has ${existing.sort().join(', ')} already`);
     }
     Object.keys(files).forEach((path) => mkdirSync(dirname(join(folder, path)), { recursive: true }));
-    Object.entries(files).forEach(([path, content]) => writeFileSync(join(folder, path), content, { flag: 'wx' }));
+    Object.entries(files).forEach(([path, content]) =>
+      writeFileSync(join(folder, path), content, { flag: 'wx', mode: SCRIPTS.includes(path) ? 0o777 : 0o666 }));
   } catch (error) {
     throw new InputError(`the project can't be written to '${folder}' (${(error as Error).message}): `
       + 'name a new folder, as in cdk8s-patterns init deploy --name shop');

@@ -1,5 +1,6 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
+import { PERSONAL_FILE, TARGETS_FILE } from '../../cluster';
 import { PACKAGE_FOLDER } from '../../system';
 import type { Variant } from './variant';
 
@@ -16,6 +17,9 @@ export interface Project {
 export interface Files {
   [path: string]: string;
 }
+
+/** The executable files. */
+export const SCRIPTS = ['bin/development', 'bin/production', 'bin/preview'];
 
 const TEMPLATE = join(PACKAGE_FOLDER, 'apps', 'starter');
 const PROGRAMS = ['main.ts', 'stages.ts'];
@@ -37,8 +41,10 @@ export function filesOf({ name, image, library, variants }: Project): Files {
     ...files,
     'main.ts': replaced(files['main.ts'], /(?<=IMAGE \?\? )'.*'/, `'${image}'`),
     'package.json': replaced(files['package.json'], '"file:../.."', JSON.stringify(library)),
+    ...Object.fromEntries(SCRIPTS.map((script) => [script, read('bin/stage')])),
+    [TARGETS_FILE]: '{}\n',
     // npm leaves a file with this name out of a package
-    '.gitignore': 'dist/\nnode_modules/\n',
+    '.gitignore': `dist/\nnode_modules/\n${PERSONAL_FILE}\n`,
   };
 }
 

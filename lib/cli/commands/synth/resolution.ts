@@ -1,5 +1,5 @@
 import { existsSync } from 'fs';
-import Module from 'module';
+import { Module } from 'module';
 import { dirname, resolve } from 'path';
 
 /** Node.js 20 has no public hook for `require`. ts-node and tsx replace the same function. */

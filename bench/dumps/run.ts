@@ -85,7 +85,7 @@ async function main(): Promise<void> {
   // the first read after a load also writes
   await developer.succeeds(`rm dump; cli shell database -- ${engine.settle}`);
   const plainDump = await seconds(`${EXEC} ${engine.dump} < /dev/null > dump; rm dump`);
-  await report('dump', await seconds(`${CLI} dump database dump; rm dump`), plainDump);
+  await report('dump', await seconds(`${CLI} dump database > dump; rm dump`), plainDump);
 }
 
 void main().finally(() => discardNamespaces().then(() => developer.project.remove()));

@@ -13,7 +13,7 @@ const program: ProgramProps = {
   resources: { memory: Size.mebibytes(512) },
   // Environment variables that aren't secret.
   env: {},
-  // Each key of the Secret `settings` becomes a variable too. A missing key is no error.
+  // Each key of the Secret `settings` becomes a variable too. deploy checks that it has those of this list.
   envFrom: [EnvFrom.secret(AppSecret.existing('settings', ['SECRET_KEY']))],
 };
 

@@ -1,4 +1,6 @@
 export * from './charts';
+export * from './declared-secrets';
+export { isDisposable } from './disposable';
 export * from './expired-jobs';
 export * from './finished-jobs';
 export * from './held-back';
@@ -14,9 +16,9 @@ export { isPlain, isWorkload } from './recognition';
 export * from './record';
 export * from './restrictions';
 export * from './rollback';
+export * from './secret-changes';
 export * from './source';
 export * from './stale-secrets';
+export { hasStarted } from './started';
 export * from './summary';
 export * from './superseded';
-export { isDisposable } from './disposable';
-export { hasStarted } from './started';

@@ -1,6 +1,7 @@
 import { KubeObject, podTemplateOf } from '../objects';
 import { ClusterView, isOfTeam, progressOf, statusesOf, timeOf } from '../status';
 import { ObjectSet, idFor, idOf, namespaceOf, targetsOfPod } from '../updates';
+import { changedAt } from './secret-changes';
 
 const LONG_RUNNING = ['DaemonSet', 'Deployment', 'StatefulSet'];
 
@@ -43,11 +44,7 @@ export function stalePods({ key, isMounted, pods }: SecretUse, secret: KubeObjec
   if (isMounted && secret.type === 'kubernetes.io/tls') {
     return [];
   }
-  const { creationTimestamp, managedFields = [] } = secret.metadata;
-  const writes: { time?: string; fieldsV1?: { [field: string]: object | undefined } }[] = managedFields;
-  const changes = writes.filter(({ fieldsV1 = {} }) => ['f:data', 'f:stringData'].some((field) =>
-    fieldsV1[field] !== undefined && (key === undefined || `f:${key}` in fieldsV1[field]!)));
-  const changedAt = Math.max(...[creationTimestamp, ...changes.map(({ time }) => time)].map(timeOf));
+  const time = changedAt(secret, key);
   return pods.filter((pod) =>
-    statusesOf(pod).some(({ state }) => state?.running && timeOf(state.running.startedAt) < changedAt));
+    statusesOf(pod).some(({ state }) => state?.running && timeOf(state.running.startedAt) < time));
 }

@@ -11,6 +11,8 @@ export const HIBERNATED = 'cdk8s-patterns/hibernated';
 export const WHEN_SCALED = 'cdk8s-patterns/when-scaled';
 /** The annotation of a StatefulSet with several databases, with the first declared one. Its configuration sorts them. */
 export const FIRST_DATABASE = 'cdk8s-patterns/first-database';
+/** The annotation of a workload with the keys that it needs of each `AppSecret.existing`, as JSON. */
+export const DECLARED_SECRETS = 'cdk8s-patterns/secret-keys';
 /** The init container in which a `Migration` with `after` waits. */
 export const AWAIT_ROLLOUT = 'await-rollout';
 /** The init container in which a `Migration` with `singleAttempt` waits. */

@@ -6,6 +6,7 @@ export * from './names';
 export * from './reader';
 export * from './session';
 export * from './stages/emptying';
+export * from './stages/namespace';
 export * from './stages/placement';
 export * from './stages/project-stage';
 export * from './stages/synthesis';

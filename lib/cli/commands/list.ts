@@ -38,6 +38,8 @@ export const COMMANDS: CommandEntry[] = [
       'Prints the logs of all pods of an app, or of the last run of a job'],
     ['run', () => import('./run/command'),
       'Opens a console or runs a task in a new pod that is like those of an app or job'],
+    ['secrets', () => import('./secrets/command'),
+      'Sets, removes and lists secret values, and restarts the apps that read them'],
     ['kubectl', () => import('./kubectl/command'),
       'Runs kubectl in the cluster and the namespace of a stage'],
   ]),

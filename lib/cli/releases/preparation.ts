@@ -7,6 +7,7 @@ import { resourceOf } from '../cluster';
 import { Narrator, reportOf } from '../progress';
 import { Waiting } from '../system';
 import { ExitCode, InputError, Invocation, secondsOf } from '../terminal';
+import { missingSecrets } from './missing-secrets';
 import { checkOwners, foreignNamespaces, warningsOf } from './neighbours';
 import { Plan, planOf, planText, unchangedOf } from './plan';
 import { deployOf } from './provenance';
@@ -34,9 +35,9 @@ export class Preparation {
   /** Returns with the lock, or with the exit code if there is nothing to apply. If another run was faster, it plans again. */
   public async run(): Promise<Approved | ExitCode> {
     await this.awaitTurn();
-    const before = await this.site.survey();
+    const [before, ofSecrets] = await Promise.all([this.site.survey(), missingSecrets(this.site)]);
     this.site.cargo.check?.(this.site, before);
-    const plan = planOf(before, this.invocation.options, this.site.source.duplicates);
+    const plan = planOf(before, this.invocation.options, [...this.site.source.duplicates, ...ofSecrets]);
     checkOwners(this.site, before, plan, this.invocation.options['take-over']);
     this.show({ plan, before });
     try {

@@ -27,23 +27,27 @@ export interface Cargo {
 
 /** The charts of a deploy, and the cluster that they are for. */
 export class Site {
-  public static async open(invocation: Invocation, { kubectl, cluster, namespace }: Session, cargo: Cargo): Promise<Site> {
+  public static async open(invocation: Invocation, session: Session, cargo: Cargo): Promise<Site> {
+    const { cluster, namespace } = session;
     const source = placedIn(cluster, cargo.definitions, namespace);
     const objects = await withFinishedJobs([...source.files.keys()], cluster);
     const files = new Map([...source.files.values()].map((paths, i) => [objects[i], paths]));
-    return new Site(invocation, kubectl, cluster, { ...source, files }, cargo);
+    return new Site(invocation, session, { ...source, files }, cargo);
   }
 
+  public readonly kubectl: Kubectl;
+  public readonly cluster: ClusterReader;
   public readonly writer: ClusterWriter;
   public readonly store: RecordStore;
   public readonly manifests: KubeObject[];
   private division: Division;
 
   private constructor(
-    private readonly invocation: Invocation, public readonly kubectl: Kubectl, public readonly cluster: ClusterReader,
+    private readonly invocation: Invocation, public readonly session: Session,
     public readonly source: PlacedSource, public readonly cargo: Cargo,
   ) {
-    const { options } = invocation;
+    const [{ options }, { kubectl, cluster }] = [invocation, session];
+    [this.kubectl, this.cluster] = [kubectl, cluster];
     this.manifests = [...source.files.keys()];
     this.division = chartsOf(source, []);
     this.writer = new ClusterWriter(kubectl, options['server-side'], options['force-conflicts']);

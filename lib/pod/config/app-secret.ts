@@ -2,6 +2,7 @@ import { Chart } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check, copyOf, isPlain, closest, quote } from '../../core';
 import { Names } from '../../core/manifest';
+import { declareExisting } from './declared-secrets';
 import { ExternalSecretProps, emitExternalSecret } from './external-secret';
 import { knownKeys } from './known-keys';
 import { SealedSecretProps, emitSealedSecret } from './sealed-secret';
@@ -17,7 +18,7 @@ type Emit = (scope: Construct, prop: string) => void;
 export class AppSecret {
   /**
    * An existing Secret in the app's namespace. `keys`: the keys that the app uses, so that a typo fails at synthesis. If a key is missing in the
-   * cluster, the pod doesn't start, and an Event names the key.
+   * cluster, the plan of `deploy` names it.
    */
   public static existing(name: string, keys: string[]): AppSecret {
     return new AppSecret(name, copyOf(keys));
@@ -77,6 +78,7 @@ export class AppSecret {
       return;
     }
     if (this.owner === undefined) {
+      declareExisting(scope, this.name, this.keys);
       Names.of(scope).refer(scope, { kind: 'core/Secret', name: this.name, prop: `${prop}: the Secret's name` });
       return;
     }

@@ -2,6 +2,7 @@ import type { Construct } from 'constructs';
 import { Check } from '../../core';
 import { Names } from '../../core/manifest';
 import { AppSecret, useSecret } from './app-secret';
+import { declareExisting } from './declared-secrets';
 import { knownKeys } from './known-keys';
 
 /** The source of a user name and a password. They are never part of the YAML. */
@@ -56,6 +57,7 @@ export class Credentials {
       useSecret(scope, prop, this.declared.secret, keys);
     } else if (!this.isGenerated) {
       keys.forEach((key) => knownKeys(scope, this.secretName!).add(key));
+      declareExisting(scope, this.secretName!, keys);
     }
   }
 }

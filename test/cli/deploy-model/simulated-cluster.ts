@@ -52,7 +52,7 @@ export class SimulatedCluster {
       case 'api-resources':
         return result(this.resources.join('\n'));
       case 'auth':
-        return result('alice');
+        return result(words[0] === 'can-i' ? 'yes' : 'alice');
       case 'logs':
         return result(this.log);
       case 'get': {

@@ -1,4 +1,6 @@
-import { CLUSTER_OPTIONS, Session, Synthesis, checkManifests, openSession, stagesIn } from '../../cluster';
+import {
+  CLUSTER_OPTIONS, PREVIEW, Session, Synthesis, checkManifests, ensureNamespace, openSession, stagesIn,
+} from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
   Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, provenanceOf, readSource,
@@ -29,6 +31,9 @@ export const command: Command = {
 async function deployStage(invocation: Invocation): Promise<ExitCode> {
   const session = await openSession(invocation, { writes: !invocation.options['dry-run'], synthesizes: true });
   const stage = session.stage!;
+  if (stage.name === PREVIEW && !invocation.options['dry-run']) {
+    await ensureNamespace(session);
+  }
   const deploy = (synthesis: Synthesis): Promise<ExitCode> => {
     checkManifests(session, [synthesis.manifests]);
     return deployGuarded(cargoOf(stage, synthesis), session, invocation);

@@ -1,0 +1,128 @@
+import { declaredSecrets } from '../../../analysis/deploy';
+import { ObjectSet, inNamespace } from '../../../analysis/updates';
+import { NAMESPACE_OPTIONS, ensureNamespace, openSession } from '../../cluster';
+import { Command, ExitCode, InputError, Invocation, formatOption, secondsOf, textTable } from '../../terminal';
+import { SETTINGS, SecretChange, readNamespace, secretsCommand } from './change';
+import { dotenvLine } from './dotenv';
+import { keyStates, rowsOf } from './listing';
+import { SecretStore, secretCalled, valuesOf } from './secret-store';
+import { checkKeys, valueSource } from './values';
+
+type Action = (keys: string[], invocation: Invocation) => Promise<ExitCode>;
+
+const ACTIONS = new Map<string, Action>(Object.entries({ set, unset, list, get, undo }));
+
+/** `cdk8s-patterns secrets`. */
+export const command: Command = {
+  usage: ['set KEY... [--generate]', 'set --from-env-file FILE', 'unset KEY...', 'list', 'get [KEY]', 'undo'],
+  details: 'set reads a value from a hidden prompt or from standard input. set and unset restart the apps that\n'
+    + 'read the key, and wait for them. If these fail, undo brings back the previous values.\n'
+    + 'get prints one value, or all as a dotenv file.',
+  options: {
+    'secret': { value: 'NAME', description: `The Secret, instead of ${SETTINGS}` },
+    'generate': { description: 'Sets the keys that have no value to 64 random hexadecimal digits' },
+    'replace': { description: 'With --generate, also replaces existing values' },
+    'from-env-file': { value: 'FILE', description: 'Sets all variables of a dotenv file, or with - of standard input' },
+    'no-restart': { description: 'Restarts no app, for a change that the next deploy brings into effect' },
+    'timeout': { value: 'TIME', default: '15m', description: 'The longest wait for the apps' },
+    'no-logs': { description: 'Reads and shows no logs of containers' },
+    'format': formatOption(['text', 'json']),
+    ...NAMESPACE_OPTIONS,
+  },
+  run(invocation) {
+    const { args: [name, ...keys], options } = invocation;
+    const action = ACTIONS.get(name);
+    if (action === undefined) {
+      throw new InputError(`secrets must be followed by one of ${[...ACTIONS.keys()].join(', ')}`);
+    }
+    const foreign = ['generate', 'replace', 'from-env-file'].find((option) => options[option] && action !== set);
+    if (foreign !== undefined) {
+      throw new InputError(`--${foreign} is an option of secrets set: leave it out`);
+    }
+    if (keys.length > (action === get ? 1 : [list, undo].includes(action) ? 0 : Infinity)) {
+      throw new InputError(`secrets ${name} takes ${action === get ? 'one' : 'no'} KEY: name a Secret with --secret`);
+    }
+    checkKeys(keys);
+    secondsOf(options, 'timeout');
+    return action(keys, invocation);
+  },
+};
+
+async function set(keys: string[], invocation: Invocation): Promise<ExitCode> {
+  const { options, print } = invocation;
+  const read = valueSource(keys, options);
+  // the user sees the stage before the prompt
+  const session = await openSession(invocation, { writes: true });
+  const values = await read();
+  await ensureNamespace(session);
+  const store = await SecretStore.open(session, options.secret ?? SETTINGS);
+  const [named, present] = [[...values.keys()], valuesOf(store.secret)];
+  for (const key of options.generate && !options.replace ? named.filter((one) => present.has(one)) : []) {
+    print(`${key} has a value, which stays unless you add --replace.`);
+    values.delete(key);
+  }
+  return new SecretChange(session, invocation, store).run(values, named);
+}
+
+async function unset(keys: string[], invocation: Invocation): Promise<ExitCode> {
+  if (keys.length === 0) {
+    throw new InputError('secrets unset needs a KEY: secrets list shows them');
+  }
+  const session = await openSession(invocation, { writes: true });
+  const store = await SecretStore.open(session, invocation.options.secret ?? SETTINGS);
+  const unknown = keys.filter((key) => !valuesOf(store.secret).has(key));
+  if (unknown.length > 0) {
+    invocation.warn(`warning: the Secret ${store.name} has no key ${unknown.join(', ')}`);
+  }
+  return new SecretChange(session, invocation, store).run(new Map(keys.map((key) => [key, undefined])), keys);
+}
+
+async function undo(_: string[], invocation: Invocation): Promise<ExitCode> {
+  const session = await openSession(invocation, { writes: true });
+  const store = await SecretStore.open(session, invocation.options.secret ?? SETTINGS);
+  if (store.undoing.size === 0) {
+    throw new InputError(`${store.name} keeps its previous values only after a failed change: set them again`);
+  }
+  return new SecretChange(session, invocation, store).run(store.undoing, [...store.undoing.keys()], true);
+}
+
+async function get([key]: string[], invocation: Invocation): Promise<ExitCode> {
+  const session = await openSession(invocation, { builtInOnly: true });
+  const store = await SecretStore.open(session, invocation.options.secret ?? SETTINGS);
+  const values = valuesOf(store.secret);
+  if (key === undefined ? values.size === 0 : !values.has(key)) {
+    throw new InputError(`the Secret ${store.name} has no key${key ? ` ${key}` : 's'}: `
+      + `${secretsCommand(session, SETTINGS, 'list')} shows those of each Secret`);
+  }
+  if (key !== undefined) {
+    process.stdout.write(Buffer.concat([values.get(key)!, Buffer.from(process.stdout.isTTY ? '\n' : '')]));
+    return ExitCode.OK;
+  }
+  const binary = [...values].find(([name, value]) => dotenvLine(name, value) === undefined);
+  if (binary !== undefined) {
+    throw new InputError(`${binary[0]} is no text, which a dotenv file can't have: get each key by its name`);
+  }
+  invocation.print([...values].map(([name, value]) => dotenvLine(name, value)).join('\n'));
+  return ExitCode.OK;
+}
+
+async function list(_: string[], invocation: Invocation): Promise<ExitCode> {
+  const { options, print } = invocation;
+  const session = await openSession(invocation, { synthesizes: true });
+  const { cluster, namespace, stage } = session;
+  const live = new ObjectSet((await readNamespace(session)).snapshot.live);
+  // a finished Job has the keys of its own release
+  const deployed = live.all.filter(({ kind }) => !['Job', 'ReplicaSet'].includes(kind));
+  const next = stage?.isNamed ? (await stage.synthesize()).manifests.objects : [];
+  const declared = [deployed, next.map((object) => inNamespace(object, namespace))].flatMap(declaredSecrets)
+    .filter(({ secret }) => secret.metadata.namespace === namespace);
+  const known = [SETTINGS, ...declared.map(({ secret }) => secret.metadata.name)];
+  const names: string[] = options.secret ? [options.secret] : [...new Set(known)];
+  const secrets = await cluster.find(names.map((name) => secretCalled(name, namespace)), namespace);
+  const states = names.flatMap((name) =>
+    keyStates(name, secrets.find(({ metadata }) => metadata.name === name), declared, live));
+  const text = states.length === 0
+    ? `The Secret ${names[0]} has no keys.` : textTable({ title: `Namespace ${namespace}`, rows: rowsOf(states) });
+  print(options.format === 'json' ? JSON.stringify(states, undefined, 2) : text);
+  return ExitCode.OK;
+}

@@ -1,0 +1,41 @@
+import { DeclaredSecret, changedKeysOf } from '../../../analysis/deploy';
+import type { KubeObject } from '../../../analysis/objects';
+import { constructName } from '../../../analysis/status';
+import { ObjectSet, listed } from '../../../analysis/updates';
+import { Readers } from './readers';
+
+/** A key of a Secret, without its value. */
+export interface KeyState {
+  readonly secret: string;
+  readonly key: string;
+  readonly isMissing: boolean;
+  readonly readBy: string[];
+  readonly podsWithOldValue: string[];
+}
+
+/** Returns the keys that a Secret has, that are declared for it, or that it has lost since a pod started. */
+export function keyStates(
+  name: string, secret: KubeObject | undefined, declared: DeclaredSecret[], live: ObjectSet,
+): KeyState[] {
+  const readers = new Readers(name, live);
+  const present = Object.keys(secret?.data ?? {});
+  const needed = declared.filter((one) => one.secret.metadata.name === name).flatMap(({ keys }) => keys);
+  return [...new Set([...present, ...needed, ...changedKeysOf(secret)])].sort().map((key) => ({
+    secret: name,
+    key,
+    isMissing: needed.includes(key) && !present.includes(key),
+    readBy: present.includes(key) || needed.includes(key)
+      ? [...new Set(readers.of(key).map(constructName))].sort() : [],
+    podsWithOldValue: secret ? readers.podsWithOldValue(secret, key) : [],
+  })).filter(({ key, podsWithOldValue }) => [...present, ...needed].includes(key) || podsWithOldValue.length > 0);
+}
+
+/** Returns the rows of the table. */
+export function rowsOf(states: KeyState[]): string[][] {
+  const stateOf = ({ isMissing, podsWithOldValue: pods }: KeyState): string =>
+    isMissing ? 'missing' : pods.length > 0 ? `old value in ${listed(pods)}` : 'set';
+  return [
+    ['SECRET', 'KEY', 'READ BY', 'STATE'],
+    ...states.map((state) => [state.secret, state.key, state.readBy.join(', ') || '-', stateOf(state)]),
+  ];
+}

@@ -1,0 +1,70 @@
+import { declaredSecrets, secretUses, stalePods } from '../../../analysis/deploy';
+import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
+import { constructName } from '../../../analysis/status';
+import { ObjectSet, idOf, mapsIn, targetsOfPod } from '../../../analysis/updates';
+
+const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'CronJob'];
+
+/** The workloads of a namespace, as the readers of one Secret. */
+export class Readers {
+  constructor(private readonly name: string, private readonly live: ObjectSet) {}
+
+  /** Returns the workloads that get a key. */
+  public of(key: string): KubeObject[] {
+    return this.live.ofType(...WORKLOADS).filter((workload) =>
+      this.targetsOf(workload).some(({ part }) => part === undefined || part === `key ${key}`));
+  }
+
+  /** Returns the names of the workloads that declare a key, or can't start without it. */
+  public needing(key: string): string[] {
+    const declares = (workload: KubeObject): boolean => declaredSecrets([workload])
+      .some(({ secret, keys }) => secret.metadata.name === this.name && keys.includes(key));
+    const requires = (workload: KubeObject): boolean =>
+      this.targetsOf(workload).some(({ part, optional }) => part === `key ${key}` && !optional);
+    return [...new Set(this.live.ofType(...WORKLOADS).filter((one) => declares(one) || requires(one))
+      .map(constructName))];
+  }
+
+  /** Returns the names of the workloads that get all keys as variables, but have a variable of this name. */
+  public overriding(key: string): string[] {
+    const overrides = ({ env, envFrom }: any): boolean =>
+      mapsIn(envFrom).some(({ secretRef, prefix }) => secretRef?.name === this.name && !prefix)
+      && mapsIn(env).some(({ name, valueFrom }) => name === key && valueFrom?.secretKeyRef?.name !== this.name);
+    return this.live.ofType(...WORKLOADS).filter((one) => containersOf(podTemplateOf(one).spec).some(overrides))
+      .map(constructName);
+  }
+
+  /** Returns the names of the constructs whose backups are encrypted with a key. */
+  public encryptingWith(key: string): string[] {
+    const isPassphrase = ({ secret }: any): boolean => secret?.name === this.name
+      && mapsIn(secret.items).some((item) => item.key === key && /(^|\/)passphrase$/.test(item.path));
+    return [...new Set(this.live.ofType('CronJob').filter((job) => mapsIn(podTemplateOf(job).spec.volumes)
+      .some(({ projected }) => mapsIn(projected?.sources).some(isPassphrase))).map(constructName))];
+  }
+
+  /**
+   * Returns the running apps that need a restart for changed keys, or that still have older values of the other keys.
+   * Jobs read the Secret at each run, and the library's servers reload it.
+   */
+  public toRestart(secret: KubeObject, changed: string[], keys: string[]): KubeObject[] {
+    const uses = this.uses().filter((use) => !(use.isMounted && secret.type === 'kubernetes.io/tls'));
+    const due = uses.filter((use) => (use.key === undefined ? changed.length > 0 : changed.includes(use.key))
+      || ((use.key === undefined || keys.includes(use.key)) && stalePods(use, secret).length > 0));
+    return [...new Map(due.map(({ workload }) => [idOf(workload), workload])).values()];
+  }
+
+  /** Returns the names of the pods that have started before the last change of a key. */
+  public podsWithOldValue(secret: KubeObject, key: string): string[] {
+    const uses = this.uses().filter((use) => use.key === undefined || use.key === key);
+    return [...new Set(uses.flatMap((use) => stalePods({ ...use, key }, secret)).map(({ metadata }) => metadata.name))];
+  }
+
+  private uses(): ReturnType<typeof secretUses> {
+    return secretUses(this.live.all, this.live).filter(({ secret }) => secret.metadata.name === this.name);
+  }
+
+  private targetsOf(workload: KubeObject): ReturnType<typeof targetsOfPod> {
+    return targetsOfPod(podTemplateOf(workload).spec).filter(({ type, name }) =>
+      type === 'Secret' && name === this.name);
+  }
+}

@@ -1,0 +1,70 @@
+import { randomBytes } from 'crypto';
+import { readFileSync } from 'fs';
+import { buffer } from 'stream/consumers';
+import { isatty } from 'tty';
+import { InputError, Invocation } from '../../terminal';
+import { parseDotenv } from './dotenv';
+import { askHidden } from './hidden-prompt';
+
+const KEY = /^[-.\w]{1,253}$/;
+/** As hexadecimal digits, which need no quotes in a URL or a shell. */
+const GENERATED_BYTES = 32;
+
+/** Throws unless all words are keys. It quotes none, because a word may be a value. */
+export function checkKeys(keys: string[]): void {
+  if (!keys.every((key) => KEY.test(key))) {
+    throw new InputError('a KEY has letters, digits, "-", "_" and ".", and a value is never an argument, because your '
+      + 'shell\'s history would keep it: name only the key, and type or pipe its value');
+  }
+}
+
+/** Checks the arguments of `secrets set`, and returns the function that reads the values. */
+export function valueSource(keys: string[], options: Invocation['options']): () => Promise<Map<string, Buffer>> {
+  const file: string | undefined = options['from-env-file'];
+  if (file === undefined ? keys.length === 0 : keys.length > 0 || options.generate) {
+    throw new InputError('secrets set takes either keys or --from-env-file, as in secrets set STRIPE_KEY');
+  }
+  if (options.replace && !options.generate) {
+    throw new InputError('--replace is an option of --generate: add that, or leave it out');
+  }
+  if (file !== undefined) {
+    return () => fromFile(file);
+  }
+  if (options.generate) {
+    return async () => new Map(keys.map((key) => [key, Buffer.from(randomBytes(GENERATED_BYTES).toString('hex'))]));
+  }
+  if (keys.length > 1 && !isatty(0)) {
+    throw new InputError('standard input has the value of one key: name only one, or use --from-env-file -');
+  }
+  return () => fromInput(keys);
+}
+
+/** Returns a single line without its line break, and anything else as it is. */
+export function valueOf(input: Buffer): Buffer {
+  const [, line] = /^([^\r\n\0]*)\r?\n$/.exec(input.toString('latin1')) ?? [];
+  return line === undefined ? input : input.subarray(0, line.length);
+}
+
+async function fromInput(keys: string[]): Promise<Map<string, Buffer>> {
+  const values = new Map<string, Buffer>();
+  for (const key of keys) {
+    const value = valueOf(await (isatty(0) ? askHidden(`Value of ${key} (hidden):`) : buffer(process.stdin)));
+    // the command before a pipe may have failed
+    if (value.length === 0) {
+      throw new InputError(`the value of ${key} is empty, and nothing was changed: `
+        + `if you mean that, pipe the line ${key}= into --from-env-file -`);
+    }
+    values.set(key, value);
+  }
+  return values;
+}
+
+async function fromFile(file: string): Promise<Map<string, Buffer>> {
+  const read = async (): Promise<Buffer> => file === '-' ? buffer(process.stdin) : readFileSync(file);
+  const values = parseDotenv(await read().catch(({ code }) =>
+    Promise.reject(new InputError(`--from-env-file must be a file that you can read, got '${file}' (${code})`))));
+  if (values.size === 0) {
+    throw new InputError('the dotenv file has no variable, and nothing was changed: check what has written it');
+  }
+  return values;
+}

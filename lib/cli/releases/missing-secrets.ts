@@ -1,0 +1,28 @@
+import { declaredSecrets, missingKeys } from '../../analysis/deploy';
+import { Finding, ObjectSet, finding, idOf } from '../../analysis/updates';
+import { commandFor } from '../cluster';
+import { InputError } from '../terminal';
+import type { Site } from './site';
+
+/**
+ * Returns a finding for each declared Secret that lacks keys. Without a stage it is a warning, because such projects
+ * may rely on a deploy that waits for its Secrets. A user who may not read Secrets gets none.
+ */
+export async function missingSecrets({ manifests, writer, session }: Site): Promise<Finding[]> {
+  const declared = declaredSecrets(manifests);
+  const found = await writer.send(['get', '--ignore-not-found'], declared.map(({ secret }) => secret))
+    .catch((error) => error instanceof InputError ? undefined : Promise.reject(error));
+  return found === undefined ? [] : declared.flatMap((one) => {
+    const { secret, secret: { metadata: { name, namespace } } } = one;
+    const live = new ObjectSet(found).get(idOf(secret));
+    const keys = missingKeys(one, live);
+    const place = namespace === session.namespace ? session : { ...session, namespace, stage: undefined };
+    const problem = live ? 'it lacks the declared' : 'it doesn\'t exist, and needs the';
+    const message = `${problem} ${keys.length > 1 ? 'keys' : 'key'} ${keys.join(', ')}`;
+    return keys.length === 0 ? [] : finding('reference-broken', secret, message, {
+      severity: session.stage === undefined ? 'warning' : 'error',
+      solution: 'set each value, with --generate for a random one',
+      commands: [commandFor(place, 'secrets', 'set', ...keys, ...name === 'settings' ? [] : ['--secret', name])],
+    });
+  });
+}

@@ -1,0 +1,57 @@
+import fc from 'fast-check';
+import { dotenvLine, parseDotenv } from '../../../lib/cli/commands/secrets/dotenv';
+import { valueOf } from '../../../lib/cli/commands/secrets/values';
+import { runs } from '../../sweep';
+
+const options = { seed: 1, numRuns: runs(3000) };
+const parsed = (file: string | Buffer) =>
+  Object.fromEntries([...parseDotenv(Buffer.from(file))].map(([key, value]) => [key, value.toString()]));
+const pieces = fc.constantFrom('a', 'ü', ' ', '#', '$B', '=', '"', '\'', '\\', 'n', '\n', '\r', '\t', '😀');
+const texts = fc.array(pieces).map((parts) => parts.join(''));
+
+describe('a dotenv file', () => {
+  test('has the values that secrets get has written, however it is saved', () => {
+    const forms = fc.constantFrom<(text: string) => Buffer>(
+      (text) => Buffer.from(text),
+      (text) => Buffer.from(`\ufeff${text.replace(/\n/g, '\r\n')}\r\n`),
+      (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
+    );
+    fc.assert(fc.property(texts, texts, forms, (A, B, saved) => {
+      const lines = Object.entries({ A, B }).map(([key, value]) => dotenvLine(key, Buffer.from(value)));
+
+      expect(parsed(saved(lines.join('\n# a comment\n\n')))).toEqual({ A, B });
+    }), options);
+  });
+
+  test('has the values that a shell would read from single quotes', () => {
+    fc.assert(fc.property(texts.filter((text) => !text.includes('\r')), (A) => {
+      expect(parsed(`export A='${A.replace(/'/g, `'\\''`)}'\n`)).toEqual({ A });
+    }), options);
+  });
+
+  test.each([
+    ['A=pass#word', 'pass#word'],
+    ['A = two words  # a comment', 'two words'],
+    ['A=', ''],
+    ['A= # none', ''],
+    ['A=a=b$C\\n"', 'a=b$C\\n"'],
+    ['A="two\nlines"', 'two\nlines'],
+    ['A="C:\\data"', 'C:\\data'],
+  ])('reads %j', (file, A) => expect(parsed(file)).toEqual({ A }));
+
+  test.each(['hunter2', 'A="hunter2', 'A="a"hunter2', 'A: hunter2', 'A B=hunter2'])(
+    'is refused for the line %s, which the error doesn\'t quote', (line) => {
+      expect(() => parsed(`OK=1\n${line}\n`)).toThrow(/^line 2 (?!.*hunter2)/);
+    });
+
+  test('is refused in Latin-1, and has no line for bytes', () => {
+    expect(() => parsed(Buffer.from('A=ü', 'latin1'))).toThrow('must be in UTF-8');
+    expect(dotenvLine('A', Buffer.from([0xff]))).toBeUndefined();
+  });
+});
+
+test.each([
+  ['a\n', 'a'], ['a\r\n', 'a'], [' a ', ' a '], ['a\nb\n', 'a\nb\n'], ['a\n\n', 'a\n\n'], ['\0\xff\n', '\0\xff\n'],
+])('the input %j is the value %j', (input, value) => {
+  expect(valueOf(Buffer.from(input, 'latin1')).toString('latin1')).toBe(value);
+});

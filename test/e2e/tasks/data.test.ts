@@ -36,7 +36,8 @@ const OF_ANOTHER_SERVER = IS_MYSQL
 const STOP_AT_ERROR = IS_MYSQL ? '' : '-v ON_ERROR_STOP=1';
 const DIGEST = `select count(*), sum(${IS_MYSQL ? 'crc32' : 'hashtext'}(note)) from recent`;
 const SESSIONS = IS_MYSQL
-  ? 'select count(*) from information_schema.processlist where db regexp "source|target|_load_" and id <> connection_id()'
+  ? `select count(*) from information_schema.processlist
+    where db regexp 'source|target|_load_' and id <> connection_id()`
   : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
 
 const developer = new Developer(NAMESPACE);
@@ -135,7 +136,7 @@ describe('load', () => {
     const { stderr } = await developer.sh(`echo '${seeds}' | ${LOAD}`);
 
     for (const second of ['insert into seeds values (1)', 'drop table seeds; create table bad (a nope)']) {
-      expect(await developer.sh(`echo 'insert into seeds values (2); ${second};' | ${LOAD}`)).toMatchObject({ code: 2 });
+      expect(await developer.sh(LOAD, `insert into seeds values (2); ${second};`)).toMatchObject({ code: 2 });
     }
 
     expect(stderr).toMatch(/can't know that it is whole\nLoaded/);

@@ -46,7 +46,8 @@ describe('the project of init', () => {
     expect(names.includes('CronJob valkey-backup')).toBe(flags.includes('queue'));
     expect(preview.filter(({ reclaimPolicy }) => reclaimPolicy === 'Retain')).toEqual([]);
     expect(requests.reduce((sum, cpu) => sum + cpu)).toBeLessThanOrEqual(FREE_CPU);
-    expect(new Set(project['README.md'].match(/(?<=--from-literal=)[\w-]+/g))).toEqual(new Set(keys));
+    expect(new Set(project['README.md'].match(/(?<=secrets set ).*?(?= --)/g)!.join(' ').split(' ')))
+      .toEqual(new Set(keys));
   });
 
   test.each(sampleOf(Object.keys(PROFILES), 3))('stays in its namespace on request, with %s', async (profile) => {
@@ -56,7 +57,6 @@ describe('the project of init', () => {
 
     expect(objects.filter(({ metadata }) => metadata.namespace === undefined)).toEqual([]);
     expect(warnings).toEqual(profile.startsWith('eks') ? [expect.stringContaining('readiness')] : []);
-    expect(project['README.md']).not.toContain('create namespace');
   });
 
   test('is quiet with the choices of its comments too', async () => {

@@ -9,7 +9,7 @@ import {
 } from '../../../lib';
 import { statusesOf } from '../../../lib/analysis/status';
 import { NAMESPACE, sleep, tryKubectl, waitFor } from '../helpers/cluster';
-import { documentedCommands, runDocumented } from '../helpers/documented-commands';
+import { runDocumented } from '../helpers/documented-commands';
 import { scenario } from '../helpers/scenario';
 import { Build, Project, print, shows, web, worker } from './project';
 
@@ -149,10 +149,10 @@ scenario('a quota with room for one more pod of each app is enough', async () =>
   await tryKubectl(['delete', 'resourcequota', '--all']);
 });
 
-scenario('after the guide\'s change of a Secret, deploy names the pods, and their restart ends that', async () => {
+scenario('after a manual change of a Secret, deploy names the pods, and their restart ends that', async () => {
   await synth('tight').succeeds();
-  const [change] = documentedCommands('guide/release.md', 'Change a secret');
-  await runDocumented([`{\n${change.replace(/myapp-production/g, NAMESPACE)}\n} <<< 'a "new" value'`]);
+  const patch = JSON.stringify({ stringData: { SECRET_KEY: 'a "new" value' } });
+  await project.kubectl('patch', 'secret', 'settings', `--patch=${patch}`);
 
   const notice = /old values: web-\S+, worker-\S+\nTo restart them: (.*)\nUp to date/;
   const [, restart] = notice.exec(await project.succeeds())!;

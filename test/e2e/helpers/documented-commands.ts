@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { blocksOf } from '../../markdown';
 import { NAMESPACE, run } from './cluster';
+import { stageScripts } from './stage-scripts';
 
 const ROOT = join(__dirname, '../../..');
 const SOURCES = `-r ${require.resolve('ts-node/register/transpile-only')} ${ROOT}/lib/cli/main.ts`;
@@ -13,8 +14,10 @@ const npx = (namespace: string): string => `npx() {
     *" -n "* | *--namespace*) ;;
     status* | deploy* | shell* | inspect* | *--now* | *--drill* | diff*--cluster*) set -- "$1" --namespace ${namespace} "\${@:2}" ;;
   esac
-  TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"
-}`;
+  cli "$@"
+}
+cli() { TS_NODE_PROJECT=${ROOT}/tsconfig.json node ${process.env.E2E_CLI ?? SOURCES} "$@"; }
+${stageScripts(namespace)}`;
 
 /** Returns the `sh` blocks below a second-level heading of a page in docs. A how-to's test has no stages. */
 export function documentedCommands(page: string, heading: string): string[] {

@@ -18,8 +18,10 @@ const [shown] = blocksOf('docs/how-to/install.md', 'Your first app', 'text');
 // the guide's commands, with the names of this app
 const [scale, fail] = ['Add two members', 'Delete the primary']
   .map((heading) => blocksOf('docs/guide/failover.md', heading, 'sh')[0]
-    .replace('npm run synth', 'npx tsx main.ts').replace('dist/development', 'dist')
-    .replace(/myapp-development/g, NAMESPACE).replace('instance=database', 'instance=feeds'));
+    .replace('bin/development deploy', 'npx tsx main.ts && npx --no-install cdk8s-patterns deploy dist')
+    .replace(/bin\/development kubectl/g, `kubectl -n ${NAMESPACE}`)
+    .replace('bin/development', `npx --no-install cdk8s-patterns -n ${NAMESPACE}`)
+    .replace('instance=database', 'instance=feeds'));
 const address = /http:\/\/localhost:\d+/.exec(open)![0];
 
 const temporary = mkdtempSync(join(tmpdir(), 'readme-'));

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Build, Project, Running } from '../deploy/project';
 import { CommandResult, OWNED, apply, kubectl, run } from '../helpers/cluster';
+import { stageScripts } from '../helpers/stage-scripts';
 
 const USER = 'e2e-developer';
 /** The commands of the manual, and `cli` for short. */
@@ -41,7 +42,7 @@ export class Developer {
   /** Runs a script of bash. */
   public sh(script: string, input = ''): Promise<CommandResult> {
     const env = { ...process.env, ...this.env };
-    return run('bash', ['-ec', `${PRELUDE}cd "$0"\n${script}`, this.project.folder], { input, env, seconds: 600 });
+    return run('bash', ['-ec', this.scriptOf(script), this.project.folder], { input, env, seconds: 600 });
   }
 
   /** Returns the standard output of a script that must succeed. */
@@ -59,7 +60,12 @@ export class Developer {
   /** Starts a script of bash, and returns a function that ends it with its children. */
   public inBackground(script: string): () => void {
     const env = { ...process.env, ...this.env };
-    const { pid } = spawn('bash', ['-c', PRELUDE + script], { env, stdio: 'ignore', detached: true });
+    const args = ['-c', this.scriptOf(script), this.project.folder];
+    const { pid } = spawn('bash', args, { env, stdio: 'ignore', detached: true });
     return () => void process.kill(-pid!);
+  }
+
+  private scriptOf(commands: string): string {
+    return `${PRELUDE}${stageScripts(this.namespace, `${this.namespace}-dev`)}cd "$0"\n${commands}`;
   }
 }

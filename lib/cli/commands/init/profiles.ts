@@ -5,8 +5,8 @@ const KEEP_A_COPY = '// An existing bucket. Keep a copy of the Secret outside of
   + 'no backup can be restored without it.';
 const IDENTITY = 'for the ServiceAccounts `database`, `database-backup` and `database-drill`, '
   + 'and the same three of `valkey` if it is a queue';
-/** The line of the README's command that gives the Secret the keys of the bucket. */
-const WITHOUT_KEYS: [RegExp, string] = [/ \\\n.*/, ''];
+/** The command of the README that gives the Secret the keys of the bucket. */
+const WITHOUT_KEYS: [RegExp, string] = [/.* access-key-id .*\n/, ''];
 const IN_ZONES: [string, string] = ['three nodes', 'nodes in three zones'];
 
 const ZONES = `
@@ -147,7 +147,6 @@ const priorityClass: string | undefined = undefined;`,
       ...name && ofCloud,
     },
     readme: [
-      [/kubectl (create|label) namespace .*\n/g, ''],
       ['the Prometheus Operator', 'the Prometheus Operator with your right to create its PodMonitors and rules'],
     ],
   };

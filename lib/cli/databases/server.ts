@@ -6,6 +6,9 @@ import { InputError, Invocation } from '../terminal';
 import { clientOf } from './clients';
 import { labelOf } from './instance';
 
+/** The ConfigMaps with the library's programs are most of a namespace's bytes. */
+const WITHOUT_PROGRAMS = 'app.kubernetes.io/component!=programs';
+
 /** A declared database, as the configuration of its controller has it. */
 export interface Database {
   /** Its name in the server. */
@@ -39,7 +42,7 @@ export async function serverCalled(
 ): Promise<Server> {
   const { cluster, namespace } = session;
   const resources = ['StatefulSet.apps', 'Deployment.apps', 'ConfigMap', 'Pod'];
-  const objects = new ObjectSet(await cluster.list(resources, namespace));
+  const objects = new ObjectSet(await cluster.list(resources, namespace, WITHOUT_PROGRAMS));
   const members = membersCalled(name, namespace, objects);
   const declared: Database[] = controllerConfigOf(members, objects)?.databases ?? [];
   const wanted = database ?? members.metadata.annotations?.[FIRST_DATABASE];

@@ -16,11 +16,14 @@ function member(name: string, labels: object): KubeObject {
   return { ...pod, metadata: { ...pod.metadata, name, labels }, status: { phase: 'Running' } };
 }
 
+const SERVER = 'https://live.invalid';
+
 /** Runs the command with a kubectl that returns the objects, and whose `exec` exits with 7. */
 async function withCluster(items: KubeObject[], line: string) {
   const folder = folderWith({
     'kubectl': '#!/bin/sh\ncd "$(dirname "$0")"\nshift\necho "$@" >> calls\n[ "$1" != exec ] || exit 7\ncat "$1"\n',
     'api-resources': 'statefulsets sts apps/v1 true StatefulSet\n', 'get': { items }, 'create': '{}', 'calls': '',
+    'config': { contexts: [{ name: 'a', context: { cluster: 'a' } }], clusters: [{ name: 'a', cluster: { server: SERVER } }] },
   });
   chmodSync(join(folder, 'kubectl'), 0o755);
   const before = process.env.KUBECTL ?? '';
@@ -38,6 +41,17 @@ test('shell runs the client in the primary, with the arguments, and returns its 
 
   expect(calls).toMatch(/^exec orders-1 --namespace=shop --container=postgresql .* env PGDATABASE=sales psql --help$/m);
   expect(code).toBe(7);
+});
+
+test('load --replace sends nothing to production without its confirmation', async () => {
+  const folder = folderWith({ 'stage-targets.json': { production: { namespace: 'shop', servers: [SERVER] } }, 'a.sql': '' });
+  const load = (options: string) => withCluster([...DATABASE, member('orders-0', { role: 'primary' })],
+    `load orders ${folder}/a.sql --database=sales --replace --project=${folder} --stage=production${options}`);
+
+  expect(await load('')).toMatchObject({
+    code: 2, stderr: expect.stringContaining('add --confirm production'), calls: expect.not.stringContaining('exec'),
+  });
+  expect((await load(' --confirm=production')).calls).toContain('exec');
 });
 
 test.each([['--now', 'backup'], ['--drill', 'drill']])('backups %s uses the CronJob of its instance', async (flag, task) => {

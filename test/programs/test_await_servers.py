@@ -50,7 +50,8 @@ class AwaitServers(unittest.TestCase):
 
     def test_a_server_that_has_answered_gets_no_further_connection(self):
         later = {**self.server, 'port': 1}
-        with mock.patch('socket.create_connection', side_effect=[mock.Mock(), OSError(), OSError(), mock.Mock()]) as connect:
+        answers = [mock.Mock(), OSError(), OSError(), mock.Mock()]
+        with mock.patch('socket.create_connection', side_effect=answers) as connect:
             with contextlib.redirect_stdout(Messages()):
                 await_servers.wait([self.server, later], mock.Mock(), mock.Mock())
         self.assertEqual([self.server['port'], 1, 1, 1], [call.args[0][1] for call in connect.call_args_list])

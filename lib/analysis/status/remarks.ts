@@ -49,6 +49,17 @@ export function rewritten(workload: KubeObject, others: Diagnosis[]): Diagnosis[
   }];
 }
 
+/** The report of members or their controller if the backups in their path can't be opened. */
+export const OTHER_PASSPHRASE = /is encrypted with another passphrase/;
+
+/** Adds the way on without the passphrase, as after a stage was removed and created again. */
+export function withOtherPath(diagnosis: Diagnosis): Diagnosis {
+  const { message, evidence = [], solutions = [] } = diagnosis;
+  const advice = 'if you no longer have that passphrase, or don\'t need those backups, start in a new path';
+  const isMet = [message, ...evidence].some((line) => OTHER_PASSPHRASE.test(line) && !line.includes('restoreFrom'));
+  return isMet ? { ...diagnosis, solutions: [...solutions, { prop: 'backup.path', advice }] } : diagnosis;
+}
+
 /** Notes an app or a scheduled job that does nothing, which is easily forgotten after a maintenance window. */
 export function stopped(workload: KubeObject): Diagnosis[] {
   const { kind, spec } = workload;
@@ -58,7 +69,8 @@ export function stopped(workload: KubeObject): Diagnosis[] {
   if (kind === 'CronJob' && spec.suspend) {
     return [{ state: 'done', cause: 'suspended', message: 'it is suspended, and starts no runs' }];
   }
-  return spec.replicas === 0 ? [{ state: 'done', cause: 'no-pods', message: 'it is scaled to zero, and has no pods' }] : [];
+  return spec.replicas === 0
+    ? [{ state: 'done', cause: 'no-pods', message: 'it is scaled to zero, and has no pods' }] : [];
 }
 
 /** Says so if an app is done without having answered a request, and shows the errors of its log. */

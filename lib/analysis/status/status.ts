@@ -8,7 +8,7 @@ import { gatedBy, newestOf } from './jobs';
 import { RULES, WORKLOADS } from './kinds';
 import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
-import { rewritten, stopped, terminatingClaims } from './remarks';
+import { rewritten, stopped, terminatingClaims, withOtherPath } from './remarks';
 import { unpruned } from './unpruned';
 import { runningVersion } from './versions';
 
@@ -99,7 +99,7 @@ function isCheckable(view: ClusterView, object: KubeObject): boolean {
 
 function statusOfConstruct(view: ClusterView, objects: KubeObject[]): ConstructStatus | undefined {
   const [main] = WORKLOADS.flatMap((type) => objects.filter((object) => typeOf(object) === type));
-  const found = [...new Set([main ?? [], objects].flat())].flatMap((object) => diagnose(view, object));
+  const found = [...new Set([main ?? [], objects].flat())].flatMap((object) => diagnose(view, object)).map(withOtherPath);
   if (main === undefined && found.length === 0) {
     return undefined;
   }

@@ -13,6 +13,7 @@ const IMAGE = /^(.*?)(?::([^:/@]+))?(?:@\w+:(\w+))?$/s;
 export interface Program {
   readonly name: string;
   readonly image?: string;
+  readonly command?: string[];
   readonly env?: { readonly name: string }[];
 }
 

@@ -16,9 +16,6 @@ const PROPS = new Map([
   ['ImageIncomplete', 'engine'], ['VolumeNotExpanded', 'expansion'], ['ImportBlocked', 'dataImport'],
 ]);
 
-/** The report of members or their controller if the backups in their path can't be opened. */
-export const OTHER_PASSPHRASE = /is encrypted with another passphrase/;
-
 /** Diagnoses a Deployment, a StatefulSet or a DaemonSet. */
 export function diagnoseWorkload(view: ClusterView, workload: KubeObject): Diagnosis[] {
   const { pods, pending, creator } = progressOf(view, workload);

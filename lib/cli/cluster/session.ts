@@ -80,6 +80,18 @@ export function commandFor({ stage, kubectl, namespace }: Session, ...words: str
   return stage.command(...scoped(...context, ...stage.name === PREVIEW ? ['-n', namespace] : []));
 }
 
+/** Returns a session for any namespace of its cluster. A stage has only its own. */
+export function sessionIn(session: Session, namespace: string): Session {
+  return namespace === session.namespace ? session : { ...session, namespace, stage: undefined };
+}
+
+/** Returns a command of kubectl for the place of a session, as the user types it. */
+export function kubectlFor(session: Session, ...words: string[]): string {
+  const { stage, kubectl, namespace } = session;
+  return stage?.isNamed
+    ? commandFor(session, 'kubectl', ...words) : commandLine('kubectl', ...words, ...kubectl.flags, '-n', namespace);
+}
+
 /** Returns a function that runs kubectl in the namespace of a session, where Ctrl-C doesn't reach it. */
 export function callerOf({ kubectl, namespace }: Session): KubectlCall {
   const detached = process.platform !== 'win32';

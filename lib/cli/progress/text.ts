@@ -1,15 +1,15 @@
 import { ConstructStatus, Diagnosis, Snapshot, Solution, Status, grouped, linesOf } from '../../analysis/status';
 import { forTerminal, textTable } from '../terminal';
 
-const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'VERSION', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];
+const HEADINGS = ['NAME', 'KIND', 'STATE', 'PODS', 'MEMORY', 'VERSION', 'PRIMARY', 'BACKUP', 'DRILL', 'WHY'];
 const UNITS: [name: string, seconds: number][] = [['d', 86400], ['h', 3600], ['m', 60]];
 /** The objects of a kind that are named. */
 const MAX_NAMES = 3;
 
 /** Returns a table with a line for each construct, and then the evidence and the solutions. With `isBrief`, the table doesn't repeat them. */
-export function reportOf({ constructs, notChecked }: Status, now: number, isBrief = false): string[] {
+export function reportOf({ constructs, notChecked }: Status, now: number, isBrief = false, memory = new Map<string, string>()): string[] {
   const rows = constructs.map((one) => isBrief && one.diagnoses.length > 0 && hasDetails(one.diagnoses[0]) ? { ...one, diagnoses: [] } : one);
-  const tables = [...grouped(rows, ({ namespace }) => namespace)].map(([namespace, own]) => tableOf(namespace, own, now));
+  const tables = [...grouped(rows, ({ namespace }) => namespace)].map(([namespace, own]) => tableOf(namespace, own, now, memory));
   const details = constructs.flatMap((construct) => construct.diagnoses.filter(hasDetails).map((diagnosis) => detailsOf(construct, diagnosis)));
   const unchecked = notChecked.length > 0 ? [[forTerminal(`not checked: ${listOf(notChecked)}`)]] : [];
   return [...tables, ...details, ...unchecked].flatMap((block) => [...block, '']);
@@ -50,17 +50,18 @@ function hasDetails({ evidence = [], solutions = [], commands = [] }: Diagnosis)
   return evidence.length + solutions.length + commands.length > 0;
 }
 
-function tableOf(namespace: string, constructs: ConstructStatus[], now: number): string[] {
+function tableOf(namespace: string, constructs: ConstructStatus[], now: number, memory: Map<string, string>): string[] {
   const rows = constructs.map(({ name, kind, version = '', state, pods, primary = '', lastBackup, lastDrill, diagnoses }) => [
-    name, kind, state, pods ? `${pods.ready}/${pods.wanted}` : '', version, primary, ageOf(lastBackup, now), ageOf(lastDrill, now),
-    diagnoses[0]?.message ?? '',
+    name, kind, state, pods ? `${pods.ready}/${pods.wanted}` : '', memory.get(`${namespace}/${name}`) ?? '', version, primary,
+    ageOf(lastBackup, now), ageOf(lastDrill, now), diagnoses[0]?.message ?? '',
   ]);
   const isUsed = HEADINGS.map((_, column) => rows.some((row) => row[column] !== ''));
   const cells = [HEADINGS, ...rows].map((row) => row.filter((_, column) => isUsed[column]));
   return textTable({ title: `Namespace ${forTerminal(namespace)}`, rows: cells }).split('\n');
 }
 
-function ageOf(time: string | undefined, now: number): string {
+/** Returns a text such as `5m ago`. */
+export function ageOf(time: string | undefined, now: number): string {
   if (time === undefined) {
     return '';
   }

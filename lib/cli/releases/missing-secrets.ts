@@ -1,6 +1,6 @@
 import { declaredSecrets, missingKeys } from '../../analysis/deploy';
 import { Finding, ObjectSet, finding, idOf } from '../../analysis/updates';
-import { commandFor } from '../cluster';
+import { commandFor, sessionIn } from '../cluster';
 import { InputError } from '../terminal';
 import type { Site } from './site';
 
@@ -16,7 +16,7 @@ export async function missingSecrets({ manifests, writer, session }: Site): Prom
     const { secret, secret: { metadata: { name, namespace } } } = one;
     const live = new ObjectSet(found).get(idOf(secret));
     const keys = missingKeys(one, live);
-    const place = namespace === session.namespace ? session : { ...session, namespace, stage: undefined };
+    const place = sessionIn(session, namespace);
     const problem = live ? 'it lacks the declared' : 'it doesn\'t exist, and needs the';
     const message = `${problem} ${keys.length > 1 ? 'keys' : 'key'} ${keys.join(', ')}`;
     return keys.length === 0 ? [] : finding('reference-broken', secret, message, {

@@ -1,9 +1,9 @@
-import { KubeObject, commandLine } from '../../../analysis/objects';
+import { KubeObject } from '../../../analysis/objects';
 import { TASK_LABEL, conditionOf, statusesOf } from '../../../analysis/status';
 import { Waiting } from '../../system';
 import { InputError } from '../../terminal';
 import { resourceOf } from '../reader';
-import { Session, commandFor } from '../session';
+import { Session, commandFor, kubectlFor, sessionIn } from '../session';
 import { timerIn } from './job';
 
 const POLL_SECONDS = 0.3;
@@ -47,11 +47,10 @@ export class Task {
 
   /** The commands for a task that continues without this process. */
   public get advice(): string[] {
-    const { kubectl, namespace } = this.session;
-    const scope = [...kubectl.flags, '-n', namespace];
-    const attach = commandLine('kubectl', 'attach', '-it', this.pod, '-c', this.container, ...scope);
-    const deletions = this.namespaces
-      .map((one) => commandLine('kubectl', 'delete', 'job', this.name, ...kubectl.flags, '-n', one));
+    const { session } = this;
+    const attach = kubectlFor(session, 'attach', '-it', this.pod, '-c', this.container);
+    const deletions = this.namespaces.map((namespace) =>
+      kubectlFor(sessionIn(session, namespace), 'delete', 'job', this.name));
     return [
       ...this.job.spec.template.spec.containers[0].tty ? [`return to it: ${attach}`] : [],
       `follow it: ${commandFor(this.session, 'logs', this.name, '--follow')}`,

@@ -1,8 +1,11 @@
+import type { KubeObject } from '../../../analysis/objects';
+import { memoryUse } from '../../../analysis/status';
 import { inNamespace } from '../../../analysis/updates';
 import { CHECK_PLACE, CLUSTER_OPTIONS, namesAndSources, openSession, withFinishedJobs } from '../../cluster';
 import { Manifests, SOURCES_HELP, readManifests } from '../../manifests';
 import { Scope, StatusReader, reportOf, summaryOf, waitForResult } from '../../progress';
 import { Command, ExitCode, InputError, Invocation, formatOption, secondsOf } from '../../terminal';
+import { podMetrics, tasksReport } from './extras';
 
 /** `cdk8s-patterns status`. */
 export const command: Command = {
@@ -23,18 +26,23 @@ export const command: Command = {
     const seconds = secondsOf(options, 'timeout');
     const { names, sources } = namesAndSources(invocation);
     const manifests = sources.map((source) => readManifests(source, warn));
-    const { kubectl, cluster, namespace } = await openSession(invocation, { manifests });
+    const session = await openSession(invocation, { manifests });
+    const { kubectl, cluster, namespace } = session;
     const scope = scopeOf([...names, ...options.name], manifests, namespace, invocation);
     const declared = scope.declared && await withFinishedJobs(scope.declared, cluster);
     const reader = new StatusReader(kubectl, { ...scope, declared }, cluster);
-    const { status, snapshot } = await (options.wait ? waitForResult(reader, seconds, invocation) : reader.read());
+    const readMetrics = async (): Promise<KubeObject[]> => options.format === 'text' ? podMetrics(session, scope.namespaces) : [];
+    const [{ status, snapshot }, metrics] = options.wait
+      ? [await waitForResult(reader, seconds, invocation), await readMetrics()] : await Promise.all([reader.read(), readMetrics()]);
+    const memory = memoryUse(snapshot.live, metrics);
+    const tasks = scope.names === undefined ? tasksReport(session, snapshot, memory) : [];
     const { state, constructs, notChecked } = status;
     if (constructs.length === 0 && scope.declared === undefined) {
       throw new InputError(`the namespace ${scope.namespaces[0]} has no workloads: ${CHECK_PLACE}`);
     }
     print(options.format === 'json'
       ? JSON.stringify({ state, constructs: constructs.map(({ version: _, ...rest }) => rest), notChecked }, undefined, 2)
-      : [...reportOf(status, snapshot.now), summaryOf(status)].join('\n'));
+      : [...reportOf(status, snapshot.now, false, memory), ...tasks, summaryOf(status)].join('\n'));
     const forbidden = new Set(snapshot.unread.filter((type) => type !== 'Secret'));
     if (forbidden.size > 0) {
       warn(`warning: you may not list ${[...forbidden].join(', ')}, so the result leaves them out`);

@@ -1,13 +1,11 @@
 import { randomBytes } from 'crypto';
 import { KubeObject, podTemplateOf } from '../../../analysis/objects';
-import { TASK_LABEL } from '../../../analysis/status';
+import { COPY_OF, COPY_TIME, TASK_LABEL } from '../../../analysis/status';
 import { entryPoints, withImports } from '../../../pod/config';
 import { jobOfTask } from '../../cluster';
 
-/** The label of a copy's pod. Its value is the name of the construct. */
-export const COPY_OF = 'cdk8s-patterns/copy-of';
-/** The annotations of that pod: its time in UTC, and as it was typed. */
-export const [TIME, TYPED] = ['cdk8s-patterns/time', 'cdk8s-patterns/typed-time'];
+/** The annotation of a copy's pod with its time as it was typed. */
+export const TYPED = 'cdk8s-patterns/typed-time';
 const DRILL = '/etc/backup-job/drill.py';
 /** The limit for a copy that a client never leaves. */
 const MAX_SECONDS = 24 * 3600;
@@ -64,7 +62,7 @@ export function copyObjects(drill: KubeObject, props: CopyProps): { job: KubeObj
     ...folders.map(() => ({ name: 'socket', emptyDir: { sizeLimit: '1Mi' } })),
   ];
   const pod = {
-    annotations: { ...metadata.annotations, [TIME]: props.time, [TYPED]: props.typed },
+    annotations: { ...metadata.annotations, [COPY_TIME]: props.time, [TYPED]: props.typed },
     spec: { ...spec, automountServiceAccountToken: false, containers: [container], volumes },
   };
   const job = jobOfTask(namespace, { ...metadata.labels, [COPY_OF]: props.name, [TASK_LABEL]: name }, pod, MAX_SECONDS);

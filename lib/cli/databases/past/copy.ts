@@ -1,12 +1,12 @@
 import { createInterface } from 'readline';
-import { KubeObject, commandLine, podTemplateOf } from '../../../analysis/objects';
-import { TASK_LABEL, statusesOf } from '../../../analysis/status';
+import { KubeObject, podTemplateOf } from '../../../analysis/objects';
+import { COPY_OF, COPY_TIME, TASK_LABEL, statusesOf } from '../../../analysis/status';
 import { ObjectSet, idFor } from '../../../analysis/updates';
-import { Session, Task } from '../../cluster';
+import { Session, Task, kubectlFor } from '../../cluster';
 import { Waiting } from '../../system';
 import { InputError, Terminal } from '../../terminal';
 import { labelOf } from '../instance';
-import { COPY_OF, TIME, TYPED, copyObjects, restoresFromStore } from './copy-job';
+import { TYPED, copyObjects, restoresFromStore } from './copy-job';
 import { parseTime } from './time';
 
 /** A line of copy_job.py for the user, with its level and its text. */
@@ -29,17 +29,16 @@ export class Copy {
     const isPresent = Date.now() - Date.parse(this.time) < 60_000;
     const found = objects.ofType('Pod').find(({ metadata: { labels, annotations, deletionTimestamp }, status }) =>
       labels?.[COPY_OF] === members.metadata.name && !deletionTimestamp && ['Pending', 'Running'].includes(status.phase)
-      && (annotations[TIME] === this.time || (annotations[TYPED] === this.typed && !isPresent)));
+      && (annotations[COPY_TIME] === this.time || (annotations[TYPED] === this.typed && !isPresent)));
     const { metadata } = found ?? await this.create(members, objects);
-    const { kubectl, namespace } = this.session;
-    const remove = ['kubectl', 'delete', 'job', metadata.labels[TASK_LABEL], ...kubectl.flags, '-n', namespace];
+    const remove = kubectlFor(this.session, 'delete', 'job', metadata.labels[TASK_LABEL]);
     const summary = await this.awaitServer(metadata.name, found === undefined);
-    this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations[TIME]}${summary}`);
-    if (metadata.annotations[TIME] !== this.time) {
+    this.warn(`this is a read-only copy of ${members.metadata.name} at ${metadata.annotations[COPY_TIME]}${summary}`);
+    if (metadata.annotations[COPY_TIME] !== this.time) {
       this.warn(`it is the copy of your first '${this.typed}'. For a new one, use --at ${this.time}`);
     }
     if (found === undefined) {
-      this.warn(`it is deleted after 30 minutes without use, or by: ${commandLine(...remove)}`);
+      this.warn(`it is deleted after 30 minutes without use, or by: ${remove}`);
     }
     return metadata.name;
   }

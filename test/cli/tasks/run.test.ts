@@ -6,7 +6,7 @@ import { KubeObject, containersOf, podTemplateOf, selects } from '../../../lib/a
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
 import { TASK_LABEL, statusOf } from '../../../lib/analysis/status';
 import { ObjectSet } from '../../../lib/analysis/updates';
-import { afterAttach } from '../../../lib/cli/commands/run/launcher';
+import { END_LINE, afterAttach } from '../../../lib/cli/commands/run/launcher';
 import { Plan, TaskObjects } from '../../../lib/cli/commands/run/plan';
 import type { Process } from '../../../lib/cli/cluster/tasks/pod';
 import { namespacesOfServers, policiesOfTask } from '../../../lib/cli/commands/run/policies';
@@ -202,7 +202,7 @@ describe('run', () => {
   });
 
   test.each([
-    ['run api', 'needs NAME and a command'],
+    ['run', 'needs NAME and a command'],
     ['run api --memory=512 -- a', '--memory must be a quantity of at least 8Mi, got \'512\''],
     ['run api --timeout=1 -- a', '--timeout must be a time'],
   ])('%s fails before it calls kubectl', async (line, message) => {
@@ -212,7 +212,7 @@ describe('run', () => {
 
 (process.platform === 'linux' ? describe : describe.skip)('the launcher', () => {
   const launch = (command: string[], input: string, env = {}) => {
-    const [shell, ...args] = afterAttach({ command, input: 'pipe' }).command;
+    const [shell, ...args] = [...afterAttach({ command, input: 'pipe' }).launcher!, ...command];
     return spawnSync(shell, args, { input, encoding: 'utf8', env: { PATH: process.env.PATH, ...env } });
   };
 
@@ -226,6 +226,17 @@ describe('run', () => {
     expect(JSON.parse(stdout)).toEqual([texts, '\nfirst', expect.objectContaining(env)]);
   });
 
+  test('reports the end of the command, reads the rest of the input, and keeps the exit code', () => {
+    expect(launch(['sh', '-c', 'exit 3'], `\n${'y\n'.repeat(1e6)}`))
+      .toEqual(expect.objectContaining({ status: 3, stdout: '', stderr: END_LINE }));
+  });
+
+  test('passes a stop signal on, and waits for the command', () => {
+    const command = 'trap "echo stopped; exit 5" TERM; sleep 0.5; kill $PPID; while sleep 0.1; do :; done';
+
+    expect(launch(['sh', '-c', command], '\n')).toMatchObject({ status: 5, stdout: 'stopped\n' });
+  });
+
   test('runs nothing if the connection ends first', () => {
     expect(launch(['echo', 'ran'], '')).toMatchObject({ status: 1, stdout: '' });
   });
@@ -236,7 +247,20 @@ test.each([
   ['a console', 'terminal', {}, undefined],
   ['a task on Spot nodes', 'none', { 'cloud.google.com/gke-spot': 'true' }, undefined],
 ] as const)('only where it needs no new node, the autoscaler may not evict %s', (_, input, nodeSelector, value) => {
-  const { job } = taskOf('mailer', objectsOf((chart) => void aWorker(chart, { scheduling: { nodeSelector } })), { ...PROCESS, input });
+  const { job } = taskOf('mailer', objectsOf((chart) => void aWorker(chart, { scheduling: { nodeSelector } })),
+    { ...PROCESS, input });
 
   expect(job.spec.template.metadata.annotations['cluster-autoscaler.kubernetes.io/safe-to-evict']).toBe(value);
+});
+
+test.each([
+  [{ command: ['rake', '$(A)'], args: ['b'] }, ['sh', '$$1'], ['sh', '$$1', 'rake', '$(A)'], ['b']],
+  [{ command: undefined, args: ['b'] }, undefined, undefined, ['b']],
+])('without a command, the task of a job has its own (%#)', (props, launcher, command, args) => {
+  const objects = objectsOf((chart) => void aScheduledJob(chart, { ...props, env: { A: 'a' } }));
+
+  const [container] = taskOf('report', objects,
+    { command: [], launcher: launcher && ['sh', '$1'], input: 'pipe' }).job.spec.template.spec.containers;
+
+  expect([container.command, container.args]).toEqual([command, args]);
 });

@@ -8,7 +8,7 @@ import type { Source } from './source';
 const SHARED_MODES = ['ReadWriteMany', 'ReadOnlyMany'];
 /** The task isn't repeated, so no autoscaler of nodes may evict it. */
 const NO_DISRUPTION = { 'karpenter.sh/do-not-disrupt': 'true' };
-/** On GKE Autopilot, this one asks for an extended run time, for which a pod waits for a new node, and gets no Spot node. */
+/** On GKE Autopilot, this one asks for an extended run time, which takes a new node, and excludes Spot. */
 const NO_SCALE_DOWN = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' };
 const SPOT = 'cloud.google.com/gke-spot';
 /** The annotations that have a pod scraped, which would fail. */
@@ -16,7 +16,10 @@ const SCRAPING = /^prometheus\.io\//;
 
 /** The process of a task. */
 export interface Process {
+  /** Without any words, it is the command of the workload. */
   readonly command: string[];
+  /** The words before the command, which start it. */
+  readonly launcher?: string[];
   /** What its standard input is. */
   readonly input: 'terminal' | 'pipe' | 'none';
   readonly memory?: string;
@@ -45,7 +48,8 @@ export function podOfTask({ version }: Source, process: Process): TaskPod {
     .map(({ name }) => name);
   const proxies = JSON.stringify(omitted.map(({ command }) => command));
   const annotations = Object.entries<string>(metadata?.annotations ?? {}).filter(([name]) => !SCRAPING.test(name));
-  const mayBeEvicted = process.input === 'terminal' || JSON.stringify([spec.nodeSelector, spec.affinity]).includes(SPOT);
+  const selectsSpot = JSON.stringify([spec.nodeSelector, spec.affinity]).includes(SPOT);
+  const mayBeEvicted = process.input === 'terminal' || selectsSpot;
   return {
     annotations: { ...Object.fromEntries(annotations), ...NO_DISRUPTION, ...!mayBeEvicted && NO_SCALE_DOWN },
     spec: {
@@ -105,12 +109,14 @@ function withoutService(container: k8s.Container): k8s.Container {
   return { ...container, env, ports, readinessProbe: undefined, livenessProbe: undefined };
 }
 
-function containerOfTask(main: k8s.Container, { command, input, memory }: Process): k8s.Container {
+function containerOfTask(main: k8s.Container, { command, launcher = [], input, memory }: Process): k8s.Container {
+  // Kubernetes would replace $(NAME)
+  const words = [...launcher, ...command].map((word) => word.split('$').join('$$'));
+  const own = command.length === 0 ? main : {} as k8s.Container;
   return {
     ...withoutService({ ...main, startupProbe: undefined }),
-    // Kubernetes would replace $(NAME)
-    command: command.map((word) => word.split('$').join('$$')),
-    args: undefined,
+    command: words.length > 0 ? [...words, ...own.command ?? []] : own.command,
+    args: own.args,
     lifecycle: undefined,
     resources: memory === undefined ? main.resources : withMemory(main.resources, memory),
     stdin: input !== 'none',

@@ -3,6 +3,7 @@ import { conditionOf } from '../../../analysis/status';
 import type { Process, Session, Task } from '../../cluster';
 import { Waiting, exitOf } from '../../system';
 import { ExitCode } from '../../terminal';
+import { END_LINE } from './launcher';
 
 /** The time in which the kubelet reports the end of a container, also on a busy node. */
 const REPORT_SECONDS = 30;
@@ -50,11 +51,25 @@ export class Attachment {
         return isPrinted;
       }
     }
-    return this.succeeds(kubectl.start(['attach', ...this.scope, '--stdin', '--tty'], 'inherit'));
+    // without --quiet, kubectl offers at the end to attach to the deleted pod
+    this.session.warn('if you see no prompt, press Enter');
+    return this.succeeds(kubectl.start(['attach', ...this.scope, '--stdin', '--tty', '--quiet'], 'inherit'));
   }
 
   private onPipes(): Promise<boolean> {
-    return this.withInput('inherit', '\n', (child) => this.succeeds(child));
+    return this.withInput('inherit', '\n', (child) => {
+      child.stderr!.on('data', (chunk: Buffer) => {
+        const at = chunk.indexOf(END_LINE);
+        process.stderr.write(at < 0
+          ? chunk : Buffer.concat([chunk.subarray(0, at), chunk.subarray(at + END_LINE.length)]));
+        if (at >= 0 && child.stdin!.writable) {
+          process.stdin.unpipe();
+          // more than a minute after its last write, kubectl fails to pass on the end of the input
+          child.stdin!.end('\n');
+        }
+      });
+      return this.succeeds(child);
+    });
   }
 
   private fromLog(): Promise<boolean> {
@@ -65,7 +80,8 @@ export class Attachment {
   private async withInput(
     output: 'inherit' | 'ignore', first: string, wait: (child: ChildProcess) => Promise<boolean>,
   ): Promise<boolean> {
-    const child = this.session.kubectl.start(['attach', ...this.scope, '--stdin', '--quiet'], ['pipe', output, output]);
+    const errors = output === 'inherit' ? 'pipe' : output;
+    const child = this.session.kubectl.start(['attach', ...this.scope, '--stdin', '--quiet'], ['pipe', output, errors]);
     // a command may exit before it has read its input
     child.stdin!.on('error', () => {}).write(first);
     process.stdin.pipe(child.stdin!);

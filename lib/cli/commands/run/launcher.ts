@@ -12,11 +12,27 @@ const RESTORE_VARIABLES = [
   String.raw`tr '\n\001' ' \n'; } 2>/dev/null)`,
   String.raw`[ -z "$cdk8s_run" ] || eval "set -- env -- $cdk8s_run \"\$@\""`,
 ];
+/** The line on standard error after which the client sends no more input. */
+export const END_LINE = 'cdk8s-patterns: the command has ended\n';
+/** The client closes its input within this time. */
+const DRAIN_SECONDS = 10;
+/**
+ * A pod that ends with unread input resets its connection, which looks like a lost one. So the shell outlives the
+ * command, passes the stop signal on, and reads the rest.
+ */
+const SUPERVISE = [
+  'exec 3<&0; exec "$@" <&3 3<&- & cdk8s_run=$!',
+  'trap \'kill $cdk8s_run; wait $cdk8s_run; exit $?\' TERM INT QUIT',
+  'wait $cdk8s_run; set -- $?',
+  `echo '${END_LINE.trim()}' >&2; exec > /dev/null 2>&1`,
+  `cat <&3 & cdk8s_run=$!; { sleep ${DRAIN_SECONDS}; kill $cdk8s_run; } & wait $cdk8s_run; exit $1`,
+];
 
 /** Returns a process that starts only when a client has attached, because a client gets no earlier output. */
 export function afterAttach(process: Process): Process {
-  const script = [process.input === 'terminal' ? AWAIT_TERMINAL : AWAIT_PIPE, ...RESTORE_VARIABLES, 'exec "$@"'];
-  return { ...process, command: [SHELL, '-c', script.join('\n'), 'run', ...process.command] };
+  const script = process.input === 'terminal'
+    ? [AWAIT_TERMINAL, ...RESTORE_VARIABLES, 'exec "$@"'] : [AWAIT_PIPE, ...RESTORE_VARIABLES, ...SUPERVISE];
+  return { ...process, launcher: [SHELL, '-c', script.join('\n'), 'run'] };
 }
 
 /** Whether the container runtime's error is that the image has no shell. */

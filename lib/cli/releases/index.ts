@@ -1,4 +1,5 @@
 export * from './cargo';
+export * from './checkout';
 export * from './git';
 export * from './history';
 export * from './images';

@@ -1,4 +1,4 @@
-import { LIVE, Project, cli, program, project, running, worldAt } from './given';
+import { LIVE, Project, cli, contacted, program, project, running, worldAt } from './given';
 import { decodedHistory, encodedHistory } from '../../../lib/cli/releases';
 import { folderWith } from '../invoke';
 
@@ -177,4 +177,13 @@ describe('rollback', () => {
     await project.expect(`PATH=${npm}:/usr/bin:/bin production rollback`, 2,
       /npm ci with \{\}\nerror: npm ci has failed/);
   });
+});
+
+test('diff compares a stage with that of a git revision, without a cluster', async () => {
+  project.commit(program(2));
+
+  await project.expect('production diff HEAD^', 0, /restart.*api|api.*restart/is);
+  await project.expect('production diff nowhere', 2, 'a git revision, got \'nowhere\'');
+
+  expect([...contacted]).toEqual([]);
 });

@@ -4,9 +4,9 @@ import { PLUGINS } from '../../../analysis/reachability';
 import {
   Finding, SEVERITIES, UpdateOptions, acknowledge, allowanceProblem, analyzeUpdate, failures, idOf, inNamespace,
 } from '../../../analysis/updates';
-import { CLUSTER_OPTIONS, KUBECTL_OPTIONS, Session, checkManifests, liveObjects, openSession } from '../../cluster';
+import { CLUSTER_OPTIONS, KUBECTL_OPTIONS, ProjectStage, Session, checkManifests, liveObjects, openSession } from '../../cluster';
 import { DiffReport, Manifests, SOURCES_HELP, json, readManifests, text } from '../../manifests';
-import { forgottenImage, readHistory } from '../../releases';
+import { forgottenImage, git, readHistory, withCheckout } from '../../releases';
 import { Command, ExitCode, InputError, Invocation, formatOption } from '../../terminal';
 import { markdown } from './markdown';
 import { sarif } from './sarif';
@@ -15,7 +15,7 @@ const FORMATS: { [name: string]: (report: DiffReport) => string } = { text, json
 
 /** `cdk8s-patterns diff`. */
 export const command: Command = {
-  usage: ['OLD NEW', '--cluster NEW', '--stage NAME'],
+  usage: ['OLD NEW', '--cluster NEW', '--stage NAME [REVISION]'],
   options: {
     'format': formatOption(Object.keys(FORMATS)),
     'fail-on': { choices: [...SEVERITIES, 'never'], value: 'SEVERITY', default: 'error', description: 'The lowest severity that fails: error, warning, note, never' },
@@ -28,13 +28,14 @@ export const command: Command = {
     'selector': { value: 'LABELS', short: 'l', description: 'The objects in the cluster that count as removed if NEW lacks them' },
     ...CLUSTER_OPTIONS,
   },
-  details: `Without a source, it synthesises the stage, and compares it with its cluster.\n${SOURCES_HELP}\n`
+  details: 'Without a source, it synthesises the stage, and compares it with its cluster.\n'
+    + `With a git revision, it compares the stage with that of then, and needs no cluster.\n${SOURCES_HELP}\n`
     + 'A revision without a path has the path of the other source: cdk8s-patterns diff origin/main dist',
   async run(given) {
     const invocation = isOfStage(given) ? { ...given, options: { ...given.options, cluster: true } } : given;
     const { options, print } = invocation;
     checkArguments(invocation);
-    const { findings, objects } = options.cluster ? await compareWithCluster(invocation) : compareSources(invocation);
+    const { findings, objects } = options.cluster ? await compareWithCluster(invocation) : await compareSources(invocation);
     const acknowledged = acknowledge(findings, options.allow);
     print(FORMATS[options.format]({ findings: acknowledged, objects }));
     return options['fail-on'] !== 'never' && failures(acknowledged, options['fail-on']).length > 0 ? ExitCode.FAILED : ExitCode.OK;
@@ -45,9 +46,13 @@ function isOfStage({ args, options }: Invocation): boolean {
   return options.stage !== undefined && args.length === 0;
 }
 
+function isOfRevision({ args, options }: Invocation): boolean {
+  return options.stage !== undefined && args.length === 1 && !options.cluster;
+}
+
 function checkArguments(invocation: Invocation): void {
   const { args, options } = invocation;
-  if (args.length !== (options.cluster ? 1 : 2) && !isOfStage(invocation)) {
+  if (args.length !== (options.cluster ? 1 : 2) && !isOfStage(invocation) && !isOfRevision(invocation)) {
     throw new InputError(`diff compares OLD NEW, or --cluster NEW, got ${args.length} ${args.length === 1 ? 'source' : 'sources'}: see cdk8s-patterns diff --help`);
   }
   if (args[0] === '-' && args[1] === '-') {
@@ -72,8 +77,25 @@ function updateOptions({ options }: Invocation): UpdateOptions {
   return { namespace: options.namespace, serverSide: options['server-side'], networkPlugin: PLUGINS[options['network-plugin'] as keyof typeof PLUGINS] };
 }
 
-function compareSources(invocation: Invocation): DiffReport {
-  const [{ namespace }, [old, next]] = [invocation.options, read(invocation)];
+/** Returns the manifests of the stage at a git revision, and those of the working tree. */
+async function synthesizeBoth(invocation: Invocation): Promise<Manifests[]> {
+  const [{ args: [revision], warn }, stage] = [invocation, ProjectStage.named(invocation)!];
+  const { folder } = stage.targets;
+  const commit = git(folder, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
+  if (commit === undefined) {
+    throw new InputError(`a stage is compared with a git revision, got '${revision}': check the name, or fetch it`);
+  }
+  const next = (await stage.synthesize()).manifests;
+  // the commit that adds the project has nothing to be compared with
+  if (git(folder, 'cat-file', '-e', `${commit}:./package.json`) === undefined) {
+    return [{ ...next, objects: [], origins: new Map() }, next];
+  }
+  return [(await withCheckout(folder, commit, warn, (then) => stage.synthesize(stage.variables, then))).manifests, next];
+}
+
+async function compareSources(invocation: Invocation): Promise<DiffReport> {
+  const { namespace } = invocation.options;
+  const [old, next] = isOfRevision(invocation) ? await synthesizeBoth(invocation) : read(invocation);
   const { findings, objects } = analyzeUpdate(old.objects, next.objects, updateOptions(invocation));
   return { findings: located(findings, [old, next], namespace), objects };
 }

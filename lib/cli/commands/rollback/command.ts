@@ -7,10 +7,9 @@ import {
 } from '../../cluster';
 import {
   Cargo, NumberedDeploy, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, deployNumbered, digestOf, git, imagesIn,
-  mainImageOf, numberIn, previousOf, readHistory, release, shortCommit,
+  mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, withCheckout,
 } from '../../releases';
 import { Command, InputError, Invocation } from '../../terminal';
-import { withCheckout } from './checkout';
 
 /** `cdk8s-patterns rollback`. */
 export const command: Command = {

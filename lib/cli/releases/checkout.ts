@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
-import { git, hasCommit, isCommitName } from '../../releases';
-import { run, runScript } from '../../system';
-import { InputError, Terminal } from '../../terminal';
+import { run, runScript } from '../system';
+import { InputError, Terminal } from '../terminal';
+import { git, hasCommit, isCommitName } from './git';
 
 /** The files that decide what is in `node_modules`. */
 const LOCK_FILES = ['package-lock.json', 'npm-shrinkwrap.json', 'yarn.lock', 'pnpm-lock.yaml'];
@@ -18,7 +18,7 @@ export async function withCheckout<T>(
     throw new InputError(`${project} is in no git repository: run the command in a clone of the project`);
   }
   await fetchIfMissing(root, commit, warn);
-  const temporary = mkdtempSync(join(tmpdir(), 'rollback-'));
+  const temporary = mkdtempSync(join(tmpdir(), 'checkout-'));
   try {
     const [tree, env] = [join(temporary, 'tree'), { ...process.env, GIT_INDEX_FILE: join(temporary, 'index') }];
     for (const args of [['read-tree', commit], ['checkout-index', '--all', `--prefix=${tree}/`]]) {

@@ -33,8 +33,10 @@ function publicHost(host: string): Expose {
   return Expose.ingress({ host, tls: Tls.certManager('letsencrypt') });
 }
 
-// Three pods of each server, with backups and alerts. For staging, copy this function, and add it to STAGES below.
-function production(app: App): StageValues {
+// Three pods of each server, with backups and alerts. Staging passes its own values, in STAGES below.
+function production(
+  app: App, namespace = 'starter-production', host = 'starter.example.com', priority = 1000,
+): StageValues {
   PatternDefaults.of(app).set({
     edition: Edition.V2027,
     stage: Stage.PRODUCTION,
@@ -45,13 +47,14 @@ function production(app: App): StageValues {
     // The migration and the servers may reach the ports 443 and 6443 of any address, until you name the API server's.
     // apiServer: { cidrs: ['10.0.0.0/24'] },
   });
-  const chart = chartIn(app, 'starter-production');
+  const chart = chartIn(app, namespace);
 
   // On a full cluster, pods with data take the place of other pods.
-  const priorityClass = new ApiObject(chart, 'production', {
+  const priorityClass = new ApiObject(chart, 'priority', {
     apiVersion: 'scheduling.k8s.io/v1',
     kind: 'PriorityClass',
-    value: 1000,
+    metadata: { name: namespace },
+    value: priority,
   }).name;
 
   // If the nodes are in several zones, add `zoneSpread: ZoneSpread.REQUIRED` before the first deploy.
@@ -65,7 +68,7 @@ function production(app: App): StageValues {
 
   return {
     chart,
-    expose: publicHost('starter.example.com'),
+    expose: publicHost(host),
     data: {
       // A member derives its caches from its memory.
       resources: { memory: Size.gibibytes(2) },
@@ -90,12 +93,24 @@ function development(app: App): StageValues {
   };
 }
 
-// The same for a pull request, on the production cluster. The pipeline passes NAMESPACE and HOST.
+// The same for a pull request, on the production cluster. The pipeline passes NAMESPACE.
 function preview(app: App): StageValues {
   PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.DEVELOPMENT, cluster });
+  const chart = chartIn(app, process.env.NAMESPACE ?? 'starter-preview');
+
+  // The account of ci/accounts.yaml creates the namespace, and then gets its rights in it from this binding.
+  const ciAccount = { kind: 'ServiceAccount', name: 'ci-preview', namespace: 'starter-production' };
+  new ApiObject(chart, 'ci', {
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'RoleBinding',
+    metadata: { name: 'ci-preview' },
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'starter-deployer' },
+    subjects: [ciAccount],
+  });
+
   return {
-    chart: chartIn(app, process.env.NAMESPACE ?? 'starter-preview'),
-    expose: publicHost(process.env.HOST ?? 'preview.starter.example.com'),
+    chart,
+    expose: publicHost(process.env.HOST ?? `${chart.namespace}.preview.starter.example.com`),
     data: {
       resources: { cpu: '100m' },
       storage: { size: Size.gibibytes(10), storageClass: temporaryClass },
@@ -130,7 +145,13 @@ export interface StageValues {
   readonly tls?: ServerTls;
 }
 
-const STAGES = new Map(Object.entries({ development, production, preview }));
+const STAGES = new Map<string, (app: App) => StageValues>(Object.entries({
+  development,
+  production,
+  preview,
+  // For staging, add this line, and copy bin/production to bin/staging.
+  // staging: (app: App) => production(app, 'starter-staging', 'staging.starter.example.com', 100),
+}));
 
 // Writes each stage to its own folder in dist/, or only the one that the variable STAGE names.
 export function synthesize(declareApp: (values: StageValues) => void): void {

@@ -1,5 +1,5 @@
 // Projects of `init`, which run and compile with the library's sources.
-import { readFileSync, readdirSync } from 'fs';
+import { readFileSync, readdirSync, statSync } from 'fs';
 import { join } from 'path';
 import * as ts from 'typescript';
 import * as library from '../../lib';
@@ -11,7 +11,8 @@ export type Project = { [file: string]: string };
 export async function newProject(flags: string, name = 'My Shop'): Promise<Project> {
   const folder = join(folderWith({}), name);
   expect(await invoke('init', folder, '--library=^1.0.0', ...flags.split(' '))).toMatchObject({ code: 0, stderr: '' });
-  return Object.fromEntries(readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file !== 'bin')
+  return Object.fromEntries(readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((file) => statSync(join(folder, file)).isFile())
     .map((file) => [file, readFileSync(join(folder, file), 'utf8')]));
 }
 

@@ -54,12 +54,11 @@ describe('the production stage of a new project, with the image of Django', () =
 
   scenario('has a preview beside it, which leaves no volume', async () => {
     const namespace = `${NAMESPACE}-pr-7`;
-    const follow = (heading: string) => project.type(documentedCommands('how-to/pipelines.md', heading).join('')
-      .replace(/shop-pr-7/g, namespace).replace(/\bSECRET_KEY/g, 'DJANGO_SECRET_KEY')
-      .replace('--context production', '--context "$(kubectl config current-context)"'));
+    const commands = documentedCommands('how-to/pipelines.md', 'Another CI')[1]
+      .replace(/shop-pr-7/g, namespace).replace(/\bSECRET_KEY/g, 'DJANGO_SECRET_KEY');
+    await project.type('bin/preview target --context "$(kubectl config current-context)"');
 
-    expect(await follow('A preview for each pull request')).toContain('Deployed.');
-    await follow('Remove a preview');
+    expect(await project.type(commands)).toContain('Deployed.');
     await project.type('npm run synth');
 
     await waitFor('its volumes to be deleted', 60, async () =>

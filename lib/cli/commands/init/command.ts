@@ -1,16 +1,18 @@
-import { lstatSync, mkdirSync, writeFileSync } from 'fs';
+import { existsSync, lstatSync, mkdirSync, writeFileSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
 import { packageInfo } from '../../system';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 import { packedLibrary } from './packed-library';
+import { KUBECONFIG_SCRIPT, WITHOUT_PREVIEW_ACCOUNT, pipelineFiles } from './pipeline';
 import { PROFILES, namespaceOnly } from './profiles';
-import { SCRIPTS, filesOf } from './project';
+import { SCRIPTS, filesOf, templateFile } from './project';
 import { CACHES, ENGINES } from './servers';
 
 /** It leaves room for the suffixes of the namespaces and the bucket. */
 const NAME = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
 /** The synthesis checks the rest of the syntax. */
 const IMAGE = /^\w[\w.:/@-]*:(?!latest$)\w[\w.-]*$/;
+const EXECUTABLE = [...SCRIPTS, KUBECONFIG_SCRIPT];
 
 /** `cdk8s-patterns init`. */
 export const command: Command = {
@@ -23,26 +25,38 @@ export const command: Command = {
     'profile': { choices: Object.keys(PROFILES), default: 'generic', description: 'The production cluster' },
     'name': { value: 'NAME', description: 'The start of the namespaces, instead of the name of the folder' },
     'namespace-only': { description: 'Declares nothing that needs the cluster\'s administrator' },
+    'no-workflow': { description: 'Writes no workflow for GitHub Actions, and no accounts for it' },
     'library': { value: 'SPEC', description: 'The npm dependency on this library, instead of a copy in vendor/' },
   },
-  run({ args: [folder = '.', ...more], options, print }) {
+  run({ args: [folder = '.', ...more], options, print, warn }) {
     if (more.length > 0) {
       throw new InputError(`init takes one folder, got '${folder}' and '${more[0]}': give the image with --image`);
     }
     const tarball = `vendor/cdk8s-patterns-${packageInfo().version}.tgz`;
     const { name, image } = checkedNames(folder, options);
-    const files = filesOf({
+    const hasPreviews = !options['no-workflow'] && !options['namespace-only'];
+    const project = {
       name,
       image,
       library: options.library || `file:${tarball}`,
       variants: [
         PROFILES[options.profile], options['namespace-only'] ? namespaceOnly(options.profile) : {},
-        ENGINES[options.engine], CACHES[options.cache],
+        ENGINES[options.engine], CACHES[options.cache], hasPreviews ? {} : WITHOUT_PREVIEW_ACCOUNT,
       ],
+    };
+    // the repository of an app may have files of these names
+    const extras = Object.entries({
+      'AGENTS.md': templateFile('AGENTS.md'), ...!options['no-workflow'] && pipelineFiles(project, folder, hasPreviews),
     });
-    const all = options.library ? files : { ...files, [tarball]: packedLibrary() };
+    const kept = extras.filter(([path]) => existsSync(join(folder, path)));
+    const all = {
+      ...filesOf(project),
+      ...Object.fromEntries(extras.filter((one) => !kept.includes(one))),
+      ...!options.library && { [tarball]: packedLibrary() },
+    };
     write(folder, all);
     print(`Wrote ${Object.keys(all).sort().join(', ')} to ${resolve(folder)}.`);
+    kept.forEach(([path]) => warn(`warning: ${path} exists, and stays as it is`));
     print(`Its namespaces are ${name}-development and ${name}-production, which --name would change.`);
     print('Go through the comments in main.ts and stages.ts, and then follow README.md.');
     return ExitCode.OK;
@@ -70,7 +84,7 @@ function write(folder: string, files: { readonly [path: string]: string | Buffer
     }
     Object.keys(files).forEach((path) => mkdirSync(dirname(join(folder, path)), { recursive: true }));
     Object.entries(files).forEach(([path, content]) =>
-      writeFileSync(join(folder, path), content, { flag: 'wx', mode: SCRIPTS.includes(path) ? 0o777 : 0o666 }));
+      writeFileSync(join(folder, path), content, { flag: 'wx', mode: EXECUTABLE.includes(path) ? 0o777 : 0o666 }));
   } catch (error) {
     throw new InputError(`the project can't be written to '${folder}' (${(error as Error).message}): `
       + 'name a new folder, as in cdk8s-patterns init deploy --name shop');

@@ -31,9 +31,7 @@ const NAME_OF_CLASS = /(?<![\w.])[A-Z][a-z]\w+(?=\.\w|\()|(?<=: |& |<)[A-Z][a-z]
 
 /** Returns the files of a project. */
 export function filesOf({ name, image, library, variants }: Project): Files {
-  // a checkout on Windows can have other line endings
-  const read = (file: string): string => readFileSync(join(TEMPLATE, file), 'utf8').replace(/\r\n/g, '\n');
-  const files: Files = Object.fromEntries(FILES.map((file) => [file, read(file)]));
+  const files: Files = Object.fromEntries(FILES.map((file) => [file, templateFile(file)]));
   variants.forEach((variant) => apply(variant, files));
   PROGRAMS.forEach((file) => files[file] = withImports(files[file]));
   FILES.forEach((file) => files[file] = files[file].replace(/\bstarter\b/g, name));
@@ -41,11 +39,16 @@ export function filesOf({ name, image, library, variants }: Project): Files {
     ...files,
     'main.ts': replaced(files['main.ts'], /(?<=IMAGE \?\? )'.*'/, `'${image}'`),
     'package.json': replaced(files['package.json'], '"file:../.."', JSON.stringify(library)),
-    ...Object.fromEntries(SCRIPTS.map((script) => [script, read('bin/stage')])),
+    ...Object.fromEntries(SCRIPTS.map((script) => [script, templateFile('bin/stage')])),
     [TARGETS_FILE]: '{}\n',
     // npm leaves a file with this name out of a package
     '.gitignore': `dist/\nnode_modules/\n${PERSONAL_FILE}\n`,
   };
+}
+
+/** Returns a file of the template. A checkout on Windows can have other line endings. */
+export function templateFile(file: string): string {
+  return readFileSync(join(TEMPLATE, file), 'utf8').replace(/\r\n/g, '\n');
 }
 
 function apply({ declarations = {}, readme = [] }: Variant, files: Files): void {
@@ -71,7 +74,8 @@ function withImports(program: string): string {
   return replaced(program, /^import \{\n[^]*?;$/m, imports);
 }
 
-function replaced(text: string, old: string | RegExp, next: string): string {
+/** Replaces a part of a template's file, which must have it. */
+export function replaced(text: string, old: string | RegExp, next: string): string {
   if (typeof old === 'string' ? !text.includes(old) : !old.test(text)) {
     throw new Error(`the template has no ${old}`);
   }

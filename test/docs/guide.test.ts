@@ -21,7 +21,7 @@ function patched(project: Project, diff: string): Project {
 /** The edits that the pages describe in words. */
 const IN_WORDS = [
   [' ReplicatedDatabase,', ' RecoveryTarget, ReplicatedDatabase,'],
-  ['    expose: publicHost(\'myapp.example.com\'),\n', ''],
+  ['    expose: publicHost(host),\n', ''],
   ['    metrics,\n', ''],
   ['const backup = { store', 'const backup = { retention: { days: 30 }, store'],
 ];

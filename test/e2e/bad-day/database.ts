@@ -45,8 +45,7 @@ export const asApp = (statements: string): Promise<string> => besideServer('sql'
 
 /** Runs commands as a user types them, and returns both streams. */
 export const typed = (...blocks: string[]): Promise<string> =>
-  runDocumented(['exec 2>&1', ...blocks.map((block) => block.replace(/myapp-production/g, NAMESPACE)
-    .replace(/bin\/production/g, CLI))]);
+  runDocumented(['exec 2>&1', ...blocks.map((block) => block.replace(/myapp-production/g, NAMESPACE))]);
 
 /** Returns the seconds that a step takes, and its result. */
 export async function timed<T>(step: () => Promise<T>): Promise<[number, T]> {

@@ -27,7 +27,8 @@ const OF_POSTGRESQL = `
     as 'begin insert into audit values (new.id); return new; end';
   create trigger audited after insert on orders for each row execute function audited();
   create table padding as select n, md5(n::text) from generate_series(1, 1000000) n;`;
-const STAMP = `create function stamp() returns trigger language plpgsql as $$begin new.note = 'new'; return new; end$$;`;
+const STAMP = `create function stamp() returns trigger language plpgsql
+  as $$begin new.note = 'new'; return new; end$$;`;
 
 const NOTE = IS_MYSQL ? 'hex(note)' : 'md5(note)';
 const ordersOf = (): Promise<string> => asApp(`select concat(id, ':', ${NOTE}) from orders order by id`);

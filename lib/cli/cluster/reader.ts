@@ -75,6 +75,9 @@ export class ClusterReader {
 
   /** Returns the live versions of the objects that exist, with `managedFields`. Objects without a namespace are in `namespace`. */
   public async find(objects: KubeObject[], namespace: string): Promise<KubeObject[]> {
+    if (!this.isDiscovered && !objects.every((object) => this.serves(resourceOf(object)))) {
+      return (await ClusterReader.open(this.kubectl)).find(objects, namespace);
+    }
     const items = objects.filter((object) => object.metadata.name && this.serves(resourceOf(object))).map(({ apiVersion, kind, metadata }) =>
       ({ apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace || namespace } }));
     return items.length === 0 ? [] : this.get(['--filename=-', '--ignore-not-found'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

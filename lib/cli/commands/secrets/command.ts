@@ -87,7 +87,7 @@ async function undo(_: string[], invocation: Invocation): Promise<ExitCode> {
 }
 
 async function get([key]: string[], invocation: Invocation): Promise<ExitCode> {
-  const session = await openSession(invocation, { builtInOnly: true });
+  const session = await openSession(invocation);
   const store = await SecretStore.open(session, invocation.options.secret ?? SETTINGS);
   const values = valuesOf(store.secret);
   if (key === undefined ? values.size === 0 : !values.has(key)) {

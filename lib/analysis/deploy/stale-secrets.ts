@@ -17,13 +17,21 @@ export interface SecretUse {
   readonly pods: KubeObject[];
 }
 
+const newestPods = (view: ClusterView, workload: KubeObject): KubeObject[] => progressOf(view, workload).pods;
+
+/** Returns also the pods that a failed rollout has left running. */
+export function allPods(view: ClusterView, workload: KubeObject): KubeObject[] {
+  return [workload, ...view.ownedBy(workload, 'ReplicaSet')].flatMap((owner) => view.ownedBy(owner, 'Pod'))
+    .filter(({ metadata }) => !metadata.deletionTimestamp);
+}
+
 /** Returns the Secrets that the apps read, and whose change no plan shows. */
-export function secretUses(manifests: KubeObject[], live: ObjectSet): SecretUse[] {
+export function secretUses(manifests: KubeObject[], live: ObjectSet, podsOf = newestPods): SecretUse[] {
   const declared = new ObjectSet(manifests);
   const view = new ClusterView({ now: 0, namespaces: [], live: live.all, unread: [], logs: {} });
   const apps = declared.ofType(...LONG_RUNNING).filter(isOfTeam).flatMap((object) => live.get(idOf(object)) ?? []);
   return apps.flatMap((workload) => {
-    const [{ pods }, namespace] = [progressOf(view, workload), namespaceOf(workload)];
+    const [pods, namespace] = [podsOf(view, workload), namespaceOf(workload)];
     return targetsOfPod(podTemplateOf(workload).spec)
       .filter(({ type, name, read }) => type === 'Secret' && name !== undefined && read !== undefined)
       .filter(({ name }) => !declared.get(idFor('Secret', namespace, name)))

@@ -4,6 +4,7 @@ import {
   KEY_CHANGES, SECRETS_MANAGER, changedAt, declaredSecrets, keyChangesAfter,
 } from '../../../lib/analysis/deploy';
 import { ObjectSet } from '../../../lib/analysis/updates';
+import { withoutValues } from '../../../lib/cli/commands/secrets/change';
 import { checkChanges, checkOwner } from '../../../lib/cli/commands/secrets/guards';
 import { keyStates } from '../../../lib/cli/commands/secrets/listing';
 import { Readers } from '../../../lib/cli/commands/secrets/readers';
@@ -51,6 +52,20 @@ describe('a change of a Secret', () => {
 
   test('that was interrupted restarts the apps with old values when it is repeated', () => {
     expect(restarted(changed(secretWith(['A', 'B']), ['B'], 50), [], ['A', 'B'])).toEqual(['app']);
+  });
+
+  test('that has failed restarts the app again, although only pods of an older revision run', () => {
+    const live = LIVE.all.map((object) => object.kind !== 'ReplicaSet' ? object
+      : { ...object, metadata: { ...object.metadata, annotations: {} } });
+    const secret = changed(secretWith(['B']), ['B'], 50);
+
+    expect(new Readers('settings', new ObjectSet(live)).toRestart(secret, [], ['B'])).toHaveLength(1);
+  });
+
+  test('hides the new values in the logs that it quotes', () => {
+    const changes = new Map([['KEY', Buffer.from('sk_$&_live')], ['ON', Buffer.from('true')], ['OLD', undefined]]);
+
+    expect(withoutValues('invalid sk_$&_live: true', changes)).toBe('invalid [KEY]: true');
   });
 
   test('keeps the time of each key', () => {

@@ -33,13 +33,15 @@ describe('a dotenv file', () => {
     ['A=pass#word', 'pass#word'],
     ['A = two words  # a comment', 'two words'],
     ['A=', ''],
+    ['A=$2b$12$hash', '$2b$12$hash'],
     ['A= # none', ''],
     ['A=a=b$C\\n"', 'a=b$C\\n"'],
     ['A="two\nlines"', 'two\nlines'],
     ['A="C:\\data"', 'C:\\data'],
   ])('reads %j', (file, A) => expect(parsed(file)).toEqual({ A }));
 
-  test.each(['hunter2', 'A="hunter2', 'A="a"hunter2', 'A: hunter2', 'A B=hunter2'])(
+  test.each(['hunter2', 'A="hunter2', 'A="a"hunter2', 'A: hunter2', 'A B=hunter2', 'A=$HUNTER2', 'A="${hunter2}"',
+    'A=$(cat hunter2) # of Kamal', 'hunter2AbCdEfGh01234=='])(
     'is refused for the line %s, which the error doesn\'t quote', (line) => {
       expect(() => parsed(`OK=1\n${line}\n`)).toThrow(/^line 2 (?!.*hunter2)/);
     });

@@ -37,6 +37,7 @@ describe('the secrets of a stage', () => {
   });
 
   scenario('show the pods that still have a removed key, until the command is repeated', async () => {
+    expect(await project.type('bin/production secrets get STRIPE_KEY')).toContain('a "b" $c');
     await project.type('bin/production secrets unset STRIPE_KEY --no-restart');
     expect(await project.type('bin/production secrets list'))
       .toMatch(/SECRET_KEY .* set\n.*STRIPE_KEY .* old value in /);

@@ -10,6 +10,8 @@ import { Changes, SecretStore, secretCalled } from './secret-store';
 
 /** The Secret of the project of `init`. */
 export const SETTINGS = 'settings';
+/** Shorter values, such as `true`, are also words of other lines. */
+const SHORTEST_HIDDEN = 8;
 
 /** Returns the objects of the namespace, apart from its Secrets, and their status. */
 export function readNamespace({ kubectl, cluster, namespace }: Session): Promise<Reading> {
@@ -19,6 +21,13 @@ export function readNamespace({ kubectl, cluster, namespace }: Session): Promise
 /** Returns a subcommand for a Secret, as the user types it. */
 export function secretsCommand(session: Session, name: string, ...words: string[]): string {
   return commandFor(session, 'secrets', ...words, ...name === SETTINGS ? [] : ['--secret', name]);
+}
+
+/** An app that rejects a value often logs it. */
+export function withoutValues(text: string, changes: Changes): string {
+  const lines = [...changes].flatMap(([key, value]) => (value ?? '').toString().split('\n').map((line) => [key, line]));
+  return lines.filter(([, line]) => line.length >= SHORTEST_HIDDEN)
+    .reduce((rest, [key, line]) => rest.split(line).join(`[${key}]`), text);
 }
 
 /** A change of a Secret, with the restart of the apps that read it. */
@@ -49,7 +58,7 @@ export class SecretChange {
     for (const key of [...changes.keys()].filter((one) => changes.get(one) && readers.overriding(one).length > 0)) {
       warn(`warning: the program gives ${listed(readers.overriding(key))} another ${key}, which takes precedence`);
     }
-    if (apps.length > 0 && !await this.restart(apps)) {
+    if (apps.length > 0 && !await this.restart(apps, changes)) {
       const canUndo = !isUndo && store.undoing.size > 0;
       print(`The Secret has the ${isUndo ? 'previous' : 'new'} values, and not all pods run with them.`
         + `${canUndo ? ` To get the previous ones back: ${secretsCommand(session, store.name, 'undo')}` : ''}`);
@@ -76,7 +85,7 @@ export class SecretChange {
   }
 
   /** Returns whether all apps run again. With this field manager, Flux doesn't undo the restart. */
-  private async restart(apps: KubeObject[]): Promise<boolean> {
+  private async restart(apps: KubeObject[], changes: Changes): Promise<boolean> {
     const { session: { kubectl, cluster, namespace }, invocation, invocation: { options, print } } = this;
     const names = [...new Set(apps.map(constructName))];
     const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
@@ -87,8 +96,14 @@ export class SecretChange {
     ])));
     const scope = { namespaces: [namespace], names, withLogs: !options['no-logs'] };
     const reader = new StatusReader(kubectl, scope, cluster);
-    const { status, snapshot } = await waitForResult(reader, secondsOf(options, 'timeout'), invocation);
-    print(status.state === 'done' ? 'Restarted.' : reportOf(status, snapshot.now).join('\n'));
+    const hide = (text: string): string => withoutValues(text, changes);
+    const terminal = {
+      ...invocation,
+      warn: (line: string) => invocation.warn(hide(line)),
+      redraw: invocation.redraw && ((lines: string[]) => invocation.redraw!(lines.map(hide))),
+    };
+    const { status, snapshot } = await waitForResult(reader, secondsOf(options, 'timeout'), terminal);
+    print(status.state === 'done' ? 'Restarted.' : hide(reportOf(status, snapshot.now).join('\n')));
     return status.state === 'done';
   }
 }

@@ -8,6 +8,10 @@ const SINGLE_QUOTED = /[ \t]*'((?:'\\''|[^'])*)'/y;
 const DOUBLE_QUOTED = /[ \t]*"((?:\\[^]|[^"\\])*)"/y;
 /** A `#` begins a comment only after a space. */
 const UNQUOTED = /(?![ \t]*["'])([^\n]*?)(?=[ \t]+#|[ \t]*(?:\n|$))/y;
+/** The last line of a key in base64 whose quotes are missing. */
+const BASE64_END = /^(?=.*[a-z])(?=.*[A-Z])[A-Za-z0-9]{16,}==?$/;
+/** Kamal and other tools put the value of a variable or the output of a command in its place. */
+const REFERENCE = /^[ \t]*("?)\$([A-Z_][A-Z0-9_]*|\{.*\}|\(.*\))\1([ \t]+#.*|[ \t]*)$/;
 const ESCAPES = new Map([['n', '\n'], ['r', '\r'], ['t', '\t'], ['"', '"'], ['\\', '\\'], ['$', '$']]);
 
 /**
@@ -28,12 +32,17 @@ export function parseDotenv(bytes: Buffer): Map<string, Buffer> {
     if (take(BLANK) !== undefined) {
       continue;
     }
+    const line = text.slice(0, start).split('\n').length;
     const key = take(ASSIGNMENT);
+    if (REFERENCE.test(text.slice(position).split('\n', 1)[0])) {
+      throw new InputError(`line ${line} of the dotenv file refers to a variable or a command, which isn't expanded: `
+        + 'write the value, in single quotes if it begins with $');
+    }
     const value = take(SINGLE_QUOTED)?.replace(/'\\''/g, '\'')
       ?? take(DOUBLE_QUOTED)?.replace(/\\(.)/g, (escape, letter) => ESCAPES.get(letter) ?? escape)
       ?? take(UNQUOTED)?.replace(/^[ \t]+/, '');
-    if (key === undefined || value === undefined || take(BLANK) === undefined) {
-      throw new InputError(`line ${text.slice(0, start).split('\n').length} of the dotenv file must be KEY=value: `
+    if (key === undefined || value === undefined || take(BLANK) === undefined || BASE64_END.test(`${key}=${value}`)) {
+      throw new InputError(`line ${line} of the dotenv file must be KEY=value: `
         + 'put a value with line breaks or quotes into double quotes, and write \\" for each of these in it');
     }
     values.set(key, Buffer.from(value));

@@ -2,7 +2,7 @@ import { InputError } from '../../terminal';
 
 /** The lines of a pasted text arrive within this time, and must not be left for the shell. */
 const PASTE_MS = 150;
-const KEYS = { interrupt: '\x03', end: '\x04', erase: ['\b', '\x7f'], eraseAll: '\x15' };
+const KEYS = { interrupt: '\x03', end: '\x04', erase: ['\b', '\x7f'], eraseAll: '\x15', escape: '\x1b' };
 
 /** Prompts on the terminal without showing the answer. Returns it with its line breaks. */
 export async function askHidden(question: string): Promise<Buffer> {
@@ -31,6 +31,10 @@ export async function askHidden(question: string): Promise<Buffer> {
   } finally {
     stdin.removeAllListeners('data').setRawMode(false).pause();
     stderr.write('\n');
+  }
+  if (typed.includes(KEYS.escape)) {
+    throw new InputError('an arrow or another special key was pressed, and nothing was changed: '
+      + 'type the value again, and correct it only with Backspace');
   }
   return Buffer.from(typed.join('').replace(/\r\n?/g, '\n'));
 }

@@ -1,4 +1,4 @@
-import { declaredSecrets, secretUses, stalePods } from '../../../analysis/deploy';
+import { allPods, declaredSecrets, secretUses, stalePods } from '../../../analysis/deploy';
 import { KubeObject, containersOf, podTemplateOf } from '../../../analysis/objects';
 import { constructName } from '../../../analysis/status';
 import { ObjectSet, idOf, mapsIn, targetsOfPod } from '../../../analysis/updates';
@@ -60,7 +60,7 @@ export class Readers {
   }
 
   private uses(): ReturnType<typeof secretUses> {
-    return secretUses(this.live.all, this.live).filter(({ secret }) => secret.metadata.name === this.name);
+    return secretUses(this.live.all, this.live, allPods).filter(({ secret }) => secret.metadata.name === this.name);
   }
 
   private targetsOf(workload: KubeObject): ReturnType<typeof targetsOfPod> {

@@ -34,7 +34,8 @@ export function valueSource(keys: string[], options: Invocation['options']): () 
     return async () => new Map(keys.map((key) => [key, Buffer.from(randomBytes(GENERATED_BYTES).toString('hex'))]));
   }
   if (keys.length > 1 && !isatty(0)) {
-    throw new InputError('standard input has the value of one key: name only one, or use --from-env-file -');
+    throw new InputError('standard input has the value of one key, and a value is never an argument: '
+      + 'name only one key, or use --from-env-file -');
   }
   return () => fromInput(keys);
 }

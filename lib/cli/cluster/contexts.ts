@@ -9,6 +9,8 @@ export interface Context {
   readonly server: string;
   readonly namespace: string;
   readonly isCurrent: boolean;
+  /** The other contexts with its address. Behind a proxy such as Teleport, they are other clusters. */
+  readonly twins?: string[];
 }
 
 /** The parts of `kubectl config view` that name a cluster. */
@@ -27,7 +29,13 @@ export async function contextsOf(kubectl: Kubectl): Promise<Context[]> {
     const isCurrent = name === current;
     return server ? { name, server: addressOf(server), namespace: namespace || 'default', isCurrent } : [];
   });
-  return named.length === 0 && !current && process.env.KUBERNETES_SERVICE_HOST ? [contextOfPod()] : named;
+  if (named.length === 0 && !current && process.env.KUBERNETES_SERVICE_HOST) {
+    return [contextOfPod()];
+  }
+  return named.map((context) => ({
+    ...context,
+    twins: named.filter((other) => other !== context && other.server === context.server).map(({ name }) => name),
+  }));
 }
 
 /** Returns the context of `--context`, or else the current one. */

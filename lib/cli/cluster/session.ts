@@ -6,7 +6,7 @@ import { Command, InputError, Invocation, STAGE_OPTIONS } from '../terminal';
 import { Context, contextCalled, contextsOf, describeContext } from './contexts';
 import { KUBECTL_OPTIONS, Kubectl } from './kubectl';
 import { ClusterReader } from './reader';
-import { checkCluster, checkNamespace, contextOf, flagsOf, record } from './stages/placement';
+import { checkCluster, checkNamespace, contextOf, doubtAbout, flagsOf, record } from './stages/placement';
 import { NPX, ProjectStage, mainNamespaceOf, stagesIn } from './stages/project-stage';
 import { PREVIEW, Targets } from './stages/targets';
 
@@ -128,6 +128,9 @@ async function placeOfStage(
   checkManifests({ stage, context, namespace }, manifests);
   kubectl.use(context.name);
   warn(`${stage.name}: using the namespace ${namespace} in ${describeContext(context)}`);
+  if (target && options.context === undefined) {
+    doubtAbout(stage, context).forEach((line) => warn(line));
+  }
   return { stage, context, namespace };
 }
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'util';
 import { CHECK_PLACE, Session } from '../cluster';
 import { InputError, Invocation } from '../terminal';
+import { git, hasCommit } from './git';
 import type { NumberedDeploy } from './history';
 import { RecordStore } from './record-store';
 import { ClusterWriter } from './writer';
@@ -26,7 +27,7 @@ export async function readHistory({ kubectl, namespace }: Session): Promise<Numb
 export function numberIn(command: string, { args }: Invocation): number | undefined {
   if (args.length > 1 || !args.every((word) => /^\d+$/.test(word))) {
     throw new InputError(`${command} takes the number of one deploy, got '${args.join(' ')}': `
-      + 'give a namespace with --namespace');
+      + 'write only the digits that history shows, and give a namespace with --namespace');
   }
   return args.length === 0 ? undefined : Number(args[0]);
 }
@@ -46,6 +47,14 @@ export function previousOf(history: NumberedDeploy[]): NumberedDeploy | undefine
   const [current, ...earlier] = history.filter((one) => isDeepStrictEqual(one.charts, charts))
     .filter(({ result }) => result !== 'rolled back').reverse();
   return earlier.find((one) => one.result === 'deployed' && (current.result !== 'deployed' || differ(one, current)));
+}
+
+/** Returns the last success if the repository around a folder lacks its commit, as after a colleague's push. */
+export function missedDeploy(folder: string, history: NumberedDeploy[]): NumberedDeploy | undefined {
+  const last = history.filter(({ result }) => result === 'deployed').pop();
+  const isMissed = last?.revision !== undefined && !hasCommit(folder, last.revision.commit)
+    && git(folder, 'rev-parse', '--is-shallow-repository') === 'false';
+  return isMissed ? last : undefined;
 }
 
 function differ(a: NumberedDeploy, b: NumberedDeploy): boolean {

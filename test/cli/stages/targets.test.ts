@@ -63,6 +63,26 @@ describe('a recorded stage', () => {
     expect([contacted.size, targets()]).toEqual([0, PRODUCTION]);
   });
 
+  test('warns of several contexts with its address, until one is chosen', async () => {
+    kubeconfig('other', { other: LIVE, live: LIVE });
+    await project.expect('production status', 0, 'live and other have the same address');
+
+    await project.expect('production target --add --context live');
+
+    const { output } = await project.type('production status');
+    expect([/context '(\w+)'/.exec(output)![1], /warning/.test(output), targets()])
+      .toEqual(['live', false, PRODUCTION]);
+  });
+
+  test('warns a clone that lacks the commit that runs', async () => {
+    expect((await project.type('production deploy')).output).not.toContain('this clone lacks');
+    rmSync(join(project.folder, '.git'), { recursive: true });
+    project.git('init');
+    project.commit(program(2));
+
+    await project.expect('production deploy', 0, 'the deploy 1 came from a commit that this clone lacks');
+  });
+
   test('refuses a kubeconfig without its address', async () => {
     kubeconfig('live', { live: SPARE });
 

@@ -1,14 +1,16 @@
 import { InputError } from '../../terminal';
 import { Context, describeContext } from '../contexts';
 import type { ProjectStage } from './project-stage';
-import { DEVELOPMENT, PREVIEW, Target, fileOf } from './targets';
+import { DEVELOPMENT, PERSONAL_FILE, PREVIEW, Target, fileOf } from './targets';
 
 const LOOPBACK = /^https?:\/\/(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1\])(:\d+)?$/;
 
-/** Returns a context with the stage's cluster. It prefers the current one, then one with its namespace. */
+/**
+ * Returns a context with the stage's address. It prefers the chosen one, the current one, then one with its namespace.
+ */
 export function contextOf(stage: ProjectStage, target: Target, contexts: Context[]): Context {
   const matching = contexts.filter((context) => isOf(target, context));
-  const found = matching.find(({ name }) => name !== undefined && name === target.context)
+  const found = matching.find(({ name }) => name !== undefined && name === stage.targets.contextOf(stage.name))
     ?? matching.find(({ isCurrent }) => isCurrent)
     ?? matching.find(({ namespace }) => namespace === target.namespace) ?? matching[0];
   if (found === undefined) {
@@ -16,6 +18,13 @@ export function contextOf(stage: ProjectStage, target: Target, contexts: Context
       + `with that address: add one, or set KUBECONFIG. ${wayToAccept(stage, contexts.find(({ name }) => !name))}`);
   }
   return found;
+}
+
+/** Returns a warning if the user has never chosen among several contexts with the address of a stage. */
+export function doubtAbout(stage: ProjectStage, { name, twins = [] }: Context): string[] {
+  return twins.length === 0 || stage.targets.contextOf(stage.name) === name ? []
+    : [`warning: ${twins.join(', ')} and ${name} have the same address: `
+      + `choose that of ${stage.name} with ${stage.command('target', '--add', '--context', 'NAME')}`];
 }
 
 /** Throws unless a context has the cluster of a stage. */
@@ -61,6 +70,9 @@ export function record(stage: ProjectStage, context: Context, namespace: string,
     servers: [...new Set([...known, context.server])],
     ...name === DEVELOPMENT && { context: context.name, sharesCluster },
   });
+  if (name !== DEVELOPMENT && context.twins?.length) {
+    targets.record(name, { servers: [context.server], context: context.name }, PERSONAL_FILE);
+  }
   return `recorded the target of ${name} in ${fileOf(name)}: ${name === DEVELOPMENT ? 'don\'t ' : ''}commit that file`;
 }
 

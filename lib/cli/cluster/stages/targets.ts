@@ -18,7 +18,7 @@ export interface Target {
   readonly namespace?: string;
   /** The addresses of one cluster's API server. Colleagues have other names for its context. */
   readonly servers: string[];
-  /** For development: the context, which keeps its name when a local cluster is recreated at another port. */
+  /** In the personal file: the context, which keeps its name when a local cluster is recreated at another port. */
   readonly context?: string;
   /** For development: whether the user has accepted the cluster of another stage. */
   readonly sharesCluster?: boolean;
@@ -49,8 +49,12 @@ export class Targets {
       .flatMap((file) => Object.entries(this.read(file)).filter(([stage]) => fileOf(stage) === file)));
   }
 
-  public record(stage: string, target: Target): void {
-    const file = fileOf(stage);
+  /** Returns the context that the user of this checkout has chosen for a stage. */
+  public contextOf(stage: string): string | undefined {
+    return this.read(PERSONAL_FILE)[stage]?.context;
+  }
+
+  public record(stage: string, target: Target, file = fileOf(stage)): void {
     writeFileSync(join(this.folder, file), `${JSON.stringify({ ...this.read(file), [stage]: target }, null, 2)}\n`);
   }
 

@@ -3,8 +3,8 @@ import {
 } from '../../cluster';
 import { SOURCES_HELP } from '../../manifests';
 import {
-  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, provenanceOf, readSource,
-  release,
+  Cargo, ForgottenImage, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, forgottenImage, missedDeploy, provenanceOf,
+  readSource, release,
 } from '../../releases';
 import type { Command, ExitCode, Invocation } from '../../terminal';
 
@@ -65,6 +65,11 @@ async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocat
       && forgottenImage(stage, history, manifests, stage.isNamed && invocation.args.length === 0);
     if (forgotten) {
       throw forgotten;
+    }
+    const missed = stage?.isNamed && stage.name !== PREVIEW && missedDeploy(stage.targets.folder, history);
+    if (missed) {
+      invocation.warn(`warning: the deploy ${missed.number} came from a commit that this clone lacks, `
+        + 'whose changes this deploy may undo: pull, and deploy again');
     }
   };
   return release(await Site.open(invocation, session, { ...cargo, check }), invocation);

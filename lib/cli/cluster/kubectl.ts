@@ -97,8 +97,8 @@ export class Kubectl {
   }
 
   /** Starts kubectl for streams of any size, without a time limit. */
-  public start(args: string[], stdio: StdioOptions): ChildProcess {
-    return spawn(this.program, [...this.flags, ...args], { stdio, env: this.env });
+  public start(args: string[], stdio: StdioOptions, detached = false): ChildProcess {
+    return spawn(this.program, [...this.flags, ...args], { stdio, env: this.env, detached });
   }
 
   /** Returns the namespace of the context, or of the pod. */

@@ -16,6 +16,8 @@ export interface ProgramStreams {
   readonly input: AsyncIterable<Buffer | string>;
   readonly output: 'inherit' | 'ignore';
   readonly onErrorLine: (line: string) => void;
+  /** Ends the input. With it, Ctrl-C doesn't reach kubectl, so the end of the program is still known. */
+  readonly signal?: AbortSignal;
 }
 
 /** The end of a program in a pod. */
@@ -31,10 +33,12 @@ export interface ProgramEnd {
 export async function runFed(server: Server, command: string[], streams: ProgramStreams): Promise<ProgramEnd> {
   const mark = `end-of-program-${randomBytes(8).toString('hex')}`;
   const exec = execAfterLine(server, ['sh', '-c', SUPERVISOR, mark, ...command]);
-  const child = server.session.kubectl.start(exec, ['pipe', streams.output, 'pipe']);
+  const isDetached = streams.signal !== undefined && process.platform !== 'win32';
+  const child = server.session.kubectl.start(exec, ['pipe', streams.output, 'pipe'], isDetached);
   const [ended, pipe] = [exitOf(child), child.stdin!];
   const end: { code?: number; inputError?: Error } = {};
   pipe.on('error', () => {}).write('\n');
+  streams.signal?.addEventListener('abort', () => pipe.end());
   void feed(streams.input, pipe).catch((error) => end.inputError = error).finally(() => pipe.end());
   let inputError: Error | undefined;
   for await (const line of linesOf(child.stderr!)) {

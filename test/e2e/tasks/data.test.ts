@@ -131,6 +131,20 @@ describe('load', () => {
     expect(await sql('target', DIGEST)).toBe(before);
   });
 
+  test('keeps the data after Ctrl-C, although the pod has all of the input', async () => {
+    const [before, pause] = [await sql('target', DIGEST), `select ${IS_MYSQL ? '' : 'pg_'}sleep(120)`];
+    const isPausing = IS_MYSQL ? `information_schema.processlist where info like 'select sleep%'`
+      : `pg_stat_activity where wait_event = 'PgSleep'`;
+
+    const { code, stderr } = await developer.sh(`echo 'create table late (id int primary key); ${pause};' > late
+      set -m; node "$E2E_CLI" load database late --database target --replace &
+      until cli shell database 2> /dev/null <<< "select 'paused' from ${isPausing};" | grep paused; do kill -0 $!; done
+      kill -INT -$!; wait $!`);
+
+    expect([code, stderr]).toEqual([2, expect.stringContaining('SIGINT. The database has what it had before')]);
+    expect(await sql('target', DIGEST)).toBe(before);
+  });
+
   test('runs a script among the tables as their owner, all of it or nothing', async () => {
     const seeds = 'create table seeds (id int primary key); insert into seeds values (1)';
     const { stderr } = await developer.sh(`echo '${seeds}' | ${LOAD}`);

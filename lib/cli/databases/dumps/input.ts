@@ -20,6 +20,7 @@ const REFUSED: [start: RegExp, problem: string][] = [
   [/^[^]{257}ustar(\0| {2}\0)/, `is a tar archive: unpack it with tar -xf, ${LOAD_CONTENT}, such as backup/export`],
   [/^(\xff\xfe|\xfe\xff|([^\0]\0){4}|(\0[^\0]){4})/, 'is UTF-16, as the > of PowerShell writes it, which can also '
     + 'damage its text: give dump a FILE instead, or save the file as UTF-8'],
+  [/^-- Inserts missing rows, or changes nothing/, 'is a script of --rows: run it with shell --file'],
   [/^SQLite format 3/, 'is a database of SQLite: export it as SQL for this engine'],
   [/^(age-encryption|-----BEGIN (PGP|AGE)|Salted__)/, 'is encrypted: decrypt it'],
   [/^(?!PGDMP)[^\0]{0,512}\0/, 'is a binary file, and no dump: use the output of pg_dump or mysqldump, or a script'],

@@ -1,4 +1,5 @@
 import type { Readable } from 'stream';
+import { untilInterrupted } from '../../system';
 import { InputError, Terminal } from '../../terminal';
 import { runFed } from '../fed-program';
 import type { Database, Server } from '../server';
@@ -12,6 +13,7 @@ const LOADERS = { postgresql: POSTGRESQL_LOADER, mysql: MYSQL_LOADER };
 const AS_BEFORE = 'The database has what it had before';
 /** A script can cause the same warning thousands of times, so this many are remembered and shown only once. */
 const MAX_WARNINGS = 1000;
+const CANCEL_MS = 1000;
 
 /** Loads a dump or a script as the owner of the server's database. Throws unless the server has confirmed all of it. */
 export async function load(server: Server, source: Readable, replace: boolean, warn: Terminal['warn']): Promise<void> {
@@ -37,7 +39,7 @@ async function loadFrom(server: Server, source: Readable, replace: boolean, warn
   if (hasTables && !replace && input.kind === 'dump') {
     throw new InputError(`${placeOf(server)} has ${tables}: `
       + 'add --replace to drop all of its tables, or load into an empty one. '
-      + 'To add the tables of an SQL dump to them, pipe it into shell');
+      + 'To add the tables of an SQL dump to them, run it with shell --file, after a look at its DROP statements');
   }
   const action = !hasTables ? 'loading into' : replace ? `replacing the ${tables} of` : 'running the script in';
   warn(`${action} ${placeOf(server)}, as its owner ${database.owner}`);
@@ -59,13 +61,20 @@ async function runProgram(server: Server, loader: Loader, program: LoadProgram, 
     }
     loader.advice.filter(([error]) => error.test(line)).forEach(([, solution]) => advice.add(solution));
   };
-  const { code, inputError } = await runFed(server, program.command, {
-    input: program.input, output: 'ignore', onErrorLine,
+  const { code, inputError, signal } = await untilInterrupted({ warn }, async (controller) => {
+    const { input, command, cancel } = program;
+    // the pod may have all of the input already, and a statement may begin after a cancellation
+    const timer = setInterval(() => controller.signal.aborted && cancel().catch(() => {}), CANCEL_MS);
+    const streams = { input, output: 'ignore' as const, onErrorLine, signal: controller.signal };
+    return { ...await runFed(server, command, streams).finally(() => clearInterval(timer)), signal: streams.signal };
   });
-  if (code !== 0) {
-    const cause = inputError?.message ?? 'the load has failed';
+  if (code === 0 && signal.aborted && !program.isRehearsal) {
+    warn('warning: it was too late to stop the load');
+  } else if (code !== 0 || signal.aborted) {
+    const cause = (signal.reason ?? inputError)?.message ?? 'the load has failed';
     const state = code === UNCHANGED ? AS_BEFORE : program.afterFailure;
-    throw new InputError([cause, state, ...advice, program.advice].filter(Boolean).join('. '));
+    const solutions = signal.aborted ? [] : [...advice, program.advice];
+    throw new InputError([cause, state, ...solutions].filter(Boolean).join('. '));
   }
 }
 

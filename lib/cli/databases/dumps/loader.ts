@@ -11,6 +11,10 @@ export interface LoadProgram {
   readonly input: AsyncIterable<Buffer | string>;
   /** The state of the database after any other end than with 0 or `UNCHANGED`. */
   readonly afterFailure: string;
+  /** Makes its running statement fail, if that leaves the database as it was. */
+  readonly cancel: () => Promise<unknown>;
+  /** Whether it leaves the database alone, and another program follows. */
+  readonly isRehearsal?: boolean;
   /** What the user can do after a failure. */
   readonly advice?: string;
 }

@@ -14,6 +14,17 @@ const BUFFER_BYTES = 256 * 1024;
 const RUNNING_DUMPS = `select count(*) from performance_schema.session_connect_attrs a
   join performance_schema.threads t using (processlist_id)
   where attr_name = 'program_name' and attr_value = 'mysqldump' and processlist_db = database()`;
+const IS_TEMPORARY = 'user regexp \'^cdk8s_patterns_load_\'';
+
+type Program = Pick<LoadProgram, 'command' | 'input' | 'cancel'>;
+
+/** Returns the query that prints a KILL for sessions of a load. Apart from root, only these use the socket. */
+function killing(condition: string): string {
+  return `select concat('kill ', id, ';') from performance_schema.processlist
+    join performance_schema.session_connect_attrs on processlist_id = id
+    where attr_name = 'program_name' and attr_value = 'mysql' and host = 'localhost' and user <> 'root'
+      and ${condition} union all select 'do 1'`;
+}
 
 /** MySQL can't roll a schema back, so the app's database is touched only after the input has worked in another one. */
 export const MYSQL_LOADER: Loader = {
@@ -32,7 +43,9 @@ export const MYSQL_LOADER: Loader = {
     [/^ERROR 3098/, 'The group needs a primary key in that table: add one'],
     [/^ERROR 1064/, 'MySQL doesn\'t have that syntax: change the statement in that line of the file'],
     [/^ERROR .*cdk8s_patterns_load_/, 'The database that the error names was the temporary one of the load'],
-    [/Incorrect string value/, 'The file has another encoding than it declares, or than UTF-8: convert it'],
+    [/^ERROR 1067/, 'If that default is a zero date, begin the file with SET sql_mode = \'\';'],
+    [/^(?!ERROR 3507).*Incorrect string value/,
+      'The file has another encoding than it declares, or than UTF-8: convert it'],
   ],
   async load(input, settings) {
     const isInPlace = settings.hasTables && !settings.replace;
@@ -57,7 +70,7 @@ async function loadBeside(script: MysqlScript, input: Input, settings: LoadSetti
 /** All of the script is read before it runs, and it may run twice, so it waits in a temporary file. */
 async function runInPlace(script: MysqlScript, input: Input, settings: LoadSettings): Promise<void> {
   const file = await namelessFile();
-  const program = (text: string): Pick<LoadProgram, 'command' | 'input'> => programOf(text, contentOf(file), settings);
+  const program = (text: string): Program => programOf(text, contentOf(file), settings);
   try {
     for await (const chunk of adapted(script, input)) {
       await file.appendFile(chunk);
@@ -66,6 +79,7 @@ async function runInPlace(script: MysqlScript, input: Input, settings: LoadSetti
       settings.warn('MySQL can\'t undo all statements of this script, so it first runs on empty copies of the tables');
       await settings.run({
         ...program(REHEARSE),
+        isRehearsal: true,
         afterFailure: 'The database has what it had before',
         advice: 'If the only cause is that the copies have no rows, pipe the script into shell',
       });
@@ -100,8 +114,8 @@ async function* contentOf(file: FileHandle): AsyncGenerator<Buffer> {
 }
 
 function programOf(
-  text: string, sql: AsyncIterable<Buffer>, { database: { name, owner }, password, replace }: LoadSettings,
-): Pick<LoadProgram, 'command' | 'input'> {
+  text: string, sql: AsyncIterable<Buffer>, { database: { name, owner }, password, replace, query }: LoadSettings,
+): Program {
   const quoted = `\`${name.replace(/`/g, '``')}\``;
   const inGrants = quoted.replace(/_/g, '\\_');
   return {
@@ -111,6 +125,8 @@ function programOf(
       yield `${password}\nAa1-${randomBytes(14).toString('hex')}\n`;
       yield* sql;
     })(),
+    // after a move of the tables, the owner's session must still create the views
+    cancel: async () => query(await query(killing(text === RUN_IN_PLACE ? 'true' : IS_TEMPORARY))),
   };
 }
 

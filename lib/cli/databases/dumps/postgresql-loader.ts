@@ -18,6 +18,8 @@ with tempfile.TemporaryDirectory() as folder:
 code = main(first, sys.stdin.buffer)
 sys.stderr.flush()
 os._exit(code)`;
+const CANCEL = `select pg_cancel_backend(pid) from pg_stat_activity
+  where datname = current_database() and application_name = 'cdk8s-patterns load'`;
 
 /** A program in the primary reads the dump, because only the server's pg_restore can read the custom format. */
 export const POSTGRESQL_LOADER: Loader = {
@@ -44,11 +46,12 @@ export const POSTGRESQL_LOADER: Loader = {
     [/inside a transaction block|unsafe use of new value|pending trigger events/,
       'A load is one transaction: split the file before that statement, or run it in shell after SET ROLE'],
   ],
-  load({ chunks }, { database: { name, owner }, password, replace, hasTables, run }) {
+  load({ chunks }, { database: { name, owner }, password, replace, hasTables, query, run }) {
     const settings = JSON.stringify({ files: programs(), database: name, owner, password, replace, hasTables });
     return run({
       command: ['python3', '-IBc', BOOTSTRAP],
       input: framed(`${settings}\n`, chunks),
+      cancel: () => query(CANCEL),
       afterFailure: 'It has either all of the input, or what it had before: look at it',
     });
   },

@@ -63,7 +63,7 @@ def main(settings: dict, stream: Any) -> int:
     # with a login of its own, a dump can't take back the rights of the superuser
     environment = {
         **{name: value for name, value in os.environ.items() if name in ('PATH', 'LD_LIBRARY_PATH', 'PGPORT')},
-        'PGHOST': '127.0.0.1', 'PGSSLMODE': 'allow',
+        'PGHOST': '127.0.0.1', 'PGSSLMODE': 'allow', 'PGAPPNAME': 'cdk8s-patterns load',
         'PGDATABASE': settings['database'], 'PGUSER': settings['owner'], 'PGPASSWORD': settings['password'],
     }
     try:

@@ -1,5 +1,8 @@
 import { spawn } from 'child_process';
 import { once } from 'events';
+import { Readable } from 'stream';
+import { buffer } from 'stream/consumers';
+import { withNotes } from '../../../lib/cli/databases/past/rows/notes';
 import { describeWithServers } from './servers';
 
 describeWithServers('the script of --rows', (pair) => {
@@ -102,6 +105,20 @@ describeWithServers('the script of --rows', (pair) => {
     expect((await pair.restore(['tree'])).lines).toContain('tree | 1501 | 0 | 0');
   });
 
+  test('notes before it runs that keys may have been issued again, and which triggers fire', async () => {
+    pair.setUp(`${ITEMS} create table notes (${ID}, item int, foreign key (item) references items (id));
+      ${trigger('stamps', 'before', 'notes', 'new.item = new.item')} insert into notes (item) values (1), (2);`,
+    `delete from notes; delete from items; insert into items values (1, 'a stranger');`);
+    const [script, notes] = [Buffer.from(await pair.script(['items', 'notes'])), [] as string[]];
+    const bytes = Readable.from([...script].map((byte) => Buffer.from([byte])));
+
+    expect(await buffer(Readable.from(withNotes(bytes, (line) => notes.push(line))))).toEqual(script);
+    expect(notes).toEqual([
+      'items: 1 missing, 1 with other values', expect.stringMatching(/new rows of items .* rows of notes will refer/),
+      'notes: 2 missing, 0 with other values', expect.stringMatching(/row of notes fires stamps.*--no-triggers/),
+    ]);
+  });
+
   test('names the table that a row needs', async () => {
     pair.setUp(`${ITEMS} create table notes (${ID}, item int, foreign key (item) references items (id)
       on delete cascade);
@@ -154,6 +171,19 @@ describeWithServers('the script of --rows', (pair) => {
   });
 
   if (isMysql) {
+    test('changes nothing above the limit of a transaction, and runs once that is raised', async () => {
+      pair.setUp(`${start} ${ITEMS} insert into items (name) select uuid_short() from ${numbers(9000)};`,
+        'delete from items;');
+      const script = await pair.script(['items']);
+      pair.live.sql('set global max_binlog_cache_size = 16384, global binlog_cache_size = 4096;');
+
+      const { output } = pair.apply(script);
+
+      pair.live.sql('set global max_binlog_cache_size = default, global binlog_cache_size = default;');
+      expect([output, values('select count(*) from items')]).toEqual([expect.stringContaining('ERROR 1197 '), '0']);
+      expect(pair.apply(script).lines).toContain('items | 9002 | 0 | 0');
+    });
+
     test('keeps each trigger as it was, also after a script that was interrupted', async () => {
       pair.setUp(`${ITEMS} set sql_mode = 'ANSI_QUOTES';
         ${trigger('b', 'before', 'items', `new.name = concat(new.name, 'it''s\\tü') -- a comment\n`)}

@@ -95,7 +95,14 @@ async function openClient(
     return session.kubectl.attach(execIn(server, client, '--stdin', `--tty=${isatty(1)}`)) ?? ExitCode.ERROR;
   }
   const input = file === undefined ? process.stdin : createReadStream('', { fd: opened(file) });
-  const onErrorLine = (line: string): void => void process.stderr.write(`${line}\n`);
+  const onErrorLine = (line: string): void => {
+    process.stderr.write(`${line}\n`);
+    // the server names max_binlog_cache_size, which each member derives from the group's limit
+    if (line.startsWith('ERROR 1197 ')) {
+      warn('the transaction is too large for the group, and was not committed: split it, '
+        + 'or raise group_replication_transaction_size_limit in parameters of the engine');
+    }
+  };
   const end = await runFed(server, client, { input, output: 'inherit', onErrorLine });
   // a pipe that is still open would keep this process running
   input.destroy();

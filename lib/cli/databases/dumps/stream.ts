@@ -24,9 +24,10 @@ kill $watcher 2> /dev/null
  */
 export async function stream(
   server: Server, program: string[], output: string | Writable, warn: Terminal['warn'],
+  through = (chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> => chunks,
 ): Promise<void> {
   if (typeof output === 'string') {
-    await writeWhole(output, (file) => stream(server, program, file, warn));
+    await writeWhole(output, (file) => stream(server, program, file, warn, through));
     warn(`Wrote ${output}.`);
     return;
   }
@@ -36,7 +37,7 @@ export async function stream(
   const child = server.session.kubectl.start(command, 'pipe');
   child.stdin!.on('error', () => {}).write('\n');
   const ended = relayed(child, warn);
-  const problem = await pipeline(untilMark(child.stdout!, Buffer.from(mark)), output, { end: false })
+  const problem = await pipeline(through(untilMark(child.stdout!, Buffer.from(mark))), output, { end: false })
     .then(() => undefined, (error: NodeJS.ErrnoException) => {
       child.kill();
       return error.code === 'EPIPE' ? 'its reader has ended' : error.message;

@@ -1,6 +1,7 @@
 // The copy compares itself with the keys and digests of the live rows. So the live database is only read once, and the
 // script has only the missing rows.
 import type { Destination, Dialect, Printed, SqlClient } from './dialect';
+import { note, noteOnParents, noteOnTriggers } from './notes';
 import { ColumnPair, Plan, Target, storedColumns } from './plan';
 import { BOOKKEEPING, RESULTS, stepsOf } from './steps';
 
@@ -19,7 +20,7 @@ export async function* comparison(sql: Dialect, plan: Plan, copy: SqlClient, liv
     yield* table.readLiveRows(live);
     const into = { table: target.texts, columns: target.columns.map(({ slot }) => slot) };
     const [before, after] = sql.loading(into);
-    yield table.printCounts() + print(sql.createTexts(target));
+    yield table.printCounts(plan, live) + print(sql.createTexts(target));
     yield print(before) + table.printMissingRows(into) + print(after);
     yield `${sql.dropTemporary} cdk8s_keyed, cdk8s_unkeyed;\n`;
   }
@@ -40,8 +41,7 @@ class TableComparison {
   public async* readLiveRows(live?: SqlClient): AsyncIterable<string> {
     const { sql, target, target: { key } } = this;
     yield `${sql.createDigests('cdk8s_keyed', target, key)};\n${sql.createDigests('cdk8s_unkeyed', target, [])};\n`;
-    // the copy may not be able to store a key of another type
-    if (live !== undefined && key.every((part) => part.live.type === part.past.type)) {
+    if (live !== undefined && this.keepsKeyTypes()) {
       yield* this.transfer(live, 'cdk8s_keyed', key, this.hasKey());
     }
     if (live !== undefined && key.some(({ past }) => past.isNullable)) {
@@ -50,19 +50,35 @@ class TableComparison {
     yield [...sql.analyze('cdk8s_keyed'), ...sql.analyze('cdk8s_unkeyed')].map(({ run }) => `${run};\n`).join('');
   }
 
-  public printCounts(): string {
-    const { sql, target: { name, firstRow } } = this;
+  /** The notes are left out if the live rows are unknown. */
+  public printCounts(plan: Plan, live?: SqlClient): string {
+    const { sql, target, target: { name, firstRow } } = this;
+    const line = (text: string): string => sql.literal(`\n${text}`);
+    const lineIf = (count: string, text?: string): string[] =>
+      text === undefined ? [] : [`case when ${count} > 0 then ${line(text)} else '' end`];
+    const notes = live === undefined || !this.keepsKeyTypes() ? [] : [
+      line(note(`${name}: `)), 'missing', `' missing, '`, 'changed', `' with other values'`,
+      ...lineIf('changed', noteOnParents(plan, target)), ...lineIf('missing', noteOnTriggers(plan, target)),
+    ];
     const start = sql.literal(`insert into cdk8s_counts values (${firstRow}, ${sql.literal(name)}, `);
-    return `select concat(${start}, count(*), ', 0, null, null);') from ${this.joined} `
-      + `where l.cdk8s_digest <> ${this.digest};\n`;
+    return `select concat(${[start, 'changed', `', 0, null, null);'`, ...notes].join(', ')})
+      from (select count(case when l.cdk8s_digest <> ${this.digest} then 1 end) as changed,
+        count(case when ${this.isMissing()} then 1 end) as missing from ${this.joined}) counts;\n`;
   }
 
   public printMissingRows(into: Destination): string {
-    const { sql, target: { columns } } = this;
-    const isMissing = `l.cdk8s_digest is null and (${this.hasKey()} `
+    const values = this.target.columns.map((column) => this.valueOf(column, 'past'));
+    return `${this.sql.printing(values, `${this.joined} where ${this.isMissing()}`, into)};\n`;
+  }
+
+  /** The copy may not be able to store a key of another type. */
+  private keepsKeyTypes(): boolean {
+    return this.target.key.every((part) => part.live.type === part.past.type);
+  }
+
+  private isMissing(): string {
+    return `l.cdk8s_digest is null and (${this.hasKey()} `
       + `or not exists (select 1 from cdk8s_unkeyed u where u.cdk8s_digest = ${this.digest}))`;
-    const values = columns.map((column) => this.valueOf(column, 'past'));
-    return `${sql.printing(values, `${this.joined} where ${isMissing}`, into)};\n`;
   }
 
   private async* transfer(live: SqlClient, table: string, key: ColumnPair[], condition: string): AsyncIterable<string> {

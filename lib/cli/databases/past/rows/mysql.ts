@@ -49,10 +49,12 @@ function statementOf({ run: statement, check, hint = '' }: Step, i: number, all:
     : `${check} limit 1 into @cdk8s_problem;\n  if @cdk8s_problem is not null then signal sqlstate '45000'; end if;`);
 }
 
-/** Only a stored program can catch an error, and add the way on. This one raises none, so that it is always dropped. */
+/** Only a stored program can catch an error, and add the way on. This one raises none, so that it is dropped. */
 function procedureOf(steps: Step[]): string {
   const name = `mysql.cdk8s_patterns_rows_${randomBytes(4).toString('hex')}`;
-  return `delimiter ${DELIMITER}
+  // no handler catches the error of a transaction that is too large, so an earlier run may have left it
+  return `drop procedure if exists ${name};
+delimiter ${DELIMITER}
 create procedure ${name}() sql security invoker begin
   declare exit handler for sqlexception, ${DATA_TRUNCATED} begin
     get diagnostics condition 1 @cdk8s_error = message_text;

@@ -7,6 +7,7 @@ import { Server, execIn } from '../../server';
 import { relayed, sqlOf } from '../../transfer';
 import type { Dialect, SqlClient } from './dialect';
 import { MYSQL } from './mysql';
+import { withNotes } from './notes';
 import { POSTGRESQL } from './postgresql';
 import { statementsForCopy } from './script';
 
@@ -34,7 +35,8 @@ export async function writeRows(
   warn(live ? `comparing the copy with ${live.pod}`
     : `warning: ${copy.name} has no primary, so the script gets all rows`);
   const file = await store(copy, statements, warn);
-  await stream(copy, ['sh', '-c', RUN_ONCE, file, ...copy.client, ...sql.rawOutput], output, report);
+  const program = ['sh', '-c', RUN_ONCE, file, ...copy.client, ...sql.rawOutput];
+  await stream(copy, program, output, report, (script) => withNotes(script, warn));
 }
 
 function clientOf(server: Server, sql: Dialect, warn: Terminal['warn']): SqlClient {

@@ -6,7 +6,7 @@ import type { Site } from './site';
 
 /**
  * Returns a finding for each declared Secret that lacks keys. Without a stage it is a warning, because such projects
- * may rely on a deploy that waits for its Secrets. A user who may not read Secrets gets none.
+ * may rely on a deploy that waits for its Secrets. A user without access to Secrets gets none.
  */
 export async function missingSecrets({ manifests, writer, session }: Site): Promise<Finding[]> {
   const declared = declaredSecrets(manifests);

@@ -5,13 +5,16 @@ import { buffer } from 'stream/consumers';
 import { withNotes } from '../../../lib/cli/databases/past/rows/notes';
 import { describeWithServers } from './servers';
 
+/** The size of the table of which 100 rows are lost. */
+const ROWS = Number(process.env.ROWS ?? 20_000);
+
 describeWithServers('the script of --rows', (pair) => {
   const isMysql = pair.engine === 'mysql';
   const ID = isMysql ? 'id int auto_increment primary key' : 'id serial primary key';
   const numbers = (count: number) => isMysql
     ? `(with recursive s (n) as (select 1 union all select n + 1 from s where n < ${count}) select n from s) s`
     : `generate_series(1, ${count}) s (n)`;
-  const start = isMysql ? 'set cte_max_recursion_depth = 1e6 div 1;' : '';
+  const start = isMysql ? 'set cte_max_recursion_depth = 1e8 div 1;' : '';
   const trigger = (name: string, when: string, table: string, body: string) => isMysql
     ? `delimiter //\ncreate trigger ${name} ${when} insert on ${table} for each row
       begin ${body.replace(/^new/, 'set new')};\nend//\ndelimiter ;\n`
@@ -140,8 +143,8 @@ describeWithServers('the script of --rows', (pair) => {
 
   test('has only the missing rows, and locks no other', async () => {
     pair.setUp(`${start} create table items (${ID}, n int unique, m int);
-      insert into items (n) select n from ${numbers(20_000)};`,
-    'delete from items where id % 200 = 0;');
+      insert into items (n) select n from ${numbers(ROWS)};`,
+    `delete from items where id % ${ROWS / 100} = 0;`);
     const script = await pair.script(['items']);
     const app = spawn(...pair.live.client());
     const isolation = isMysql ? 'set transaction isolation level read committed;' : '';

@@ -24,7 +24,7 @@ export async function confirmEmptying(session: Session, invocation: Invocation, 
     throw new InputError(`the confirmation must be '${expected}', got '${answer}': nothing was changed`);
   }
   if (stage === undefined && answer === undefined && (options.namespace === undefined || /prod/.test(namespace))) {
-    warn(`warning: this ${action} in the namespace ${namespace} without a confirmation, which only a stage asks for `
+    warn(`warning: this ${action} in the namespace ${namespace} without a confirmation, which only a stage needs `
       + '(docs/reference/stages.md)');
   }
 }

@@ -1,5 +1,6 @@
 import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
 import { ClusterDns, Connection, Peer, StatelessWebAppProps } from '../../../lib';
+import { FIRST_DATABASE } from '../../../lib/analysis/updates';
 import { objectOf, objectsOf } from '../../declared';
 import { HOME, aChart, aDatabase, aWebApp } from '../../given';
 
@@ -82,7 +83,8 @@ describe('output independent of the order of calls', () => {
     const [given, reversed] = [<T>(list: T[]) => list, <T>(list: T[]) => [...list].reverse()].map((order) => {
       const chart = aChart();
       build(chart, order);
-      return objectsOf(chart);
+      // `shell` opens the first declared database, and no pod reads this annotation
+      return JSON.stringify(objectsOf(chart), (key, value) => key === FIRST_DATABASE ? undefined : value, 1);
     });
     expect(reversed).toEqual(given);
   });

@@ -35,7 +35,8 @@ describe('status', () => {
 
     expect(code).toBe(1);
     expect(stdout).toMatch(/app +web +failed +0\/1 .*\| OSError.*a guess.*\n +volumes: \{ '\/var\/cache\/shop'.*not checked: Secret a/s);
-    expect(calls.match(/^\S+/gm)).toEqual(['config', 'api-resources', 'get', 'logs', 'logs']);
+    // the second `get` reads the metrics, beside the other calls
+    expect(calls.match(/^\S+/gm)!.sort()).toEqual(['api-resources', 'config', 'get', 'get', 'logs', 'logs']);
     expect(calls).not.toMatch(/secret/i);
   });
 

@@ -60,6 +60,9 @@ export function withOtherPath(diagnosis: Diagnosis): Diagnosis {
   return isMet ? { ...diagnosis, solutions: [...solutions, { prop: 'backup.path', advice }] } : diagnosis;
 }
 
+/** A first deploy whose migration has failed has applied all but the workload of an app. */
+export const NO_WORKLOAD: Diagnosis = { state: 'done', cause: 'no-pods', message: 'it has no Deployment, and so no pods' };
+
 /** Notes an app or a scheduled job that does nothing, which is easily forgotten after a maintenance window. */
 export function stopped(workload: KubeObject): Diagnosis[] {
   const { kind, spec } = workload;

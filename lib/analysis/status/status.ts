@@ -8,7 +8,7 @@ import { gatedBy, newestOf } from './jobs';
 import { RULES, WORKLOADS } from './kinds';
 import { isReady } from './pods/pod-state';
 import { constructName, progressOf } from './progress';
-import { rewritten, stopped, terminatingClaims, withOtherPath } from './remarks';
+import { NO_WORKLOAD, rewritten, stopped, terminatingClaims, withOtherPath } from './remarks';
 import { unpruned } from './unpruned';
 import { runningVersion } from './versions';
 
@@ -102,6 +102,9 @@ function statusOfConstruct(view: ClusterView, objects: KubeObject[]): ConstructS
   const found = [...new Set([main ?? [], objects].flat())].flatMap((object) => diagnose(view, object)).map(withOtherPath);
   if (main === undefined && found.length === 0) {
     return undefined;
+  }
+  if (main === undefined && componentOf(objects[0]) === 'web') {
+    found.unshift(NO_WORKLOAD);
   }
   const distinct = [...grouped(found, ({ state, cause, message }) => state + (cause === 'not-applied' ? cause : message)).values()]
     .map((alike) => alike.find(({ solutions }) => solutions?.length) ?? alike[0]);

@@ -24,6 +24,15 @@ describe('status', () => {
       .toEqual(['run-b console bin/rails', 'copy-c copy orders at 09:30', 'run-a task rake']);
   });
 
+  test('lists the run of a scheduled job', () => {
+    const schedule = running({}, (_, chart) => aScheduledJob(chart)).find(({ kind }) => kind === 'CronJob');
+    const job = task('report-1', 10, {});
+    const ownerReferences = [{ kind: 'CronJob', name: 'report' }];
+    const run = { ...job, metadata: { ...job.metadata, labels: {}, ownerReferences } };
+
+    expect(runningTasks([schedule, run])).toMatchObject([{ name: 'report-1', kind: 'scheduled', subject: 'report' }]);
+  });
+
   test('shows the memory of the main container that is nearest to its limit', () => {
     const live = running({}, toPostgres());
     const app = live.find(({ metadata }) => metadata.name === 'app-0');

@@ -49,11 +49,16 @@ export function previousOf(history: NumberedDeploy[]): NumberedDeploy | undefine
   return earlier.find((one) => one.result === 'deployed' && (current.result !== 'deployed' || differ(one, current)));
 }
 
-/** Returns the last success if the repository around a folder lacks its commit, as after a colleague's push. */
+/** Returns the last success if the checkout around a folder is behind its commit, as after a colleague's push. */
 export function missedDeploy(folder: string, history: NumberedDeploy[]): NumberedDeploy | undefined {
   const last = history.filter(({ result }) => result === 'deployed').pop();
-  const isMissed = last?.revision !== undefined && !hasCommit(folder, last.revision.commit)
-    && git(folder, 'rev-parse', '--is-shallow-repository') === 'false';
+  const commit = last?.revision?.commit;
+  if (commit === undefined || git(folder, 'rev-parse', '--is-shallow-repository') !== 'false') {
+    return undefined;
+  }
+  const isMissed = !hasCommit(folder, commit)
+    || (git(folder, 'merge-base', '--is-ancestor', 'HEAD', commit) !== undefined
+      && git(folder, 'rev-parse', 'HEAD') !== commit);
   return isMissed ? last : undefined;
 }
 

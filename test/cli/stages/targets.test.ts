@@ -75,12 +75,17 @@ describe('a recorded stage', () => {
   });
 
   test('warns a clone that lacks the commit that runs', async () => {
-    expect((await project.type('production deploy')).output).not.toContain('this clone lacks');
+    expect((await project.type('production deploy')).output).not.toContain('this checkout lacks');
+    project.commit(program(3));
+    await project.expect('production deploy');
+    project.git('checkout', 'HEAD^', '--', 'main.ts');
+    project.git('reset', '--soft', 'HEAD^');
+    await project.expect('production deploy', 0, 'this checkout lacks');
     rmSync(join(project.folder, '.git'), { recursive: true });
     project.git('init');
     project.commit(program(2));
 
-    await project.expect('production deploy', 0, 'the deploy 1 came from a commit that this clone lacks');
+    await project.expect('production deploy', 0, 'came from a commit that this checkout lacks');
   });
 
   test('refuses a kubeconfig without its address', async () => {

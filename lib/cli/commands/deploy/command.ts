@@ -68,7 +68,7 @@ async function deployGuarded(cargo: Cargo, session: Session, invocation: Invocat
     }
     const missed = stage?.isNamed && stage.name !== PREVIEW && missedDeploy(stage.targets.folder, history);
     if (missed) {
-      invocation.warn(`warning: the deploy ${missed.number} came from a commit that this clone lacks, `
+      invocation.warn(`warning: the deploy ${missed.number} came from a commit that this checkout lacks, `
         + 'whose changes this deploy may undo: pull, and deploy again');
     }
   };

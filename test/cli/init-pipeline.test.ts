@@ -2,6 +2,7 @@ import { execFileSync } from 'child_process';
 import { existsSync, readFileSync } from 'fs';
 import { join } from 'path';
 import { parse, parseAllDocuments } from 'yaml';
+import { PROFILES } from '../../lib/cli/commands/init/profiles';
 import { folderWith, invoke } from './invoke';
 import { Project, newProject, stagesOf } from './new-project';
 
@@ -18,7 +19,11 @@ describe('the workflow of init', () => {
     const withSecrets = Object.values<any>(workflow.jobs).filter((job) => JSON.stringify(job).includes('secrets.'));
 
     expect(stepsOf(workflow).filter(({ run }) => run?.includes('${{'))).toEqual([]);
-    expect(Object.keys(workflow.on)).toEqual(['push', 'pull_request']);
+    expect(Object.keys(workflow.on)).toEqual(['push', 'pull_request', 'pull_request_target']);
+    // only a job without a checkout runs for the last event
+    expect([workflow.on.pull_request_target, workflow.jobs.test.if, workflow.jobs.deploy.needs])
+      .toEqual([{ types: ['closed'] }, `github.event.action != 'closed'`, 'test']);
+    expect(workflow.jobs['remove-preview'].steps.filter(({ uses }: any) => uses)).toEqual([]);
     expect(withSecrets.map((job) => job.if.includes('head.repo.full_name == github.repository'))).toEqual([true, true]);
   });
 
@@ -39,8 +44,6 @@ describe('the workflow of init', () => {
     const root = folderWith({ 'ops/k8s/AGENTS.md': 'mine' });
     const git = (...args: string[]) => execFileSync('git', ['-C', root, ...args], { stdio: 'pipe' });
     git('init', '--initial-branch=master');
-    git('-c', 'user.name=a', '-c', 'user.email=a@example.com', '-c', 'commit.gpgsign=false', 'commit', '--allow-empty',
-      '-m', 'a');
 
     const result = await invoke('init', join(root, 'ops/k8s'), '--library=^1.0.0', '--name=my-shop');
 
@@ -49,6 +52,16 @@ describe('the workflow of init', () => {
       .toMatchObject({ on: { push: { branches: ['master'] } }, defaults: { run: { 'working-directory': 'ops/k8s' } } });
     expect([existsSync(join(root, 'ops/k8s/.github')), readFileSync(join(root, 'ops/k8s/AGENTS.md'), 'utf8')])
       .toEqual([false, 'mine']);
+  });
+
+  test.each(Object.keys(PROFILES))('has an account with rights for the objects of the profile %s', async (profile) => {
+    const project = await newProject(`--cache=none --profile=${profile}`);
+    const granted = accountsOf(project).flatMap(({ rules = [] }) => rules.flatMap(({ apiGroups }: any) => apiGroups));
+    const ofAdmin = ['v1', 'apps', 'autoscaling', 'batch', 'policy', 'networking.k8s.io'];
+
+    const groups = stagesOf(project).production.map(({ apiVersion }) => apiVersion.split('/')[0]);
+
+    expect(groups.filter((group) => ![...granted, ...ofAdmin].includes(group))).toEqual([]);
   });
 
   test('has no previews for a team with only a namespace', async () => {

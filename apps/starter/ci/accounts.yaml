@@ -34,7 +34,14 @@ metadata:
   name: starter-operators
   labels: { cdk8s-patterns/aggregate-to: starter-deployer }
 rules:
-  - apiGroups: [cert-manager.io, cloud.google.com, monitoring.coreos.com, networking.gke.io, traefik.io]
+  - apiGroups:
+      - cert-manager.io
+      - cloud.google.com
+      - gateway.networking.k8s.io
+      - monitoring.coreos.com
+      - networking.gke.io
+      - networking.k8s.aws
+      - traefik.io
     resources: ['*']
     verbs: [get, list, watch, create, update, patch, delete]
 ---

@@ -4,7 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
-    types: [opened, synchronize, reopened, closed]
+  # GitHub omits pull_request if there is a conflict. This event has all rights, so its job must check out no code.
+  pull_request_target:
+    types: [closed]
 
 # One run at a time for production, and one for each pull request.
 concurrency: starter-${{ github.event.number || 'production' }}
@@ -35,7 +37,9 @@ jobs:
       - run: npm ci && npm test
       - name: Plan the change of production
         if: github.event_name == 'pull_request'
-        run: bin/production diff HEAD^ --format markdown | tee -a "$GITHUB_STEP_SUMMARY"
+        run: |
+          echo 'Each merge deploys a new image, with its migration. This is the plan of the rest:' >> "$GITHUB_STEP_SUMMARY"
+          bin/production diff HEAD^ --format markdown | tee -a "$GITHUB_STEP_SUMMARY"
 
   deploy:
     needs: test
@@ -74,6 +78,11 @@ jobs:
           printf %s "${CONFIG:?set the secret KUBECONFIG of this environment}" > "$RUNNER_TEMP/kubeconfig"
           echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
           echo "IMAGE=$REPOSITORY:build-$GITHUB_RUN_NUMBER@$DIGEST" >> "$GITHUB_ENV"
+      - name: Refuse to repeat the run of an older commit
+        if: github.event_name == 'push' && github.run_attempt > 1
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: test "$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/$GITHUB_REF_NAME" --jq .object.sha)" = "$GITHUB_SHA"
       - name: Deploy production
         if: github.event_name == 'push'
         run: exec bin/production deploy
@@ -87,9 +96,7 @@ jobs:
           exec bin/preview deploy
 
   remove-preview:
-    if: >-
-      github.event.action == 'closed' &&
-      github.event.pull_request.head.repo.full_name == github.repository && github.actor != 'dependabot[bot]'
+    if: github.event.action == 'closed' && github.event.pull_request.head.repo.full_name == github.repository
     runs-on: ubuntu-latest
     environment: preview
     steps:

@@ -25,6 +25,7 @@ async function runJob(job: string, event: 'push' | 'pull_request', wrap = (scrip
     ? readFileSync(secretOf(environment, name.slice('secrets.'.length)), 'utf8')
     : ({ 'github.event.number': '7', 'steps.build.outputs.digest': 'sha256:00' } as any)[name]);
   const steps = workflow.jobs[job].steps.filter((step: any) => step.run && (step.if ?? event).includes(event))
+    .filter((step: any) => !step.if?.includes('run_attempt > 1'))
     .map((step: any) => {
       const variables = Object.entries<string>({ ...workflow.env, ...step.env }).map(([name, text]) =>
         `${name}=${valueOf(text)}`);

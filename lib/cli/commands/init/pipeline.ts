@@ -21,7 +21,9 @@ export function pipelineFiles({ name, image }: Project, folder: string, hasPrevi
   const read = (file: string): string => templateFile(`ci/${file}`).replace(/\bstarter\b/g, name);
   const repository = image.replace(/@.*/, '').replace(/:[^:/]*$/, '');
   const [, registry = 'docker.io'] = /^([^/]*[.:][^/]*|localhost)\//.exec(repository) ?? [];
-  const has = (branch: string): boolean => git(root, 'rev-parse', '--verify', '--quiet', branch) !== undefined;
+  // a new repository has no commit yet
+  const has = (branch: string): boolean => git(root, 'branch', '--show-current') === branch
+    || git(root, 'rev-parse', '--verify', '--quiet', branch) !== undefined;
   const edits: [old: string | RegExp, next: string][] = [
     [/(?<=REPOSITORY: ).*/, repository],
     [`registry: ${TEMPLATE_REGISTRY}`, `registry: ${registry}`],
@@ -42,7 +44,7 @@ export function pipelineFiles({ name, image }: Project, folder: string, hasPrevi
 }
 
 const WITHOUT_PREVIEWS: [RegExp, string][] = [
-  [/ {4}types: .*\n/, ''],
+  [/ {2}# GitHub omits[^]*?types: .*\n/, ''],
   [/ {4}if: github.event.action != 'closed'\n/, ''],
   [/if: >-\n.*\n.*/, 'if: github.event_name == \'push\''],
   [/# Each environment.*\n.*/, '# This environment has the secret KUBECONFIG.\n    environment: production'],

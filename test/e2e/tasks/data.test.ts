@@ -38,7 +38,7 @@ const DIGEST = `select count(*), sum(${IS_MYSQL ? 'crc32' : 'hashtext'}(note)) f
 const SESSIONS = IS_MYSQL
   ? `select count(*) from information_schema.processlist
     where db regexp 'source|target|_load_' and id <> connection_id()`
-  : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql\' and xact_start < now()';
+  : 'select count(*) from pg_stat_activity where application_name ~ \'pg_dump|psql|load\' and xact_start < now()';
 
 const developer = new Developer(NAMESPACE);
 const sql = (name: string, text: string): Promise<string> =>

@@ -8,6 +8,8 @@ import { END_LINE } from './launcher';
 /** The time in which the kubelet reports the end of a container, also on a busy node. */
 const REPORT_SECONDS = 30;
 const POLL_MS = 200;
+/** kubectl's line if the command has ended before its input. */
+const UNREAD_INPUT = /^E\d{4} .*"Copying stdin failed".*\n/m;
 
 /** How an attachment has ended. */
 export interface Outcome {
@@ -59,10 +61,9 @@ export class Attachment {
   private onPipes(): Promise<boolean> {
     return this.withInput('inherit', '\n', (child) => {
       child.stderr!.on('data', (chunk: Buffer) => {
-        const at = chunk.indexOf(END_LINE);
-        process.stderr.write(at < 0
-          ? chunk : Buffer.concat([chunk.subarray(0, at), chunk.subarray(at + END_LINE.length)]));
-        if (at >= 0 && child.stdin!.writable) {
+        const text = chunk.toString('latin1');
+        process.stderr.write(text.replace(END_LINE, '').replace(UNREAD_INPUT, ''), 'latin1');
+        if (text.includes(END_LINE) && child.stdin!.writable) {
           process.stdin.unpipe();
           // more than a minute after its last write, kubectl fails to pass on the end of the input
           child.stdin!.end('\n');

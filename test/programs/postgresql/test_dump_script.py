@@ -4,8 +4,8 @@ import io
 import random
 import unittest
 
-from cdk8s_patterns.postgresql.dumps.adaptation import HEADER, TRAILER, Adaptation
 from cdk8s_patterns.postgresql.dumps import statements as rules
+from cdk8s_patterns.postgresql.dumps.adaptation import HEADER, TRAILER, Adaptation
 from cdk8s_patterns.postgresql.dumps.extensions import Extensions
 from cdk8s_patterns.postgresql.dumps.formats import InvalidDump, Unframed, sql_of
 from cdk8s_patterns.postgresql.dumps.script import Script

@@ -12,7 +12,7 @@ from programs import PROGRAMS as LIBRARY
 
 PROGRAMS = os.environ.get('POSTGRES_PROGRAMS', '')
 MAIN = ('import json, os, sys; from cdk8s_patterns.postgresql.dumps.load import main\n'
-        'code = main(json.loads(sys.argv[1]), sys.stdin.buffer); sys.stdout.flush(); os._exit(code)')
+        'code = main(json.loads(sys.argv[1]), sys.stdin.buffer); sys.stderr.flush(); os._exit(code)')
 SOURCE = r"""
     create extension citext; create extension pg_stat_statements;
     create publication everything for all tables;
@@ -72,10 +72,13 @@ class RealLoad(unittest.TestCase):
         return cls.call('psql', '-XAtq', '--set=ON_ERROR_STOP=1', database, text=text).decode().strip()
 
     def load(self, dump, replace=True):
-        settings = json.dumps({'database': 'shop', 'owner': 'shop', 'password': 'secret', 'replace': replace})
-        done = subprocess.run([sys.executable, '-Bc', MAIN, settings], input=dump, env=self.environment,
+        has_tables = self.sql("select count(*) from pg_tables where schemaname = 'public'") != '0'
+        settings = json.dumps({'database': 'shop', 'owner': 'shop', 'password': 'secret', 'replace': replace,
+                               'hasTables': has_tables})
+        frames = (b'%d\n%s' % (len(dump), dump) if dump else b'') + b'0\n'
+        done = subprocess.run([sys.executable, '-Bc', MAIN, settings], input=frames, env=self.environment,
                               capture_output=True, timeout=60)
-        return done.stdout.decode().strip(), done.stderr.decode()
+        return {0: 'loaded', 3: 'unchanged'}.get(done.returncode), done.stderr.decode()
 
     def test_each_format_replaces_the_data_and_belongs_to_the_owner(self):
         digest = self.sql("select md5(string_agg(note, '' order by id)) from orders", 'source')
@@ -108,12 +111,13 @@ class RealLoad(unittest.TestCase):
         self.assertEqual('unchanged', self.load(dump[:-8] + bytes(4) + dump[-4:])[0])
 
     def test_a_statement_that_the_owner_may_not_run_changes_nothing(self):
-        dump = self.call('pg_dump', 'source').replace(b'\nCREATE STAT', b'\nreset role; create role a;\nCREATE STAT')
+        statements = b"\nreset role; select pg_catalog.pg_read_file('PG_VERSION');"
+        dump = self.call('pg_dump', 'source').replace(b'\nCREATE STAT', statements + b'\nCREATE STAT')
 
         result, messages = self.load(dump, replace=False)
 
         self.assertEqual(('unchanged', ''), (result, self.sql("select to_regclass('orders')")))
-        self.assertIn('permission denied to create role', messages)
+        self.assertIn('permission denied for function pg_read_file', messages)
 
     def test_an_extension_keeps_its_schema(self):
         self.sql('create schema audit authorization shop; create extension pg_buffercache schema audit')

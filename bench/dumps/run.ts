@@ -81,7 +81,9 @@ async function main(): Promise<void> {
   await developer.succeeds(`cli shell database -- ${engine.drop}`);
   const sampling = `while sleep 20; do ${EXEC} sh -c '${PEAK}' < /dev/null; done > peaks 2> /dev/null &`;
   await report('load', await seconds(`${sampling} ${CLI} load database dump; kill $!`), plainLoad);
-  console.log(`  and at most ${await developer.succeeds('sort -n peaks | tail -n 1')} KiB for a client in the pod`);
+  const peak = await developer.succeeds('sort -n peaks | tail -n 1');
+  console.log(peak ? `  and at most ${peak} KiB for a client in the pod`
+    : '  too short to sample the memory in the pod');
   // the first read after a load also writes
   await developer.succeeds(`rm dump; cli shell database -- ${engine.settle}`);
   const plainDump = await seconds(`${EXEC} ${engine.dump} < /dev/null > dump; rm dump`);

@@ -3,7 +3,7 @@ import { once } from 'events';
 import { existsSync, readFileSync } from 'fs';
 import { constants } from 'os';
 import { listed } from '../../analysis/updates';
-import { RunOptions, run } from '../system';
+import { RunOptions, SIGNALS, run } from '../system';
 import { CommandOption, InputError } from '../terminal';
 import { messagesIn } from './kubectl-messages';
 import { withoutPreferences } from './kuberc';
@@ -86,13 +86,12 @@ export class Kubectl {
     const child = spawn(this.program, args, { stdio: 'inherit' });
     // a terminal sends Ctrl-C to both, and a script's `kill` only to this process
     const forward = (signal: NodeJS.Signals): boolean => child.kill(signal);
-    const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-    signals.forEach((name) => process.on(name, forward));
+    SIGNALS.forEach((name) => process.on(name, forward));
     try {
       const [code, signal] = await once(child, 'exit');
       return code ?? 128 + constants.signals[signal as NodeJS.Signals];
     } finally {
-      signals.forEach((name) => process.off(name, forward));
+      SIGNALS.forEach((name) => process.off(name, forward));
     }
   }
 

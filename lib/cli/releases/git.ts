@@ -9,6 +9,11 @@ export function git(folder: string, ...args: string[]): string | undefined {
   }
 }
 
+/** Returns the commit that a revision names in the repository around a folder, if there is one. */
+export function commitCalled(folder: string, revision: string): string | undefined {
+  return git(folder, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
+}
+
 /** Whether a value of the history is the name of a commit, and the repository around a folder has that commit. */
 export function hasCommit(folder: string, commit = ''): boolean {
   return isCommitName(commit) && git(folder, 'cat-file', '-e', `${commit}^{commit}`) !== undefined;

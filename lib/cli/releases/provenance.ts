@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'fs';
 import { dirname, resolve } from 'path';
 import { TARGETS_FILE } from '../cluster';
 import type { Invocation } from '../terminal';
-import { git } from './git';
+import { commitCalled, git } from './git';
 import type { Deploy, Provenance, Revision } from './history';
 import { imagesIn } from './images';
 import type { Site } from './site';
@@ -48,7 +48,7 @@ function placeOf(source: string): { path: string; revision?: Revision } {
     return { path: source, revision: checkedOut(statSync(path).isDirectory() ? path : dirname(path), path) };
   }
   const [name, path = 'dist'] = source.split(/:(.*)/s);
-  const commit = git('.', 'rev-parse', '--verify', '--end-of-options', `${name}^{commit}`);
+  const commit = commitCalled('.', name);
   return { path, revision: commit ? { commit, hasManifests: true } : undefined };
 }
 

@@ -1,6 +1,7 @@
 import { Invocation, secondsOf } from '../terminal';
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+/** The signals that stop a command. */
+export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** The reason of an abort by a signal. */
 export class Interruption extends Error {

@@ -6,7 +6,7 @@ import {
 } from '../../../analysis/updates';
 import { CLUSTER_OPTIONS, KUBECTL_OPTIONS, ProjectStage, Session, checkManifests, liveObjects, openSession } from '../../cluster';
 import { DiffReport, Manifests, SOURCES_HELP, json, readManifests, text } from '../../manifests';
-import { forgottenImage, git, readHistory, withCheckout } from '../../releases';
+import { commitCalled, forgottenImage, git, readHistory, withCheckout } from '../../releases';
 import { Command, ExitCode, InputError, Invocation, formatOption } from '../../terminal';
 import { markdown } from './markdown';
 import { sarif } from './sarif';
@@ -81,7 +81,7 @@ function updateOptions({ options }: Invocation): UpdateOptions {
 async function synthesizeBoth(invocation: Invocation): Promise<Manifests[]> {
   const [{ args: [revision], warn }, stage] = [invocation, ProjectStage.named(invocation)!];
   const { folder } = stage.targets;
-  const commit = git(folder, 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
+  const commit = commitCalled(folder, revision);
   if (commit === undefined) {
     throw new InputError(`a stage is compared with a git revision, got '${revision}': check the name, or fetch it`);
   }

@@ -6,8 +6,8 @@ import {
   NAMESPACE_OPTIONS, PREVIEW, Session, Synthesis, Variables, checkManifests, commandFor, openSession, variablesIn,
 } from '../../cluster';
 import {
-  Cargo, NumberedDeploy, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, deployNumbered, digestOf, git, imagesIn,
-  mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, withCheckout,
+  Cargo, NumberedDeploy, RELEASE_OPTIONS, Site, cargoOf, checkReleaseOptions, commitCalled, deployNumbered, digestOf,
+  imagesIn, mainImageOf, numberIn, previousOf, readHistory, release, shortCommit, withCheckout,
 } from '../../releases';
 import { Command, InputError, Invocation } from '../../terminal';
 
@@ -64,7 +64,7 @@ export const command: Command = {
 
 function commitOf({ number, revision }: NumberedDeploy, { stage }: Session, { options }: Invocation): string {
   const commit = options.revision === undefined ? revision?.commit
-    : git(stage!.targets.folder, 'rev-parse', '--verify', '--end-of-options', `${options.revision}^{commit}`);
+    : commitCalled(stage!.targets.folder, options.revision);
   if (commit === undefined) {
     throw new InputError(options.revision === undefined
       ? `the deploy ${number} wasn't made from a git commit: name the one with its program with --revision`

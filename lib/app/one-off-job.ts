@@ -8,7 +8,7 @@ import type { RunOnceProps } from './run-once-props';
 
 /**
  * A Job that runs once. Jobs are immutable, so its name ends with a digest of its spec and configuration: a change of the image, a variable or a file
- * creates a new Job, which runs again.
+ * creates a new Job, which runs again. So does any other change, unless you apply it with `deploy`.
  *
  *     new OneOffJob(chart, 'import', { image: 'ghcr.io/acme/api:1.4.2', command: ['api', 'import'] });
  */

@@ -15,7 +15,8 @@ const isTool = ({ name, image }: any, job: KubeObject): boolean =>
 
 /** Whether the pods of two Jobs differ, but only by the defaults of an edition. */
 export function differByEdition(one: KubeObject, other: KubeObject): boolean {
-  return !isDeepStrictEqual(podOf(one), podOf(other)) && isDeepStrictEqual(workOf(one), workOf(other));
+  return !isDeepStrictEqual(podOf(one), podOf(other))
+    && isDeepStrictEqual(podWithoutEdition(one), podWithoutEdition(other));
 }
 
 /** Returns the props that give a Job the pod of its previous version again. */
@@ -31,7 +32,8 @@ export function propsToKeep(previous: KubeObject, job: KubeObject): string[] {
   ];
 }
 
-function workOf(job: KubeObject): object {
+/** Returns the spec of a Job's pod, with its construct and its annotations, and without the defaults of an edition. */
+export function podWithoutEdition(job: KubeObject): any {
   const [metadata, spec] = [podTemplateOf(job)?.metadata ?? {}, podOf(job)];
   const work = ({ env = [], volumeMounts, ...container }: any): object => ({
     ...container,

@@ -12,7 +12,7 @@ export * from './clients/services';
 export * from './clients/settings';
 export { CALLED_BY_API_SERVER, dependenciesOf } from './dependencies';
 export { differences, differs } from './differences';
-export { differByEdition } from './edition-defaults';
+export { doSameWork } from './job-work';
 export * from './finding';
 export * from './immutable-fields';
 export * from './library-objects';

@@ -1,4 +1,5 @@
-import { Edition, PatternDefaults, RunOnceProps, Stage } from '../../../lib';
+import { Duration } from 'cdk8s';
+import { Edition, FileSource, PatternDefaults, RunOnceProps, Stage } from '../../../lib';
 import { finishedTwinOf } from '../../../lib/analysis/deploy';
 import { LAST_APPLIED } from '../../../lib/analysis/updates';
 import { aChart, aDatabase, aOneOffJob, objectsOf, warningsOf } from '../../given';
@@ -45,8 +46,31 @@ describe('a OneOffJob', () => {
     expect(finishedTwinOf(after, [ended(before)])).toBeUndefined();
   });
 
-  test.each([{ image: 'ghcr.io/acme/api:9' }, { command: ['other'] }, { env: { HOME: '/app' } }, { retries: 1 }])(
-    'runs again for %j', (props) => {
-      expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(old)])).toBeUndefined();
+  describe.each([['with', current], ['without', old]])('that has succeeded %s the edition', (_, before) => {
+    test.each([
+      { retries: 1 },
+      { deadline: Duration.minutes(5) },
+      { resources: { cpu: '2' } },
+      { scheduling: { nodeSelector: { pool: 'batch' } } },
+    ])('keeps its Job for %j', (props) => {
+      const after = jobWith(Edition.V2027, props);
+
+      expect(after.metadata.name).not.toBe(before.metadata.name);
+      expect(finishedTwinOf(after, [ended(before)]))
+        .toMatchObject({ metadata: { name: before.metadata.name }, spec: before.spec });
+      expect(finishedTwinOf(after, [ended(before, 'Failed')])).toBeUndefined();
     });
+
+    test.each([
+      { image: 'ghcr.io/acme/api:9' },
+      { command: ['other'] },
+      { args: ['--all'] },
+      { env: { HOME: '/app' } },
+      { files: { '/etc/import/rules.txt': FileSource.text('all') } },
+      { metadata: { podAnnotations: { run: '2' } } },
+      { completions: 2 },
+    ])('runs again for %j', (props) => {
+      expect(finishedTwinOf(jobWith(Edition.V2027, props), [ended(before)])).toBeUndefined();
+    });
+  });
 });

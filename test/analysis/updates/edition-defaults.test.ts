@@ -37,6 +37,11 @@ describe.each(['OneOffJob', 'Migration'] as const)('diff, for a %s,', (kind) => 
     expect(runsOf(before, appWith(kind, to, advisedProps(solution)))).toEqual([]);
   });
 
+  test('says that other tools than deploy repeat its work for another number of retries', () => {
+    expect(runsOf(appWith(kind), appWith(kind, undefined, { retries: 1 })).map(({ solution }) => solution))
+      .toEqual([expect.stringMatching(/work of the previous Job: deploy keeps .* OneOffJob .* other tools/)]);
+  });
+
   test('names none if the Job has changed too', () => {
     const after = appWith(kind, Edition.V2027, { command: ['other'] });
 

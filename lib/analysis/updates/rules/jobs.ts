@@ -1,12 +1,15 @@
 import { KubeObject, typeOf } from '../../objects';
 import { differByEdition, propsToKeep } from '../edition-defaults';
 import { Finding, finding } from '../finding';
+import { doSameWork } from '../job-work';
 import { componentOf } from '../library-objects';
 import { ObjectSet, namespaceOf } from '../object-set';
 import { Update, runsInUpdate } from '../update';
 
 /** A `Migration` or a `OneOffJob` is named by its whole pod, so even a new default runs it. */
 const NEW_POD = 'its pod is new or has changed, so it runs, even if its command has run before';
+const SAME_WORK = 'it does the work of the previous Job: deploy keeps that if it is a OneOffJob that has succeeded, '
+  + 'but other tools don\'t';
 
 /** Jobs that an apply starts. */
 export function* jobs(update: Update): Iterable<Finding> {
@@ -33,9 +36,13 @@ function newJob(job: KubeObject, before: ObjectSet): Finding {
   if (componentOf(job) !== 'job') {
     return finding('job-runs', job, 'the Job is new, and runs');
   }
-  const previous = before.ofType('Job')
-    .find((one) => componentOf(one) === 'job' && namespaceOf(one) === namespaceOf(job) && differByEdition(one, job));
+  const earlier = before.ofType('Job')
+    .filter((one) => componentOf(one) === 'job' && namespaceOf(one) === namespaceOf(job));
+  const previous = earlier.find((one) => differByEdition(one, job));
   const props = previous ? propsToKeep(previous, job).join(' and ') : '';
+  if (!props && earlier.some((one) => doSameWork(one, job))) {
+    return finding('job-runs', job, NEW_POD, { solution: SAME_WORK });
+  }
   const solution = `only the defaults of the edition have changed: to keep the previous Job, set ${props}`;
   return finding('job-runs', job, NEW_POD, props ? { solution } : {});
 }

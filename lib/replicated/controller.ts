@@ -8,7 +8,7 @@ import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, volumeName } from '../pod';
 import {
   AwaitedApply, ClaimExpansion, Permission, ProtectedSecret, StatelessWorkload, ToolPod, controllerWorkload, memberHosts,
-  memberNames, writesReports,
+  isForNamespaceAdmin, memberNames, writesReports,
 } from '../workload';
 import { accountWith, connectStores, reportsStatus, storesOf } from './backup-config';
 import { scratchLimit } from './backup-job';
@@ -80,6 +80,8 @@ export class Controller extends Construct {
     const { spec, cluster } = this;
     cluster.plain.variables('engine.controller.env', spec.env ?? {});
     const hook = cluster.engine instanceof BuiltInEngine ? cluster.engine.controllerHook : undefined;
+    // for a controller that can't read the StatefulSet, which would show it where to report that (pods.py)
+    const env = { ...spec.env, ...isForNamespaceAdmin(this) && { REPORTS_IN_CONFIG_MAP: 'true' } };
     return controllerWorkload(this, {
       tool,
       isStopped: cluster.isHibernated,
@@ -89,7 +91,7 @@ export class Controller extends Construct {
       account: accountWith(cluster, this.permissions, storesOf(cluster, 'controllerUsesStore')),
       container: {
         ...tool.container('controller.py', `${tool.path}/${CONFIG_FILE}`),
-        env: Object.entries(spec.env ?? {}).map(([variable, value]) => ({ name: variable, value })),
+        env: Object.entries(env).map(([variable, value]) => ({ name: variable, value })),
         preStop: hook && { command: tool.container(hook.program, cluster.name).command },
         ports: this.metrics?.ports,
         resources: cluster.controllerResources,

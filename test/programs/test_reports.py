@@ -6,7 +6,7 @@ from unittest import mock
 
 from cdk8s_patterns.common import kube_api, reports
 from cdk8s_patterns.engine import approval
-from cdk8s_patterns.engine.controller.pods import Pods
+from cdk8s_patterns.engine.controller.pods import REPORTS_VARIABLE, Pods
 
 WHY, APPLIED, PHASE = (reports.PREFIX + key for key in ('why', 'applied', 'import'))
 
@@ -64,6 +64,24 @@ class Reports(unittest.TestCase):
             self.assertRaises(OSError, self.read)
         self.write({WHY: 'forbidden'})
         self.assertEqual({'why': 'forbidden'}, self.data)
+
+    def test_a_controller_that_has_never_read_the_statefulset_reports_where_its_variable_says(self):
+        for variables, resource in (({}, 'statefulsets/a/status'), ({REPORTS_VARIABLE: 'true'}, 'configmaps/a-status')):
+            call = mock.Mock(return_value=None)
+            with mock.patch.dict('os.environ', variables), mock.patch.object(reports, 'read', side_effect=OSError):
+                Pods('shop').statefulset_for_report('a')
+            reports.write('shop', 'a', {WHY: 'forbidden'}, call)
+            self.assertEqual('shop/' + resource, call.call_args.args[1].partition('/namespaces/')[2])
+
+    def test_such_a_report_leaves_the_others_and_is_removed_later(self):
+        self.data = {reports.OWNER: '1', 'import': 'done'}
+        with mock.patch.dict('os.environ', {REPORTS_VARIABLE: 'true'}), \
+                mock.patch.object(reports, 'read', side_effect=OSError):
+            Pods('shop').statefulset_for_report('a')
+        self.write({WHY: 'forbidden'})
+        self.assertEqual('forbidden', self.read()[WHY])
+        self.write({WHY: None})
+        self.assertEqual({reports.OWNER: '1', 'import': 'done'}, self.data)
 
     def test_taking_them_over_erases_nothing_that_another_program_has_written(self):
         self.read()

@@ -15,7 +15,9 @@ export function reportsOf({ metadata }: KubeObject, configMap?: KubeObject): { [
   if (annotations[DECLARATION] === undefined) {
     return annotations;
   }
-  const data: { [key: string]: string } = configMap?.data?.['statefulset-uid'] === uid ? configMap?.data ?? {} : {};
+  const stored: { [key: string]: string } = configMap?.data ?? {};
+  // a controller that has never read the StatefulSet reports only why, and without the UID
+  const data = (stored['statefulset-uid'] ?? uid) === uid ? stored : {};
   const reports = Object.entries(data).map(([key, value]) => [`${PREFIX}${key}`, value]);
   return { ...Object.fromEntries(reports), [DECLARED]: annotations[DECLARATION] };
 }

@@ -1,4 +1,5 @@
 """Observes, evicts and deletes the pods of the members, for all engines."""
+import os
 import urllib.parse
 from typing import Dict, Iterable, List, Optional, Tuple, cast
 
@@ -15,6 +16,8 @@ from .state import Claim, Pod, Want, Workload
 STARTING = ('ContainerCreating', 'PodInitializing')
 # Two of them fit into an Event.
 MAX_TERMINATION_MESSAGE = 400
+# Set where the reports are in the ConfigMap, which otherwise only the StatefulSet shows.
+REPORTS_VARIABLE = 'REPORTS_IN_CONFIG_MAP'
 
 
 class Pods:
@@ -47,6 +50,8 @@ class Pods:
         try:
             return self.get_statefulset(name)
         except OSError:
+            if os.environ.get(REPORTS_VARIABLE):
+                reports.copies.setdefault(name, reports.Copy('', {}, float('-inf'), None))
             return {'metadata': {'name': name, 'uid': self.statefulset.get('metadata', {}).get('uid')}}
 
     def required_revision(self, pod: dict) -> Optional[str]:

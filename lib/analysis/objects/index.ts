@@ -3,6 +3,7 @@ export * from './command-line';
 export * from './for-terminal';
 export * from './kube-object';
 export * from './label-selector';
+export * from './library-mark';
 export * from './merge-keys';
 export * from './origin';
 export * from './parse-quantity';

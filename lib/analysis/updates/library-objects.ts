@@ -1,4 +1,4 @@
-import { KubeObject, containersOf, parseQuantity, podTemplateOf } from '../objects';
+import { KubeObject, LIBRARY_MARK, MANAGED_BY, containersOf, parseQuantity, podTemplateOf } from '../objects';
 import { ObjectSet, idFor, namespaceOf } from './object-set';
 
 /** The annotation of a StatefulSet with the `size` and the `maxSize` of the claims of each template, as JSON. */
@@ -20,8 +20,6 @@ export const AWAIT_SERVERS = 'await-servers';
 /** The container that opens the gate after a `Migration` with `before`. */
 export const RECORD_MIGRATION = 'record-migration';
 
-const MANAGED_BY = 'app.kubernetes.io/managed-by';
-
 /** Returns the sizes to which the claims of a template are expanded. */
 export function expansionOf({ metadata }: KubeObject, template: string): { size: string; maxSize?: string } | undefined {
   try {
@@ -37,11 +35,11 @@ export function componentOf(object: KubeObject): string | undefined {
   return isOfLibrary(object) ? object.metadata.labels['app.kubernetes.io/component'] : undefined;
 }
 
-/** Helm overwrites the label of each object that it installs, but not that of its pods. */
+/** Pods and the objects of 0.5.0 lack the mark. Helm overwrites `managed-by` of an object, but not that of its pods. */
 function isOfLibrary(object: KubeObject): boolean {
   const manager = object.metadata.labels?.[MANAGED_BY];
   const ofPods = podTemplateOf(object)?.metadata?.labels?.[MANAGED_BY];
-  return manager === 'cdk8s'
+  return object.metadata.labels?.[LIBRARY_MARK] !== undefined || manager === 'cdk8s'
     || (manager === 'Helm' && (isVersioned(object) || ofPods === 'cdk8s'));
 }
 

@@ -2,7 +2,7 @@ import { ApiObject, App, Lazy } from 'cdk8s';
 import type { ApiObjectMetadata, ApiObjectProps, GroupVersionKind, JsonPatch } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Exemption, addExemptions, tidy } from '..';
-import { withOrigin } from '../../analysis/objects';
+import { withLibraryMark, withOrigin } from '../../analysis/objects';
 import { lateAnnotationsOf } from './late-annotations';
 import { applyLateChanges } from './late-changes';
 import { PatchList } from './patch-list';
@@ -68,7 +68,8 @@ class EmittedObject extends ApiObject {
   private fields: any;
 
   public constructor(scope: Construct, id: string, { apiVersion, kind }: GroupVersionKind, private readonly options: EmitOptions<any>) {
-    const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata: withAnnotations(scope, kind, options.metadata) };
+    const metadata = withLibraryMark(withAnnotations(scope, kind, options.metadata));
+    const props: ApiObjectProps & { [field: string]: unknown } = { apiVersion, kind, metadata };
     for (const field of options.fields ?? SPEC) {
       props[field] = Lazy.any({ produce: () => this.fields[field] });
     }

@@ -1,4 +1,4 @@
-import { podTemplateOf } from '../../../lib/analysis/objects';
+import { LIBRARY_MARK, podTemplateOf } from '../../../lib/analysis/objects';
 import { ObjectSet, componentOf, controllerConfigOf } from '../../../lib/analysis/updates';
 import { aChart, aDatabase, aMigration, aWebApp, objectsOf } from '../../given';
 
@@ -10,11 +10,20 @@ describe('in a Helm release, which has its own label on each object,', () => {
   aMigration(chart, { before: [aWebApp(chart)] }).connectTo(aDatabase(chart));
   const objects: any[] = objectsOf(chart);
 
-  test('each workload of the library keeps its role', () => {
-    const workloads = objects.filter(podTemplateOf);
+  test('each object of the library keeps its role', () => {
+    expect(objects.map(byHelm).map(componentOf)).toEqual(objects.map(componentOf));
+    expect(objects.map(componentOf)).toEqual(expect.arrayContaining(['web', 'job', 'database', 'controller']));
+  });
 
-    expect(workloads.map(byHelm).map(componentOf)).toEqual(workloads.map(componentOf));
-    expect(workloads.map(componentOf)).toEqual(expect.arrayContaining(['web', 'job', 'database', 'controller']));
+  test('so does a workload of 0.5.0, which lacks the mark', () => {
+    const workloads = objects.filter(podTemplateOf).map(({ metadata, ...object }) =>
+      ({ ...object, metadata: { ...metadata, labels: { ...metadata.labels, [LIBRARY_MARK]: undefined } } }));
+
+    expect(workloads.map(byHelm).map(componentOf)).toEqual(objects.filter(podTemplateOf).map(componentOf));
+  });
+
+  test('the mark is in no template and no selector, where it would restart pods or be rejected', () => {
+    expect(JSON.stringify(objects.map(({ metadata: _, ...fields }) => fields))).not.toContain(LIBRARY_MARK);
   });
 
   test('the declared databases are found', () => {

@@ -54,6 +54,8 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
   let current: Results;
   const changesOf = (entryPoint: string) => Object.entries(released[entryPoint].manifests).flatMap(([file, objects]) =>
     breakingChanges(objects, current[entryPoint].manifests[file] ?? []).map((change) => `${file}: ${change}`));
+  const findings = () => programs.entryPoints.flatMap((entryPoint) => Object.entries(released[entryPoint].manifests)
+    .flatMap(([file, objects]) => analyzeUpdate(objects, current[entryPoint].manifests[file] ?? []).findings));
 
   beforeAll(() => {
     project = new Project(programs);
@@ -72,14 +74,20 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
   });
 
   test('are applied over their released output without a rejected object, and without a risk for data or a quorum', () => {
-    const findings = programs.entryPoints.flatMap((entryPoint) => Object.entries(released[entryPoint].manifests).flatMap(([file, objects]) =>
-      analyzeUpdate(objects, current[entryPoint].manifests[file] ?? []).findings));
-    const risks = findings.filter(({ effect }) => ['rejected', 'data-loss', 'quorum-loss'].includes(effect));
+    const risks = findings().filter(({ effect }) => ['rejected', 'data-loss', 'quorum-loss'].includes(effect));
     // an upgrade may restart pods, which empties the in-memory stores of podinfo and Immich
     const inMemory = ['cache', 'valkey'];
     expect(risks.filter(({ object, message }) => !inMemory.includes(object.metadata.name) || !message.includes('has no persistent volume')))
       .toEqual([]);
   });
+
+  if (release === RELEASES.at(-1)) {
+    // if a member's program has to change, exempt that engine here, and name it in the changelog
+    test('restart no member', () => {
+      const restarted = findings().filter(({ rule, object }) => rule === 'restart' && object.kind === 'StatefulSet');
+      expect(restarted.map(({ object }) => object.metadata.name)).toEqual([]);
+    });
+  }
 
   testIfFull('show each deliberate change', () => {
     const changes = programs.entryPoints.flatMap(changesOf);

@@ -33,19 +33,26 @@ describe('the time of --at', () => {
     }), options);
   });
 
-  test('is a time in UTC or an error that names the option, for any text', () => {
-    const parts = fc.constantFrom('2027', '-', '01', '02', '31', 'T', ' ', ':', '09', '+', 'Z', '.', 'm', 'ago');
-    fc.assert(fc.property(fc.array(parts, { maxLength: 16 }), (words) => {
-      const outcome = (() => {
-        try {
-          return parseTime(words.join(''), NOW);
-        } catch (error) {
-          return (error as Error).message;
-        }
-      })();
+  test('is a time in UTC or an error that names the option, for any slip in a valid time', () => {
+    const valid = fc.constantFrom('2027-01-02 09:30:01.25 +01:00', '2026-12-31T23:59Z', '1 day 30m ago');
+    const typed = fc.constantFrom('', '0', '1', '3', '9', '-', '+', ':', '.', ' ', 'T', 'Z', 'm');
+    const outcomes = { times: 0, errors: 0 };
 
-      expect(outcome).toMatch(/^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$|--at )/);
+    fc.assert(fc.property(valid, fc.nat(29), fc.nat(2), typed, (text, place, removed, inserted) => {
+      let time: string;
+      try {
+        time = parseTime(text.slice(0, place) + inserted + text.slice(place + removed), NOW);
+      } catch (error) {
+        outcomes.errors++;
+        expect((error as Error).message).toMatch(/^--at /);
+        return;
+      }
+      outcomes.times++;
+      expect(time).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/);
+      expect(parseTime(time, NOW)).toBe(time);
     }), options);
+
+    expect(Math.min(outcomes.times, outcomes.errors)).toBeGreaterThan(options.numRuns / 20);
   });
 
   test('keeps the microseconds of a log line', () => {

@@ -1,9 +1,10 @@
-import { Chart, Size } from 'cdk8s';
-import { DatabaseEngine, ReplicatedDatabase, ReplicatedDatabaseProps } from '../../../lib';
+import { Chart, Duration, Size } from 'cdk8s';
+import { DatabaseEngine, ReplicatedDatabase, ReplicatedDatabaseProps, Worker } from '../../../lib';
 import { MYSQL_IMAGE, MYSQL_VERSION, POSTGRES_VERSION } from '../engines/images';
 import { NAMESPACE, exec, get } from '../helpers/cluster';
 import { runDocumented } from '../helpers/documented-commands';
 import { engine } from '../helpers/engine';
+import { IDLE, LOAD_IMAGE } from '../helpers/load';
 import { newApp } from '../helpers/new-app';
 
 export const IS_MYSQL = engine.clients.driver === 'mysql';
@@ -14,10 +15,11 @@ export const CLI = 'npx --no-install cdk8s-patterns';
 beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
 
 /** Returns the manifests of one member with the name and the statistics that a new project has. */
-export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string {
+export function manifests(props: Partial<ReplicatedDatabaseProps> = {}, { withApp = false } = {}): string {
   const app = newApp();
   const [parameters, extensions] = [{ max_connections: '40' }, [{ name: 'pg_stat_statements' }]];
-  new ReplicatedDatabase(new Chart(app, 'myapp', { namespace: NAMESPACE }), 'database', {
+  const chart = new Chart(app, 'myapp', { namespace: NAMESPACE });
+  const database = new ReplicatedDatabase(chart, 'database', {
     engine: IS_MYSQL
       ? DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters })
       : DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, extensions }),
@@ -27,6 +29,11 @@ export function manifests(props: Partial<ReplicatedDatabaseProps> = {}): string 
     storage: { size: Size.gibibytes(10) },
     ...props,
   });
+  if (withApp) {
+    const [resources, lifecycle] = [{ cpu: '10m' }, { shutdownTimeout: Duration.seconds(1) }];
+    new Worker(chart, 'web', { image: LOAD_IMAGE, command: IDLE, replicas: 1, resources, lifecycle })
+      .connectTo(database);
+  }
   return app.synthYaml();
 }
 

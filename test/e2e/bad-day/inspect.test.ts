@@ -85,6 +85,7 @@ describe('inspect', () => {
     const [output, waits] = [await inspect(), await longWaits()];
 
     expect(await running).toContain('tps');
+    expect(output).toMatch(/^Connections: [^]*^code [01]$/m);
     expect([output.includes('blocks'), waits, await longWaits()]).toEqual([false, 0, 0]);
   });
 

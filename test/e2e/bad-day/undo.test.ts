@@ -1,9 +1,9 @@
 // @engines postgresql-18 mysql-9.7
 // @needs s3
 // @set-up real/set-up.ts
-import { RecoveryTarget } from '../../../lib';
-import { NAMESPACE, apply, find, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
-import { documentedCommands } from '../helpers/documented-commands';
+import { RecoveryTarget, ReplicatedDatabaseProps } from '../../../lib';
+import { NAMESPACE, apply, find, get, kubectl, list, resetNamespaces, sleep, waitFor } from '../helpers/cluster';
+import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import {
   STORE_SECRET, backupStore, deleteObjects, installStoreSecret, listObjects, newPrefix, scenarioWithStore,
 } from '../helpers/object-store';
@@ -42,6 +42,14 @@ let before: string;
 /** The guide's blocks, with the time before the mistakes. */
 const guide = (heading: string): string[] =>
   documentedCommands('guide/restore.md', heading).map((block) => block.replace('10m ago', time));
+
+/** Runs a block in a project that synthesises the database with these props, and an app. */
+function inProject(props: Partial<ReplicatedDatabaseProps>, block: string): Promise<string> {
+  const synth = 'mkdir dist/production && mv dist/*.yaml dist/production';
+  return runDocumented(['exec 2>&1; mkdir dist; mv myapp.k8s.yaml dist', block], {
+    'myapp.k8s.yaml': manifests(props, { withApp: true }), 'package.json': JSON.stringify({ scripts: { synth } }),
+  });
+}
 
 afterAll(() => deleteObjects(prefix).catch(() => {}));
 
@@ -126,19 +134,25 @@ describe('a mistake in the data', () => {
   });
 
   scenarioWithStore('is undone for the whole database, which keeps its name and its password', async () => {
-    const [present, hibernation] = guide('Take the whole database back').map((block) => block.split('\n')[1]);
-    await typed(present);
-    await apply(manifests({ backup, hibernate: true }));
-    await typed(hibernation);
-    await kubectl(['delete', 'pvc', `data-${POD}`]);
+    const [check, deletion, restore] = guide('Take the whole database back');
+    const password = async () => (await get('secret/database-db-app')).data!.password;
+    const apps = async () => (await get('deployment/web')).spec.replicas;
+    await inProject({ backup }, 'bin/production deploy');
+    const previous = await password();
     const target = RecoveryTarget.time(time.replace(' +', '+'));
     const restoreFrom = { ...backup, path: `${NAMESPACE}/database`, target };
 
-    await apply(manifests({ backup: { ...backup, path: `${NAMESPACE}/database-2` }, restoreFrom }));
+    await typed(check);
+    // it has one member
+    await inProject({ backup, hibernate: true }, deletion.replace(' data-database-1 data-database-2', ''));
+    expect([await apps(), await find(`pvc/data-${POD}`)]).toEqual([0, undefined]);
+    const [seconds] = await timed(() =>
+      inProject({ backup: { ...backup, path: `${NAMESPACE}/database-2` }, restoreFrom }, restore));
 
-    const [seconds] = await timed(() => typed(hibernation));
     print('operations', `the database was back after ${seconds} s`);
+    // these queries log in with the Secret
     expect([await ordersOf(), await prices()]).toEqual([before, '10 20 21 30']);
+    expect([await password(), await apps()]).toEqual([previous, 1]);
     await typed(`${CLI} backups --now`, `${CLI} backups --drill`);
   });
 });

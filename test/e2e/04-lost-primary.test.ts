@@ -5,13 +5,16 @@ import { KubeObject, get, waitFor } from './helpers/cluster';
 import { engine, replaced, settled } from './helpers/engine';
 import { deleteByForce } from './helpers/faults';
 import { Gap, rowSummary } from './helpers/ledger';
-import { expectNoElection, expectShortPause, losePrimary, retirePrimary } from './helpers/lost-primary';
+import { expectNoElection, expectShortPause, expectWithin, losePrimary, retirePrimary } from './helpers/lost-primary';
+import { PatientClients } from './helpers/patient-clients';
 import { resetBackOff } from './helpers/restart-back-off';
 import { REPEATS, gaps, print, scenario } from './helpers/scenario';
 import { underLoad } from './helpers/under-load';
 
 /** A dead server is detected within one reconcile loop. If the primary is the same after this time, there was no failover. */
 const DETECTED_SECONDS = 15;
+/** The manual publishes their pauses for the built-in engines. CI has no time for them. */
+const HAS_PATIENT_CLIENTS = process.env.E2E !== 'smoke' && engine.clients.driver !== 'jetstream';
 
 async function restarts(pod: KubeObject): Promise<number> {
   return (await get(`pod/${pod.metadata.name}`)).status.containerStatuses[0].restartCount;
@@ -36,17 +39,29 @@ const moved = (primary: KubeObject): Promise<unknown> =>
 describe('failover when the primary fails under constant writes', () => {
   const ledger = underLoad();
   const { forced, graceful, crash: killed } = engine.pauses;
+  let patient: PatientClients | undefined;
+
+  beforeAll(async () => {
+    if (HAS_PATIENT_CLIENTS) patient = await PatientClients.open();
+  });
+
+  afterAll(() => patient?.close());
 
   async function survive(name: string, pause: TimeBudget, fault: (primary: KubeObject) => Promise<void>): Promise<void> {
-    const found: Gap[] = [];
+    const [found, ofPatient] = [[] as Gap[], new Map<string, number[]>()];
     for (let i = 0; i < REPEATS; i++) {
       if (!engine.restartsServer) await resetBackOff();
-      found.push(await losePrimary(ledger(), `${name} ${i}`, fault));
+      const lose = async () => found.push(await losePrimary(ledger(), `${name} ${i}`, fault));
+      if (patient === undefined) await lose();
+      (await patient?.pausesDuring(name, lose))
+        ?.forEach((seconds, place) => ofPatient.set(place, [...ofPatient.get(place) ?? [], seconds]));
     }
     const rows = await ledger().verify();
     print(4, `${name} of the primary: ${gaps(found.map((gap) => gap.service), pause)}, ${rowSummary(rows)}; `
       + `by member names ${gaps(found.map((gap) => gap.members), pause)}`);
+    ofPatient.forEach((seconds, place) => print(4, `${name}, with default timeouts ${place}: ${gaps(seconds, pause)}`));
     expectShortPause(rows, found, pause);
+    ofPatient.forEach((seconds) => expectWithin(seconds, pause));
   }
 
   scenario('no acknowledged row is lost when the pod of the primary is force-deleted', () =>

@@ -1,4 +1,6 @@
 // Runs the files that the runner has selected: see `variablesOf` in runner/plan.ts.
+const { join } = require('node:path');
+
 const { E2E, E2E_FILES, E2E_SET_UP } = process.env;
 if (!E2E_FILES) throw new Error('run scenarios with `npm run test:e2e` or .ci/suite');
 
@@ -8,7 +10,8 @@ process.env.KUBECTL_REMOTE_COMMAND_WEBSOCKETS ??= 'false';
 module.exports = {
   rootDir: __dirname,
   testEnvironment: 'node',
-  testMatch: E2E_FILES.split(',').map((file) => `<rootDir>/${file}`),
+  roots: ['<rootDir>', '<rootDir>/../../bench/scenarios'],
+  testMatch: E2E_FILES.split(',').map((file) => join(__dirname, file)),
   transform: { '^.+\\.ts$': '<rootDir>/../jest/transform.js' },
   globalSetup: `<rootDir>/${E2E_SET_UP || 'helpers/set-up.ts'}`,
   globalTeardown: '<rootDir>/helpers/tear-down.ts',

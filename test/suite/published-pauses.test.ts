@@ -25,6 +25,7 @@ describe('a published pause', () => {
 
   test.each([
     [[1, 2, 6], []],
+    [[6], []],
     [[15], ['\'cut\' paused writes for 15 s, but 1.4 s is published']],
     [[1, 15, 1], ['\'cut\' paused writes for 1, 1, 15 s, but 1.4 s is published']],
     [[5, 5, 1], ['\'cut\' paused writes for 1, 5, 5 s, but 1.4 s is published']],

@@ -33,6 +33,7 @@ test('a release needs the start of each series with a stand-in, the project of i
   const missing = obstacles(ALL, {}, CANDIDATE).map((line) => line.replace(/^never run +/, ''));
 
   expect(missing).toEqual(expect.arrayContaining(['mysql-8.4 01-up', 'postgresql-18 starter/production',
+    'postgresql-18 tasks/run', 'postgresql-18 bad-day/undo',
     ...['postgresql-18', 'mysql-9.7', 'rabbitmq-4.3', 'valkey-9.1'].map((target) => `${target} 33-upgrade`)]));
   expect(missing.filter((name) => name === ORDINARY || name.startsWith('rabbitmq-4.4'))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { alertState } from '../e2e/helpers/prometheus';
 import { copyCheckout, filesOf } from '../e2e/runner/copy-checkout';
-import { comparedWith, originOf } from '../e2e/runner/origin';
+import { comparedWith, originOf, timesOfCommits } from '../e2e/runner/origin';
 import { summaryOf } from '../e2e/runner/summary';
 import { ROOT, plan } from '../e2e/runner/plan';
 import { Outcome, Results, following, isSkipped, outcomeOf, stateOf, withCause } from '../e2e/runner/record';
@@ -72,6 +72,18 @@ describe('a round', () => {
 
     expect(due(runsOf(results), results, (_, commit) => commit === 'c').map(({ name }) => name))
       .toEqual(['failed', 'never', 'stale', 'partial']);
+  });
+
+  test('gets to each file in a series of limited rounds, although each commit outdates all results', () => {
+    const results = Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((name) => [name, { ...PASSED, commit: '0' }]));
+
+    const started = ['1', '2', '3'].flatMap((commit) => {
+      const names = due(runsOf(results), results, () => false, Number).slice(0, 2).map(({ name }) => name);
+      names.forEach((name) => Object.assign(results[name], { commit }));
+      return names;
+    });
+
+    expect(started.join('')).toBe('abcdea');
   });
 
   /** Each file takes 200 seconds. */
@@ -150,6 +162,23 @@ const COMMIT = 'git add . && git -c user.name=a -c user.email=a@example.com comm
 
   expect(['HEAD~', 'HEAD', 'HEAD-dirty', '00000000'].map((commit) => isCurrent(ALL[0], commit)))
     .toEqual([expected, true, false, false]);
+}));
+
+(IS_CHECKOUT ? test : test.skip).each([
+  ['lib/a.ts', true], ['test/e2e/05-partition.test.ts', false], ['test/e2e/valkey/mutation/fence.test.ts', false],
+])('after a change of %s, the result of a mutation is current: %s', (name, expected) => inFolder((cwd) => {
+  const change = `echo >> ${name} && ${COMMIT} Change`;
+  spawnSync(`git init && mkdir -p lib test/e2e/valkey/mutation && ${change} && ${change}`, { cwd, shell: true });
+
+  expect(comparedWith(cwd)(ALL.find((run) => run.name.endsWith('mutation/fence'))!, 'HEAD~')).toBe(expected);
+}));
+
+(IS_CHECKOUT ? test : test.skip)('a result is as old as its commit', () => inFolder((cwd) => {
+  const env = { ...process.env, GIT_COMMITTER_DATE: '@1800000000 +0000' };
+  spawnSync(`git init && echo '## [1.0.0]' > CHANGELOG.md && ${COMMIT} First`, { cwd, env, shell: true });
+  const { commit } = originOf(cwd);
+
+  expect([commit, `${commit}-dirty`, 'unknown'].map(timesOfCommits(cwd))).toEqual([1_800_000_000, 1_800_000_000, 0]);
 }));
 
 (IS_CHECKOUT ? test : test.skip).each(['lib/engines/mysql', 'lib/programs/cdk8s_patterns/mysql'])(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { TARGETS, declarationOf } from '../e2e/runner/declaration';
 import { listing } from '../e2e/runner/listing';
-import { ROOT, plan, sourceOf, variablesOf } from '../e2e/runner/plan';
+import { BENCHMARKS, ROOT, plan, sourceOf, variablesOf } from '../e2e/runner/plan';
 import { select, shardOf } from '../e2e/runner/select';
 
 const ALL = plan();
@@ -43,8 +43,14 @@ describe('the declaration of a file', () => {
       .toEqual([]);
   });
 
-  test('names a set-up that exists', () => {
-    expect(ALL.filter(({ setUp = '' }) => !existsSync(join(ROOT, 'test/e2e', setUp)))).toEqual([]);
+  test('names a set-up and scenarios that exist', () => {
+    const named = [...ALL, ...plan(BENCHMARKS)].flatMap(({ file, setUp = '', mutates }) => [file, setUp, ...mutates]);
+
+    expect(named.filter((file) => !existsSync(join(ROOT, 'test/e2e', file)))).toEqual([]);
+  });
+
+  test('names the scenarios that it proves if it is a mutation, and only then', () => {
+    expect(ALL.filter(({ file, mutates }) => file.includes('mutation/') !== (mutates.length > 0))).toEqual([]);
   });
 });
 

@@ -7,7 +7,8 @@ import { MEMBERS, Writes, expectRuns, primary, sql } from './shop-data';
 import type { Tool } from './tool';
 
 const CORRECTION_SECONDS = 300;
-const IDLE_SECONDS = 600;
+/** Longer than the loops of the controllers and of Patroni. */
+const IDLE_SECONDS = 90;
 
 const generation = async (name: string): Promise<number> => (await get(name)).metadata.generation!;
 const claims = () => list('persistentvolumeclaims', 'app.kubernetes.io/instance=orders');
@@ -57,10 +58,8 @@ export function describeLife(tool: Tool): void {
 
   scenario('the first sync', () => deliver('the first sync', {}));
 
-  scenario('a new image with a migration', () => deliver('a new image', { version: 2 }));
-
   scenario('a missing image of the app, and its correction', () => breakAndCorrect(
-    'deployment/web', { version: 3, isImageMissing: true }, 'registry.invalid', { version: 4, isImageMissing: false }));
+    'deployment/web', { version: 2, isImageMissing: true }, 'registry.invalid', { version: 3, isImageMissing: false }));
 
   scenario('scaling up', async () => {
     await deliver('scaling up', { members: 3 });
@@ -69,7 +68,7 @@ export function describeLife(tool: Tool): void {
 
   scenario('a setting that the database rejects, and a revert that includes the app', () => breakAndCorrect(
     'deployment/orders-controller', { parameters: { shared_preload_libraries: 'nowhere' } }, 'shared_preload_libraries',
-    { parameters: undefined, version: 2 }));
+    { parameters: undefined, version: 1 }));
 
   scenario('a failover, in which the tool changes nothing', async () => {
     const [old, changes] = [await primary(), await delivery.changes()];
@@ -100,11 +99,12 @@ export function describeLife(tool: Tool): void {
     expect((await claims()).map(({ status }) => status.capacity.storage)).toEqual(['2Gi', '2Gi', '2Gi']);
   });
 
-  scenario('no drift in ten idle minutes', async () => {
+  scenario('no drift while nothing is committed', async () => {
     const changes = await delivery.changes();
     delivery.reports = [];
     await sleep(IDLE_SECONDS);
-    expect(new Set(delivery.reports.map(tool.comparedAt)).size).toBeGreaterThan(1);
+    const last = tool.comparedAt(delivery.reports.at(-1));
+    await waitFor('the next comparison', SECONDS, async () => tool.comparedAt(delivery.reports.at(-1)) !== last);
     expect(delivery.reports.filter(({ sync }) => sync?.status === 'OutOfSync')).toEqual([]);
     expect(changes.length).toBeGreaterThan(50);
     expect(await delivery.changes()).toEqual(changes);

@@ -1,6 +1,5 @@
-// @engines main
-// @needs helm
-// @needs(postgresql-18) readme postgresql-17
+// @engines postgresql-18
+// @needs helm readme postgresql-17
 // @set-up real/set-up.ts
 import { Chart, Size } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
@@ -11,7 +10,7 @@ import { synthCluster } from '../helpers/cluster-under-test';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { SELECTOR, engine, memberPods, noPods } from '../helpers/engine';
 import { IDLE, LOAD_IMAGE } from '../helpers/load';
-import { print, scenarioIf, scenarioWhere } from '../helpers/scenario';
+import { print, scenarioIf } from '../helpers/scenario';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
 import { HELM, helm, release } from './release';
 
@@ -19,7 +18,6 @@ const CONTROLLER = `${engine.cluster}-controller`;
 const MEMBERS = Number(process.env.E2E_MEMBERS ?? 3);
 /** Long enough for a controller to start, and to replace a member. */
 const FAILING_SECONDS = 45;
-const IS_POSTGRESQL = engine.clients.driver === 'postgresql';
 /** Rejects the pods of members, and no others. */
 const LIMIT = {
   apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'outage' }, spec: { limits: [{ type: 'Container', max: { memory: '1000Mi' } }] },
@@ -71,13 +69,13 @@ async function expectRunning(what: string, command: Promise<CommandResult>, cpu 
   print(91, `${what}: Helm returned after ${((Date.now() - began) / 1000).toFixed(0)} s`);
 }
 
-/** Requests the targets that the PodMonitors have in the controller's pod. Without backups, only PostgreSQL has one. */
+/** Requests the targets that the PodMonitors have in the controller's pod. */
 async function expectScraped({ metadata, spec }: KubeObject): Promise<void> {
   const ports = [...spec.initContainers ?? [], ...spec.containers].flatMap((container) => container.ports ?? []);
   const targets = render({})
     .filter((object) => object.kind === 'PodMonitor' && selects(object.spec.selector, metadata.labels))
     .flatMap((monitor) => monitor.spec.podMetricsEndpoints);
-  expect(targets).toHaveLength(IS_POSTGRESQL ? 1 : 0);
+  expect(targets).toHaveLength(1);
   for (const { port, path = '/metrics' } of targets) {
     const { containerPort } = ports.find(({ name }) => name === port);
     const url = `/api/v1/namespaces/${NAMESPACE}/pods/${metadata.name}:${containerPort}/proxy${path}`;
@@ -114,7 +112,7 @@ describe('helm --wait', () => {
     await expectRunning('rollback', helm('rollback', [], ROLLED_SECONDS));
   });
 
-  (HELM === undefined ? scenarioIf : scenarioWhere)(HELM !== undefined && IS_POSTGRESQL, 'it needs Helm and PostgreSQL', 'fails for a setting that the server rejects', async () => {
+  scenario('fails for a setting that the server rejects', async () => {
     const failure = async () => (await get(`statefulset/${engine.cluster}`)).metadata.annotations!['cdk8s-patterns/apply-failed'];
     expectTimeout(await upgrade({ parameters: { shared_preload_libraries: 'nowhere' } }, FAILING_SECONDS));
 

@@ -38,6 +38,8 @@ export interface PodOptions {
   readonly image?: string;
   /** CPU request. */
   readonly cpu?: string;
+  /** Further fields of the pod. */
+  readonly spec?: object;
 }
 
 /** The files of `/load`: the load programs, and the ledger of `cdk8s-patterns prove` as JavaScript. */
@@ -72,6 +74,7 @@ function manifest(name: string, command: string[], options: PodOptions): object 
     kind: 'Pod',
     metadata: { name, namespace, labels },
     spec: {
+      ...options.spec,
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
       terminationGracePeriodSeconds: 0,

@@ -38,10 +38,13 @@ export const RESULTS_FOR_MEDIAN = 5;
 const medianOf = (values: number[]): number => [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)];
 
 /** Guarantee: no acknowledged row is lost, and the pauses of writes are within the budget and the limit for the median. */
-export function expectShortPause(rows: Rows, found: Gap[], { budget, median = budget }: TimeBudget): void {
+export function expectShortPause(rows: Rows, found: Gap[], pause: TimeBudget): void {
   expectNoLoss(rows);
-  for (const seconds of [found.map(({ service }) => service), found.map(({ members }) => members)]) {
-    expect(Math.max(...seconds)).toBeLessThanOrEqual(budget);
-    if (seconds.length >= RESULTS_FOR_MEDIAN) expect(medianOf(seconds)).toBeLessThanOrEqual(median);
-  }
+  expectWithin(found.map(({ service }) => service), pause);
+  expectWithin(found.map(({ members }) => members), pause);
+}
+
+export function expectWithin(seconds: number[], { budget, median = budget }: TimeBudget): void {
+  expect(Math.max(...seconds)).toBeLessThanOrEqual(budget);
+  if (seconds.length >= RESULTS_FOR_MEDIAN) expect(medianOf(seconds)).toBeLessThanOrEqual(median);
 }

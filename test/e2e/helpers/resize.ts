@@ -16,6 +16,16 @@ export interface ResizeResult {
   readonly rows: Rows;
 }
 
+/** Waits until the engine knows these members and no others. */
+export function onlyRegistered(members: number): Promise<unknown> {
+  const stay = [...Array(members).keys()].map(memberName);
+  return waitFor('removed members to be unregistered', UNREGISTERED_SECONDS, async () => {
+    const now = await engine.registeredMembers();
+    if (now.join() !== stay.join()) throw new Error(`registered: ${now.join(', ')}`);
+    return (await settled(members)).members.length === members;
+  });
+}
+
 /** Applies a number of members under load, and waits until removed members are unregistered. */
 export async function resize(ledger: Ledger, label: string, members: number, options: AppOptions = {}): Promise<ResizeResult> {
   const stay = [...Array(members).keys()].map(memberName);
@@ -29,11 +39,7 @@ export async function resize(ledger: Ledger, label: string, members: number, opt
   const { primary } = await rolled(members);
   const after = passed();
   if (leaving.length) await engine.afterScaleDown?.();
-  const unregistered = await waitFor('removed members to be unregistered', UNREGISTERED_SECONDS, async () => {
-    const now = await engine.registeredMembers();
-    if (now.join() !== stay.join()) throw new Error(`registered: ${now.join(', ')}`);
-    return (await settled(members)).members.length === members;
-  }).then(passed, () => Infinity);
+  const unregistered = await onlyRegistered(members).then(passed, () => Infinity);
   const gap = await ledger.gap();
   return { primary: primary.metadata.name, settled: after, unregistered, gap, rows: await ledger.verify() };
 }

@@ -116,6 +116,8 @@ module.exports = {
   /** Returns an array with 1 for each id from `first` to `first + count` that was consumed. */
   async readBack(persist, first, count) {
     await persist((client) => consumeAll(client, LEDGER, async (id, message) => {
+      // of a load that only measures pauses
+      if (slotOf(id) > MOVED.length) return;
       watch(id, message);
       if (slotOf(id) === SLOT) consumed.add(id);
       else await publish(client, MOVED[slotOf(id) - 1], String(id), DRAIN_MS);

@@ -6,6 +6,7 @@ import { engine, memberName, memberPods, restore, rolled, switchOver } from '../
 import { cordon, deleteByForce, uncordon } from '../helpers/faults';
 import { runOperation } from '../helpers/operation';
 import { ENFORCED_SECONDS, admitPods, rejectPods } from '../helpers/policy';
+import { onlyRegistered } from '../helpers/resize';
 import { repeats, scenario } from '../helpers/scenario';
 import { underLoad } from '../helpers/under-load';
 import { deleteLeftClaims } from '../helpers/volumes';
@@ -26,7 +27,7 @@ interface Change {
 }
 
 const everyPrimary = (from: number, to: number): Change[] => [...Array(from).keys()].map((primary) => ({ from, to, primary }));
-/** Scenario 8 has the changes between 3 and 5. */
+/** The second starts members on claims that hold old data. Those between 3 and 5 run with a cordoned node. */
 const SHORT: Change[] = [{ from: 3, to: 1, primary: 2 }, { from: 1, to: 3, primary: 0 }];
 const CHANGES = ALL_COMBINATIONS ? [[3, 1], [1, 3], [3, 5], [5, 3], [1, 5], [5, 1]].flatMap(([from, to]) => everyPrimary(from, to)) : SHORT;
 
@@ -35,6 +36,14 @@ const controllerLog = async (): Promise<string> => (await kubectl(['logs', `depl
 
 /** As documented for a member of a broker that was killed before it could leave: its volume can't join again. */
 const deleteOutdatedClaim = async (member: string): Promise<unknown> => HAS_PRIMARY || deleteLeftClaims([member]);
+
+/** The engine has forgotten the removed members, and their claims remain. */
+async function expectScaled(from: number, to: number): Promise<void> {
+  await onlyRegistered(to);
+  for (let ordinal = 0; ordinal < Math.max(from, to); ordinal++) {
+    expect((await get(`persistentvolumeclaim/data-${memberName(ordinal)}`)).status.phase).toBe('Bound');
+  }
+}
 
 /** Runs `body` while a member is down and its pod can't be created. */
 async function whileDown(member: string, body: () => Promise<void>): Promise<void> {
@@ -72,6 +81,7 @@ describe('changes of the number of members under constant writes', () => {
     scenario(`${from} to ${to} with ${memberName(primary)} as the primary`, async () => {
       await prepared(from, primary);
       await change(`${from} to ${to}, primary ${primary}`, to, primary >= to, () => declare(to));
+      await expectScaled(from, to);
     });
   }
 
@@ -114,6 +124,7 @@ describe('changes of the number of members under constant writes', () => {
       await cordon(nodeName);
       try {
         await change(`${from} to ${to}, a node cordoned`, to, false, () => declare(to));
+        await expectScaled(from, to);
       } finally {
         await uncordon(nodeName);
       }

@@ -12,6 +12,8 @@ export interface Declaration {
   /** The module below test/e2e that runs first, instead of the start of the shared app. */
   readonly setUp?: string;
   readonly isSmoke: boolean;
+  /** The files below test/e2e whose checks this one proves, by switching their guarantee off. */
+  readonly mutates: string[];
 }
 
 export function declarationOf(file: string, source: string): Declaration {
@@ -24,7 +26,7 @@ export function declarationOf(file: string, source: string): Declaration {
   if (targets.length === 0 || targets.some((target) => !TARGETS.includes(target))) {
     throw new Error(`${file} must have a line "// @engines" with some of main, all, ${TARGETS.join(', ')}`);
   }
-  const tags = ['engines', 'needs', ...targets.map((target) => `needs(${target})`), 'set-up', 'smoke'];
+  const tags = ['engines', 'needs', ...targets.map((target) => `needs(${target})`), 'set-up', 'smoke', 'mutates'];
   const unknown = lines.find(([tag]) => !tags.includes(tag));
   if (unknown) throw new Error(`${file} has the unknown tag @${unknown[0]}: use ${tags.join(', ')}`);
 
@@ -33,5 +35,6 @@ export function declarationOf(file: string, source: string): Declaration {
     needs: new Map(targets.map((target) => [target, [...new Set(needsOf(target))]])),
     setUp: valuesOf('set-up')[0],
     isSmoke: lines.some(([tag]) => tag === 'smoke'),
+    mutates: valuesOf('mutates').map((name) => `${name}.test.ts`),
   };
 }

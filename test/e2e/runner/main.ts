@@ -4,7 +4,7 @@ import { RELEASES } from '../../released/release';
 import { filesOf } from './copy-checkout';
 import { FrozenCopy, keepLog } from './frozen-copy';
 import { listing } from './listing';
-import { comparedWith, isUncommitted, originOf } from './origin';
+import { comparedWith, isUncommitted, originOf, timesOfCommits } from './origin';
 import { ROOT, Run, plan } from './plan';
 import {
   Results, STATES, checkNoFailureIsLost, isSkipped, readRecord, resultsOf, stateOf, withCause, writeRecord,
@@ -90,7 +90,7 @@ async function main(): Promise<boolean> {
   if (values.status) return printStatus(runs, results);
   runs.filter(({ name }) => stateOf(results[name]) === 'flaky')
     .forEach(({ name }) => console.log(`${name} is flaky until you name the cause of its failure with --cause`));
-  return runAll(values.again ? runs : due(runs, results, isCurrent), minutes);
+  return runAll(values.again ? runs : due(runs, results, isCurrent, timesOfCommits()), minutes);
 }
 
 main().then((isFine) => process.exit(isFine ? 0 : 1), (error: Error) => {

@@ -51,7 +51,10 @@ function isOfOtherEngine(name: string, { target, setUp }: Run): boolean {
   return engine !== undefined && !setUp && !started.includes(engine);
 }
 
-/** Compares the code and the run's own file. A commit that git doesn't know, such as a `-dirty` one, isn't current. */
+/**
+ * Compares the code and the run's own file, or for a mutation the scenarios that it proves instead of the code.
+ * A commit that git doesn't know, such as a `-dirty` one, isn't current.
+ */
 export function comparedWith(checkout = ROOT): IsCurrent {
   const changes = new Map<string, string[] | undefined>();
   return (run, commit) => {
@@ -60,8 +63,15 @@ export function comparedWith(checkout = ROOT): IsCurrent {
         spawnSync('git', ['diff', '--name-only', '--no-renames', commit, '--'], { cwd: checkout, encoding: 'utf8' });
       changes.set(commit, status === 0 ? stdout.split('\n') : undefined);
     }
+    const own = [run.file, ...run.mutates].map((file) => `test/e2e/${file}`);
     const matters = (name: string): boolean =>
-      (CODE.test(name) && !isOfOtherEngine(name, run)) || name === `test/e2e/${run.file}`;
+      own.includes(name) || (run.mutates.length === 0 && CODE.test(name) && !isOfOtherEngine(name, run));
     return changes.get(commit)?.some(matters) === false;
   };
+}
+
+/** Returns the time of a commit in seconds, and 0 for one that git doesn't know. */
+export function timesOfCommits(checkout = ROOT): (commit: string) => number {
+  const log = execFileSync('git', ['log', '--format=%H %ct'], { cwd: checkout, encoding: 'utf8' }).split('\n');
+  return (commit) => Number(log.find((line) => line.startsWith(commit.replace(/-dirty$/, '')))?.split(' ')[1] ?? 0);
 }

@@ -1,22 +1,25 @@
 import { readFileSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { TARGETS, declarationOf } from './declaration';
 
 export const ROOT = join(__dirname, '../../..');
 const E2E = join(ROOT, 'test/e2e');
+/** Scenarios that only measure, and are no part of a round. */
+export const BENCHMARKS = join(ROOT, 'bench/scenarios');
 
 /** One file of scenarios with one series of an engine. */
 export interface Run {
   /** `mysql-9.7 04-lost-primary` */
   readonly name: string;
   readonly target: string;
-  /** Below test/e2e. */
+  /** Relative to test/e2e. */
   readonly file: string;
   /** Without one, it uses the app that the previous file of its target has left. */
   readonly setUp?: string;
   /** Arguments for .ci/provide. */
   readonly needs: string[];
   readonly isSmoke: boolean;
+  readonly mutates: string[];
 }
 
 export const sourceOf = (file: string): string => readFileSync(join(E2E, file), 'utf8');
@@ -34,17 +37,18 @@ function placeInSharedApp(file: string, source: string): string {
 }
 
 /** All runs of a round, in the order that starts the fewest apps. */
-export function plan(): Run[] {
-  const names = readdirSync(E2E, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.test.ts'));
-  const files = names.map((file) => {
+export function plan(folder = E2E): Run[] {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.test.ts'));
+  const files = names.map((path) => {
+    const file = relative(E2E, join(folder, path));
     const source = sourceOf(file);
     const declaration = declarationOf(file, source);
-    return { file, ...declaration, place: declaration.setUp ? file : placeInSharedApp(file, source) };
+    return { file, path, ...declaration, place: declaration.setUp ? file : placeInSharedApp(file, source) };
   }).sort((a, b) => (a.place < b.place ? -1 : 1));
 
-  return TARGETS.flatMap((target) => files.flatMap(({ file, needs, setUp, isSmoke }) => {
-    const name = `${target} ${file.replace('.test.ts', '')}`;
-    return needs.has(target) ? [{ name, target, file, setUp, needs: needs.get(target)!, isSmoke }] : [];
+  return TARGETS.flatMap((target) => files.flatMap(({ file, path, needs, setUp, isSmoke, mutates }) => {
+    const name = `${target} ${path.replace('.test.ts', '')}`;
+    return needs.has(target) ? [{ name, target, file, setUp, needs: needs.get(target)!, isSmoke, mutates }] : [];
   }));
 }
 

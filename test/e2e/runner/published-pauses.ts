@@ -49,7 +49,9 @@ export function contradictions(published: PublishedPause[], run: Run, pauses: Pa
   return published.filter((pause) => isMeasuredBy(pause, run)).flatMap(({ fault, median, longest }) => {
     const sorted = [...pauses[fault] ?? []].sort((a, b) => a - b);
     if (sorted.length === 0) return [`the published pause of '${fault}' wasn't measured`];
-    const holds = sorted[Math.floor(sorted.length / 2)] <= limitOf(median) && Math.max(...sorted) <= limitOf(longest);
+    // a single pause is no median
+    const holds = (sorted.length === 1 || sorted[Math.floor(sorted.length / 2)] <= limitOf(median))
+      && Math.max(...sorted) <= limitOf(longest);
     return holds ? [] : [`'${fault}' paused writes for ${sorted.join(', ')} s, but ${median} s is published`];
   });
 }

@@ -18,13 +18,22 @@ export interface Surroundings {
   save(run: Run, result: Result): void;
 }
 
-/** The runs that have failed, never run or are stale, in this order. Those that have lacked a requirement are last, so that a round gets ahead. */
-export function due(runs: Run[], results: Results, isCurrent: IsCurrent): Run[] {
-  const ranked = runs.map((run) =>
-    ({ run, rank: STATES.indexOf(stateOf(results[run.name], (commit) => isCurrent(run, commit))) }));
-  const isPartial = ({ run }: { run: Run }): number => Number(Boolean(results[run.name]?.skipped.length) && !results[run.name]?.failed.length);
+/**
+ * The runs that have failed, never run or are stale, in this order, and each kind from its oldest result on. Those
+ * that have lacked a requirement are last. So a series of limited rounds gets to all, although the code changes.
+ */
+export function due(runs: Run[], results: Results, isCurrent: IsCurrent, timeOf = (_commit: string) => 0): Run[] {
+  const ranked = runs.map((run) => {
+    const result = results[run.name];
+    return {
+      run,
+      isPartial: Number(Boolean(result?.skipped.length) && !result?.failed.length),
+      rank: STATES.indexOf(stateOf(result, (commit) => isCurrent(run, commit))),
+      time: result ? timeOf(result.commit) : 0,
+    };
+  });
   return ranked.filter(({ rank }) => rank <= STATES.indexOf('stale'))
-    .sort((a, b) => isPartial(a) - isPartial(b) || a.rank - b.rank).map(({ run }) => run);
+    .sort((a, b) => a.isPartial - b.isPartial || a.rank - b.rank || a.time - b.time).map(({ run }) => run);
 }
 
 export interface Progress {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Needs } from './needs';
-import { ROOT, Run, plan, variablesOf } from './plan';
+import { BENCHMARKS, ROOT, Run, plan, variablesOf } from './plan';
 import { isSkipped, outcomeOf } from './record';
 import { select } from './select';
 
@@ -22,10 +22,11 @@ function main(folder: string): boolean {
     strict: false,
     options: { testNamePattern: { type: 'string', short: 't' }, outputFile: { type: 'string' } },
   });
-  const { smoke, 'no-provide': isProvided, outputFile, ...forJest } = values;
+  const { smoke, benchmarks, 'no-provide': isProvided, outputFile, ...forJest } = values;
   const { E2E_ENGINE, E2E_SERIES } = process.env;
   const engines = E2E_SERIES ? `${E2E_ENGINE ?? 'postgresql'}-${E2E_SERIES}` : E2E_ENGINE;
-  const selected = select(plan().filter((run) => run.isSmoke || !smoke), [...positionals, ...engines ? [engines] : []]);
+  const planned = plan(benchmarks ? BENCHMARKS : undefined).filter((run) => run.isSmoke || !smoke);
+  const selected = select(planned, [...positionals, ...engines ? [engines] : []]);
   if (outputFile && batchesOf(selected).length > 1) throw new Error('--outputFile needs files that share one app');
 
   const report = outputFile ? resolve(String(outputFile)) : join(folder, 'report.json');

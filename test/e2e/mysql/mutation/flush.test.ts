@@ -1,5 +1,6 @@
 // @engines mysql-9.7
 // @needs power
+// @mutates 21-power-failure
 import { restartApp } from '../../helpers/start-app';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { NO_POWER_FAILURE, POWER_CLASS, canFailPower, failAllNodes } from '../../helpers/power-failure';

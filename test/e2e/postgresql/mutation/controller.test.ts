@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates 12-lost-volume postgresql/13-forked-member postgresql/22-pending-member
 import { HostSpread } from '../../../../lib';
 import { expectRecovery, killAll, standbysFirst } from '../../helpers/kill-all';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates postgresql/23-lagging-replica
 import { UNREADY } from '../../helpers/time-budgets';
 import { waitFor } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates 17-two-drains
 import { kubectl } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { settled } from '../../helpers/engine';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs power readme postgresql-17
+// @mutates 21-power-failure
 import { restartApp } from '../../helpers/start-app';
 import { startClient } from '../../helpers/clients';
 import { waitFor } from '../../helpers/cluster';

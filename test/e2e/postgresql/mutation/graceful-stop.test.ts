@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates app/02-rolling-update
 import { underTraffic } from '../../app/traffic';
 import { changeUnderTraffic, expectNoFailedRequests } from '../../app/change-under-traffic';
 import { kubectl } from '../../helpers/cluster';

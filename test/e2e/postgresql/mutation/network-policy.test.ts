@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates 09-isolation app/09-api-isolation
 import { isReady, kubectl, list, waitFor } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { LISTENER, Endpoints, expectBlocked, reach, serviceIp } from '../../helpers/reachability';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs api-server readme postgresql-17
+// @mutates 16-replica-partition 18-api-server-outage
 import { NO_API_STOP, canStopApiServer } from '../../helpers/api-server';
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { partitionReplica, expectNoPause } from '../../helpers/replica-partition';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates 12-lost-volume
 import { expectRecovery, killAll, standbysFirst } from '../../helpers/kill-all';
 import { KubeObject, waitFor } from '../../helpers/cluster';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

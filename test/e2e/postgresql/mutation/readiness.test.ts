@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates app/03-lost-api-pod
 import { expectRemoved, loseApiPod } from '../../app/lost-api-pod';
 import { underTraffic } from '../../app/traffic';
 import { expectPasses, expectDetected } from '../../helpers/mutation';

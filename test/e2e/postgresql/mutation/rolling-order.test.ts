@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates 07-update
 import { expectPasses, expectDetected } from '../../helpers/mutation';
 import { MEMBERS, memberName, restore, switchOver } from '../../helpers/engine';
 import { Ledger } from '../../helpers/ledger';

@@ -1,5 +1,6 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
+// @mutates operations/members
 import { MEMBERS, restore } from '../../helpers/engine';
 import { expectDetected, expectPasses } from '../../helpers/mutation';
 import { expectResized, resize } from '../../helpers/resize';
@@ -13,7 +14,7 @@ const controllerless = (object: any): void => {
   if (object.kind === 'Deployment' && object.metadata.name === 'orders-controller') object.spec.replicas = 0;
 };
 
-describe('mutation of scenario 8: no controller', () => {
+describe('mutation of the scale-down in operations/members: no controller', () => {
   const ledger = underLoad({ members: MORE, after: restore });
 
   scenario('detects replication slots of removed members', async () => {

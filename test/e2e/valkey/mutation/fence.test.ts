@@ -1,4 +1,5 @@
 // @engines valkey-9.1
+// @mutates 05-partition
 import { sleep } from '../../helpers/cluster';
 import { settled } from '../../helpers/engine';
 import { withFeatures } from '../../helpers/cluster-program';

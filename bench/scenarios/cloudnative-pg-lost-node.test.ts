@@ -1,16 +1,16 @@
 // @engines postgresql-17
 // @needs cloudnative-pg kubelet
 // @set-up real/set-up.ts
-import { median } from '../../../bench/measure';
-import { NAMESPACE, kubectl } from '../helpers/cluster';
-import { cordon, uncordon } from '../helpers/faults';
-import { Ledger, expectNoLoss, rowSummary } from '../helpers/ledger';
-import { CAN_LOSE_NODE, loseNodeOf } from '../helpers/lost-node';
-import { print, repeats, scenarioIf } from '../helpers/scenario';
-import { deleteClusters } from '../operators/cloudnative-pg';
-import { prepareNamespaces } from '../real/set-up';
-import { Contender, OURS, THEIRS } from './contenders';
-import { POINT, firstWrite } from './measurements';
+import { median } from '../measure';
+import { NAMESPACE, kubectl } from '../../test/e2e/helpers/cluster';
+import { cordon, uncordon } from '../../test/e2e/helpers/faults';
+import { Ledger, expectNoLoss, rowSummary } from '../../test/e2e/helpers/ledger';
+import { CAN_LOSE_NODE, loseNodeOf } from '../../test/e2e/helpers/lost-node';
+import { print, repeats, scenarioIf } from '../../test/e2e/helpers/scenario';
+import { deleteClusters } from '../../test/e2e/operators/cloudnative-pg';
+import { prepareNamespaces } from '../../test/e2e/real/set-up';
+import { Contender, OURS, THEIRS } from '../../test/e2e/comparison/contenders';
+import { POINT, firstWrite } from '../../test/e2e/comparison/measurements';
 
 /** An operator that is lost with the node would be replaced only after five minutes. */
 async function moveOperatorFrom(node: string): Promise<void> {

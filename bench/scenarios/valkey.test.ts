@@ -1,13 +1,13 @@
 // @engines valkey-9.1
-import { decoded, OWNER_SECRET, entries } from '../../helpers/accounts';
-import { NAMESPACE, apply, exec, get, kubectl, sleep, waitFor } from '../../helpers/cluster';
-import { idleUsage } from '../../comparison/measurements';
-import { MEMBERS, SELECTOR, engine, memberName, restore, rolled, settled } from '../../helpers/engine';
-import { IMAGES } from '../../engines/images';
-import { LOAD_LABELS, startPod, stopPod } from '../../helpers/load';
-import { print, repeats, scenario } from '../../helpers/scenario';
-import { switchOverAndFailOver } from '../failovers';
-import { PORT, setting } from '../members';
+import { decoded, OWNER_SECRET, entries } from '../../test/e2e/helpers/accounts';
+import { NAMESPACE, apply, exec, get, kubectl, sleep, waitFor } from '../../test/e2e/helpers/cluster';
+import { idleUsage } from '../../test/e2e/comparison/measurements';
+import { MEMBERS, SELECTOR, engine, memberName, restore, rolled, settled } from '../../test/e2e/helpers/engine';
+import { IMAGES } from '../../test/e2e/engines/images';
+import { LOAD_LABELS, startPod, stopPod } from '../../test/e2e/helpers/load';
+import { print, repeats, scenario } from '../../test/e2e/helpers/scenario';
+import { switchOverAndFailOver } from '../../test/e2e/valkey/failovers';
+import { PORT, setting } from '../../test/e2e/valkey/members';
 
 const POINT = 70;
 const RUNS = repeats(5);

@@ -1,14 +1,14 @@
 // @engines postgresql-17
 // @needs cloudnative-pg
 // @set-up real/set-up.ts
-import { median } from '../../../bench/measure';
-import { apply, sleep } from '../helpers/cluster';
-import { expectNoLoss, rowSummary } from '../helpers/ledger';
-import { deleteClusters } from '../operators/cloudnative-pg';
-import { prepareNamespaces } from '../real/set-up';
-import { p95, print, repeats, scenario } from '../helpers/scenario';
-import { Contender, OURS, THEIRS } from './contenders';
-import { FAULTS, POINT, firstWrite, idleUsage, pauses, pgbench, startPgbench } from './measurements';
+import { median } from '../measure';
+import { apply, sleep } from '../../test/e2e/helpers/cluster';
+import { expectNoLoss, rowSummary } from '../../test/e2e/helpers/ledger';
+import { deleteClusters } from '../../test/e2e/operators/cloudnative-pg';
+import { prepareNamespaces } from '../../test/e2e/real/set-up';
+import { p95, print, repeats, scenario } from '../../test/e2e/helpers/scenario';
+import { Contender, OURS, THEIRS } from '../../test/e2e/comparison/contenders';
+import { FAULTS, POINT, firstWrite, idleUsage, pauses, pgbench, startPgbench } from '../../test/e2e/comparison/measurements';
 
 const RUNS = repeats(20);
 const INSTALLATIONS = Math.min(RUNS, 3);

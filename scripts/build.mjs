@@ -9,8 +9,8 @@ const env = { JSII_SILENCE_WARNING_END_OF_LIFE_NODE_VERSION: '20', ...process.en
 
 /** Unlike jsii's default, this emits ES modules: only these can be bundled into one scope, without unused code. */
 const compilerOptions = {
-  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2020'], module: 'es2020', moduleResolution: 'node',
-  strict: true, declaration: true, noEmitOnError: true, skipLibCheck: true,
+  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2020'], module: 'es2020', moduleResolution: 'bundler',
+  types: ['node'], strict: true, declaration: true, noEmitOnError: true, skipLibCheck: true,
 };
 writeFileSync('tsconfig.jsii.json', JSON.stringify({ compilerOptions, include: ['lib/**/*.ts'] }));
 

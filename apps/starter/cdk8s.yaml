@@ -1,2 +1,2 @@
 language: typescript
-app: node -r ts-node/register main.ts
+app: npx --no-install cdk8s-patterns synth

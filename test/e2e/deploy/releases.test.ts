@@ -83,6 +83,22 @@ test.concurrent.each(MODES)('a database and a Migration are rolled back with %j'
     expect(await project.succeeds(...flags)).toContain('0 to add, 0 to change');
   }));
 
+test.concurrent('a Migration with after starts when the rollout has ended', () => inProject('after', async (project) => {
+  const app = (seconds: number): Build => (chart) => new Migration(chart, 'tidy',
+    { image: PYTHON, command: ['echo', `${seconds}`], after: [web(chart, migrating(seconds))] });
+  await project.synth(app(0)).succeeds();
+
+  await project.synth(app(20)).succeeds();
+
+  const pods = await project.list('pods');
+  const ready = pods.filter(({ metadata }) => metadata.name.startsWith('web-') && !metadata.deletionTimestamp)
+    .map(({ status }) => Date.parse(status.conditions.find(({ type }) => type === 'Ready').lastTransitionTime));
+  const started = pods.flatMap(({ status }) => status.containerStatuses).filter(({ name }) => name === 'tidy')
+    .map(({ state }) => Date.parse(state.terminated.startedAt));
+  expect([ready.length > 0, started.length]).toEqual([true, 2]);
+  expect(Math.max(...started)).toBeGreaterThanOrEqual(Math.max(...ready));
+}));
+
 test.concurrent('a schedule is removed from another folder', () => inProject('folder', async (project) => {
   const nightly = { image: PYTHON, command: ['true'], schedule: '0 0 1 7 *' };
   await project.synth((chart) => [worker(chart), new ScheduledJob(chart, 'nightly', nightly)]).succeeds();

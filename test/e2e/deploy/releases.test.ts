@@ -83,7 +83,7 @@ test.concurrent.each(MODES)('a database and a Migration are rolled back with %j'
     expect(await project.succeeds(...flags)).toContain('0 to add, 0 to change');
   }));
 
-test.concurrent('a Migration with after starts when the rollout has ended', () => inProject('after', async (project) => {
+test.concurrent('a Migration with after starts at the end of the rollout', () => inProject('after', async (project) => {
   const app = (seconds: number): Build => (chart) => new Migration(chart, 'tidy',
     { image: PYTHON, command: ['echo', `${seconds}`], after: [web(chart, migrating(seconds))] });
   await project.synth(app(0)).succeeds();

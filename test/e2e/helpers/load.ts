@@ -38,8 +38,8 @@ export interface PodOptions {
   readonly image?: string;
   /** CPU request. */
   readonly cpu?: string;
-  /** Further fields of the pod. */
-  readonly spec?: object;
+  /** Further fields and volumes of the pod. */
+  readonly spec?: Record<string, any>;
 }
 
 /** The files of `/load`: the load programs, and the ledger of `cdk8s-patterns prove` as JavaScript. */
@@ -97,6 +97,7 @@ function manifest(name: string, command: string[], options: PodOptions): object 
         ],
       }],
       volumes: [
+        ...options.spec?.volumes ?? [],
         { name: 'programs', configMap: { name: CONFIG_MAP } },
         ...(credentials ? [{ name: 'credentials', secret: { secretName: credentials } }] : []),
         ...(claim ? [{ name: 'claim', persistentVolumeClaim: { claimName: claim } }] : []),

@@ -24,7 +24,8 @@ function proxyOfApp(): PodOptions {
   const { initContainers, hostAliases } = parseAllDocuments(manifests).map((document) => document.toJS())
     .find(({ kind, metadata }) => kind === 'Deployment' && metadata.name === 'app').spec.template.spec;
   const proxies = initContainers.filter(({ name }) => name.startsWith('proxy-'));
-  return { spec: { initContainers: proxies, hostAliases }, env: { PRIMARY: hostAliases[0].hostnames[0] } };
+  const spec = { initContainers: proxies, hostAliases, volumes: [{ name: 'tmp', emptyDir: {} }] };
+  return { spec, env: { PRIMARY: hostAliases[0].hostnames[0] } };
 }
 
 async function places(): Promise<Record<string, PodOptions>> {

@@ -20,10 +20,14 @@ const MAX_NAME_LENGTH = 63;
  */
 const SILENCE_SECONDS = 12;
 const KEEPALIVE_SECONDS = 3;
-/** An attempt stays with the pod that kube-proxy has chosen for it, so only another attempt can reach another pod. */
-const CONNECT_SECONDS = 2;
-/** They are at least a second apart, so a new connection outlasts the expiry of a leader lock. */
-const RETRIES = 30;
+/**
+ * An attempt stays with the pod that kube-proxy has chosen for it, so only another attempt can reach another pod. After
+ * a refusal, HAProxy waits for this timeout too, or for a second. Together they outlast the expiry of a leader lock.
+ */
+const ATTEMPTS = { timeout: '500ms', retries: 90 };
+/** An app can do without its cache, so it must learn at once that the cache is away. A packet may be lost. */
+const ONE_ATTEMPT = { timeout: '2s', retries: 0 };
+const RELEASED_ATTEMPTS = { timeout: '2s', retries: 30 };
 /**
  * Drops the connection of a client that gives up while it waits for the server, or its commands would run later.
  * With zero-copy forwarding, HAProxy doesn't read from the client meanwhile, and so misses that.
@@ -123,6 +127,7 @@ export class ConnectionProxy {
   /** @see https://docs.haproxy.org/3.2/configuration.html */
   private configuration(): string[] {
     const { service, ports, namespace = '${NAMESPACE}', isCache } = this.target;
+    const { timeout, retries } = this.keepsTemplate ? RELEASED_ATTEMPTS : isCache ? ONE_ATTEMPT : ATTEMPTS;
     return [
       ...section('global', [
         'nbthread 1', `maxconn ${MAX_CONNECTIONS}`, 'hard-stop-after 1s', 'log stdout format iso daemon',
@@ -137,9 +142,8 @@ export class ConnectionProxy {
       ...section(`listen ${service}`, [
         ...ports.map((port) => `bind ${this.address.join('.')}:${port}`),
         'log global', 'option tcplog', 'option dontlog-normal',
-        `timeout connect ${CONNECT_SECONDS}s`, `timeout client ${UNLIMITED}`, `timeout server ${UNLIMITED}`,
-        // an app can do without its cache, so it must learn at once that the cache is away
-        `retries ${isCache && !this.keepsTemplate ? 0 : RETRIES}`,
+        `timeout connect ${timeout}`, `timeout client ${UNLIMITED}`, `timeout server ${UNLIMITED}`,
+        `retries ${retries}`,
         ...this.keepsTemplate ? [] : [ABORT_ON_CLOSE.listen],
         ...this.upstreams.length > 1 ? ['balance first', 'option redispatch 1'] : [],
         'option srvtcpka', `srvtcpka-idle ${KEEPALIVE_SECONDS}s`, `srvtcpka-intvl ${KEEPALIVE_SECONDS}s`,

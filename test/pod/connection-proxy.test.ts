@@ -60,15 +60,16 @@ describe('the proxy of a connection', () => {
   });
 
   test.each([
-    ['a database', (chart) => aDatabase(chart), 30],
-    ['a queue', (chart) => aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.DATA) }), 30],
-    ['a cache', (chart) => aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.CACHE), storage: undefined }), 0],
-  ])('waits only for a server that the app needs, and not for a client that has left: %s', (_, create, retries) => {
+    ['a database', (chart) => aDatabase(chart), 90, '500ms'],
+    ['a queue', (chart) => aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.DATA) }), 90, '500ms'],
+    ['a cache', (chart) => aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.CACHE), storage: undefined }), 0, '2s'],
+  ])('waits only for a server that the app needs, and not for a client that has left: %s', (_, create, retries, time) => {
     const chart = aChart();
     aWebApp(chart).connectTo(create(chart), PROXY);
 
     expect(scriptOf(chart).split('\n')).toEqual(expect.arrayContaining(
-      [`  retries ${retries}`, '  option abortonclose', '  tune.disable-zero-copy-forwarding']));
+      [`  retries ${retries}`, `  timeout connect ${time}`, '  option abortonclose',
+        '  tune.disable-zero-copy-forwarding']));
   });
 
   test('keeps its settings in a Job that would run again with others', () => {
@@ -76,8 +77,8 @@ describe('the proxy of a connection', () => {
     aOneOffJob(chart).connectTo(aKeyValueStore(chart, { engine: valkey(ValkeyPurpose.CACHE), storage: undefined }), PROXY);
 
     const job = objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import'));
-    expect(job.spec.template.spec.initContainers[0].command[2].match(/retries \d+|abortonclose|zero-copy/g))
-      .toEqual(['retries 30']);
+    expect(job.spec.template.spec.initContainers[0].command[2].match(/(retries|connect) \w+|abortonclose|zero-copy/g))
+      .toEqual(['connect 2s', 'retries 30']);
   });
 
   test.each([

@@ -39,8 +39,12 @@ const DELIBERATE: { [release: string]: RegExp[] } = {
   '785c4b1': [/Deployment [\w-]+: container proxy-[\w-]+: command was .*, and is .*tune\.sndbuf\.client/],
   // a corrected result: the proxy passed on the commands of clients that had given up
   '764840c': [/Deployment [\w-]+: container proxy-[\w-]+: command was .*, and is .*option abortonclose/],
-  // the program that waits for the servers has changed, and this Job has `rerunOnUpgrade`
-  'b950391': [/starter\.k8s\.yaml: Job migrate: (name|template) was /],
+  'b950391': [
+    // the program that waits for the servers has changed, and this Job has `rerunOnUpgrade`
+    /starter\.k8s\.yaml: Job migrate: (name|template) was /,
+    // a corrected result: the proxy's attempts made a failover up to two seconds longer
+    /Deployment [\w-]+: container proxy-[\w-]+: command was .*, and is .*timeout connect 500ms/,
+  ],
 };
 /** An example that chooses its own output folders, so that none of its objects was recorded. */
 const UNRECORDED = ['docs/cluster-profiles-3.ts', 'docs/reference/cluster-profiles-3.ts'];

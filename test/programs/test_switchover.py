@@ -39,6 +39,7 @@ class SwitchoverProgram(unittest.TestCase):
                 mock.patch.object(leader_lock.pooler_drain, 'drain', side_effect=lambda *_: done.append('drain')), \
                 mock.patch.object(leader_lock.kube_api, 'read', return_value='ns'), \
                 mock.patch.object(leader_lock.role_label, 'release', side_effect=lambda *_: done.append('unlabel')), \
+                mock.patch.object(leader_lock, 'await_service', side_effect=lambda _: done.append('service')), \
                 mock.patch.object(leader_lock, 'end_of_wal', return_value=200), \
                 mock.patch.object(switchover.time, 'sleep'), contextlib.redirect_stdout(io.StringIO()) as printed:
             if away:
@@ -51,7 +52,7 @@ class SwitchoverProgram(unittest.TestCase):
 
     def test_the_hook_stops_the_server_and_starts_an_election(self):
         done, _ = self.run_with(LEADER, LEADER, own=(LEADER, NO_PRIMARY, REPLICA))
-        self.assertEqual(['checkpoint', WAKE, 'drain', 'stop', WAKE], done)
+        self.assertEqual(['checkpoint', WAKE, 'drain', 'stop', WAKE, 'service'], done)
 
     def test_the_hook_of_a_force_deleted_pod_releases_the_lock_after_the_stop(self):
         for pods in ({**leaving(), ME: False}, {name: gone for name, gone in leaving().items() if name != ME}):
@@ -59,13 +60,13 @@ class SwitchoverProgram(unittest.TestCase):
                 self.assertEqual(['stop', 'withdraw', 'release'], self.run_with((LEADER, pods, NO_OTHER_PRIMARY))[0])
 
     def test_the_hook_of_a_removed_member_names_the_most_up_to_date_member(self):
-        self.assertEqual(['stop', ('POST', '/failover', {'candidate': 'orders-1'})], self.run_with(FORCE_DELETED, away=True)[0])
+        self.assertEqual(['stop', ('POST', '/failover', {'candidate': 'orders-1'}), 'service'], self.run_with(FORCE_DELETED, away=True)[0])
 
     def test_the_hook_of_a_removed_member_does_nothing_if_no_member_responds(self):
         self.assertEqual([], self.run_with(FORCE_DELETED, answering=(), away=True)[0])
 
     def test_the_hook_of_a_removed_member_starts_an_election_if_no_member_has_all_wal(self):
-        self.assertEqual(['stop', WAKE], self.run_with(FORCE_DELETED, heir=None, away=True)[0])
+        self.assertEqual(['stop', WAKE, 'service'], self.run_with(FORCE_DELETED, heir=None, away=True)[0])
 
     def test_the_hook_does_nothing_without_a_replica(self):
         self.assertEqual([], self.run_with(ALONE)[0])

@@ -19,12 +19,30 @@ class SwitchoverToRemainingMember(unittest.TestCase):
                 mock.patch.object(leader_lock, 'request_failover') as request_failover, \
                 mock.patch.object(leader_lock.neighbours, 'status', return_value={'xlog': {'replayed_location': 200}}), \
                 mock.patch.object(leader_lock, 'checkpoint'), mock.patch.object(leader_lock, 'pooler_drain'), \
+                mock.patch.object(leader_lock, 'await_service'), \
                 mock.patch.object(leader_lock.kube_api, 'read'), \
                 mock.patch.object(leader_lock.role_label, 'release'), mock.patch.object(leader_lock, 'stop'), \
                 mock.patch.object(leader_lock, 'end_of_wal', return_value=200), \
                 mock.patch.object(leader_lock.patroni_api, 'call', return_value=REPLICA), mock.patch.object(leader_lock.time, 'sleep'):
             member.Member('orders-1', 'bin', 'data', 'socket').switchover(seen, away=True)
         request_failover.assert_called_once_with('orders-0')
+
+
+class OldPrimary(unittest.TestCase):
+    def seconds_with(self, labelled):
+        with mock.patch.object(leader_lock.kube_api, 'read'), mock.patch.object(leader_lock.time, 'sleep') as sleep, \
+                mock.patch.object(leader_lock.role_label, 'holders', side_effect=labelled):
+            leader_lock.await_service(ME)
+        return round(sum(call.args[0] for call in sleep.call_args_list), 1)
+
+    def test_remains_until_kube_proxy_has_followed_the_label_of_its_successor(self):
+        own, successor = ([{'metadata': {'name': name}}] for name in (ME, 'orders-9'))
+        self.assertEqual(1, self.seconds_with([successor]))
+        self.assertEqual(1.4, self.seconds_with([own, [], own + successor]))
+
+    def test_stops_soon_without_a_successor_or_the_api_server(self):
+        self.assertEqual(4, self.seconds_with(itertools.repeat([])))
+        self.assertEqual(1, self.seconds_with(OSError))
 
 
 class ForceDeletedPrimary(unittest.TestCase):

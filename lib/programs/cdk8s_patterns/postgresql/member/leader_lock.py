@@ -40,6 +40,8 @@ REACH_SECONDS = 0.1
 # After a force deletion. The standbys have the remaining WAL by then, but a checkpoint or the archiving can outlast the
 # pod, which would leave the lock to its replacement.
 FORCED_STOP_SECONDS = 0.35
+# From the successor's leader lock to its label, and from there to kube-proxy's next update.
+LABEL_SECONDS, KUBE_PROXY_SECONDS = 3, 1
 
 
 def switchover(member, seen, away):
@@ -71,12 +73,24 @@ def switchover(member, seen, away):
     request_failover(candidate)
     for turn in range(TIMEOUT_SECONDS * CHECKS_PER_SECOND):
         if switchover_complete(patroni_api.call('localhost', 'GET', '/patroni')):
+            await_service(me)
             return
         if turn % CHECKS_PER_SECOND == CHECKS_PER_SECOND - 1:
             (_, leaving, *_), _ = neighbours.observe(me)
             if all(terminating for name, terminating in leaving.items() if name != me):
                 return
         time.sleep(1 / CHECKS_PER_SECOND)
+
+
+def await_service(me: str) -> None:
+    """Keeps the pod until the Service has left it. A stopped server refuses connections, but those to a removed pod hang."""
+    with contextlib.suppress(OSError):
+        for _ in range(LABEL_SECONDS * CHECKS_PER_SECOND):
+            labelled = role_label.holders(kube_api.read('namespace'), peers.statefulset(me), LABEL_SECONDS)
+            if any(pod['metadata']['name'] != me for pod in labelled):
+                break
+            time.sleep(1 / CHECKS_PER_SECOND)
+    time.sleep(KUBE_PROXY_SECONDS)
 
 
 def checkpoint(programs, folder):

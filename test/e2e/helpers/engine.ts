@@ -1,3 +1,4 @@
+import { withoutHookPrograms } from '../../../lib/analysis/updates/library-objects';
 import { ROLLED_SECONDS, ROLLOUT_SECONDS, SETTLED_SECONDS } from './time-budgets';
 import { KubeObject, NAMESPACE, apply, find, get, isReady, kubectl, list, waitFor } from './cluster';
 import type { EngineUnderTest, Settled } from './engine-under-test';
@@ -45,13 +46,23 @@ export async function switchOver(candidate: string, members = MEMBERS): Promise<
   });
 }
 
+/** Whether two revisions differ at most in the preStop hook, for which the controller restarts no member. */
+async function runSameServer(one: string, other: string): Promise<boolean> {
+  const templateOf = async (name: string): Promise<string> =>
+    JSON.stringify(withoutHookPrograms((await get(`controllerrevision/${name}`)).data));
+  return one === other || await templateOf(one) === await templateOf(other);
+}
+
 /** Waits until every member runs the current template of the StatefulSet. `rollout status` doesn't support the strategy OnDelete. */
 export async function rolled(members = MEMBERS, seconds = ROLLED_SECONDS): Promise<Settled> {
   await waitFor('every member on the current template', seconds, async () => {
     const set = await get(`statefulset/${engine.cluster}`);
     if ((set.status.observedGeneration ?? 0) < set.metadata.generation!) throw new Error('the StatefulSet controller hasn\'t observed the change yet');
-    const isOld = (pod: KubeObject): boolean => pod.metadata.labels?.['controller-revision-hash'] !== set.status.updateRevision;
-    const old = (await memberPods()).filter((pod) => isOld(pod) || !isReady(pod));
+    const old: KubeObject[] = [];
+    for (const pod of await memberPods()) {
+      const revision = pod.metadata.labels!['controller-revision-hash'];
+      if (!isReady(pod) || !await runSameServer(revision, set.status.updateRevision)) old.push(pod);
+    }
     if (old.length) throw new Error(`not updated or not ready: ${old.map((pod) => pod.metadata.name).join(', ')}`);
     return true;
   });

@@ -101,7 +101,8 @@ export function describeLife(tool: Tool): void {
 
   scenario('no drift while nothing is committed', async () => {
     const changes = await delivery.changes();
-    delivery.reports = [];
+    // the tool may report nothing for minutes
+    delivery.reports = delivery.reports.slice(-1);
     await sleep(IDLE_SECONDS);
     const last = tool.comparedAt(delivery.reports.at(-1));
     await waitFor('the next comparison', SECONDS, async () => tool.comparedAt(delivery.reports.at(-1)) !== last);

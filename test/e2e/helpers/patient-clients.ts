@@ -17,7 +17,7 @@ const CLIENT = { WORKERS: '1', BACKOFF_MS: '20', PER_SECOND: '20', ...DEFAULT_TI
 const FIRST_SLOT = 3;
 const POLICY = 'e2e-from-nodes';
 
-/** The proxy that `connectTo` gives an app, and the host name that leads to it. */
+/** The proxy that `connectTo` gives an app, and the host name that resolves to it. */
 function proxyOfApp(): PodOptions {
   const manifests = synthCluster({}, (cluster) =>
     new Worker(Chart.of(cluster), 'app', { image: LOAD_IMAGE }).connectTo(cluster, { proxy: true }));

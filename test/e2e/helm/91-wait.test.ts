@@ -75,7 +75,7 @@ async function expectScraped({ metadata, spec }: KubeObject): Promise<void> {
   const targets = render({})
     .filter((object) => object.kind === 'PodMonitor' && selects(object.spec.selector, metadata.labels))
     .flatMap((monitor) => monitor.spec.podMetricsEndpoints);
-  expect(targets).toHaveLength(1);
+  expect(targets.map(({ port }) => port)).toEqual(['metrics', 'exporter']);
   for (const { port, path = '/metrics' } of targets) {
     const { containerPort } = ports.find(({ name }) => name === port);
     const url = `/api/v1/namespaces/${NAMESPACE}/pods/${metadata.name}:${containerPort}/proxy${path}`;

@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Chart, Duration } from 'cdk8s';
-import { Health, PatternApp, PatternDefaults, Rollout, Stage, StatelessWebApp, StatelessWebAppProps, Worker, WorkerProps } from '../../../lib';
+import {
+  Connection, Health, PatternApp, PatternDefaults, Rollout, Stage, StatelessWebApp, StatelessWebAppProps, Worker,
+  WorkerProps,
+} from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
 import { warningsOf } from '../../given';
 import { NAMESPACE, kubectl, list, tryKubectl, waitFor } from '../helpers/cluster';
@@ -40,6 +43,8 @@ const QUICK = {
 };
 /** A fault that shows at once. */
 export const NO_PROGRAM = { command: ['no-such-program'] };
+/** A migration needs a connection. Nothing connects to it. */
+export const UNUSED = Connection.postgresql({ host: '203.0.113.1' });
 export const ON_TERMINAL = ['python3', '-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))'];
 
 export const shows = (running: Running, text: string) => waitFor(text, 120, async () => running.output.includes(text));

@@ -10,7 +10,7 @@ import {
 } from '../../../lib';
 import { PYTHON } from '../../analysis/status/cases';
 import { tryKubectl } from '../helpers/cluster';
-import { Build, NO_PROGRAM, Project, inProject, shows, web, worker } from './project';
+import { Build, NO_PROGRAM, Project, UNUSED, inProject, shows, web, worker } from './project';
 
 const ROLLED_BACK = 'Failed, and rolled back.';
 const MODES = [[[]], [['--server-side', '--force-conflicts']]];
@@ -85,7 +85,7 @@ test.concurrent.each(MODES)('a database and a Migration are rolled back with %j'
 
 test.concurrent('a Migration with after starts at the end of the rollout', () => inProject('after', async (project) => {
   const app = (seconds: number): Build => (chart) => new Migration(chart, 'tidy',
-    { image: PYTHON, command: ['echo', `${seconds}`], after: [web(chart, migrating(seconds))] });
+    { image: PYTHON, command: ['echo', `${seconds}`], after: [web(chart, migrating(seconds))] }).connectTo(UNUSED);
   await project.synth(app(0)).succeeds();
 
   await project.synth(app(20)).succeeds();

@@ -2,17 +2,15 @@
 // @needs s3 main readme postgresql-17
 // @set-up deploy/set-up.ts
 import { Duration } from 'cdk8s';
-import { Connection, Health, Migration, OneOffJob, Peer, Rollout } from '../../../lib';
+import { Health, Migration, OneOffJob, Peer, Rollout } from '../../../lib';
 import { PYTHON, REGISTRY_PORT } from '../../analysis/status/cases';
 import { NAMESPACE } from '../helpers/cluster';
 import { LOAD_LABELS, Load, installPrograms } from '../helpers/load';
 import { startRegistry } from '../status/registry';
-import { Build, NO_PROGRAM, Project, inProject, print, web, worker } from './project';
+import { Build, NO_PROGRAM, Project, UNUSED, inProject, print, web, worker } from './project';
 
 const AIM_SECONDS = 60;
 const ROLLED_BACK = 'Failed, and rolled back.';
-/** A migration needs a connection. Nothing connects to it. */
-const UNUSED = Connection.postgresql({ host: '203.0.113.1' });
 
 describe('under load', () => {
   const project = new Project(NAMESPACE);

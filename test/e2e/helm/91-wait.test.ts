@@ -79,7 +79,9 @@ async function expectScraped({ metadata, spec }: KubeObject): Promise<void> {
   for (const { port, path = '/metrics' } of targets) {
     const { containerPort } = ports.find(({ name }) => name === port);
     const url = `/api/v1/namespaces/${NAMESPACE}/pods/${metadata.name}:${containerPort}/proxy${path}`;
-    expect(await kubectl(['get', '--raw', url])).toContain('# TYPE');
+    const text = await kubectl(['get', '--raw', url]);
+    // without backups and a certificate, the controller's own endpoint only shows that it runs
+    expect(text.includes('# TYPE')).toBe(port === 'exporter');
   }
 }
 

@@ -89,6 +89,25 @@ class GroupCommands(unittest.TestCase):
         self.statements = []
         entered(self, mock.patch.dict(os.environ, {'REPLICATION_PASSWORD': "it's"}))
         entered(self, mock.patch.object(sql, 'run', lambda text, **_: self.statements.append(text)))
+        self.status = entered(self, mock.patch.object(group, 'query_status', return_value=None))
+
+    def test_discards_relay_logs_before_a_start_only_if_all_of_them_are_applied(self):
+        for begin in (group.join, group.bootstrap):
+            for received in ('g:2-9', 'g:1-3:5', 'g:2-10', 'h:1', ''):
+                with self.subTest(begin=begin.__name__, received=received):
+                    self.statements.clear()
+                    self.status.return_value = {'executed': 'g:1-9', 'received': received}
+                    begin('g', ['a'])
+                    self.assertEqual(['stop', *(['reset'] if received in ('g:2-9', 'g:1-3:5') else []), 'change'],
+                                     [text.split()[0] for text in self.statements if not text.startswith('set')])
+
+    def test_starts_although_the_relay_logs_remain(self):
+        self.status.return_value = {'executed': 'g:1-9', 'received': 'g:9'}
+        with mock.patch.object(sql, 'run', side_effect=['', OSError('denied'), '']) as run:
+            with mock.patch.object(group.logger, 'warning') as warning:
+                group.join('g', ['a'])
+        self.assertIn('start group_replication', run.call_args.args[0])
+        warning.assert_called_once_with('cannot discard the relay logs: denied')
 
     def test_leaves_the_group_before_a_clone_and_records_that_it_began(self):
         group.clone('a')

@@ -4,7 +4,8 @@ import json
 import os
 from typing import Iterable, Optional
 
-from . import sql
+from ..common import logger
+from . import gtids, sql
 from .member_status import Status
 
 MEMBERS = '/etc/member/members.json'
@@ -168,12 +169,27 @@ def bootstrap(name: str, hosts: Iterable[str]) -> None:
 
 def start(name: str, hosts: Iterable[str], setting: str) -> None:
     leave()
+    discard_applied_relay_logs()
     # the name is persisted, so that data of another group is recognized after a restart
     sql.run(set_credentials(os.environ['REPLICATION_PASSWORD'])
             + 'set persist group_replication_group_name = %s; set global group_replication_group_seeds = %s; %s'
               'set global group_replication_member_expel_timeout = %d; start group_replication;'
             % (sql.quoted(name), sql.quoted(','.join(host + ':3306' for host in hosts)), setting, SOLE_MEMBER_EXPEL_SECONDS),
             timeout=START_SECONDS)
+
+
+def discard_applied_relay_logs() -> None:
+    """Deletes the relay logs of a member outside of the group, if it has applied all that they hold.
+
+    They aren't synced, so a power failure can end one in the middle of a transaction. The server repairs only the last
+    one. With an earlier one, it hangs or crashes at each start of Group Replication.
+    """
+    mine = query_status()
+    if mine and mine['received'] and gtids.contains(mine['executed'], mine['received']):
+        try:
+            sql.run("reset replica for channel 'group_replication_applier'", timeout=20, user=sql.ROOT)
+        except OSError as error:  # they are rarely damaged, so this must not prevent the start
+            logger.warning('cannot discard the relay logs: %s' % error)
 
 
 def set_credentials(password: str) -> str:

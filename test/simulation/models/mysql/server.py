@@ -91,7 +91,7 @@ class Server:
         return json.dumps({
             'uuid': data.uuid, 'name': data.group_name, 'executed': data.gtids(data.applied),
             'purged': data.gtids(data.purged),
-            'received': data.gtids(len(data.log)) if len(data.log) > data.applied else '',
+            'received': data.gtids(len(data.log)),
             'members': members, 'view': seat.view.id if seat else '',
             'versions': {member[1]: '9.7.4' for member in members},
             'read_only': self.super_read_only, 'offline': self.offline,

@@ -27,6 +27,12 @@ def set_name(server: Server, name: str) -> None:
     server.data.group_name = name
 
 
+def reset_relay_logs(server: Server) -> None:
+    if server.seat or server.operation:
+        raise OSError('ERROR 3139 (HY000): RESET REPLICA cannot be performed while Group Replication is running')
+    server.data.replace(server.data.log[:server.data.applied])
+
+
 def set_threshold(server: Server, threshold: str) -> None:
     server.data.clone_threshold = int(threshold)
     server.model.changes += 1
@@ -55,6 +61,7 @@ HANDLERS: dict[str, Handler] = {
     re.escape(engine.DATABASES): lambda server: json.dumps(server.data.databases()),
     'stop group_replication': Server.stop_replication,
     'start group_replication': Server.start_replication,
+    "reset replica for channel 'group_replication_applier'": reset_relay_logs,
     r"select group_replication_set_as_primary\('(.*)'\)": Server.switch_to,
     r'select group_replication_set_write_concurrency.*': reconfigure,
     r"clone instance from 'replication'@'(.*?)'.*": clone,

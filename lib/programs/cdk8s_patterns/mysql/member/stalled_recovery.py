@@ -1,6 +1,6 @@
 """Detects a distributed recovery that hangs, so that the member restarts and joins again.
 
-After a power failure, a member of MySQL 9.7 never connected to a donor, and STOP GROUP_REPLICATION hung as well.
+It restarts the server, because STOP GROUP_REPLICATION can hang as well.
 """
 from typing import Callable, Optional
 

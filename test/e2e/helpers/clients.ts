@@ -11,6 +11,8 @@ export const asClient = ({ env, ...options }: PodOptions = {}): PodOptions =>
 /** Starts the client pod of the tests. It needs the credentials that the app generates. */
 export const startClient = (): Promise<void> => startPod(CLIENT, IDLE, asClient());
 
+export const OUTSIDE_POLICY = 'e2e-load';
+
 /** Allows load from another namespace, for faults that affect all pods of the app's namespace: copies the credentials and adds a NetworkPolicy. */
 export async function allowFromOutside(): Promise<void> {
   const { data, type } = await get(`secret/${account}`) as any;
@@ -21,7 +23,7 @@ export async function allowFromOutside(): Promise<void> {
   await apply(JSON.stringify({
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
-    metadata: { name: 'e2e-load', namespace: NAMESPACE },
+    metadata: { name: OUTSIDE_POLICY, namespace: NAMESPACE },
     spec: { podSelector: { matchLabels: LABELS }, policyTypes: ['Ingress'], ingress: [{ from, ports: [{ port }] }] },
   }));
 }

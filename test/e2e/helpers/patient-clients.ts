@@ -2,7 +2,7 @@ import { Chart } from 'cdk8s';
 import { parseAllDocuments } from 'yaml';
 import { Worker } from '../../../lib';
 import type { WriteReport } from '../../../lib/cli/commands/prove/ledger/load-record';
-import { allowFromOutside, asClient } from './clients';
+import { OUTSIDE_POLICY, allowFromOutside, asClient } from './clients';
 import { NAMESPACE, OUTSIDE, apply, get, kubectl, waitFor } from './cluster';
 import { synthCluster } from './cluster-under-test';
 import { LABELS, engine } from './engine';
@@ -73,7 +73,7 @@ export class PatientClients {
 
   async close(): Promise<void> {
     await Promise.all([...this.loads.values()].map((load) => load.stop()));
-    await kubectl(['delete', 'networkpolicy', POLICY]);
+    await kubectl(['delete', 'networkpolicy', POLICY, OUTSIDE_POLICY]);
   }
 
   private writing(): Promise<WriteReport[]> {

@@ -17,6 +17,7 @@ ENGINES = (mysql.Engine, postgresql.Engine, rabbitmq.Engine)
 CALLS = {'remove', 'unlink', 'rmtree', 'rmdir', 'rename', 'truncate', 'delete'}
 STATEMENTS = re.compile(r'^DELETE$|^/reinitialize|^(rm|expire|stanza-delete|--delta)$|pg_drop_replication_slot|'
                         r'(?i:\b(clone instance|delete from|truncate table|(purge|reset) binary logs|'
+                        r'reset replica|'
                         r'drop (database|table|schema|role|user|owned|extension|publication|subscription))\b)|^\s*truncate\b')
 COMMANDS = re.compile(r'\b(rm|unlink|truncate|(force_)?reset|forget_cluster_node)\b|\b(delete|purge)_| -delete\b')
 # Functions that send the requests of others, which are found by their calls; and functions that run the controller's steps, which are listed by name.

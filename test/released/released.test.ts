@@ -87,9 +87,12 @@ describe.each(sampleOf(RELEASES, RELEASES.length))('programs written against %s'
 
   if (release === RELEASES.at(-1)) {
     // if a member's program has to change, exempt that engine here, and name it in the changelog
-    test('restart no member', () => {
+    test('restart no member, except those of MySQL', () => {
+      const ofMysql = Object.values(current).flatMap(({ manifests }) => Object.values(manifests ?? {}).flat())
+        .filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] === 'mysql')
+        .map(({ metadata }) => metadata.name);
       const restarted = findings().filter(({ rule, object }) => rule === 'restart' && object.kind === 'StatefulSet');
-      expect(restarted.map(({ object }) => object.metadata.name)).toEqual([]);
+      expect(restarted.map(({ object }) => object.metadata.name).filter((name) => !ofMysql.includes(name))).toEqual([]);
     });
   }
 

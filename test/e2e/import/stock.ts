@@ -7,7 +7,7 @@ import {
 import { NAMESPACE, apply, exec, get, isReady, kubectl, list, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
 import { ROLLED_SECONDS, SETTLED_SECONDS } from '../helpers/time-budgets';
-import { newApp } from '../helpers/new-app';
+import { newApp, objectsIn } from '../helpers/new-app';
 
 export const [OLD, NEW] = ['stock', 'stock-v18'];
 export const FIRST_ROWS = 200_000;
@@ -43,7 +43,7 @@ export function applyStep({ members, parameters, source, cutOver, offline, withN
   });
   writer.connectTo(usesNew ? upgraded! : old, { name: 'stock', env: { DATABASE_URL: 'uri' } });
   writer.connectTo(old, { networkOnly: true });
-  return apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: chart.toJson() }));
+  return apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objectsIn(chart) }));
 }
 
 export const documented = (heading: string) => runDocumented(documentedCommands('how-to/postgresql-import.md', heading));

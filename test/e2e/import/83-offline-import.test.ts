@@ -63,7 +63,8 @@ describe('a foreign source without logical WAL, a superuser, and a primary key i
     await applyStep({ ...step, offline: true, cutOver: true });
     await waitForPhase('blocked');
     await waitForOutput('the closed copy', () => sql(NEW, 'select 1 from pg_database where datname = \'stock\' and datconnlimit = 0'));
-    expect(await annotation('import-status')).toContain('from an earlier import');
+    await waitFor('the reason', SETTLED_SECONDS, async () =>
+      (await annotation('import-status'))?.includes('from an earlier import'));
 
     await kubectl(['exec', `service/${NEW}-primary`, '--', 'psql', '-c', 'drop database stock with (force)']);
     await waitForPhase('done');

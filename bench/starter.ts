@@ -33,6 +33,8 @@ export function rows(runs = 9): Row[] {
 
 /** The project finds its other packages in the checkout, which is around it. */
 function install(project: string): void {
+  // or `init` would write its workflow into the checkout
+  execFileSync('git', ['init', '--quiet', project]);
   execFileSync(process.execPath, [CLI, 'init', project, '--library', `file:${ROOT}`]);
   mkdirSync(join(project, 'node_modules', '.bin'), { recursive: true });
   symlinkSync(ROOT, join(project, 'node_modules', 'cdk8s-patterns'));

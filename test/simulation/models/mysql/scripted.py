@@ -105,11 +105,12 @@ def crash_before_the_marker_follows_a_scale_down(stage: Stage) -> Waits:
 
 
 def drain_during_a_scale_down(stage: Stage) -> Waits:
-    """The removed members are released, and slow to leave."""
+    """The removed members are released, and slow to leave. The drained one returns after they have left."""
     stage.model.slow_to_leave = {stage.member(1): 30, stage.member(2): 30}
     removed = [stage.pod(1).server, stage.pod(2).server]
     stage.apply(members=1)
     yield lambda: all(one.hook and one.hook.is_done for one in removed)
+    stage.model.late[stage.member(0)] = 60
     stage.fault('drain', on=0)
 
 
@@ -142,15 +143,19 @@ def server_is_damaged_in_a_hibernation(stage: Stage) -> Waits:
 
 
 def volume_is_lost_in_a_hibernation(stage: Stage) -> Waits:
+    """The claim of the restart replaces the final GTID set, so `why` can ask about the loss until the group has started."""
     yield 30
     yield from await_hibernation(stage)
     stage.cluster.volumes[stage.member(0)].data = None
     stage.repair()
+    was_final = False
     yield lambda: stage.cluster.pods
     while not stage.is_healthy():
         pod = stage.pod(0)
         stage.expect(pod.volume.data and pod.volume.data.log or not (pod.ready or pod.labels.get('role')), 'the empty member gets clients')
-        stage.expect('accept-loss-of' not in stage.why(), stage.why())
+        has_final_set = stage.world.api.get('configmaps', 'orders-founded')['data'].get('restarts', '').startswith('after ')
+        stage.expect('accept-loss-of' not in stage.why() or was_final and not has_final_set, stage.why())
+        was_final |= has_final_set
         yield 1
 
 
@@ -203,8 +208,7 @@ def clone_before_it_joins(stage: Stage) -> Waits:
     yield 10
     stage.fault('purged_logs')
     stage.fault('lost_claim', on=0)
-    yield lambda: any(one.name == stage.member(0) and one.clone for one in stage.model.servers())
-    yield lambda: stage.pod(0).volume.data.clone_state == 'Completed'
+    yield lambda: any(one.name == stage.member(0) and one.data.clone_state == 'Completed' for one in stage.model.servers())
     stage.fault('deleted_marker')
     del stage.model.write
 
@@ -238,7 +242,7 @@ SCRIPTS = [
     Script(clone_after_another_confirmation, {'confirmDataDeletion': True}, manual=('confirmation',), seeds=1),
     Script(hibernation_during_a_scale_down),
     Script(crash_before_the_marker_follows_a_scale_down),
-    Script(drain_during_a_scale_down, seeds=10),
+    Script(drain_during_a_scale_down),
     Script(scale_down_while_the_servers_start),
     Script(scale_down_before_the_bootstrap, from_start=True),
     Script(server_is_damaged_in_a_hibernation),

@@ -153,7 +153,8 @@ def volume_is_lost_in_a_hibernation(stage: Stage) -> Waits:
     while not stage.is_healthy():
         pod = stage.pod(0)
         stage.expect(pod.volume.data and pod.volume.data.log or not (pod.ready or pod.labels.get('role')), 'the empty member gets clients')
-        has_final_set = stage.world.api.get('configmaps', 'orders-founded')['data'].get('restarts', '').startswith('after ')
+        marker = stage.world.api.get('configmaps', 'orders-founded')
+        has_final_set = bool(marker and marker['data'].get('restarts', '').startswith('after '))
         stage.expect('accept-loss-of' not in stage.why() or was_final and not has_final_set, stage.why())
         was_final |= has_final_set
         yield 1

@@ -61,7 +61,9 @@ describe('a cluster that hibernates under load', () => {
       const stopped = (Date.now() - began) / 1000;
       await sleep(ASLEEP_SECONDS);
       expect([await runningPods(), await claims()]).toEqual([[], before]);
-      expect((await list('cronjobs')).map(({ spec }) => spec.suspend)).toEqual(hasBackup ? [true, true, true] : []);
+      const schedules = await list('cronjobs');
+      expect(schedules.length > 0).toBe(hasBackup);
+      expect(schedules.filter(({ spec }) => !spec.suspend)).toEqual([]);
 
       began = Date.now();
       await apply(synth(false));

@@ -64,9 +64,10 @@ describe('after a rotation, an app that exits at a rejected login', () => {
 
   scenario('recovers by the command of status if its connection is shared', async () => {
     await kubectl(['patch', 'secret/orders-db-orders', '-p', '{"stringData":{"password":"a rotated one"}}']);
-    const advice = await waitFor('the advice', 400, async () => /After a rotation.*/.exec(await team.run(1, 'status')));
+    const advice = await waitFor('the advice', 400, async () =>
+      /After a rotation.*/.exec(await team.run(1, 'status'))?.[0]);
 
-    await team.follow(advice![0], 'restart');
+    await team.follow(advice, 'restart');
 
     await logsIn('shared');
   });

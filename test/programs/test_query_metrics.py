@@ -47,6 +47,20 @@ class Queries(unittest.TestCase):
             self.assertEqual(([{'b': 2}], [False, True]), self.scrape())
         self.assertEqual("can't collect the metrics first: broken\n", self.printed.getvalue())
 
+    def test_that_are_rare_run_again_soon_after_an_error_unless_it_was_slow(self):
+        self.thread.queries = [query_metrics.Query('first', 600, self.first)]
+        for duration, error, pause in ((0, OSError('starting'), 60), (25, OSError('timeout'), 250), (0, None, 600)):
+            def read(duration=duration, error=error):
+                self.now += duration
+                if error:
+                    raise error
+                return []
+
+            self.first.side_effect = read
+            self.now += 1200
+            self.scrape()
+            self.assertEqual([True, False, True], [self.runs_after(seconds) for seconds in (0, pause - 1, 1)])
+
     def test_run_less_often_if_they_are_slow(self):
         for duration, pause in ((1.5, 15), (30, 20)):
             self.first.side_effect = lambda duration=duration: setattr(self, 'now', self.now + duration) or []

@@ -13,6 +13,8 @@ from ..common.log_once import LogOnce
 SCRAPED_SECONDS = 600
 # A slow query pauses this many times as long as it took, but at most for this many periods.
 PAUSE_FACTOR, MAX_PERIODS = 10, 2
+# The longest period after an error. A restart of the server fails every query, which must succeed before an alert fires.
+RETRY_SECONDS = 60
 # A result that is overdue by this much is dropped: its thread waits for a frozen server.
 OVERDUE_SECONDS = 45
 TICK_SECONDS = 1
@@ -57,7 +59,8 @@ class QueryThread(threading.Thread):
             now, last = time.monotonic(), self.results.get(query.name)
             if now - self.scraped_at <= SCRAPED_SECONDS and (last is None or now >= last.due):
                 rows, duration = self.read(query), time.monotonic() - now
-                pause = min(max(query.period, PAUSE_FACTOR * duration), MAX_PERIODS * query.period)
+                period = min(query.period, RETRY_SECONDS) if rows is None else query.period
+                pause = min(max(period, PAUSE_FACTOR * duration), MAX_PERIODS * query.period)
                 self.results[query.name] = Result(rows, duration, now + duration + pause)
 
     def read(self, query: Query) -> Optional[List[Row]]:

@@ -34,6 +34,7 @@ export interface ClientPod {
   readonly command: string[];
   readonly image?: string;
   readonly env?: Record<string, string>;
+  /** Off by default, unlike in the edition. */
   readonly proxy?: boolean;
   readonly pooled?: boolean;
 }
@@ -76,7 +77,7 @@ export async function applyClients(pods: ClientPod[]): Promise<void> {
       scheduling: { nodeSelector: { 'kubernetes.io/hostname': node } },
       lifecycle: { shutdownTimeout: Duration.seconds(1) },
     }).connectTo(pooled ? (cluster as ReplicatedDatabase).pooled(engine.cluster) : cluster,
-      { env: IS_POSTGRESQL ? withoutUrls : ENTRIES, proxy });
+      { env: IS_POSTGRESQL ? withoutUrls : ENTRIES, proxy: proxy ?? false });
   }));
   await apply(yaml);
 }

@@ -1,5 +1,5 @@
-/** Returns a value when it holds. An error counts as "not yet". */
-export type Condition<T> = () => Promise<T | undefined | false>;
+/** Returns a value when it holds. An error, undefined, null and false count as "not yet". */
+export type Condition<T> = () => Promise<T | undefined | null | false>;
 
 /** Sleeping and polling that end with the reason of a signal as soon as it is aborted. */
 export class Waiting {
@@ -28,7 +28,7 @@ export class Waiting {
       const started = Date.now();
       try {
         const result = await condition();
-        if (result !== undefined && result !== false) {
+        if (result !== undefined && result !== null && result !== false) {
           return result;
         }
       } catch (error) {

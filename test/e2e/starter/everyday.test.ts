@@ -74,7 +74,7 @@ describe('the everyday tasks', () => {
     await project.type('bin/production run worker --detach -- sleep 600');
 
     const shown = await waitFor('metrics', 120, async () =>
-      /run-worker-\w+ +task +sleep +\w+ ago +\d+\/512Mi +(.*)/.exec(await status()) ?? undefined);
+      /run-worker-\w+ +task +sleep +\w+ ago +\d+\/512Mi +(.*)/.exec(await status()));
 
     print('operations', shown.input);
     await project.type(shown[1]);

@@ -20,7 +20,10 @@ const DETECTED_SECONDS = 40;
 
 const pods = async (): Promise<KubeObject[]> => (await list('pods', API)).filter(({ metadata }) => !metadata.deletionTimestamp);
 const imageOf = (pod: KubeObject): string => pod.spec.containers[0].image;
-const waits = (pod: KubeObject): boolean => pod.status.containerStatuses?.[0]?.state?.waiting?.reason === 'CreateContainerConfigError';
+/** The kubelet's message for the first container that waits for the migration, which is the proxy if the pod has one. */
+const waits = ({ status }: KubeObject): string | undefined =>
+  [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]
+    .find(({ state }) => state.waiting?.reason === 'CreateContainerConfigError')?.state.waiting.message;
 const since = (from: number): string => `${((Date.now() - from) / 1000).toFixed(0)} s`;
 
 /** Applies the shop with a version of the API and a migration before it. */
@@ -87,7 +90,7 @@ describe('database migration before a rollout, under 200 requests per second', (
     });
     const waiting = (await pods()).filter(waits);
     expect(waiting.map(imageOf)).toEqual([IMAGE]);
-    return `three pods of the old version, one of them replaced, one of the new version waits: ${waiting[0].status.containerStatuses[0].state.waiting.message}`;
+    return `three pods of the old version, one of them replaced, one of the new version waits: ${waits(waiting[0])}`;
   }));
 
   scenario('the rollout can be undone after a failed migration', () => withoutFailedRequests('rollout undo', async () => {

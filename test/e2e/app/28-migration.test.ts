@@ -1,6 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 import { Migration } from '../../../lib';
+import { statusesOf } from '../../../lib/analysis/status';
 import { KubeObject, get, isReady, kubectl, list, sleep, tryKubectl, waitFor } from '../helpers/cluster';
 import { restore, rollout } from '../helpers/engine';
 import { print, scenario } from '../helpers/scenario';
@@ -21,9 +22,8 @@ const DETECTED_SECONDS = 40;
 const pods = async (): Promise<KubeObject[]> => (await list('pods', API)).filter(({ metadata }) => !metadata.deletionTimestamp);
 const imageOf = (pod: KubeObject): string => pod.spec.containers[0].image;
 /** The kubelet's message for the first container that waits for the migration, which is the proxy if the pod has one. */
-const waits = ({ status }: KubeObject): string | undefined =>
-  [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]
-    .find(({ state }) => state.waiting?.reason === 'CreateContainerConfigError')?.state.waiting.message;
+const waits = (pod): string | undefined =>
+  statusesOf(pod).find(({ state }) => state.waiting?.reason === 'CreateContainerConfigError')?.state.waiting.message;
 const since = (from: number): string => `${((Date.now() - from) / 1000).toFixed(0)} s`;
 
 /** Applies the shop with a version of the API and a migration before it. */

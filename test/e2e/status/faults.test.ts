@@ -2,7 +2,7 @@
 // @needs test/e2e/status/servers.image main readme postgresql-17
 // @set-up status/set-up.ts
 // With E2E_RECORD=1, this renews the recordings of test/analysis/status.
-import { Snapshot, Status } from '../../../lib/analysis/status';
+import { Snapshot, Status, statusesOf } from '../../../lib/analysis/status';
 import { ClusterReader, Kubectl } from '../../../lib/cli';
 import { StatusReader } from '../../../lib/cli/progress/reader';
 import { reportOf } from '../../../lib/cli/progress/text';
@@ -57,7 +57,7 @@ function firstSign(snapshots: Snapshot[], cause: string) {
     (SIGNS[cause] ?? /./).test(reason) && !(cause === 'probe-rejected' && /connection refused/.test(message));
   const objects = snapshots.flatMap(({ live }) => live).filter(({ metadata }) => /^(data-)?app\b/.test(metadata.name));
   const warnings = objects.filter((one) => one.type === 'Warning' && isSign(one)).map((one) => one.firstTimestamp ?? one.eventTime);
-  const ends = objects.flatMap(({ status }) => [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []])
+  const ends = objects.flatMap(statusesOf)
     .flatMap(({ state, lastState }) => (lastState.terminated ?? state.terminated)?.finishedAt ?? []);
   // the scheduler can write an Event of an earlier run into the new namespace
   return Math.min(...[...warnings, ...ends].map(Date.parse).filter((time) => time >= BEGAN));

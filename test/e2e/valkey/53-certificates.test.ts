@@ -1,6 +1,7 @@
 // @engines valkey-9.1
 // @needs s3
 import { AppSecret, ServerTls } from '../../../lib';
+import { statusesOf } from '../../../lib/analysis/status';
 import { doubt, putCertificate } from '../helpers/certificates';
 import { NAMESPACE, exec, resetNamespaces, waitFor } from '../helpers/cluster';
 import { documentedCommands, runDocumented } from '../helpers/documented-commands';
@@ -31,9 +32,7 @@ const BY_SENTINEL = `
   }).on('error', (error) => { throw error; }).set('by', 'sentinel')
     .then((answer) => { console.log(answer); process.exit(); })`;
 
-const containerIds = async (): Promise<string[]> => (await memberPods())
-  .flatMap(({ status }) =>
-    [...status.initContainerStatuses, ...status.containerStatuses].map(({ containerID }) => containerID));
+const containerIds = async (): Promise<string[]> => (await memberPods()).flatMap(statusesOf).map(({ containerID }) => containerID);
 
 withOwnApp();
 

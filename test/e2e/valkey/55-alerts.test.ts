@@ -47,7 +47,8 @@ describe('the alerts of a store', () => {
     for (const replica of members.filter((name) => name !== primary)) {
       for (const container of ['valkey', 'sentinel']) await new Faults(kubectl).signal(replica, container, 'STOP', ['valkey-server']);
     }
-    await expectAlerts('pending', 'MemberMissing', 'NoFailover');
+    // the liveness probe restarts the Sentinels within a minute, and a member is missing only after two
+    await expectAlerts('pending', 'NoFailover', 'MemberMissing');
     await expectAlerts('firing', 'MemoryNearlyFull', 'PersistenceFailing', 'NoPrimary');
     for (const member of members) await new Faults(kubectl).signal(member, 'valkey', 'CONT', ['valkey-server']);
   });

@@ -114,6 +114,19 @@ describe('the findings for the backups of an existing database', () => {
 
     expect(rulesOf(live, database({ ...source(earlier), backup: { store, path } })).includes('change-ignored')).toBe(is);
   });
+
+  test.each([
+    ['runs', false, 3, true], ['hibernates', true, 0, true], ['has never started', false, 0, false],
+  ])('a passphrase that comes or goes stops the backups of a cluster that %s', (_, hibernate, readyReplicas, stops) => {
+    const [plain, encrypted] = [{ store }, { store, passphrase: PASSPHRASE }];
+
+    for (const [before, after] of [[plain, encrypted], [encrypted, plain]]) {
+      const live = database({ backup: before, hibernate }).map((object) => object.kind !== 'StatefulSet' ? object
+        : { ...object, metadata: { ...object.metadata, uid: '1' }, status: { readyReplicas } });
+
+      expect(rulesOf(live, database({ backup: after })).includes('backups-stopped')).toBe(stops);
+    }
+  });
 });
 
 describe('toBeSafeUpdateOf', () => {

@@ -14,8 +14,11 @@ const ROLLED = ['DaemonSet', 'Deployment', 'StatefulSet'];
 const KINDS = [...ROLLED, 'ConfigMap', 'CronJob', 'Ingress', 'Job', 'NetworkPolicy', 'PersistentVolumeClaim', 'PodDisruptionBudget', 'RoleBinding', 'Secret', 'Service', 'StorageClass'];
 /** These need a provisioned volume, two applies, a CustomResourceDefinition, or a client-side apply. */
 const LEFT_OUT = ['a larger bound claim', 'two definitions', 'a variable that was there twice', 'a custom resource with the kind Job'];
-/** The cluster doesn't show that a previous manifest had an object without labels, or a key in `stringData`. */
-const ONLY_IN_FILES = ['a removed ConfigMap that a pod mounts', 'a key that leaves stringData'];
+/**
+ * The cluster doesn't show that a previous manifest had an object without labels, or a key in `stringData`.
+ * No pod starts here, so the cluster does show that the members have made no backup.
+ */
+const ONLY_IN_FILES = ['a removed ConfigMap that a pod mounts', 'a key that leaves stringData', 'backups that lose their passphrase'];
 /** The time for the controllers to create revisions that no rule has predicted. */
 const SETTLE_SECONDS = 10;
 

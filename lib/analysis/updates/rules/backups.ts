@@ -29,7 +29,7 @@ export function* backups({ type, before, after, status }: Change, update: Update
     yield finding('backup-missing', after, 'the backups move to another place, and autoRecover no longer finds the earlier backups',
       { severity: 'note', solution: 'keep the previous place until the new one has all the backups that you need' });
   }
-  if (mayHaveData && isSamePath && !from.passphraseFile !== !to.passphraseFile) {
+  if ((mayHaveData || hasHibernated) && isSamePath && !from.passphraseFile !== !to.passphraseFile) {
     const change = to.passphraseFile ? 'added' : 'removed';
     yield finding('backups-stopped', after, `backup.passphrase is ${change}, and a path keeps its encryption, so backups stop`,
       { solution: 'set another backup.path, or another prefix of the store, in the same apply. Keep the old path as long as you may need its backups' });

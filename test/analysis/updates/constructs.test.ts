@@ -101,16 +101,18 @@ describe('the findings for the backups of an existing database', () => {
     expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
   });
 
+  /** Returns the manifests as the cluster has them, with these fields in the StatefulSet. */
+  const applied = (objects, status, spec = {}) => objects.map((object) => object.kind !== 'StatefulSet' ? object
+    : { ...object, metadata: { ...object.metadata, uid: '1' }, spec: { ...object.spec, ...spec }, status });
+
   test.each([[0, []], [3, ['change-ignored']]])('another target in a cluster with %i ready members', (readyReplicas, expected) => {
-    const live = database(source()).map((object) => object.kind !== 'StatefulSet' ? object
-      : { ...object, metadata: { ...object.metadata, uid: '1' }, status: { readyReplicas } });
+    const live = applied(database(source()), { readyReplicas });
 
     expect(rulesOf(live, database(source(earlier)))).toEqual(expected);
   });
 
   test.each([['used', true], ['new', false]])('a restore after a hibernation into the %s path is ignored: %s', (path, is) => {
-    const live = database({ ...source(), backup: { store, path: 'used' } }).map((object) => object.kind !== 'StatefulSet'
-      ? object : { ...object, metadata: { ...object.metadata, uid: '1' }, spec: { ...object.spec, replicas: 0 }, status: {} });
+    const live = applied(database({ ...source(), backup: { store, path: 'used' } }), {}, { replicas: 0 });
 
     expect(rulesOf(live, database({ ...source(earlier), backup: { store, path } })).includes('change-ignored')).toBe(is);
   });
@@ -121,8 +123,7 @@ describe('the findings for the backups of an existing database', () => {
     const [plain, encrypted] = [{ store }, { store, passphrase: PASSPHRASE }];
 
     for (const [before, after] of [[plain, encrypted], [encrypted, plain]]) {
-      const live = database({ backup: before, hibernate }).map((object) => object.kind !== 'StatefulSet' ? object
-        : { ...object, metadata: { ...object.metadata, uid: '1' }, status: { readyReplicas } });
+      const live = applied(database({ backup: before, hibernate }), { readyReplicas });
 
       expect(rulesOf(live, database({ backup: after })).includes('backups-stopped')).toBe(stops);
     }

@@ -1,5 +1,6 @@
 // @engines all
 // @smoke
+import { statusesOf } from '../../lib/analysis/status';
 import { UP } from './helpers/time-budgets';
 import { exec, get, list } from './helpers/cluster';
 import { engine, memberHost, memberPods } from './helpers/engine';
@@ -13,7 +14,7 @@ describe('first apply to an empty namespace', () => {
     print(1, `from apply to the app and the members ready: ${seconds.toFixed(1)} s (expected ${UP.expected} s)`);
     expect(seconds).toBeLessThanOrEqual(UP.budget);
     // on a fast machine, a crash and its back-off would stay within the budget
-    const containers = (await list('pods')).flatMap(({ status }) => [...status.initContainerStatuses ?? [], ...status.containerStatuses ?? []]);
+    const containers = (await list('pods')).flatMap(statusesOf);
     expect(containers.filter(({ restartCount }) => restartCount > 0)).toEqual([]);
   });
 

@@ -11,14 +11,14 @@ export const deleteByForce = faults.deleteByForce.bind(faults);
 export const deleteGracefully = faults.deleteGracefully.bind(faults);
 
 /**
- * Prepares a signal to all processes of a pod, and returns the function that sends it. The signal comes from a pod with the host's PID namespace,
- * on the same node and with the same user, because process 1 of a container can't be stopped or killed from inside. Pod Security allows this only
- * in the outside namespace.
+ * Prepares a signal to the server of a pod, without its proxy, and returns the function that sends it. The signal comes from a pod with the host's
+ * PID namespace, on the same node and with the same user, because process 1 of a container can't be stopped or killed from inside. Pod Security
+ * allows this only in the outside namespace.
  */
 export async function prepareSignal(pod: KubeObject, signal: 'SIGSTOP' | 'SIGKILL'): Promise<() => Promise<unknown>> {
   const user = Number(await exec(pod.metadata.name, ['node', '-p', 'process.getuid()']));
   await startPod(SIGNALLER, IDLE, { namespace: OUTSIDE, node: pod.spec.nodeName, hostPid: true, user });
-  return () => exec(SIGNALLER, ['node', '/load/signal.js', pod.metadata.uid, signal], { namespace: OUTSIDE });
+  return () => exec(SIGNALLER, ['node', '/load/signal.js', pod.metadata.uid, signal, '0', 'server.js'], { namespace: OUTSIDE });
 }
 
 export const removeSignaller = (): Promise<string> => stopPod(SIGNALLER, OUTSIDE);

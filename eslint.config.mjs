@@ -21,6 +21,7 @@ export default tseslint.config(
       'prefer-const': 'error',
       '@stylistic/max-len': ['error', { code: 150, ignoreStrings: true, ignoreTemplateLiterals: true, ignoreRegExpLiterals: true, ignoreUrls: true }],
       '@stylistic/max-statements-per-line': ['error', { max: 2 }],
+      '@stylistic/list-style': 'off',
       '@stylistic/multiline-ternary': 'off',
       '@stylistic/indent-binary-ops': 'off',
       '@stylistic/operator-linebreak': ['error', 'before', { overrides: { '=': 'after' } }],
@@ -41,6 +42,7 @@ export default tseslint.config(
       }],
     },
   },
+  { files: ['test/e2e/**'], rules: { 'no-useless-assignment': 'off', 'preserve-caught-error': 'off' } },
   { files: ['**/*.{js,mjs}'], languageOptions: { globals: globals.node } },
   { files: ['apps/*/frontend/**/*.js', 'docs/site/site.test.mjs', 'docs/site/.vitepress/theme/*.mjs'], languageOptions: { globals: globals.browser } },
   {

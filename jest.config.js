@@ -10,5 +10,7 @@ module.exports = {
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/test/e2e/'],
   // the packages that `.ci/run` makes have package files of their own
   modulePathIgnorePatterns: ['<rootDir>/packages/', '<rootDir>/build/'],
-  transform: { '\\.ts$': '<rootDir>/test/jest/transform.js' },
+  // fast-check and its generator are ES modules
+  transform: { '\\.ts$|/node_modules/.*\\.js$': '<rootDir>/test/jest/transform.js' },
+  transformIgnorePatterns: ['/node_modules/(?!fast-check/|pure-rand/)'],
 };

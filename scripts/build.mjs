@@ -4,12 +4,9 @@ import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
-/** Node.js versions that this package supports longer than jsii does: without this, jsii prints a warning at each build. */
-const env = { JSII_SILENCE_WARNING_END_OF_LIFE_NODE_VERSION: '20', ...process.env };
-
 /** Unlike jsii's default, this emits ES modules: only these can be bundled into one scope, without unused code. */
 const compilerOptions = {
-  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2020'], module: 'es2020', moduleResolution: 'bundler',
+  rootDir: 'lib', outDir: 'build', target: 'es2020', lib: ['es2022'], module: 'es2020', moduleResolution: 'bundler',
   types: ['node'], strict: true, declaration: true, noEmitOnError: true, skipLibCheck: true,
 };
 writeFileSync('tsconfig.jsii.json', JSON.stringify({ compilerOptions, include: ['lib/**/*.ts'] }));
@@ -18,7 +15,7 @@ writeFileSync('tsconfig.jsii.json', JSON.stringify({ compilerOptions, include: [
 const options = ['--tsconfig', 'tsconfig.jsii.json', '--validate-tsconfig', 'minimal', '--silence-warnings', 'JSII5018'];
 
 rmSync('build', { recursive: true, force: true });
-const { status } = spawnSync(process.execPath, ['node_modules/jsii/bin/jsii', ...options], { stdio: 'inherit', env });
+const { status } = spawnSync(process.execPath, ['node_modules/jsii/bin/jsii', ...options], { stdio: 'inherit' });
 if (status !== 0) {
   process.exit(status ?? 1);
 }

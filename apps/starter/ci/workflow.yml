@@ -33,7 +33,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { fetch-depth: 2, persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 22, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: npm ci && npm test
       - name: Plan the change of production
         if: github.event_name == 'pull_request'
@@ -54,7 +54,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 22, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3

@@ -17,7 +17,7 @@ type Visitor = (struct: string, value: object) => object;
 
 function visited(value: any, { fqn = '', collection }: Type, visit: Visitor): any {
   const mapped = (typeOf: (key: string) =>
-  Type) => Object.fromEntries(Object.entries(value).map(([key, item]) => [key, visited(item, typeOf(key), visit)]));
+    Type) => Object.fromEntries(Object.entries(value).map(([key, item]) => [key, visited(item, typeOf(key), visit)]));
   if (collection && Array.isArray(value)) {
     return value.map((item) => visited(item, collection.elementtype, visit));
   }

@@ -1,10 +1,10 @@
 module cdk8s-patterns/yaml
 
-go 1.26.0
+go 1.27.0
 
 require (
-	golang.org/x/text v0.40.0
-	k8s.io/apimachinery v0.37.2
+	golang.org/x/text v0.45.0
+	k8s.io/apimachinery v0.38.0
 	sigs.k8s.io/yaml v1.6.0
 )
 

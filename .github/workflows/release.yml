@@ -14,11 +14,17 @@ jobs:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - name: Check that package.json and CHANGELOG.md have the version of the tag
         run: |
           test "v$(node -p 'require("./package.json").version')" = "$GITHUB_REF_NAME"
           grep -F "## [${GITHUB_REF_NAME#v}] - 20" CHANGELOG.md
+      - uses: actions/setup-python@v6
+        with: { python-version: '3.15' }
+      - uses: actions/setup-go@v6
+        with: { go-version: '1.27', cache: false }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 25 }
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install -y pgbackrest
       - run: .ci/run --no-cluster --release
@@ -63,7 +69,7 @@ jobs:
     permissions: { id-token: write }
     steps:
       - uses: actions/setup-node@v5
-        with: { node-version: 24, registry-url: 'https://registry.npmjs.org' }
+        with: { node-version: 26, registry-url: 'https://registry.npmjs.org' }
       - uses: actions/download-artifact@v5
         with: { name: packages }
       # the first version is published by hand: npm takes a trusted publisher only for a package that exists

@@ -4,7 +4,7 @@ runs:
   using: composite
   steps:
     - uses: actions/setup-node@v5
-      with: { node-version: 24, package-manager-cache: false }
+      with: { node-version: 26, package-manager-cache: false }
     # the pods share the runner's limits, and its AppArmor profile for mysqld: https://kind.sigs.k8s.io/docs/user/known-issues/
     - shell: bash
       run: |

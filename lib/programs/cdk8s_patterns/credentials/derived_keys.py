@@ -49,7 +49,7 @@ def moved(entries: Dict[str, str], declared: Dict[str, str], paths: Sequence[str
         path = new['path'] if 'database' in updated and old['path'] == '/' + entries['database'] else old['path']
         if paths and unquote(path) not in map(unquote, paths):
             path = new['path']
-        updated['uri'] = '%s://%s@%s:%s%s%s' % (
+        updated['uri'] = '%s://%s@%s:%s%s%s' % (  # type: ignore[index]
             (new if is_tls_variant else old)['scheme'], old['login'], old['host'], new['port'], path, old['query'])
     return {key: value for key, value in updated.items() if value != entries[key]}
 

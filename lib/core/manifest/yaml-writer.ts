@@ -50,7 +50,7 @@ export class YamlWriter {
   }
 
   private entry(key: string, value: unknown, indent: string): string {
-    const start = ensureEntry(this.keys, key, keyOf);
+    const start = indent === '' ? outermostKeyOf(key) : ensureEntry(this.keys, key, nestedKeyOf);
     // a long or multi-line key has lines of its own, and its value follows like an item of a list
     if (start.includes('\n')) {
       return `${indented(start, indent)} ${this.inline(value, indent)}`;
@@ -86,8 +86,13 @@ function jsonOf(value: any): unknown {
   return (typeof value === 'object' && typeof value?.toJSON === 'function' ? value.toJSON() : value) ?? null;
 }
 
-function keyOf(key: string): string {
+/** Only in the first column does a key get quotes because it begins like a document marker. */
+function outermostKeyOf(key: string): string {
   return PLAIN.test(key) ? `${key}:` : toYaml({ [key]: 0 }).slice(0, -' 0\n'.length);
+}
+
+function nestedKeyOf(key: string): string {
+  return PLAIN.test(key) ? `${key}:` : toYaml([{ [key]: 0 }]).slice('- '.length, -' 0\n'.length).replace(/\n {2}/g, '\n');
 }
 
 function stringOf(text: string): string {

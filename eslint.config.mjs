@@ -16,6 +16,10 @@ export default tseslint.config(
       // the shape of what comes from outside, such as manifests, is `any`
       '@typescript-eslint/no-explicit-any': 'off',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', ignoreRestSiblings: true }],
+      'no-restricted-syntax': ['error', {
+        selector: 'ExpressionStatement > CallExpression[callee.object.name="fc"][callee.property.name="assert"]',
+        message: 'Await it, or the test passes before its property is checked.',
+      }],
       'eqeqeq': 'error',
       'no-var': 'error',
       'prefer-const': 'error',

@@ -7,10 +7,10 @@ const check = new Check(aChart());
 const resolve = (time: string) => RecoveryTarget.time(time)._resolve(check, 'target');
 
 describe('a target time', () => {
-  test('is the same instant with any offset, and keeps its microseconds', () => {
+  test('is the same instant with any offset, and keeps its microseconds', async () => {
     const utc = (seconds: number) => new Date(seconds * 1000).toISOString().slice(0, 19);
     const [instants, offsets, fractions] = [fc.integer({ min: 0, max: 4e9 }), fc.integer({ min: -720, max: 840 }), fc.stringMatching(/^(\.\d{1,6})?$/)];
-    fc.assert(fc.property(instants, offsets, fractions, (seconds, minutes, fraction) => {
+    await fc.assert(fc.property(instants, offsets, fractions, (seconds, minutes, fraction) => {
       const offset = `${minutes < 0 ? '-' : '+'}${utc(Math.abs(minutes) * 60).slice(11, 16)}`;
       expect(resolve(`${utc(seconds + minutes * 60)}${fraction}${offset}`)).toBe(`${utc(seconds)}${fraction}Z`);
     }), { seed: 1, numRuns: 500 });

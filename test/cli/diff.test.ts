@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'child_process';
 import { writeFileSync } from 'fs';
 import { join } from 'path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClusterReader, InputError, forMarkdown, forTerminal, markdownCode } from '../../lib/cli';
 import { liveObjects } from '../../lib/cli/cluster/live-objects';
 import { LAST_APPLIED } from '../../lib/analysis/updates';
@@ -68,8 +68,8 @@ describe('a report', () => {
     expect(html((await diff(before, OLD, '--format=markdown')).stdout).match(/<img|<a |<\/details/g)).toEqual(['</details']);
   });
 
-  test.each([forMarkdown, markdownCode])('keeps any string with %p', (escape) => {
-    fc.assert(fc.property(fc.string({ unit: fc.constantFrom(...'a1.`*_[]()<>|\\&#@!-+\n', 'a b', '&amp;'), minLength: 1 }), (text) => {
+  test.each([forMarkdown, markdownCode])('keeps any string with %p', async (escape) => {
+    await fc.assert(fc.property(fc.string({ unit: fc.constantFrom(...'a1.`*_[]()<>|\\&#@!-+\n', 'a b', '&amp;'), minLength: 1 }), (text) => {
       expect(html(escape(text)).replace(/<\/?(p|code)>|\n/g, '')).toBe(forTerminal(text).replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/>/g, '&gt;'));
     }), { seed: 1, numRuns: 500 });
   });

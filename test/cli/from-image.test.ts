@@ -71,9 +71,9 @@ describe('the construct of an image', () => {
     expect(synthesised(codeOf(config)).main.image).toBe(IMAGE);
   });
 
-  test('has a claim for each volume with data, whatever the volumes and the user are called', () => {
+  test('has a claim for each volume with data, whatever the volumes and the user are called', async () => {
     const path = fc.array(fc.constantFrom('data', 'data-2', 'data2', '.n8n', 'My Files', '1'), { minLength: 1, maxLength: 2 }).map((parts) => `/${parts.join('/')}`);
-    fc.assert(fc.property(fc.uniqueArray(path, { maxLength: 5 }), fc.string(), (paths, User) => {
+    await fc.assert(fc.property(fc.uniqueArray(path, { maxLength: 5 }), fc.string(), (paths, User) => {
       const Volumes = Object.fromEntries([...paths, '/tmp'].map((one) => [`${one}/`, {}]));
 
       expect(synthesised(codeOf({ ...BLOG, User, Volumes })).claims.sort()).toEqual([...paths].sort());
@@ -91,9 +91,9 @@ describe('other input', () => {
     expect(await fromImage(content)).toEqual({ code: 2, stdout: '', stderr: expect.stringMatching(`^error: .*${message}.*: give the output of`) });
   });
 
-  test('in any field gives valid code or an error of the input', () => {
+  test('in any field gives valid code or an error of the input', async () => {
     const field = fc.constantFrom('User', 'Env', 'Cmd', 'Entrypoint', 'Volumes', 'ExposedPorts', 'Healthcheck');
-    fc.assert(fc.property(field, fc.jsonValue({ stringUnit: 'binary' }), (name, value) => {
+    await fc.assert(fc.property(field, fc.jsonValue({ stringUnit: 'binary' }), (name, value) => {
       try {
         new Function(codeOf({ [name]: value }).replace(/^import .*/gm, ''));
       } catch (error) {

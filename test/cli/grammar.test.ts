@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { COMMANDS } from '../../lib/cli/commands';
 import { run } from '../../lib/cli/run';
 import { parseDuration } from '../../lib/cli/terminal';
@@ -46,11 +46,11 @@ test('the help has groups, and the exit codes of each command', async () => {
   expect((await invoke('run', '--help')).stdout).toMatch(/Exit codes: that of the program.*$/);
 });
 
-test('a duration is the sum of its parts, and has nothing else', () => {
+test('a duration is the sum of its parts, and has nothing else', async () => {
   const units = Object.entries({ s: 1, secs: 1, m: 60, minute: 60, h: 3600, hours: 3600, d: 86_400, days: 86_400 });
   const part = fc.tuple(fc.nat(999), fc.constantFrom('', ' '), fc.constantFrom(...units));
 
-  fc.assert(fc.property(fc.array(part, { minLength: 1 }), fc.constantFrom('-', '.', 'x', '1w', '!'), (parts, junk) => {
+  await fc.assert(fc.property(fc.array(part, { minLength: 1 }), fc.constantFrom('-', '.', 'x', '1w', '!'), (parts, junk) => {
     const text = parts.map(([amount, space, [unit]]) => `${amount}${space}${unit}`).join(parts[0][1]);
 
     expect(parseDuration(text)).toBe(parts.reduce((sum, [amount, , [, seconds]]) => sum + amount * seconds, 0));

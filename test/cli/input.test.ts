@@ -1,6 +1,6 @@
 import { symlinkSync, truncateSync } from 'fs';
 import { join } from 'path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { InputError, parseManifests, readManifests } from '../../lib/cli';
 import { parseQuantity } from '../../lib/analysis/objects';
@@ -68,9 +68,9 @@ describe('manifests are read', () => {
     expect(warn.mock.calls).toEqual([[`warning: ${folder}/values.yaml has no Kubernetes objects, and is skipped`]]);
   });
 
-  test('with any strings', () => {
+  test('with any strings', async () => {
     const text = fc.array(fc.constantFrom('---', '\n', '...', '}', '{"', '#', 'a', 'on', '010', ': ')).map((parts) => parts.join(''));
-    fc.assert(fc.property(fc.array(text), (values) => {
+    await fc.assert(fc.property(fc.array(text), (values) => {
       const objects = values.map((value) => ({ ...object('a'), data: { value } }));
       expect(parse(objects.map((item) => stringify(item, { version: '1.1' })).join('---\n')).objects).toEqual(objects);
     }), { seed: 1 });
@@ -113,16 +113,16 @@ describe('invalid input is rejected', () => {
     expect(() => readManifests(folderWith(files), jest.fn())).toThrow(message);
   });
 
-  test('any other text', () => {
-    fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
+  test('any other text', async () => {
+    await fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
       expect(() => parse(`${text}\n---\nx`)).toThrow(InputError);
     }), { seed: 1 });
   });
 });
 
 describe('quantities', () => {
-  test('are equal in all notations', () => {
-    fc.assert(fc.property(fc.nat(1e6), (n) => {
+  test('are equal in all notations', async () => {
+    await fc.assert(fc.property(fc.nat(1e6), (n) => {
       expect([`${n}m`, `${n}k`, `${n}e3`, `${n}Gi`, `${n * 1024}Mi`, n].map(parseQuantity)).toEqual([n / 1000, n * 1000, n * 1000, n * 2 ** 30, n * 2 ** 30, n]);
     }), { seed: 1 });
   });

@@ -51,8 +51,9 @@ describe('a file is read as by kubectl', () => {
     expect(read(content)).toEqual({ documents: [value], warnings: [expect.stringContaining('kubectl rejects a.yaml:1')] });
   });
 
-  test('or is an input error, whatever it has', () => {
-    expect(() => randomFiles(runs(3000), SEED).forEach(read)).not.toThrow();
+  test('or is an input error, whatever it has', async () => {
+    const files = await randomFiles(runs(3000), SEED);
+    expect(() => files.forEach(read)).not.toThrow();
   });
 });
 
@@ -61,8 +62,8 @@ withKubectl('the parser of kubectl', () => {
     expect(canonical(readByKubectl(ODD_FILES.map(([, content]) => content)))).toBe(canonical(ODD_FILES.map(([, , documents]) => documents)));
   });
 
-  test('reads random files alike, and rejects none that is read without a warning', () => {
-    const files = randomFiles(Number(process.env.FILES ?? 10_000), SEED);
+  test('reads random files alike, and rejects none that is read without a warning', async () => {
+    const files = await randomFiles(Number(process.env.FILES ?? 10_000), SEED);
     const expected = readByKubectl(files);
     const different = files.map((file, i) => ({ file, kubectl: expected[i], ...read(file) })).filter(({ file, kubectl, documents, warnings }) => {
       if (kubectl === null) {

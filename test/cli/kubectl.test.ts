@@ -1,6 +1,6 @@
 import { chmodSync, writeFileSync } from 'fs';
 import { join } from 'path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Kubectl } from '../../lib/cli';
 import { messagesIn } from '../../lib/cli/cluster/kubectl-messages';
 import { folderWith } from './invoke';
@@ -27,11 +27,11 @@ describe('a message of a credential plugin', () => {
     expect(warn.mock.calls).toEqual([['enter the code ABCD']]);
   });
 
-  test('is never taken for the answer of the server', () => {
+  test('is never taken for the answer of the server', async () => {
     const ofPlugin = fc.subarray(['error: the token has expired', 'ERROR: (Conflict)', 'open https://example.com/a']);
     const answer = fc.constantFrom([FORBIDDEN, `${FORBIDDEN} too`], ['error: You must be logged in'], []);
 
-    fc.assert(fc.property(ofPlugin, answer, (others, errors) => {
+    await fc.assert(fc.property(ofPlugin, answer, (others, errors) => {
       const stderr = [...others, 'E0101 00:00:00 memcache.go', 'Warning: old', ...errors, ''].join('\n');
       expect(messagesIn(stderr, errors.length > 0)).toEqual({ others, errors, warnings: ['Warning: old'] });
     }), { seed: 1 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** A file, and its documents as kubectl reads them. */
 export const ODD_FILES: [name: string, content: string | Buffer, documents: unknown[]][] = [
@@ -99,8 +99,8 @@ class Writer {
 }
 
 /** Files in all styles of YAML and JSON. Half of them have typing errors. */
-export function randomFiles(count: number, seed: number): string[] {
-  const [numbers] = fc.sample(fc.infiniteStream(fc.noBias(fc.nat(2 ** 30)), { noHistory: true }), { seed, numRuns: 1 });
+export async function randomFiles(count: number, seed: number): Promise<string[]> {
+  const [numbers] = await fc.sample(fc.iterator(fc.noBias(fc.nat(2 ** 30)), { noHistory: true }), { seed, numRuns: 1 });
   const random: Random = (below) => numbers.next().value % below;
   const writer = new Writer(random);
   const block = () => `${writer.pick(['', '', 'z: &a {m: 1, b: 2}\n'])}${writer.block('', 0, false)}`;

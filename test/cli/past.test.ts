@@ -1,5 +1,5 @@
 import { Size } from 'cdk8s';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AppSecret, BackupStore, Edition, PatternDefaults } from '../../lib';
 import { copyObjects, restoresFromStore } from '../../lib/cli/databases/past/copy-job';
 import { tableCalled } from '../../lib/cli/databases/past/rows/table';
@@ -13,11 +13,11 @@ const pad = (value: number): string => String(value).padStart(2, '0');
 const options = { seed: 3, numRuns: runs(2000) };
 
 describe('the time of --at', () => {
-  test('is the same instant in each zone and spelling', () => {
+  test('is the same instant in each zone and spelling', async () => {
     const seconds = fc.integer({ min: 100_000, max: NOW / 1000 });
     const spelling = fc.tuple(fc.constantFrom('T', ' '), fc.constantFrom('', ' '), fc.constantFrom('', ':'));
     const zones = fc.integer({ min: -48, max: 56 });
-    fc.assert(fc.property(seconds, zones, spelling, (time, quarters, [middle, gap, colon]) => {
+    await fc.assert(fc.property(seconds, zones, spelling, (time, quarters, [middle, gap, colon]) => {
       const local = iso((time + quarters * 900) * 1000).slice(0, -1).replace('T', middle);
       const minutes = Math.abs(quarters) * 15;
       const zone = `${quarters < 0 ? '-' : '+'}${pad(Math.floor(minutes / 60))}${colon}${pad(minutes % 60)}`;
@@ -26,19 +26,19 @@ describe('the time of --at', () => {
     }), options);
   });
 
-  test('adds up the parts of a time ago', () => {
-    fc.assert(fc.property(fc.nat(99), fc.nat(99), fc.nat(99), fc.constantFrom('', ' '), (days, hours, minutes, gap) => {
+  test('adds up the parts of a time ago', async () => {
+    await fc.assert(fc.property(fc.nat(99), fc.nat(99), fc.nat(99), fc.constantFrom('', ' '), (days, hours, minutes, gap) => {
       expect(parseTime(`${days}${gap}days ${hours}${gap}h${gap}${minutes}${gap}min ago`, NOW))
         .toBe(iso(NOW - ((days * 24 + hours) * 60 + minutes) * 60_000));
     }), options);
   });
 
-  test('is a time in UTC or an error that names the option, for any slip in a valid time', () => {
+  test('is a time in UTC or an error that names the option, for any slip in a valid time', async () => {
     const valid = fc.constantFrom('2027-01-02 09:30:01.25 +01:00', '2026-12-31T23:59Z', '1 day 30m ago');
     const typed = fc.constantFrom('', '0', '1', '3', '9', '-', '+', ':', '.', ' ', 'T', 'Z', 'm');
     const outcomes = { times: 0, errors: 0 };
 
-    fc.assert(fc.property(valid, fc.nat(29), fc.nat(2), typed, (text, place, removed, inserted) => {
+    await fc.assert(fc.property(valid, fc.nat(29), fc.nat(2), typed, (text, place, removed, inserted) => {
       let time: string;
       try {
         time = parseTime(text.slice(0, place) + inserted + text.slice(place + removed), NOW);

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { copyOf, copyWith, findNull, pickBy } from '../../lib/core';
 
-test('a copy is equal, and notes exactly whether it contains null', () => {
-  fc.assert(fc.property(fc.array(fc.jsonValue()), (value) => {
+test('a copy is equal, and notes exactly whether it contains null', async () => {
+  await fc.assert(fc.property(fc.array(fc.jsonValue()), (value) => {
     const state = { parents: [], hasNull: false };
     expect(JSON.stringify(copyWith(state, value))).toBe(JSON.stringify(value));
     expect(state.hasNull).toBe(findNull(value, new Set()) !== undefined);

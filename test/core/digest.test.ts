@@ -17,11 +17,11 @@ function reference(content: unknown): string {
   return `d${sha256(json).slice(0, 9)}`;
 }
 
-test('is the hash of sorted JSON, in which long strings are their hashes', () => {
+test('is the hash of sorted JSON, in which long strings are their hashes', async () => {
   const key = fc.constantFrom('a', 'b', 'Z', '10', '9', '__proto__', 'toJSON');
   const leaf = fc.oneof(fc.jsonValue({ maxDepth: 0 }), fc.constantFrom<unknown>(undefined, NaN, new Date(0), 'ä'.repeat(1000), 'ä'.repeat(1001)));
   const { content } = fc.letrec((tie) => ({ content: fc.oneof({ maxDepth: 3 }, leaf, fc.array(tie('content')), fc.dictionary(key, tie('content'))) }));
-  fc.assert(fc.property(content, (value) => {
+  await fc.assert(fc.property(content, (value) => {
     const before = JSON.stringify(value);
     expect(digest([value])).toBe(reference([value]));
     expect(JSON.stringify(value)).toBe(before);

@@ -43,10 +43,10 @@ function synthesise(charts: [id: string, parts: number[]][]) {
 }
 
 describe('a chart', () => {
-  test('has the same objects and warnings alone, and beside other charts in any order', () => {
+  test('has the same objects and warnings alone, and beside other charts in any order', async () => {
     const parts = fc.shuffledSubarray(PARTS.map((_, i) => i), { minLength: 3, maxLength: 6 });
     const ids = fc.shuffledSubarray(['a', 'b', 'c'], { minLength: 2 });
-    fc.assert(fc.property(ids, fc.tuple(parts, parts, parts), (order, contents) => {
+    await fc.assert(fc.property(ids, fc.tuple(parts, parts, parts), (order, contents) => {
       const charts = order.map((id, i): [string, number[]] => [id, contents[i]]);
 
       expect(synthesise(charts)).toEqual(charts.flatMap((chart) => synthesise([chart])));

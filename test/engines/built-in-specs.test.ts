@@ -55,14 +55,14 @@ describe.each(sampleOf<[string, EngineSample, Engine]>([
     expect(EngineConformance.findings(new AsCustomEngine(sample.engine()))).toEqual([]);
   });
 
-  test('passes all checks, and has the same objects', () => {
+  test('passes all checks, and has the same objects', async () => {
     const others = fc.record<Partial<ClusterProps>>({
       members: fc.constantFrom(1, 3, 5),
       metrics: fc.constant(Metrics.prometheus()),
       backup: fc.constant({ store: aStore() }),
       restoreFrom: fc.constant({ store: aStore(), path: 'shop/earlier' }),
     }, { requiredKeys: [] });
-    fc.assert(fc.property(fc.oneof(sample.props(), fc.constant({ engine: fullest })), others, (own, more) => {
+    await fc.assert(fc.property(fc.oneof(sample.props(), fc.constant({ engine: fullest })), others, (own, more) => {
       const props = { engine: sample.engine(), ...own, ...more };
       expect(render({ ...props, engine: new AsCustomEngine(props.engine) })).toEqual(render(props));
     }), { seed: 20_264, numRuns: runs(40), endOnFailure: true });

@@ -1,5 +1,5 @@
 import { Chart } from 'cdk8s';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AppSecret, Credentials, DatabaseEngine, DatabasePrivileges, PostgresVersion, ReplicatedDatabaseProps, ServerTls } from '../../lib';
 import { aChart, aDatabase, aWebApp, filesOf, mysql, objectOf, postgresql } from '../given';
 import { runs } from '../sweep';
@@ -65,9 +65,9 @@ describe('a pooler', () => {
     expect([false, true].map((hibernate) => pooled({ hibernate }).poolerDeployment!.toJson().spec.replicas)).toEqual([2, 0]);
   });
 
-  test('has default pools that fit max_connections and each connectionLimit', () => {
+  test('has default pools that fit max_connections and each connectionLimit', async () => {
     const from = (min: number, max: number) => fc.integer({ min, max });
-    fc.assert(fc.property(from(1, 5), from(100, 500), fc.array(from(5, 90), { minLength: 1, maxLength: 6 }), (replicas, most, limits) => {
+    await fc.assert(fc.property(from(1, 5), from(100, 500), fc.array(from(5, 90), { minLength: 1, maxLength: 6 }), (replicas, most, limits) => {
       const databases = limits.map((connectionLimit, i) => ({ name: `db${i}`, connectionLimit }));
       const ini = iniOf({ pooler: { replicas }, databases, engine: postgresql({ max_connections: String(most) }) });
       const opened = [...ini.matchAll(/max_db_connections=(\d+)/g)].map(([, limit]) => replicas * Number(limit));

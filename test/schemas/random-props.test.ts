@@ -180,8 +180,8 @@ function build({ names: [clusterName, statefulName, ...names], apps, cluster: { 
 }
 
 /** Checks a property for random sites. */
-function everySite(holds: (objects: any[], site: Site, chart: Chart) => void, numRuns = 25): void {
-  fc.assert(fc.property(site, (sample) => {
+function everySite(holds: (objects: any[], site: Site, chart: Chart) => void, numRuns = 25): Promise<void> {
+  return fc.assert(fc.property(site, (sample) => {
     const chart = build(sample);
     holds(objectsOf(chart), sample, chart);
   }), { numRuns: runs(numRuns) });
@@ -191,24 +191,24 @@ describe('random valid props', () => {
   beforeAll(() => jest.spyOn(console, 'warn').mockImplementation());
   afterAll(() => jest.restoreAllMocks());
 
-  test('render objects that are valid for the schemas of all supported Kubernetes versions', () => {
-    everySite((objects) =>
+  test('render objects that are valid for the schemas of all supported Kubernetes versions', async () => {
+    await everySite((objects) =>
       expect(KUBERNETES_MINORS.flatMap((minor) => objects.flatMap((object) => schemaErrors(object, minor)))).toEqual([]));
   });
 
-  test('render objects that refer only to existing objects, and have no passwords', () => {
-    everySite((objects) => expect(brokenReferences(objects, { secrets: [SECRET], ports: EXTERNAL_PORTS })).toEqual([]), 80);
+  test('render objects that refer only to existing objects, and have no passwords', async () => {
+    await everySite((objects) => expect(brokenReferences(objects, { secrets: [SECRET], ports: EXTERNAL_PORTS })).toEqual([]), 80);
   });
 
-  test('render the same objects each time', () => {
-    everySite((objects, sample, chart) => {
+  test('render the same objects each time', async () => {
+    await everySite((objects, sample, chart) => {
       expect(objectsOf(chart)).toEqual(objects);
       expect(JSON.stringify(objectsOf(build(sample)))).toBe(JSON.stringify(objects));
     });
   });
 
-  test('render the same YAML for parsers of versions 1.1 and 1.2', () => {
-    everySite((objects, _, chart) => {
+  test('render the same YAML for parsers of versions 1.1 and 1.2', async () => {
+    await everySite((objects, _, chart) => {
       const file = App.of(chart).synthYaml();
       expect(file).toBe(objects.map(toYaml).join('---\n'));
       for (const version of ['1.1', '1.2'] as const) {
@@ -288,20 +288,20 @@ describe('random invalid props', () => {
     }
   };
 
-  test.each(inApp)('cause an error with the path of the app and the prop %s', (prop, wrong) => {
-    fc.assert(fc.property(wrong, (props) => {
+  test.each(inApp)('cause an error with the path of the app and the prop %s', async (prop, wrong) => {
+    await fc.assert(fc.property(wrong, (props) => {
       expect(errorOf(() => aWebApp(aChart(), props))).toMatch(new RegExp(`^\\[shop/api\\] .*\\b${prop}\\b`));
     }), { numRuns: runs(50) });
   });
 
-  test.each(inDatabase)('cause an error with the path of the database and the prop %s', (prop, wrong) => {
-    fc.assert(fc.property(wrong, (props) => {
+  test.each(inDatabase)('cause an error with the path of the database and the prop %s', async (prop, wrong) => {
+    await fc.assert(fc.property(wrong, (props) => {
       expect(errorOf(() => aDatabase(aChart(), props))).toMatch(new RegExp(`^\\[shop/orders\\] .*\\b${prop}\\b`));
     }), { numRuns: runs(50) });
   });
 
-  test.each(inMembers)('cause an error with the path of the StatefulApp and the prop %s', (prop, wrong) => {
-    fc.assert(fc.property(wrong, (props) => {
+  test.each(inMembers)('cause an error with the path of the StatefulApp and the prop %s', async (prop, wrong) => {
+    await fc.assert(fc.property(wrong, (props) => {
       expect(errorOf(() => aStatefulApp(aChart(), props))).toMatch(new RegExp(`^\\[shop/queue\\] .*${prop}\\b`));
     }), { numRuns: runs(50) });
   });

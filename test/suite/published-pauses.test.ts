@@ -13,10 +13,10 @@ const table = (cell: string) =>
   `text\n\n| event | MySQL 9.7.4 | test |\n|---|---|---|\n| for 40 s | ${cell} | \`05: cut\` |\n`;
 
 describe('a published pause', () => {
-  test('is read from its cell', () => {
+  test('is read from its cell', async () => {
     const seconds = fc.nat(999).map((tenths) => tenths / 10);
 
-    fc.assert(fc.property(seconds, fc.option(seconds), (median, longest) => {
+    await fc.assert(fc.property(seconds, fc.option(seconds), (median, longest) => {
       expect(publishedPauses(table(`${median} s${longest === null ? '' : ` (${longest})`}`)))
         .toEqual([{ target: 'mysql-9.7', file: '05', fault: 'cut', median, longest: longest ?? median }]);
     }), { seed: 1 });

@@ -9,11 +9,11 @@ import { select, shardOf } from '../e2e/runner/select';
 const ALL = plan();
 
 describe('the declaration of a file', () => {
-  test('gives each series the common needs and its own, in any order of the lines', () => {
+  test('gives each series the common needs and its own, in any order of the lines', async () => {
     const words = fc.subarray(['s3', 'recipe:n8n', 'a/b.image']);
     const order = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
-    fc.assert(fc.property(fc.shuffledSubarray(TARGETS, { minLength: 1 }), words, order, (targets, needs, places) => {
+    await fc.assert(fc.property(fc.shuffledSubarray(TARGETS, { minLength: 1 }), words, order, (targets, needs, places) => {
       const lines = [`engines ${targets.join('  ')}`, `needs ${needs.join(' ')}`, `needs(${targets[0]}) own`];
       const source = places.map((place) => `// @${lines[place]}\n`).join('');
 

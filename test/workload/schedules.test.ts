@@ -1,5 +1,5 @@
 import { Chart, Cron, Size } from 'cdk8s';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BackupStore, FolderBackup, PersistentFolder, ScalingTrigger } from '../../lib';
 import { longestInterval } from '../../lib/backup';
 import { aStore } from '../backup/given';
@@ -106,8 +106,8 @@ describe('an invalid schedule', () => {
     fc.string({ unit: 'binary' }),
   );
 
-  test.each([...CRON_JOBS, ['KEDA', scaled], ['CloudNativePG', operated]] as typeof CRON_JOBS)('causes only errors of the library in %s', (name, build) => {
-    fc.assert(fc.property(schedules, (schedule) => {
+  test.each([...CRON_JOBS, ['KEDA', scaled], ['CloudNativePG', operated]] as typeof CRON_JOBS)('causes only errors of the library in %s', async (name, build) => {
+    await fc.assert(fc.property(schedules, (schedule) => {
       try {
         build(aChart(), schedule);
       } catch (error) {

@@ -73,22 +73,22 @@ describe('flows', () => {
       .toEqual(['default/Pod/web 8080', 'team=a/* 9000']);
   });
 
-  test('are found in malformed policies without an error', () => {
+  test('are found in malformed policies without an error', async () => {
     const key = fc.constantFrom('ingress', 'egress', 'from', 'to', 'ports', 'port', 'podSelector', 'matchLabels', 'matchExpressions', 'ipBlock', 'toPorts');
-    fc.assert(fc.property(fc.object({ key, maxDepth: 5 }), (spec) =>
+    await fc.assert(fc.property(fc.object({ key, maxDepth: 5 }), (spec) =>
       Array.isArray(flowsOf(networkOf([null, {}, API, policy(spec), cilium(spec)])))), SEED);
   });
 });
 
 describe('matching', () => {
-  test('of blocks agrees with integer arithmetic', () => {
+  test('of blocks agrees with integer arithmetic', async () => {
     const text = (address: number) => [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
-    fc.assert(fc.property(fc.integer(), fc.nat(31), fc.nat(32), (first, bit, prefix) =>
+    await fc.assert(fc.property(fc.integer(), fc.nat(31), fc.nat(32), (first, bit, prefix) =>
       blockContains(`${text(first)}/${prefix}`, text(first ^ (1 << bit))) === (bit < 32 - prefix)), SEED);
   });
 
-  test('of host names agrees with a regular expression', () => {
-    fc.assert(fc.property(fc.boolean(), fc.stringMatching(/^(\*?[ab]){0,2}[ab*]$/), fc.stringMatching(/^(a\.){0,2}[ab]{1,4}$/), (isDeep, label, name) =>
+  test('of host names agrees with a regular expression', async () => {
+    await fc.assert(fc.property(fc.boolean(), fc.stringMatching(/^(\*?[ab]){0,2}[ab*]$/), fc.stringMatching(/^(a\.){0,2}[ab]{1,4}$/), (isDeep, label, name) =>
       nameMatches(`${isDeep ? '**.' : ''}${label}`, name) === new RegExp(`^${isDeep ? '(a\\.)+' : ''}${label.replace(/\*/g, '[ab]*')}$`).test(name)), SEED);
   });
 });

@@ -383,10 +383,10 @@ test.each([
   expect(diagnosisOf(live, {}, 'orders').message).toMatch(message);
 });
 
-test('a path and an address are found in any quotes', () => {
+test('a path and an address are found in any quotes', async () => {
   const [name, quote] = [fc.stringMatching(/^x[a-z\d]{1,8}$/), fc.constantFrom('', '\'', '"')];
   const ports = fc.integer({ min: 10, max: 65535 });
-  fc.assert(fc.property(fc.array(name, { minLength: 1 }), quote, ports, (names, q, port) => {
+  await fc.assert(fc.property(fc.array(name, { minLength: 1 }), quote, ports, (names, q, port) => {
     const [path, host] = [`/${names.join('/')}`, names.join('.')];
 
     expect(pathIn(`/start.sh: line 1: ${q}${path}${q}: denied`, /denied/)).toBe(path);

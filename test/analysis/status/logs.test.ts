@@ -57,15 +57,15 @@ test.each([
 test.each(['AddSubtitleToProduct1799065425626', 'AddS3URL1799065425626AndMore1799065425626', 'AddOauth2TokensToUsersTable'])(
   'the name of the migration %s is shown', (name) => expect(redacted(`Migration ${name} failed`)).toContain(name));
 
-test('a generated password is hidden', () => {
+test('a generated password is hidden', async () => {
   const characters = fc.noBias(fc.constantFrom(...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'));
-  fc.assert(fc.property(fc.string({ unit: characters, minLength: 24, maxLength: 32 }).filter((one) => /\d/.test(one)),
+  await fc.assert(fc.property(fc.string({ unit: characters, minLength: 24, maxLength: 32 }).filter((one) => /\d/.test(one)),
     (password) => redacted(`using ${password}`) === 'using ***'), { seed: 1, numRuns: 20_000, unbiased: true });
 });
 
-test('no log changes the state, or brings a control character to the terminal', () => {
+test('no log changes the state, or brings a control character to the terminal', async () => {
   const word = fc.constantFrom('Read-only file system', 'timed out', 'ENOSPC', 'mkdir', '\'/a', ' /b/..', ':80', '\x1b[2J', '\x1b]0;', '\n', ' ');
-  fc.assert(fc.property(fc.array(fc.oneof(word, fc.string({ unit: 'binary' }), fc.string({ unit: 'binary-ascii' }))), (words) => {
+  await fc.assert(fc.property(fc.array(fc.oneof(word, fc.string({ unit: 'binary' }), fc.string({ unit: 'binary-ascii' }))), (words) => {
     const status = withLog(words.join(''));
 
     expect(status.state).toBe('failed');

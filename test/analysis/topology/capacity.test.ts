@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { capacityOf, pendingPods, sumOf } from '../../../lib/analysis/capacity';
 import { diagramOf, toMermaid } from '../../../lib/analysis/diagram';
 import { ClusterOptions, topologyOf } from '../../../lib/analysis/topology';
@@ -87,10 +87,10 @@ describe('capacity', () => {
     expect([intact.pending, nodeLost.pending.map(({ reason }) => reason)]).toEqual([[], reasons]);
   });
 
-  test('loses no pod in any table, and overfills no cluster', () => {
+  test('loses no pod in any table, and overfills no cluster', async () => {
     const pod = fc.constantFrom({}, apart(HOST), apart(ZONE), spread(1), mounting('c'));
     const workloads = fc.array(fc.record({ replicas: fc.nat(7), container: fc.nat(3).map(cpu), pod }), { maxLength: 4 });
-    fc.assert(fc.property(workloads, fc.integer({ min: 1, max: 7 }), (specs, nodes) => {
+    await fc.assert(fc.property(workloads, fc.integer({ min: 1, max: 7 }), (specs, nodes) => {
       const objects = [aClaim('c'), ...specs.map((spec, i) => aWorkload('abcd'[i], spec))];
       const { total, zones, namespaces, outcomes } = capacity(objects, { nodes, nodeSize: { cpu: 5000 } });
       expect([sumOf(zones), sumOf(namespaces)]).toEqual([total, total]);

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'fs';
 import { join } from 'path';
 import { App } from 'cdk8s';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Pipeline } from '../../../apps/pipeline/pipeline';
 import { Picture } from '../../../lib';
 import { DiagramOptions, diagramOf, toMermaid, toSvg } from '../../../lib/analysis/diagram';
@@ -82,9 +82,9 @@ describe('a picture', () => {
     expect(reversed).toBe(svg);
   });
 
-  test('has a frame around each namespace, and another around its boxes without arrows', () => {
+  test('has a frame around each namespace, and another around its boxes without arrows', async () => {
     const namespaces = ['a', 'b', 'c', 'd'];
-    fc.assert(fc.property(fc.array(fc.tuple(fc.constantFrom(...namespaces), fc.nat(30)), { minLength: 12, maxLength: 20 }), (workloads) => {
+    await fc.assert(fc.property(fc.array(fc.tuple(fc.constantFrom(...namespaces), fc.nat(30)), { minLength: 12, maxLength: 20 }), (workloads) => {
       const diagram = diagramOf(topologyOf(workloads.flatMap(([namespace, server], i) =>
         [client(`w${server}.${workloads[server]?.[0]}:80`, 'X', `w${i}`), aService(`w${i}`)].map((one) => ({ ...one, metadata: { ...one.metadata, namespace } })))));
       const shapes = [...toSvg(diagram).matchAll(/class="(\w+)" transform="translate\((\d+),(\d+)\)">\n<rect width="([\d.]+)" height="([\d.]+)".*\n.*>(.*)<\/text>/g)]
@@ -113,9 +113,9 @@ describe('a picture', () => {
     expect(arrowsOf([aClaim('c'), ...['a', 'b'].map((name) => aWorkload(name, { pod: mounting('c') }))])).toEqual(['a > c mounts mount', 'b > c mounts mount']);
   });
 
-  test('keeps any name a text', () => {
+  test('keeps any name a text', async () => {
     const unit = fc.constantFrom('<script>', '"]', '&', '`', '\n', '\0', '\uffff', '\ud800', '%%{', '$$', 'fa:fa-car', '#1;', '|', 'a', '__proto__');
-    fc.assert(fc.property(fc.string({ unit, minLength: 1 }), (name) => {
+    await fc.assert(fc.property(fc.string({ unit, minLength: 1 }), (name) => {
       const diagram = diagramOf(topologyOf([client(name, name, name), aWorkload('b', { pod: mounting(name) })], {}, name));
       expect(toSvg(diagram).replace(/<\/?(svg|title|g|rect|path|text)( [\w-]+="[^"<&]*")*>|&#\d+;|\n/g, '')).not.toMatch(/[<&\p{Cc}\p{Cs}\uffff]/u);
       expect(toMermaid(diagram).replace(/^%%.*|"([A-Za-z\d ,./()-]|: |#\d+;|<\/?br?>)*"/g, '')).not.toMatch(/["<`%$]|proto/);

@@ -74,8 +74,8 @@ describe('stripping a program', () => {
   test.each([
     ['Python', stripPython, ['a = \'# "\'', 'b = "\\" #"', 'c = """\n\n# kept \n"""', 'd = [\n    \'kept\'\n]', 'e = 1 + \\\n    2', '\'-\'.join(d)']],
     ['shell', stripShell, ['echo \' # "\'', 'echo "\\" #"', 'echo $# ${a#b} \\#']],
-  ])('in %s removes any comment, and keeps strings that look like one', (_, strip, statements) => {
-    fc.assert(fc.property(commented(statements), (lines) => {
+  ])('in %s removes any comment, and keeps strings that look like one', async (_, strip, statements) => {
+    await fc.assert(fc.property(commented(statements), (lines) => {
       expect(strip(lines.map(([code, text]) => `  # ${text}\n\n${code}  # ${text}\n`).join(''))).toBe(lines.map(([code]) => `${code}\n`).join(''));
     }), { seed: 1 });
   });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'fs';
 import { join } from 'path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { InputError, parseManifests } from '../../../lib/cli';
 import { KubeObject } from '../../../lib/analysis/objects';
 import { LAST_APPLIED, RULES, UpdateOptions, analyzeUpdate } from '../../../lib/analysis/updates';
@@ -34,10 +34,10 @@ describe('an update has exactly its findings, with solutions', () => {
     expect(verdict(...edit(deployment, {}, { 'spec.strategy.type': 'Recreate' }), { serverSide: true })).toEqual(['error invalid-update']);
   });
 
-  test('any value in any field gives a result or an input error', () => {
+  test('any value in any field gives a result or an input error', async () => {
     const places = (value: any): [any, string][] => Object.keys(typeof value === 'object' ? value ?? {} : {}).flatMap((key) => [[value, key], ...places(value[key])] as any);
     const values = fc.constantFrom<unknown>(null, undefined, '', 'a', 'constructor', -1, 1e12, true, [], {}, [null], ['a'], [{}]);
-    fc.assert(fc.property(fc.constantFrom(...UPDATES), fc.nat(), values, ([, before, after], position, value) => {
+    await fc.assert(fc.property(fc.constantFrom(...UPDATES), fc.nat(), values, ([, before, after], position, value) => {
       const sides = JSON.parse(JSON.stringify([before, after]));
       const all = sides.flatMap(places);
       const [parent, key] = all[position % all.length];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { COLUMN_TYPES } from './column-types';
 import type { Engine } from './servers';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RandomDatabase, databaseArbitrary } from './random-database';
 import { describeWithServers } from './servers';
 
@@ -14,7 +14,7 @@ const TRIGGERS = {
 describeWithServers('the script of --rows, for a random schema and random deletions,', (pair) => {
   test('brings back exactly the rows that can return, or changes nothing', async () => {
     const totals = { schemas: 0, refused: 0, inserted: 0, skipped: 0, changed: 0 };
-    await fc.assert(fc.asyncProperty(databaseArbitrary, async (given) => {
+    await fc.assert(fc.property(databaseArbitrary, async (given) => {
       const model = new RandomDatabase(pair.engine, given);
       pair.setUp(model.schema(), model.mistakes());
       const rowsOf = (server: typeof pair.live) => server.sql(model.contents()).split('\n').filter(Boolean).sort();

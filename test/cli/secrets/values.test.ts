@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dotenvLine, parseDotenv } from '../../../lib/cli/commands/secrets/dotenv';
 import { valueOf } from '../../../lib/cli/commands/secrets/values';
 import { runs } from '../../sweep';
@@ -10,21 +10,21 @@ const pieces = fc.constantFrom('a', 'ü', ' ', '#', '$B', '=', '"', '\'', '\\', 
 const texts = fc.array(pieces).map((parts) => parts.join(''));
 
 describe('a dotenv file', () => {
-  test('has the values that secrets get has written, however it is saved', () => {
+  test('has the values that secrets get has written, however it is saved', async () => {
     const forms = fc.constantFrom<(text: string) => Buffer>(
       (text) => Buffer.from(text),
       (text) => Buffer.from(`\ufeff${text.replace(/\n/g, '\r\n')}\r\n`),
       (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
     );
-    fc.assert(fc.property(texts, texts, forms, (A, B, saved) => {
+    await fc.assert(fc.property(texts, texts, forms, (A, B, saved) => {
       const lines = Object.entries({ A, B }).map(([key, value]) => dotenvLine(key, Buffer.from(value)));
 
       expect(parsed(saved(lines.join('\n# a comment\n\n')))).toEqual({ A, B });
     }), options);
   });
 
-  test('has the values that a shell would read from single quotes', () => {
-    fc.assert(fc.property(texts.filter((text) => !text.includes('\r')), (A) => {
+  test('has the values that a shell would read from single quotes', async () => {
+    await fc.assert(fc.property(texts.filter((text) => !text.includes('\r')), (A) => {
       expect(parsed(`export A='${A.replace(/'/g, `'\\''`)}'\n`)).toEqual({ A });
     }), options);
   });

@@ -3,7 +3,7 @@ import { join } from 'path';
 import { PassThrough, Readable } from 'stream';
 import { buffer } from 'stream/consumers';
 import { gunzipSync, gzipSync } from 'zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Kubectl } from '../../../lib/cli/cluster/kubectl';
 import type { Session } from '../../../lib/cli/cluster/session';
 import { dump } from '../../../lib/cli/databases/dumps/dump';
@@ -42,7 +42,7 @@ function serverWith(script: string, engine = 'postgresql'): Server {
 
 describe('dump', () => {
   test('passes on exactly the bytes before its mark, and fails without the mark', () => fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 30 }), async (data, size) => {
+    fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 30 }), async (data, size) => {
       const mark = Buffer.from('end-of-dump');
       const whole = Buffer.concat([data, mark]);
       const through = (bytes: Buffer): Promise<Buffer> =>

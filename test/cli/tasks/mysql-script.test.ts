@@ -1,7 +1,7 @@
 import { Readable } from 'stream';
 import { buffer } from 'stream/consumers';
 import { gzipSync } from 'zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { adapted } from '../../../lib/cli/databases/dumps/mysql-loader';
 import { LOADED, MysqlScript } from '../../../lib/cli/databases/dumps/mysql-script';
 import { runs } from '../../sweep';
@@ -78,7 +78,7 @@ test('any rows keep their bytes, only real statements are left out, and no begin
     .map(([start, quote, texts]) => `${start} (${quote(texts.join(' '))});`);
   const sizes = fc.integer({ min: 1, max: 99 });
 
-  return fc.assert(fc.asyncProperty(fc.array(statement), sizes, fc.nat(), async (statements, size, cut) => {
+  return fc.assert(fc.property(fc.array(statement), sizes, fc.nat(), async (statements, size, cut) => {
     const plain = `${HEADER}${statements.join('GRANT a TO b;')}\n${TRAILER}`;
     const packed = gzipSync(Buffer.from(plain, 'latin1'));
 

@@ -1,6 +1,6 @@
 import { spawnSync } from 'child_process';
 import { App, Chart, Size } from 'cdk8s';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Edition, PatternDefaults, PersistentFolder, Volume } from '../../../lib';
 import { KubeObject, containersOf, podTemplateOf, selects } from '../../../lib/analysis/objects';
 import { Endpoint, LabelSet, networkOf, reaches } from '../../../lib/analysis/reachability';
@@ -87,7 +87,7 @@ describe.each([['api', 'Deployment'], ['mailer', 'Deployment'], ['report', 'Cron
   });
 
 describe('run', () => {
-  test('copies any policies so that the task reaches exactly what the app reaches, or refuses', () => {
+  test('copies any policies so that the task reaches exactly what the app reaches, or refuses', async () => {
     const requirement = fc.record({
       key: fc.constantFrom('a', 'b'), operator: fc.constantFrom('In', 'In', 'In', 'NotIn'), values: fc.constant(['1']),
     });
@@ -108,7 +108,7 @@ describe('run', () => {
     const servers: Endpoint[] = ['shop', 'other'].flatMap((namespace) =>
       labelSets.map((labels) => ({ id: JSON.stringify([namespace, labels]), namespace, labels })));
 
-    fc.assert(fc.property(fc.array(policy, { maxLength: 4 }), (live) => {
+    await fc.assert(fc.property(fc.array(policy, { maxLength: 4 }), (live) => {
       let copies: KubeObject[] = [];
       try {
         copies = policiesOfTask({ app, task, namespace: 'shop', namespaceLabels: NAMESPACE_LABELS }, live);

@@ -75,9 +75,9 @@ describe.each(WAYS)('any value in %s', (_, add) => {
   };
   const examples: [unknown[], typeof OUTPUT_TYPES[0]][] = [[[[1, null, 3], [undefined], Array(2)], 'FILE_PER_CHART']];
 
-  test('is written by PatternApp as by App, with synth() and synthYaml()', () => {
+  test('is written by PatternApp as by App, with synth() and synthYaml()', async () => {
     const values = fc.array(anyValue, { minLength: 1, maxLength: 3 });
-    fc.assert(fc.property(values, fc.constantFrom(...OUTPUT_TYPES), (given, type) => {
+    await fc.assert(fc.property(values, fc.constantFrom(...OUTPUT_TYPES), (given, type) => {
       // cdk8s itself rejects some objects with the key `__proto__`
       fc.pre(isAccepted(filled(new App(), given)));
       const [ours, theirs] = [PatternApp, App].map((AppClass) => inFolder((outdir) => {

@@ -15,10 +15,10 @@ const short = fc.oneof(
 );
 const text = fc.oneof(short, short.map((one) => `${one}${'a'.repeat(1000)}`), short.map((one) => one.repeat(500)));
 
-test('exactly the values and keys that kubectl would misread are rejected', () => {
+test('exactly the values and keys that kubectl would misread are rejected', async () => {
   const object = emit(Testing.chart(), 'Settings', Kube.ConfigMap, { metadata: { name: 'settings' }, props: {}, fields: [] });
   const isAccepted = (spec: unknown) => attempt(() => checkManifest(object, { spec })).isValid;
-  fc.assert(fc.property(text, (one) => {
+  await fc.assert(fc.property(text, (one) => {
     expect(isAccepted([{ value: one }, 'valid'])).toBe(canWrite(one, false));
     expect(isAccepted([{ [one]: 'valid' }])).toBe(canWrite(one, true));
   }));

@@ -18,8 +18,8 @@ const change = fc.oneof(
   fc.constant(['add', 'generateName', 'api-']),
 );
 
-test('metadata is rendered as cdk8s renders it, whatever is added to it', () => {
-  fc.assert(fc.property(chartProps, metadata, fc.array(change, { maxLength: 3 }), (props, given, changes) => {
+test('metadata is rendered as cdk8s renders it, whatever is added to it', async () => {
+  await fc.assert(fc.property(chartProps, metadata, fc.array(change, { maxLength: 3 }), (props, given, changes) => {
     const chart = new Chart(new App(), 'shop', props);
     const objects = [
       emit(chart, 'Ours', Kube.ConfigMap, { metadata: given, props: {}, fields: [] }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AppConfig, Connection, EnvFrom, Health, Patch, PodField, Variable, WorkerProps } from '../../../lib';
 import { escapeDollars, escapeReferences } from '../../../lib/pod/config';
 import { aChart, aDatabase, aWorker, objectsOf, printed } from '../../given';
@@ -14,16 +14,16 @@ const texts = (...parts: string[]) => fc.array(fc.constantFrom('$', '$', '(', 'A
 const RUNS = { seed: 1, numRuns: 2000 };
 
 describe('a program receives', () => {
-  test('a value without references as it is', () => {
-    fc.assert(fc.property(texts(), (text) => expand(escapeDollars(text)) === text), RUNS);
+  test('a value without references as it is', async () => {
+    await fc.assert(fc.property(texts(), (text) => expand(escapeDollars(text)) === text), RUNS);
   });
 
-  test('any literal value as it is', () => {
-    fc.assert(fc.property(texts(')', '$(A)'), (text) => expand(escapeDollars(escapeReferences(text))) === text), RUNS);
+  test('any literal value as it is', async () => {
+    await fc.assert(fc.property(texts(')', '$(A)'), (text) => expand(escapeDollars(escapeReferences(text))) === text), RUNS);
   });
 
-  test('the template of a composed variable as it is', () => {
-    fc.assert(fc.property(texts(')'), texts(')'), (before, after) => {
+  test('the template of a composed variable as it is', async () => {
+    await fc.assert(fc.property(texts(')'), texts(')'), (before, after) => {
       const variables = { X: Variable.compose(`${before}{a}${after}`, { a: Variable.podField(PodField.IP) }) };
       const { env } = aWorker(aChart(), { variables }).deployment.toJson().spec.template.spec.containers[0];
       expect(expand(env[1].value, { X_A: '<a>' })).toBe(`${before}<a>${after}`);

@@ -100,7 +100,7 @@ class Writer {
 
 /** Files in all styles of YAML and JSON. Half of them have typing errors. */
 export async function randomFiles(count: number, seed: number): Promise<string[]> {
-  const [numbers] = await fc.sample(fc.iterator(fc.noBias(fc.nat(2 ** 30)), { noHistory: true }), { seed, numRuns: 1 });
+  const [numbers] = await fc.sample(fc.iterator(fc.noBias(fc.nat(2 ** 30)), { noHistory: true, minLength: Infinity }), { seed, numRuns: 1 });
   const random: Random = (below) => numbers.next().value % below;
   const writer = new Writer(random);
   const block = () => `${writer.pick(['', '', 'z: &a {m: 1, b: 2}\n'])}${writer.block('', 0, false)}`;

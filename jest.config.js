@@ -11,6 +11,6 @@ module.exports = {
   // the packages that `.ci/run` makes have package files of their own
   modulePathIgnorePatterns: ['<rootDir>/packages/', '<rootDir>/build/'],
   // fast-check and its generator are ES modules
-  transform: { '\\.ts$|/node_modules/.*\\.js$': '<rootDir>/test/jest/transform.js' },
+  transform: { '\\.ts$|/node_modules/.*\\.js$': require.resolve('./test/jest/transform.js') },
   transformIgnorePatterns: ['/node_modules/(?!fast-check/|pure-rand/)'],
 };

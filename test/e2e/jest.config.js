@@ -1,5 +1,6 @@
 // Runs the files that the runner has selected: see `variablesOf` in runner/plan.ts.
 const { join } = require('node:path');
+const { transform, transformIgnorePatterns } = require('../../jest.config');
 
 const { E2E, E2E_FILES, E2E_SET_UP } = process.env;
 if (!E2E_FILES) throw new Error('run scenarios with `npm run test:e2e` or .ci/suite');
@@ -12,7 +13,8 @@ module.exports = {
   testEnvironment: 'node',
   roots: ['<rootDir>', '<rootDir>/../../bench/scenarios'],
   testMatch: E2E_FILES.split(',').map((file) => join(__dirname, file)),
-  transform: { '^.+\\.ts$': '<rootDir>/../jest/transform.js' },
+  transform,
+  transformIgnorePatterns,
   globalSetup: `<rootDir>/${E2E_SET_UP || 'helpers/set-up.ts'}`,
   globalTeardown: '<rootDir>/helpers/tear-down.ts',
   // files without a set-up share one app

@@ -10,7 +10,6 @@ import { constructOf } from './order';
 const OWN_FIELD = /cdk8s-patterns\/|\benv\[AFTER_|checkov\.io\/|kube-score\/|labels\.app\.kubernetes\.io\/version$/;
 /** The names in a plan for the fields of a pod template. The first match counts, and the rest are other settings. */
 const SETTINGS: [field: RegExp, phrase: string][] = [
-  [/\]\.(command|args)\b/, 'the command changes'],
   [/\]\.resources\./, 'the resources change'],
   [/\]\.\w+Probe\b/, 'the probes change'],
   [/^volumes|\]\.volumeMounts/, 'files or volumes change'],
@@ -18,6 +17,8 @@ const SETTINGS: [field: RegExp, phrase: string][] = [
   [/^(initC|c)ontainers$/, 'the containers change'],
 ];
 const OTHER_SETTINGS = 'settings of the pods change';
+/** The container whose command or arguments a field is of. */
+const COMMAND_OF = /\[([^\]]+)\]\.(?:command|args)\b/;
 /** These are compared by their values. */
 const IMAGE_OR_VARIABLE = /\]\.(image$|env\b)/;
 
@@ -103,6 +104,11 @@ function variablesOf(change: Change): string[] {
 }
 
 function settingsOf(change: Change): string[] {
-  return templateChanges(change).filter((field) => !IMAGE_OR_VARIABLE.test(field)).flatMap((field) =>
-    SETTINGS.find(([pattern]) => pattern.test(field))?.[1] ?? (isOwnField(field) ? [] : OTHER_SETTINGS));
+  return templateChanges(change).filter((field) => !IMAGE_OR_VARIABLE.test(field)).flatMap((field) => {
+    const container = COMMAND_OF.exec(field)?.[1];
+    if (container !== undefined) {
+      return `the command ${container === mainContainerOf(change.after)?.name ? '' : `of ${container} `}changes`;
+    }
+    return SETTINGS.find(([pattern]) => pattern.test(field))?.[1] ?? (isOwnField(field) ? [] : OTHER_SETTINGS);
+  });
 }

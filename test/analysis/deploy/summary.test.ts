@@ -37,6 +37,9 @@ test.each<[Build, Build, string[]]>([
     ['api: files or volumes change']],
   [shop({}, { sidecars: [{ name: 'agent', image: 'acme/agent:1' }] }),
     shop({}, { sidecars: [{ name: 'agent', image: 'acme/agent:2' }] }), ['api: agent 1 → 2']],
+  [shop({}, { sidecars: [{ name: 'agent', image: 'acme/agent:1' }] }),
+    shop({}, { sidecars: [{ name: 'agent', image: 'acme/agent:1', command: ['watch'] }] }),
+    ['api: the command of agent changes']],
   [(chart) => aWorker(chart), (chart) => aWebApp(chart), ['api is added with 1.4.2', 'mailer is removed']],
 ])('the plan begins in plain words (%#)', (before, after, lines) => {
   expect(summary(before, after)).toEqual(lines);

@@ -50,7 +50,8 @@ test('a duration is the sum of its parts, and has nothing else', async () => {
   const units = Object.entries({ s: 1, secs: 1, m: 60, minute: 60, h: 3600, hours: 3600, d: 86_400, days: 86_400 });
   const part = fc.tuple(fc.nat(999), fc.constantFrom('', ' '), fc.constantFrom(...units));
 
-  await fc.assert(fc.property(fc.array(part, { minLength: 1 }), fc.constantFrom('-', '.', 'x', '1w', '!'), (parts, junk) => {
+  const junks = fc.constantFrom('-', '.', 'x', '1w', '!');
+  await fc.assert(fc.property(fc.array(part, { minLength: 1 }), junks, (parts, junk) => {
     const text = parts.map(([amount, space, [unit]]) => `${amount}${space}${unit}`).join(parts[0][1]);
 
     expect(parseDuration(text)).toBe(parts.reduce((sum, [amount, , [, seconds]]) => sum + amount * seconds, 0));

@@ -27,7 +27,8 @@ describe('the time of --at', () => {
   });
 
   test('adds up the parts of a time ago', async () => {
-    await fc.assert(fc.property(fc.nat(99), fc.nat(99), fc.nat(99), fc.constantFrom('', ' '), (days, hours, minutes, gap) => {
+    const amount = fc.nat(99);
+    await fc.assert(fc.property(amount, amount, amount, fc.constantFrom('', ' '), (days, hours, minutes, gap) => {
       expect(parseTime(`${days}${gap}days ${hours}${gap}h${gap}${minutes}${gap}min ago`, NOW))
         .toBe(iso(NOW - ((days * 24 + hours) * 60 + minutes) * 60_000));
     }), options);

@@ -13,7 +13,8 @@ describe('the declaration of a file', () => {
     const words = fc.subarray(['s3', 'recipe:n8n', 'a/b.image']);
     const order = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
-    await fc.assert(fc.property(fc.shuffledSubarray(TARGETS, { minLength: 1 }), words, order, (targets, needs, places) => {
+    const someTargets = fc.shuffledSubarray(TARGETS, { minLength: 1 });
+    await fc.assert(fc.property(someTargets, words, order, (targets, needs, places) => {
       const lines = [`engines ${targets.join('  ')}`, `needs ${needs.join(' ')}`, `needs(${targets[0]}) own`];
       const source = places.map((place) => `// @${lines[place]}\n`).join('');
 

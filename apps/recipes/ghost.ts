@@ -7,7 +7,7 @@ import {
 export function ghost(chart: Chart): void {
   PatternDefaults.of(chart).set({ edition: Edition.V2027 });
   const database = new ReplicatedDatabase(chart, 'database', {
-    engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7, tcpKeepalive: true }),
+    engine: DatabaseEngine.mysql({ version: MysqlVersion.V9_7 }),
     storage: { size: Size.gibibytes(10) },
   });
   const folder = new PersistentFolder(chart, 'content', { size: Size.gibibytes(20) });

@@ -68,13 +68,6 @@ function declareApp({ chart, expose, data, tls }: StageValues): void {
     extensions: [
       { name: 'pg_stat_statements' },
     ],
-    // Lock waits and slow statements are logged. Bound values and passwords stay out of the log and the statistics.
-    parameters: {
-      'log_lock_waits': 'on',
-      'log_min_duration_statement': '2s',
-      'log_parameter_max_length': '0',
-      'pg_stat_statements.track_utility': 'off',
-    },
   });
   // Keep this name after the first deploy: another one is a new, empty database.
   const databases = [{ name: 'app' }];

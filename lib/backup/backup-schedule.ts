@@ -45,7 +45,7 @@ export interface BackupSchedule {
   /**
    * The time after which a Job is stopped and counts as failed (`activeDeadlineSeconds`).
    *
-   * @default Duration.hours(6)
+   * @default - six hours; for a database's backups to a bucket, at least an hour for each 100 GiB that its volume can have
    */
   readonly deadline?: Duration;
 

@@ -12,7 +12,6 @@ export const WARNING_IDS = [
   'autoscaling-without-cpu-request',
   'backend-protocol',
   'backend-tls',
-  'backup-deadline-too-short',
   'blocked-address',
   'bucket-with-dot',
   'certificate-not-renewed',
@@ -72,7 +71,6 @@ export const WARNING_IDS = [
   'missing-metrics',
   'missing-proxy',
   'missing-readiness-gate',
-  'missing-tcp-keepalive',
   'missing-zone-spread',
   'network-policies-not-enforced',
   'newer-series',
@@ -145,7 +143,6 @@ export const SHARED_CAUSE_IDS: WarningId[] = ['service-name-not-resolved'];
 /** Printed, but no errors with `strict`: their input can work, and strict programs of a release have it. */
 export const ADVISORY_IDS: WarningId[] = [
   'argo-sync-waits',
-  'backup-deadline-too-short',
   'blocked-address',
   'connection-across-apps',
   'default-memory-limit',

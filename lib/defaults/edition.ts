@@ -60,6 +60,6 @@ export const EDITIONS: { readonly [edition in Edition]: EditionDefaults } = {
     storeByHostName: true,
     uriByExternalSecret: true,
     limitedSharing: true,
-    omissionsInProduction: ['missing-backup', 'missing-metrics', 'missing-tcp-keepalive', 'missing-zone-spread'],
+    omissionsInProduction: ['missing-backup', 'missing-metrics', 'missing-zone-spread'],
   },
 };

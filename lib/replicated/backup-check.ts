@@ -1,8 +1,6 @@
-import { Duration, SizeRoundingBehavior } from 'cdk8s';
 import { BackupJobSpec, BackupSpec, BackupStoreType, RecoveryTargetType, StoreAccess, overlap } from '../backup';
 import { Check, quote } from '../core';
 import { checkCommand } from '../pod';
-import { capacityOf } from '../pod/storage';
 import type { Cluster } from './cluster';
 import { checkFiles } from './spec-check';
 
@@ -10,10 +8,6 @@ const FLAGS = [
   'cloudIdentity', 'differential', 'incremental', 'continuous', 'standby', 'autoRecover', 'namedBackups', 'listing',
   'membersUseStore', 'controllerUsesStore',
 ] as const;
-/** What a backup or a drill of a database manages with the default resources, with a margin: docs/reference/backups.md. */
-const GIBIBYTES_PER_HOUR = 100;
-/** What fits into the default deadline. A shorter deadline for a smaller volume may suit its data. */
-const DEFAULTS_HOLD_GIBIBYTES = 6 * GIBIBYTES_PER_HOUR;
 
 /** Checks the engine's `backup`, and refuses the parts of the props `backup` and `restoreFrom` that the engine doesn't support. */
 export function checkBackupSupport(check: Check, cluster: Cluster): void {
@@ -32,22 +26,6 @@ export function checkBackupSupport(check: Check, cluster: Cluster): void {
     () => check.that(!backup?.facts.autoRecover || !restoreFrom?.facts.standby,
       'backup.autoRecover is true, and a standby takes its data only from restoreFrom: set it when you promote the cluster'),
   );
-  warnOfDeadline(check, cluster);
-}
-
-/** The volume is the size of the data only for engines with a log archive. The others back up their memory or their definitions. */
-function warnOfDeadline(check: Check, { backup, spec, storage }: Cluster): void {
-  if (backup === undefined || !spec.backup?.continuous) {
-    return;
-  }
-  const gibibytes = capacityOf(storage.claim).maximum.toGibibytes({ rounding: SizeRoundingBehavior.FLOOR });
-  const hours = Math.ceil(gibibytes / GIBIBYTES_PER_HOUR);
-  const given = Duration.seconds(backup.deadlineSeconds).toHours({ integral: false });
-  if (gibibytes > DEFAULTS_HOLD_GIBIBYTES && given < hours) {
-    check.warn('backup-deadline-too-short',
-      `backup.deadline is ${Number(given.toFixed(2))} h, and a backup or a drill of a full volume of ${gibibytes} GiB can take ${hours} h `
-      + `with two cores: set backup.deadline to Duration.hours(${hours}), and raise backup.resources for more speed`);
-  }
 }
 
 function checkStore(check: Check, prop: string, product: string, spec: BackupSpec, { location: { type }, identity }: StoreAccess): void {

@@ -5,13 +5,15 @@ import { Credentials, PlainText } from '../pod/config';
 import { Check, Defaults, Labels, attempt, isLabelValue, isPlain, quote } from '../core';
 import { BuiltInEngine, ClusterFacts, ClusterSettings, Durability, Engine, MOST_MEMBERS } from '../engines';
 import { ContainerKind, applyMetadata, checkPull, checkScheduling, checkSecurity, resolveResources, zonesOf } from '../pod';
+import { capacityOf } from '../pod/storage';
 import {
   CREDENTIALS_JOB, MIN_TOOL_MEMORY, MemberStorage, Metrics, PYTHON, ResolvedStorage, ToolsImage, checkQuorumInZones, checkStorageSize, pythonOf,
   resolveStorage,
 } from '../workload';
 import { checkBackupSupport } from './backup-check';
+import { withDeadlineFor } from './backup-deadline';
 import type { Cluster } from './cluster';
-import type { ClusterKind, LoginProps } from './cluster-kind';
+import { ClusterKind, DATABASE, LoginProps } from './cluster-kind';
 import { warnOfOmissions, withDataDefaults } from './data-defaults';
 import type { DataImport } from './data-import';
 import { checkUserSupport } from './database';
@@ -95,7 +97,7 @@ export function resolveSettings(scope: Construct, id: string, props: Props, kind
   const check = new Check(scope);
   const { name = id, engine, confirmDataDeletion = false, systemCredentials = Credentials.generated() } = props;
   const { hibernate: isHibernated = false } = props;
-  const [[logins, backup], , claimed, members, requested, restoreFrom] = check.all(
+  const [[logins, scheduled], , claimed, members, requested, restoreFrom] = check.all(
     () => {
       check.dnsLabel('name', name, RESERVED_FOR_DERIVED_NAMES);
       return check.all(
@@ -126,6 +128,8 @@ export function resolveSettings(scope: Construct, id: string, props: Props, kind
   const { storage, resources } = claimed === undefined
     ? withEphemeralStorage(check, requested, props.resources)
     : { storage: claimed, resources: requested };
+  // the other kinds back up their memory or their definitions, whatever the size of their volumes
+  const backup = scheduled && kind === DATABASE ? withDeadlineFor(capacityOf(storage.claim).maximum, scheduled) : scheduled;
   const systemSecret = systemCredentials.secretName ?? `${name}-system`;
   return { name, members, durability, confirmDataDeletion, resources, storage, labels, logins, systemSecret, backup, restoreFrom, isHibernated };
 }

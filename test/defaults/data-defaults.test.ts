@@ -16,11 +16,10 @@ const storeWith = (props = {}) => BackupStore.s3({ bucket: 'acme', region: 'eu-w
 const [store, metrics, size] = [storeWith(), Metrics.prometheus(), Size.gibibytes(10)];
 const PROTECTED = { backup: { store }, metrics };
 const SNAPSHOTS = { store: BackupStore.snapshots() };
-const decided = DatabaseEngine.mysql({ version: MysqlVersion.V9_7, tcpKeepalive: false });
 
 const CLUSTERS: [string, Build][] = [
   ['PostgreSQL', aDatabase],
-  ['MySQL', (chart, props) => aDatabase(chart, { engine: decided, ...props })],
+  ['MySQL', (chart, props) => aDatabase(chart, { engine: mysql(), ...props })],
   ['Valkey', aKeyValueStore],
   ['RabbitMQ', (chart, props) => aBroker(chart, undefined, { engine: rabbitmq(), ...props })],
   ['CloudNativePG', (chart, props) =>
@@ -97,7 +96,7 @@ describe('with the edition, an omission', () => {
 
   test('fails production together with all others, and names the line to add', () => {
     const lines = [
-      'orders.*add tcpKeepalive: true', 'orders.*add backup: ', 'orders.*add metrics: ', 'orders.*add scheduling: ',
+      'orders.*add backup: ', 'orders.*add metrics: ', 'orders.*add scheduling: ',
       'queue.*add backup: ', 'queue.*add metrics: ', 'uploads.*add new FolderBackup',
     ];
     expect(() => inProduction({ cluster }, everything)).toThrow(new RegExp(lines.join('.*\n.*')));

@@ -5,7 +5,7 @@ import {
   checkReservedNames, checkServerTls, primaryAndReplicas, secretVariables,
 } from '..';
 import { checkClientStores } from '../../backup';
-import { Check, isRequired } from '../../core';
+import { Check } from '../../core';
 import { HelperContainer, Probe, Volume } from '../../pod';
 import type { Right } from '../../workload';
 import { entryPoints } from '../../pod/config';
@@ -78,7 +78,7 @@ export interface MysqlEngineProps {
    * Whether the members get the sysctls `net.ipv4.tcp_keepalive_*`, so that the locks of a client on a lost node are freed within a minute instead
    * of two hours. The restricted Pod Security Standard allows them, but Kyverno's policy `restrict-sysctls` rejects them.
    *
-   * @default false
+   * @default true
    * @see https://kubernetes.io/docs/tasks/administer-cluster/sysctl-cluster/#safe-and-unsafe-sysctls
    */
   readonly tcpKeepalive?: boolean;
@@ -109,13 +109,11 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
   }
 
   public override get sysctls(): { [name: string]: string } {
-    return this.props.tcpKeepalive ? KEEPALIVE : {};
+    return this.props.tcpKeepalive === false ? {} : KEEPALIVE;
   }
 
   protected specFor(scope: Construct, cluster: ClusterFacts): EngineSpec {
     this.check(new Check(scope), cluster);
-    new Check(scope).should(this.props.tcpKeepalive !== undefined || !isRequired(scope, 'missing-tcp-keepalive'), 'missing-tcp-keepalive',
-      'a client on a lost node keeps its locks for two hours: add tcpKeepalive: true to the engine, or false if a policy rejects sysctls');
     const passwords = cluster.passwords([...SYSTEM_USERS]);
     const { options: { image }, user } = this.image;
     const marker = `${cluster.name}-founded`;
@@ -184,7 +182,7 @@ export class MysqlEngine extends BuiltInEngine<MysqlEngineProps> {
   }
 
   private check(check: Check, cluster: ClusterFacts): void {
-    const { version, image, tls, tcpKeepalive = false } = check.props('DatabaseEngine.mysql()', this.props, 'MysqlEngineProps');
+    const { version, image, tls, tcpKeepalive = true } = check.props('DatabaseEngine.mysql()', this.props, 'MysqlEngineProps');
     RELEASES.checkVersion(check, 'DatabaseEngine.mysql()', version);
     check.all(
       () => {

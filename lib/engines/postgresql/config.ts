@@ -1,6 +1,7 @@
 import { Durability, Parameters, ServerTls } from '..';
 import { writeYaml } from '../../core/manifest';
 import type { InitdbOption } from './initdb';
+import { loggingParameters } from './logging';
 import { LOST_CLIENT_PARAMETERS } from './lost-clients';
 import { splitParameters } from './tuning';
 
@@ -221,7 +222,7 @@ function localConfig(options: PatroniConfigOptions): object {
   };
 }
 
-function defaultParameters({ derived, isEncrypted }: PatroniConfigOptions): Parameters {
+function defaultParameters({ derived, declared, isEncrypted }: PatroniConfigOptions): Parameters {
   return {
     unix_socket_directories: SOCKET_PATH,
     password_encryption: 'scram-sha-256',
@@ -235,6 +236,7 @@ function defaultParameters({ derived, isEncrypted }: PatroniConfigOptions): Para
     ...LOST_CLIENT_PARAMETERS,
     ...(isEncrypted ? { ssl: 'on', ssl_cert_file: ServerTls.CERTIFICATE, ssl_key_file: ServerTls.KEY } : {}),
     log_line_prefix: '%m [%p] %q%u@%d ',
+    ...loggingParameters(declared),
     ...splitParameters(derived).local,
   };
 }

@@ -59,7 +59,7 @@ export interface PostgresqlEngineProps {
    * Server parameters (postgresql.conf): `{ max_connections: '200' }`. They override the values derived from the resources,
    * such as `shared_buffers`.
    *
-   * @default - memory and parallelism are derived from the resources, the others have PostgreSQL's defaults
+   * @default - memory and parallelism are derived from the resources; lock waits and slow statements are logged, without bound values
    * @see https://www.postgresql.org/docs/current/runtime-config.html
    */
   readonly parameters?: { [name: string]: string };

@@ -4,6 +4,7 @@ export * from './extensions';
 export * from './image';
 export * from './initdb';
 export * from './logical-slots';
+export * from './logging';
 export * from './lost-clients';
 export * from './parameter-check';
 export * from './server-metrics';

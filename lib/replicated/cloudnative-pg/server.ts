@@ -4,7 +4,7 @@ import { Check, millicores, quote } from '../../core';
 import { Parameters, ServerTls, checkMinimum, checkServerTls, isReleaseAtLeast } from '../../engines';
 import {
   PostgresImage, PostgresInitdb, PostgresVersion, PostgresqlEngine, PostgresqlEngineProps, RELEASES, ResolvedExtension, amountOf, checkInitdb,
-  LOST_CLIENT_PARAMETERS, checkParameters, resolveExtensions, tune, withExtensionParameters,
+  LOST_CLIENT_PARAMETERS, checkParameters, loggingParameters, resolveExtensions, tune, withExtensionParameters,
 } from '../../engines/postgresql';
 import { Login, SettingsWithLogins, isAdditionalUser } from '..';
 import { CNPG } from './cloudnative-pg';
@@ -66,11 +66,14 @@ export function resolveServer(scope: Construct, { engine, imageName }: CloudNati
     }),
   );
   tls?.secret?._emit(scope, 'tls');
-  const { shared_preload_libraries: libraries, ...declared } = withExtensionParameters(check, extensions, given);
+  const withLibraries = withExtensionParameters(check, extensions, given);
+  const { shared_preload_libraries: libraries, ...declared } = withLibraries;
   const enabling = Object.assign({}, ...extensions.map(({ name }) => MANAGED_EXTENSIONS.get(name)));
   // a container has no huge pages unless it requests them
   const tuned = tune({ memory, cpuLimit: millicores(cpuLimit) / 1000 }, given);
-  const parameters = { huge_pages: 'off', ...LOST_CLIENT_PARAMETERS, ...tuned, ...enabling, ...declared };
+  const parameters = {
+    huge_pages: 'off', ...LOST_CLIENT_PARAMETERS, ...loggingParameters(withLibraries), ...tuned, ...enabling, ...declared,
+  };
   checkSharedBuffers(check, parameters, memoryRequest);
   return {
     version, image, initdb, tls, parameters,

@@ -43,7 +43,7 @@ describe('a setting that is added to a running system', () => {
     ['backup', {}, { backup }, []],
     ['autoRecover', { backup }, { backup: { ...backup, autoRecover: true } }, []],
     ['metrics', { backup }, { metrics: Metrics.prometheus() }, []],
-    ['tcpKeepalive', {}, { my: { tcpKeepalive: true } }, []],
+    ['tcpKeepalive', {}, { my: { tcpKeepalive: false } }, []],
     ['a priority', {}, { data: { scheduling: { priorityClass: 'data' } } }, []],
     ['memory', {}, { data: { resources: { memory: Size.gibibytes(2) } } }, []],
     ['confirmDataDeletion', {}, { data: { confirmDataDeletion: true } }, []],

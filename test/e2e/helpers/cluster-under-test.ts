@@ -24,7 +24,7 @@ const CLUSTERS: Record<string, (chart: Chart, props: Props) => ReplicatedWorkloa
     { ...props, engine: DatabaseEngine.postgresql({ version: POSTGRES_VERSION, parameters, tls }) }),
   mysql: (chart, { tls, parameters, ...props }) => new ReplicatedDatabase(chart, engine.cluster, {
     ...props, databases: [{ name: 'blog' }],
-    engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters, tls, tcpKeepalive: true }),
+    engine: DatabaseEngine.mysql({ version: MYSQL_VERSION, image: MYSQL_IMAGE, parameters, tls }),
   }),
   rabbitmq: (chart, { tls, ...props }) => new MessageBroker(chart, engine.cluster,
     { ...props, engine: BrokerEngine.rabbitmq({ version: RABBITMQ_VERSION, image: RABBITMQ_IMAGE, tls }) }),

@@ -58,14 +58,14 @@ describe('declared users, extensions and settings under constant writes', () => 
     await asSuperuser(primary, `create database ${name} owner orders`);
     await asSuperuser(primary, `create role ${name}; grant ${name} to reader; alter role writer createdb connection limit 9;
       grant insert on ledger to reader; revoke select on watched from "orders:read-only"; grant temporary on database orders to public`, 'orders');
-    await patroni(primary, 'PATCH', '/config', { postgresql: { parameters: { log_lock_waits: 'on' } } });
+    await patroni(primary, 'PATCH', '/config', { postgresql: { parameters: { log_recovery_conflict_waits: 'on' } } });
     const dump = (): Promise<string> => exec(primary, ['sh', '-c', 'pg_dumpall --schema-only | grep -v restrict']);
     const before = await dump();
     await kubectl(['delete', 'pod', '-l', 'app.kubernetes.io/instance=orders,app.kubernetes.io/component=controller']);
     await rollout('orders-controller');
     await waitFor('the provisioning', SECONDS, async () => /provision.*done/s.test(await kubectl(['logs', 'deployment/orders-controller'])));
     expect(await dump()).toBe(before);
-    expect(await valueOf(primary, 'show log_lock_waits')).toBe('on');
+    expect(await valueOf(primary, 'show log_recovery_conflict_waits')).toBe('on');
     print(51, `${before.split('\n').length} lines of pg_dumpall and a manual parameter are unchanged`);
   });
 

@@ -1,8 +1,8 @@
 import { Size } from 'cdk8s';
 import { parse } from 'yaml';
-import type { Resources } from '../../../lib';
+import { CloudNativePgDatabase, DatabaseEngine, PostgresVersion, Resources } from '../../../lib';
 import { splitParameters } from '../../../lib/engines/postgresql/tuning';
-import { aChart, aDatabase, filesOf, objectsOf, postgresql, warningsOf } from '../../given';
+import { aChart, aDatabase, filesOf, objectOf, objectsOf, postgresql, warningsOf } from '../../given';
 
 /** The local parameters of the members. */
 function parametersOf(resources: Resources = {}, parameters?: { [name: string]: string }): { [name: string]: string } {
@@ -30,6 +30,37 @@ describe('parameters derived from resources', () => {
     { cpu: '8', cpuLimit: '16', workers: '16', gather: '8' },
   ])('$cpuLimit CPU allow $workers parallel workers', ({ cpu, cpuLimit, workers, gather }) => {
     expect(parametersOf({ cpu, cpuLimit })).toMatchObject({ max_parallel_workers: workers, max_parallel_workers_per_gather: gather });
+  });
+});
+
+describe('the log and the statistics', () => {
+  const ofLibraries = (parameters: object) => Object.entries(parameters).filter(([name]) => name.includes('.'));
+
+  test('have lock waits and slow statements, without bound values', () => {
+    expect(parametersOf())
+      .toMatchObject({ log_lock_waits: 'on', log_min_duration_statement: '2s', log_parameter_max_length: '0' });
+    expect(ofLibraries(parametersOf())).toEqual([]);
+  });
+
+  test.each([
+    [{ shared_preload_libraries: 'pgaudit, pg_stat_statements' }, { 'pg_stat_statements.track_utility': 'off' }],
+    [{ session_preload_libraries: 'auto_explain' }, { 'auto_explain.log_parameter_max_length': '0' }],
+    [{ shared_preload_libraries: 'pg_stat_monitor' },
+      { 'pg_stat_monitor.pgsm_normalized_query': 'on', 'pg_stat_monitor.pgsm_track_utility': 'off' }],
+    [{ 'pg_stat_statements.track_utility': 'on' }, { 'pg_stat_statements.track_utility': 'on' }],
+  ])('have no passwords and values unless they are requested: %j', (given, expected) => {
+    expect(ofLibraries(parametersOf({}, given))).toEqual(Object.entries(expected));
+  });
+
+  test('are the same for an extension, also with CloudNativePG', () => {
+    const [chart, extensions] = [aChart(), [{ name: 'pg_stat_statements' }]];
+    const engine = DatabaseEngine.postgresql({ version: PostgresVersion.V18, extensions });
+    const own = parse(filesOf(aDatabase(aChart(), { engine }), 'orders', 'patroni')['patroni.yml']);
+    new CloudNativePgDatabase(chart, 'stock', { engine, storage: { size: Size.gibibytes(10) } });
+
+    for (const { postgresql: { parameters } } of [own, objectOf(chart, 'Cluster', 'stock').spec]) {
+      expect(parameters).toMatchObject({ 'pg_stat_statements.track_utility': 'off', 'log_parameter_max_length': '0' });
+    }
   });
 });
 

@@ -56,7 +56,14 @@ class RealServer(unittest.TestCase):
             for table in ('old.t', 'new.t'):
                 statements = (text % table for text in ('table %s', 'insert into %s default values', 'create index on %s (id)'))
                 self.assertEqual([True, writes, owns], self.allowed(user, 'a', *statements), (user, table))
-            self.assertEqual([False, False], self.allowed(user, 'other', 'select') + self.allowed(user, 'postgres', 'select'))
+            self.assertEqual([False, owns], self.allowed(user, 'other', 'select') + self.allowed(user, 'postgres', 'select'))
+
+    def test_an_owner_can_look_for_its_database_from_postgres_and_create_no_table_there(self):
+        self.provision(database('seeker', 'seeker'))
+        found = self.login('seeker', 'postgres', "select datname from pg_database where datname = 'seeker'")
+        self.assertEqual('seeker', found.stdout.strip())
+        statements = ('create table t ()', 'create temporary table t ()', 'create schema s', 'create database d')
+        self.assertEqual([False] * 4, self.allowed('seeker', 'postgres', *statements))
 
     def test_changed_privileges_replace_the_previous_ones(self):
         for level, expected in (('owner', [True, False]), ('replication', [False, True]), ('read-only', [False, False]), ('owner', [True, False])):

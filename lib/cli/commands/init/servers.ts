@@ -6,8 +6,6 @@ const MYSQL = `
 const engine = DatabaseEngine.mysql({
   version: MysqlVersion.V9_7,
   tls,
-  // It frees the locks of a client on a lost node. Set it to false if a policy rejects sysctls.
-  tcpKeepalive: true,
 });
 // Keep this name after the first deploy: another one is a new, empty database.
 const databases = [{ name: 'app' }];

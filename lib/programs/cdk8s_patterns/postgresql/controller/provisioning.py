@@ -9,11 +9,13 @@ from .cluster_state import Want
 
 # An import creates its database when it is complete. Until then, only the logins are provisioned.
 EXISTS = "select 1 from pg_database where datname = :'database'"
+# Some apps first connect to `postgres`, to look for their own database. They can create no schema or table there.
 DATABASE = r"""
     select format('create database %I owner %I', :'database', :'owner')
       where not exists (select from pg_database where datname = :'database') \gexec
     select format('revoke connect, temporary on database %I from public', datname)
       from pg_database where datname = :'database' and datacl is null \gexec
+    grant connect on database postgres to :"owner";
 """
 # A new owner gets the objects of the previous owner. REASSIGN OWNED also moves that role's other databases, so these are moved back. The previous
 # owner keeps its access, for apps that haven't read the new name yet, unless it is now declared with other privileges.
@@ -38,7 +40,7 @@ CHANGE_OWNER = r"""
     \endif
     select format('alter database %I owner to %I', :'database', :'owner') where :'former' = 'postgres' \gexec
 """
-# PostgreSQL's own databases are closed to owners, once. Slot synchronisation connects to `postgres` as the replication user.
+# PostgreSQL's own databases are closed to PUBLIC, once. Slot synchronisation connects to `postgres` as the replication user.
 SYSTEM = r"""
     select format('revoke connect, temporary on database %1$I from public; grant connect on database %1$I to pg_monitor', datname)
       from pg_database where datname in ('postgres', 'template1')

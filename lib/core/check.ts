@@ -3,7 +3,7 @@ import type { Duration, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { isIPv4 } from 'net';
 import { Copying, copyWith, findNull, isPlain } from './copy';
-import { parseImage } from './image-reference';
+import { isMovingTag, parseImage } from './image-reference';
 import { noteOrigin } from './origins';
 import { quote } from './quote';
 import { Factories, StructName, StructOptions, checkStruct } from './struct-check';
@@ -285,8 +285,8 @@ export class Check {
     this.given(prop, value, 'name one such as \'ghcr.io/acme/web:1.4.2\'');
     const parts = typeof value === 'string' ? parseImage(value) : undefined;
     this.that(parts !== undefined, () => `${prop} must be an image reference such as 'ghcr.io/acme/web:1.4.2', got ${quote(value)}`);
-    this.that(parts!.tag !== 'latest' || parts!.digest !== undefined,
-      () => `${prop} must not use the tag 'latest', which can point to a different image at any time, got ${quote(value)}: name a version or a digest`);
+    this.that(parts!.tag === undefined || !isMovingTag(parts!.tag) || parts!.digest !== undefined,
+      () => `${prop} must not use the tag '${parts!.tag}', which can point to a different image at any time, got ${quote(value)}: name a version or a digest`);
     this.that(parts!.tag !== undefined || parts!.digest !== undefined, () => `${prop} has no tag, got ${quote(value)}: name a version or a digest`);
     return parts!.tag;
   }

@@ -104,6 +104,7 @@ describe('init writes nothing', () => {
     ['--image needs a fixed tag', ['--name=shop', '--image=acme/shop']],
     ['--image needs a fixed tag', ['--name=shop', '--image=localhost:5000/shop']],
     ['--image needs a fixed tag', ['--name=shop', '--image=acme/shop:latest']],
+    ['--image needs a fixed tag', ['--name=shop', '--image=acme/shop:main']],
     ['--image needs a fixed tag', ['--name=shop', '--image=a\', b: \'c:1']],
     ['the name must begin with a letter', ['--name=1Shop']],
     ['init takes one folder', ['acme/shop:1']],

@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, writeFileSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
+import { isMovingTag } from '../../../core';
 import { packageInfo } from '../../system';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 import { packedLibrary } from './packed-library';
@@ -11,7 +12,7 @@ import { CACHES, ENGINES } from './servers';
 /** It leaves room for the suffixes of the namespaces and the bucket. */
 const NAME = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
 /** The synthesis checks the rest of the syntax. */
-const IMAGE = /^\w[\w.:/@-]*:(?!latest$)\w[\w.-]*$/;
+const IMAGE = /^\w[\w.:/@-]*:(?<tag>\w[\w.-]*)$/;
 const EXECUTABLE = [...SCRIPTS, KUBECONFIG_SCRIPT];
 
 /** `cdk8s-patterns init`. */
@@ -70,7 +71,8 @@ function checkedNames(folder: string, options: Invocation['options']): { name: s
     throw new InputError('the name must begin with a letter, and have at most 40 lower-case letters, digits and '
       + `dashes, got '${name}': give one such as --name shop`);
   }
-  if (!IMAGE.test(image)) {
+  const tag = IMAGE.exec(image)?.groups!.tag;
+  if (tag === undefined || isMovingTag(tag)) {
     throw new InputError(`--image needs a fixed tag or a digest, got '${image}': use one such as acme/shop:1.4.2`);
   }
   return { name, image };

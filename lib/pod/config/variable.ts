@@ -123,7 +123,7 @@ export class Variable {
 
   /**
    * A value that Kubernetes composes when the container starts: `{user}` in the template is replaced with the part of that name. Each part becomes
-   * a variable too, `<variable>_<PART>`. Nothing is escaped, so a password in a URL must not contain `:/?#[]@%`. Generated passwords never do.
+   * a variable too, `<variable>_<PART>`. Nothing is escaped: for a URL, use `variable('encoded-password')` of a connection.
    */
   public static compose(template: string, parts: { [name: string]: Variable }): Variable {
     const given = copyOf(parts);

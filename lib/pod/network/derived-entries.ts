@@ -35,7 +35,10 @@ export function derivedEntries(facts: BindingContent, path: string): Templates {
   const known = entryNames(facts);
   // the other endpoints of an engine, such as its Sentinels, have other protocols
   const derive = server === undefined || entries.type === 'postgresql' ? BY_TYPE.get(entries.type) : undefined;
-  const all = { ...derive?.(partsOf(facts, path)), ...uriTemplate && { uri: uriTemplate } };
+  const parts = partsOf(facts, path);
+  // for a URL of another form than `uri`
+  const encoded = { 'encoded-username': parts.refer('username'), 'encoded-password': parts.refer('password') };
+  const all = { ...derive?.(parts), ...uriTemplate && { uri: uriTemplate }, ...encoded };
   const fill = (template: string): string => template.replace(PLACEHOLDER,
     (whole, entry) => entries[entry] === undefined ? whole : encodeURIComponent(entries[entry]));
   const added = pickBy(all, (entry, template) => template !== undefined && !known.includes(entry));

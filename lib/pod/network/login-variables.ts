@@ -11,9 +11,10 @@ export function checkLoginVariable(client: Construct, { requiredUsername, secret
     return;
   }
   const [{ name: secret }] = secrets;
-  const used = USED.ensure(client, () => new Set()).add(`${secret} ${entry}`);
+  const part = entry.replace(/^encoded-/, '');
+  const used = USED.ensure(client, () => new Set()).add(`${secret} ${part}`);
   atSynthesis(client, () => {
-    if (entry === 'password' && !used.has(`${secret} username`)) {
+    if (part === 'password' && !used.has(`${secret} username`)) {
       warnNow(client, 'password-without-username',
         `${variable} has the password of the account '${requiredUsername}', but no variable has its 'username', so the login `
         + 'fails with WRONGPASS: add one, or give the store accounts: [{ name: \'default\' }], which needs only a password');

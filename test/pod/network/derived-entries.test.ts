@@ -1,11 +1,14 @@
+import { execFileSync } from 'child_process';
+import { join } from 'path';
 import { ApiObject, Chart, Size } from 'cdk8s';
 import {
   AppSecret, Connection, Credentials, FileSource, ForeignWorkload, IConnectable, MessageBroker, MysqlSslMode,
-  PostgresSslMode,
+  PostgresSslMode, Variable,
 } from '../../../lib';
 import {
   aChart, aDatabase, aKeyValueStore, aMigration, aWebApp, filesOf, mysql, objectOf, objectsOf, rabbitmq, warningsOf,
 } from '../../given';
+import { describeWithPython } from '../../python';
 import { anOperatorDatabase } from '../../replicated/cloudnative-pg/given';
 import { aTeam } from './given';
 
@@ -149,5 +152,34 @@ describe('a derived entry without a secret is a plain variable:', () => {
 
     expect(podOf(chart).containers[0].env).toContainEqual({ name: 'A', value });
     expect(podOf(chart).initContainers).toBeUndefined();
+  });
+});
+
+describe('the encoded parts of a login', () => {
+  const FILL = `import json, sys
+from cdk8s_patterns.jobs.complete_binding import filled
+entries = filled(json.loads(sys.argv[1]), {'username': b'me@db', 'password': b'a#b?c/d %'})
+print(json.dumps({name: value.decode() for name, value in entries.items()}))`;
+
+  describeWithPython('give a valid URL', () => {
+    test.each<[string, (chart: Chart) => Connection]>([
+      ['a managed server', () => managed],
+      ['a mail server', () => Connection.smtp(server)],
+      ['a database with your own Secret', (chart) => aDatabase(chart, { databases: own }).endpoint],
+    ])('for %s', (_, target) => {
+      const chart = aTeam();
+      const connection = target(chart);
+      const [user, password] = ['encoded-username', 'encoded-password'].map((entry) => connection.variable(entry));
+      const variables = { URL: Variable.compose('other://{user}:{password}@10.1.1.1/', { user, password }) };
+      aWebApp(chart, { variables }).connectTo(connection);
+      const { templates } = JSON.parse(filesOf(chart, 'api', `bind-${connection.name}`)['binding.json']);
+      const cwd = join(__dirname, '../../../lib/programs');
+      const written = JSON.parse(execFileSync('python3', ['-Bc', FILL, JSON.stringify(templates)], { cwd }).toString());
+
+      const byName = Object.fromEntries(podOf(chart).containers[0].env.map((one) => [one.name, one]));
+      const url = new URL(byName.URL.value
+        .replace(/\$\((\w+)\)/g, (__, name) => written[byName[name].valueFrom.secretKeyRef.key]));
+      expect([url.username, url.password, url.host].map(decodeURIComponent)).toEqual(['me@db', 'a#b?c/d %', '10.1.1.1']);
+    });
   });
 });

@@ -5,12 +5,15 @@ import { Defaults, addExemptions, mirrored, tidy, warnNow } from '../core';
 import { changeLate } from '../core/manifest';
 import { RuntimeOptions, addRuntimeDefaults, digestExemptions, prepareNewClaims, rejectedScratchOf, unmetNeedOf } from '../pod';
 import { AppObjects, addInputsDigest, pythonOf, templateOf } from '../workload';
+import { addProbeHeaders } from './probe-headers';
 
 /** What is added to the patched pods of an app. */
 interface PodChanges extends RuntimeOptions {
   /** Whether the template has to remain that of earlier releases, so that it gets no digest. */
   readonly keepsTemplate?: boolean;
   readonly lacksRuntimeDefaults?: boolean;
+  /** The container whose HTTP probes get the headers that its variables require. */
+  readonly probed?: string;
   /** The prop `security.fsGroup`. */
   readonly fsGroup?: number;
 }
@@ -33,6 +36,7 @@ export function completePods(scope: Construct, workload: ApiObject, changes: Pod
     }
     containers.flatMap((container) => rejectedScratchOf(template.spec, container) ?? [])
       .forEach((problem) => warnNow(scope, 'scratch-without-sticky-bit', problem));
+    containers.filter(({ name }) => name === changes.probed).forEach(addProbeHeaders);
     // a Job would run again
     if (manifest.kind !== 'Job' && changes.fsGroup === undefined && prepareNewClaims(template.spec, python)) {
       const annotations = addExemptions(manifest.metadata.annotations, digestExemptions(python()));

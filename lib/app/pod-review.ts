@@ -1,17 +1,14 @@
-import type { Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { Check } from '../core';
 import type { PodTemplate, VolumeSource } from '../pod';
 import type { Configuration } from '../pod/config';
 import type { NetworkPolicy } from '../pod/network';
-import { ProgramPodProps, TMP_SIZE } from '../workload';
+import type { ProgramPodProps } from '../workload';
 import { checkBlockedAddresses } from './blocked-addresses';
 import { checkAddresses } from './dead-addresses';
 import { checkDefaultMemory } from './default-memory';
-import { recordUploadRoom } from './exposure';
 import { warnOfImageVolume } from './known-images';
 import { warnOfLineEndings } from './line-endings';
-import { warnOfProbeHeaders } from './probe-headers';
 import { checkCertificateFiles, checkNamedServices } from './reference-warnings';
 
 /** The pods of an app, with all their settings. */
@@ -43,17 +40,5 @@ export function reviewPod(scope: Construct, { pods, pod, policy, configurations,
   if (isKnown || isJob) {
     return;
   }
-  warnOfProbeHeaders(check, container, env);
   warnOfImageVolume(check, container, volumes);
-  const room = roomInTmp(pods, volumes.get('/tmp'));
-  if (room !== undefined && !env.some(({ name, value }) => name === 'TMPDIR' && value !== '/tmp')) {
-    recordUploadRoom(policy, room);
-  }
-}
-
-function roomInTmp({ container }: ProgramPodProps, own: VolumeSource | undefined): Size | undefined {
-  if (own !== undefined) {
-    return own.disk ?? own.memory;
-  }
-  return container.asBuilt === undefined ? TMP_SIZE : container.resources.ephemeralStorage;
 }

@@ -11,8 +11,9 @@ import {
   withMemoryOf, zonesOf,
 } from '../pod';
 import { NetworkPolicy, WORKLOAD_NAME } from '../pod/network';
-import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, checkAdoptedPods } from '../workload';
+import { Account, AdoptedPods, ProgramPodProps, ResolvedAccount, ResolvedRollout, TMP_SIZE, checkAdoptedPods } from '../workload';
 import { completePods } from './complete-pods';
+import { GROW_TMP } from './exposure';
 import { reviewPod } from './pod-review';
 import { checkProcessProps, checkReferences, warnOfContainers, warnOfScratchRequest } from './program-checks';
 import type { ProgramProps } from './program-props';
@@ -207,9 +208,11 @@ export class Program {
       configurations: [this.configuration.get(), ...shared, ...ofHelpers],
       volumes: new Map(this.mounts.get().map((mount) => [mount.path, this.volumes.sourceOf(mount)])),
     });
+    this.letTmpGrow(workload);
     const helpers = this.helpers.get().map(({ options }) => options.name);
     completePods(this.scope, ApiObject.of(workload), {
       containers: this.role.container ? helpers : [this.containerName, ...helpers],
+      probed: this.role.component === 'job' ? undefined : this.containerName,
       passwdFile: this.props.security?.passwdFile,
       fsGroup: this.props.security?.fsGroup,
       keepsTemplate: this.keepsTemplate,
@@ -234,6 +237,21 @@ export class Program {
     return result;
   }
 
+  /** An Ingress can be added later, and its uploads count like a scratch volume. */
+  private letTmpGrow({ pod, networkPolicy }: Workload): void {
+    const { ownTmp, container: { env = [] } } = this.pods!;
+    if (ownTmp || this.role.container || env.some(({ name, value }) => name === 'TMPDIR' && value !== TMP)) {
+      return;
+    }
+    let largest = TMP_SIZE.toKibibytes();
+    GROW_TMP.set(networkPolicy, (size) => {
+      if (size.toKibibytes() > largest) {
+        largest = size.toKibibytes();
+        pod.resizeTmp(size, this.resolveResources(Size.kibibytes(this.volumes.scratch.toKibibytes() + largest)));
+      }
+    });
+  }
+
   private resolveLabels(): Labels {
     const { check, props, role } = this;
     const name = this.attempt(() => check.dnsLabel('name', this.name, role.reserved));
@@ -245,10 +263,10 @@ export class Program {
     return new Labels(this.scope, { instance, component: role.component, partOf, version, extra, selector });
   }
 
-  private resolveResources(): ResolvedResources {
+  private resolveResources(scratch = this.volumes.scratch): ResolvedResources {
     const { scope, props, volumes, role: { container = PROGRAM, runsOnce } } = this;
     const limits = props.security?.asBuilt === undefined ? undefined : AS_BUILT_LIMITS;
-    const resources = resolveResources(scope, props.resources, container, { scratch: volumes.scratch, capsScratchRequest: !runsOnce, limits });
+    const resources = resolveResources(scope, props.resources, container, { scratch, capsScratchRequest: !runsOnce, limits });
     if (runsOnce && props.resources?.ephemeralStorage === undefined) {
       warnOfScratchRequest(this.check, volumes, resources);
     }

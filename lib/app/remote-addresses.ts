@@ -14,7 +14,7 @@ const WITH_HOST = new RegExp(`${SERVER_SCHEME.source}|(ldaps?|imaps?|sqlserver|c
 /** Variables with the app's own address, or with one for browsers. */
 const NOT_CALLED = [
   /PUBLIC(?!ATION)|EXTERNAL|CANONICAL|FRONTEND|ORIGIN|CORS|CSP|ALLOWED|TRUSTED|REDIRECT|CALLBACK|AUDIENCE|CDN|ASSET/i,
-  /LISTEN|BIND|ADVERTISE|NO_PROXY|VIRTUAL|(^|_)(SITE|HOME|ROOT|DOCS|HELP|LOGO)(_|URL|$)/i,
+  /RAILS_HOSTS|LISTEN|BIND|ADVERTISE|NO_PROXY|VIRTUAL|(^|_)(SITE|HOME|ROOT|DOCS|HELP|LOGO)(_|URL|$)/i,
   /^((APP|NEXTAUTH|SERVER)_)?(BASE_?)?(URL|HOST|HOSTNAME)$/i,
 ];
 /** No browser connects to these, whatever else the name of the variable has. */

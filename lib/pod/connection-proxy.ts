@@ -3,7 +3,7 @@ import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { createHash } from 'crypto';
 import { containersOf, parseQuantity } from '../analysis/objects';
-import { Check, warnNow } from '../core';
+import { Check, millicores } from '../core';
 import type { HelperOptions } from './container';
 import type { ProxiedService } from './network';
 import { Probe } from './probe';
@@ -11,6 +11,8 @@ import { ContainerKind, ResolvedResources, renderResources, resolveResources } f
 
 const IMAGE = 'docker.io/library/haproxy:3.2.26-alpine';
 const RESOURCES: ContainerKind = { kind: 'helpers', cpu: '50m', cpuLimit: '1', memory: Size.mebibytes(64) };
+/** In a pod of the QoS class Guaranteed: a whole core could leave pods Pending, and a low limit slows queries. */
+const GUARANTEED_MILLICORES = 500;
 const PREFIX = 'proxy-';
 const MAX_NAME_LENGTH = 63;
 
@@ -72,7 +74,7 @@ export class ConnectionProxy {
 
   /** `keepsTemplate`: whether the pod is of a Job that would run again with a newer configuration. */
   public constructor(
-    private readonly scope: Construct, private readonly target: ProxiedService, private readonly keepsTemplate = false,
+    scope: Construct, private readonly target: ProxiedService, private readonly keepsTemplate = false,
   ) {
     this.upstreams = target.withoutAffinity ? [target.service, target.withoutAffinity()] : [target.service];
     this.address = [127, ...createHash('sha256').update(target.host).digest().subarray(0, 3).map((n) => 1 + n % 254)];
@@ -110,18 +112,20 @@ export class ConnectionProxy {
     check.that(taken === undefined,
       `connectTo: the proxy for ${host} listens on port ${taken?.containerPort}, and so does a container of the pod: `
       + 'give that container another port, or leave proxy out');
-    this.warnOfQosClass(pod);
-    return { ...pod, hostAliases: [...hostAliases, { ip: this.address.join('.'), hostnames: [host] }] };
+    return { ...this.keepQosClass(pod), hostAliases: [...hostAliases, { ip: this.address.join('.'), hostnames: [host] }] };
   }
 
-  /** The proxy keeps its resources: a request of a whole core could leave pods Pending, and a low limit slows queries. */
-  private warnOfQosClass(pod: k8s.PodSpec): void {
+  /** Gives the proxy equal requests and limits if the other containers have them. */
+  private keepQosClass(pod: k8s.PodSpec): k8s.PodSpec {
     const others: k8s.Container[] = containersOf(pod).filter(({ name }) => !name.startsWith(PREFIX));
-    if (others.every(({ resources }) => isGuaranteed(resources)) && !isGuaranteed(renderResources(this.resources))) {
-      warnNow(this.scope, 'proxy-lowers-qos',
-        'its pods would have the QoS class Guaranteed, and are Burstable because of the proxy: '
-        + `set resources.helpers of PatternDefaults to { cpu: '500m', cpuLimit: '500m' }, or connect with proxy: false`);
+    if (this.keepsTemplate || !others.every(({ resources }) => isGuaranteed(resources))) {
+      return pod;
     }
+    const [request, limit] = [this.resources.cpu, this.resources.cpuLimit].map(millicores);
+    const cpu = `${Math.max(request, Math.min(limit, GUARANTEED_MILLICORES))}m`;
+    const resources = renderResources({ ...this.resources, cpu, cpuLimit: cpu, memoryRequest: undefined });
+    const initContainers = pod.initContainers!.map((one) => one.name === this.container.name ? { ...one, resources } : one);
+    return { ...pod, initContainers };
   }
 
   /** @see https://docs.haproxy.org/3.2/configuration.html */

@@ -108,8 +108,11 @@ export class ForeignPod implements BoundPod, GatedPod {
       container.env = [...env, ...own];
       container.volumeMounts = [...container.volumeMounts ?? [], ...this.mounts.map((mount) => this.mountIn(container, mount))];
     }
-    this.proxies.forEach((proxy) => spec.hostAliases = proxy.redirect(this.check, spec).hostAliases);
     this.helpers.forEach((helper) => this.prepend(spec, helper));
+    for (const proxy of this.proxies) {
+      const { hostAliases, initContainers } = proxy.redirect(this.check, spec);
+      Object.assign(spec, { hostAliases, initContainers: tidy(initContainers, false) });
+    }
     return copy;
   }
 

@@ -71,18 +71,10 @@ describe('an address in the settings of an app', () => {
 });
 
 describe('props that contradict each other', () => {
-  const ingress = { host, tls: Tls.fromSecret('shop'), controller: IngressController.nginx() };
-  const uploads = Expose.ingress({ ...ingress, maxBodySize: GIBIBYTE });
   const route = { host, gateway: 'main', controller: GatewayController.envoyGateway() };
   const script = (text: string) => ({ '/start': FileSource.text(text, { executable: true }) });
 
   test.each<[string, Props, Props]>([
-    ['probe-lacks-header', { env: { ALLOWED_HOSTS: host } }, { health: Health.single('/', { headers: { Host: host } }) }],
-    ['probe-lacks-header', { env: { NEXTCLOUD_TRUSTED_DOMAINS: '*.example.com' } }, { env: { AllowedHosts: '*' } }],
-    ['probe-lacks-header', { env: { FORCE_SSL: 'true' } }, { health: Health.single('/', { headers: { 'X-Forwarded-Proto': 'https' } }) }],
-    ['upload-above-disk-limit', { expose: uploads }, { volumes: { '/tmp': Volume.scratch(GIBIBYTE) } }],
-    ['upload-above-disk-limit', { expose: Expose.ingress({ ...ingress, annotations: { 'nginx.ingress.kubernetes.io/proxy-body-size': '100M' } }) },
-      { security }],
     ['route-on-all-listeners', { expose: Expose.gateway(route) }, { expose: Expose.gateway({ ...route, listener: 'https' }) }],
     ['windows-line-endings', { command: ['/start'], files: script('#!/usr/bin/python3\r\n') }, { command: ['python3', '/start'] }],
     ['windows-line-endings', { command: ['/start'], files: script('\ufeff#!/bin/sh\n') }, { files: script('#!/bin/sh\n') }],
@@ -98,7 +90,6 @@ describe('props that contradict each other', () => {
   });
 
   test('are found in different constructs', () => {
-    expect(idsOf((chart) => new Exposure(chart, 'public', { target: aWebApp(chart), expose: uploads }))).toEqual(['upload-above-disk-limit']);
     expect(idsOf((chart) => [aOneOffJob(chart), aWebApp(chart, { resources: { memory: GIBIBYTE } })])).toEqual(['default-memory-limit']);
   });
 

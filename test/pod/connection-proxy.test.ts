@@ -1,7 +1,7 @@
 import { execFileSync } from 'child_process';
 import { ApiObject, App, Chart } from 'cdk8s';
 import {
-  ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, KeyValueEngine, PatternDefaults, PostgresVersion, ServerTls,
+  ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, KeyValueEngine, PatternDefaults, Peer, PostgresVersion, ServerTls,
   ServiceMesh, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
 import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, warningsOf } from '../given';
@@ -81,18 +81,42 @@ describe('the proxy of a connection', () => {
       .toEqual(['connect 2s', 'retries 30']);
   });
 
+  const cpuOf = ({ initContainers }) =>
+    initContainers.map(({ resources: { requests, limits } }) => [requests.cpu, limits.cpu]);
+
   test.each([
-    [{ cpu: '1', cpuLimit: '1000m' }, undefined, 1],
-    [{ cpu: '1', cpuLimit: '1' }, { cpu: '500m', cpuLimit: '500m' }, 0],
-    [{ cpu: '1', cpuLimit: '2' }, undefined, 0],
-    [{ cpu: '1', cpuLimit: 'none' }, undefined, 0],
-  ])('warns once if it makes a Guaranteed pod Burstable: %j with the helpers %j', (resources, helpers, count) => {
+    [{ cpu: '1', cpuLimit: '1000m' }, undefined, ['500m', '500m']],
+    [{ cpu: '1', cpuLimit: '1' }, { cpuLimit: '200m' }, ['200m', '200m']],
+    [{ cpu: '1', cpuLimit: '1' }, { cpu: '2', cpuLimit: '2' }, ['2', '2']],
+    [{ cpu: '1', cpuLimit: '2' }, undefined, ['50m', '1']],
+    [{ cpu: '1', cpuLimit: 'none' }, undefined, ['50m', '1']],
+  ])('keeps the QoS class of a pod with %j and the helpers %j', (resources, helpers, cpu) => {
     const chart = aChart();
-    PatternDefaults.of(chart).set(helpers ? { resources: { helpers } } : { strict: false });
+    if (helpers) PatternDefaults.of(chart).set({ resources: { helpers } });
     const api = aWebApp(chart, { resources });
     [aDatabase(chart), aDatabase(chart, {}, 'stock')].forEach((database) => api.connectTo(database, PROXY));
 
-    expect(warningsOf(() => objectsOf(chart))).toEqual(Array(count).fill(expect.stringContaining('resources.helpers')));
+    expect(cpuOf(podOf(chart))).toEqual([cpu, cpu]);
+  });
+
+  test('keeps the QoS class of a foreign pod', () => {
+    const chart = aChart();
+    const containers = [{ name: 'main', image: 'acme/reports:2', resources: { limits: { cpu: '1', memory: '1Gi' } } }];
+    const spec = { template: { metadata: { labels: { app: 'reports' } }, spec: { containers } } };
+    const metadata = { name: 'reports' };
+    const foreign = ForeignWorkload.of(new ApiObject(chart, 'own', { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec }));
+    foreign.connectTo(aDatabase(chart), PROXY);
+    foreign.networkPolicy.allowTo(Peer.internet(), [443]);
+
+    expect(cpuOf(podOf(chart, 'reports'))).toEqual([['500m', '500m']]);
+  });
+
+  test('has its usual resources in a Guaranteed OneOffJob, which would otherwise run again', () => {
+    const chart = aChart();
+    aOneOffJob(chart, { resources: { cpu: '1', cpuLimit: '1' } }).connectTo(aDatabase(chart), PROXY);
+
+    const job = objectsOf(chart).find(({ kind, metadata }) => kind === 'Job' && metadata.name.startsWith('import'));
+    expect(cpuOf(job.spec.template.spec)).toEqual([['50m', '1']]);
   });
 
   test('tries another pooler than the one that session affinity has chosen', () => {

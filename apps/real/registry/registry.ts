@@ -24,7 +24,6 @@ export class Registry extends Chart {
   }
 
   private withVolume(): StatelessWebApp {
-    PatternDefaults.of(this).acknowledge('upload-above-disk-limit', 'the registry streams uploads to its volume');
     return this.createServer({
       config: [this.createConfig({ REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY: '/var/lib/registry' })],
       volumes: { '/var/lib/registry': Volume.claim(new PersistentFolder(this, 'images', { size: Size.gibibytes(10) })) },

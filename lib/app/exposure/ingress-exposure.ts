@@ -1,7 +1,7 @@
 import type { ApiObject, Size } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
-import { Check, quote } from '../../core';
+import { Check, pickBy, quote } from '../../core';
 import { ADDRESS, Kube, Names, address, emit } from '../../core/manifest';
 import { ExposedHosts } from '../../pod/network';
 import { Annotations } from './annotations';
@@ -14,7 +14,7 @@ import { HttpPath, IngressPathType, REGEX, checkExposedPath } from './ingress-pa
 import { PlainHttp } from './plain-http';
 import { checkSharedHost } from './shared-hosts';
 import { Tls } from './tls';
-import { warnOfUploadRoom } from './upload-room';
+import { makeUploadRoom } from './upload-room';
 
 /** Options of an Ingress. */
 export interface IngressExposure extends HttpRouting {
@@ -53,7 +53,7 @@ export interface IngressExposure extends HttpRouting {
   readonly plainHttp?: PlainHttp;
 
   /**
-   * The largest request body (`proxy-body-size`). Larger uploads get status 413.
+   * The largest request body (`proxy-body-size`). Larger uploads get status 413. The default `/tmp` of the pods grows to twice this size.
    *
    * @default - depends on the controller: 1 MiB with ingress-nginx, otherwise no limit
    */
@@ -75,6 +75,8 @@ export interface IngressExposure extends HttpRouting {
 }
 
 const ALB_SCHEME = 'alb.ingress.kubernetes.io/scheme';
+/** The annotations of cert-manager. Only one Ingress can own a Certificate. */
+const REQUESTS_CERTIFICATE = /cert-manager\.io\/|^kubernetes\.io\/tls-acme$/;
 
 export interface CheckedIngress {
   readonly controller: IngressController;
@@ -133,23 +135,36 @@ export function emitIngress(scope: Construct, app: Exposed, given: IngressExposu
 
   const backend = new Backend(scope, app, name, 'Ingress', controller.peer);
   checkBackendHasTls(backend, routing.verification);
-  warnOfUploadRoom(check, app.networkPolicy, given);
+  makeUploadRoom(app.networkPolicy, given);
   const annotations = new Annotations(check, given.annotations);
-  const { tls = tlsFields.tls, path: rewritten = routing, redirectBackend, redirectIngress, ...sharing } = controller._dialect.apply({
+  const {
+    tls = tlsFields.tls, path: rewritten = routing, redirectBackend, redirectIngress, exactAnnotations, ...sharing
+  } = controller._dialect.apply({
     backend, annotations, ingressClass, tls: source, plainHttp, maxBodyKibibytes: maxBodySize?.toKibibytes(), ...routing,
   });
   checkSharedHost(host, ingressClass, { scope, tls: source, ...sharing });
   const isInternal = annotations.all[ALB_SCHEME] === 'internal';
   [host, ...redirectFrom].forEach((one) => ExposedHosts.of(scope).addExposure(scope, one, controller.peer, isInternal));
 
+  // with a trailing slash, `/api` doesn't match `/api-internal`. A second Ingress then serves the path itself
+  const exact = exactAnnotations && pathType === IngressPathType.PREFIX ? paths.filter((one) => !one.endsWith('/')) : [];
+  const [first, ...more] = [rewritten.path, ...paths.slice(1)].map((one) => exact.includes(one) ? `${one}/` : one);
   const rules = [
-    ...rulesOf([host], rewritten, backend.ingressBackend, paths.slice(1)),
+    ...rulesOf([host], { ...rewritten, path: first }, backend.ingressBackend, more),
     ...redirectBackend ? rulesOf(redirectFrom, routing, redirectBackend) : [],
   ];
   const ingress = emit(scope, id, Kube.Ingress, {
     metadata: { name, labels: app.labels.all, annotations: { ...tlsFields.annotations, ...classAnnotations, ...annotations.all } },
     props: { spec: { ingressClassName, tls: tls?.length ? tls : undefined, rules } },
   });
+  if (exact.length > 0) {
+    const shared = pickBy(annotations.all, (key) => !REQUESTS_CERTIFICATE.test(key));
+    backend.emit(ingress.apiVersion, ingress.kind, `${name}-exact`, {
+      ingressClassName,
+      tls: tls?.length ? tls.map((entry) => ({ ...entry, hosts: [host] })) : undefined,
+      rules: rulesOf([host], { path: exact[0], pathType: IngressPathType.EXACT }, backend.ingressBackend, exact.slice(1)),
+    }, { ...exactAnnotations!(exact), ...classAnnotations, ...shared });
+  }
   if (redirectIngress !== undefined) {
     backend.emit(ingress.apiVersion, ingress.kind, `${name}-redirect`, {
       ingressClassName,

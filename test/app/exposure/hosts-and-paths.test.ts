@@ -93,11 +93,11 @@ describe('a route with listenerTls', () => {
 describe('additionalPaths', () => {
   const paths = { path: '/a', additionalPaths: ['/b', '/c'] };
 
-  test('are in one Ingress', () => {
+  test('share the Ingresses of the path', () => {
     const chart = exposed(anIngress(TRAEFIK, paths));
 
-    expect(namesOf(chart, 'Ingress')).toEqual(['api']);
-    expect(specOf(chart, 'Ingress').rules).toMatchObject([{ host: HOST, http: { paths: [{ path: '/a' }, { path: '/b' }, { path: '/c' }] } }]);
+    expect(namesOf(chart, 'Ingress')).toEqual(['api', 'api-exact']);
+    expect(specOf(chart, 'Ingress').rules).toMatchObject([{ host: HOST, http: { paths: [{ path: '/a/' }, { path: '/b/' }, { path: '/c/' }] } }]);
   });
 
   test('are in one HTTPRoute', () => {

@@ -57,6 +57,8 @@ describe('apps behind Traefik', () => {
     [{ ...https('limits', '/api/a'), bytes: 1000 }, echoed({ url: '/a' })],
     [{ ...https('limits', '/api/a'), bytes: 1025 }, { status: 413 }],
     [https('limits', '/api/slow'), { status: 504 }],
+    [https('limits', '/api'), echoed({ url: '/' })],
+    [https('limits', '/api-internal'), { status: 404 }],
     [https('secure'), echoed({ tls: true })],
     [https('wrong-name'), { status: 500 }],
     [https('rpc', '/shop.Orders/Get', GRPC), echoed({ httpVersion: '2.0' })],

@@ -22,6 +22,8 @@ export interface IngressRequest extends Routing {
 /** The differences from a standard Ingress. */
 export interface IngressChanges {
   readonly path?: HttpPath;
+  /** Set if the controller compares a prefix by characters: the annotations for a match of exactly these paths. */
+  readonly exactAnnotations?: (paths: string[]) => { [key: string]: string };
   /** Replaces `spec.tls`. */
   readonly tls?: k8s.IngressTls[];
   /** The backend for the hosts of `redirectFrom`, in the same Ingress. */

@@ -12,6 +12,7 @@ import { standardGateway } from './standard';
 const PREFIX = 'traefik.ingress.kubernetes.io';
 const ENTRY_POINTS = `${PREFIX}/router.entrypoints`;
 const MIDDLEWARES = `${PREFIX}/router.middlewares`;
+const PRIORITY = `${PREFIX}/router.priority`;
 const TRANSPORT = `${PREFIX}/service.serverstransport`;
 const COOKIE = `${PREFIX}/service.sticky.cookie`;
 const HTTPS_PORT = 443;
@@ -46,14 +47,15 @@ export class TraefikDialect implements IngressDialect {
       ...maxBodyKibibytes === undefined ? [] : middleware('maxBodySize', 'body-size', { buffering: { maxRequestBodyBytes: maxBodyKibibytes * 1024 } }),
       ...stripPrefix ? middleware('stripPrefix', 'strip-prefix', { stripPrefix: { prefixes: [path.replace(/\/$/, '')] } }) : [],
     ]);
+    const exactAnnotations = (paths: string[]) => ({ [PRIORITY]: String(priorityOfPrefix(host, paths)) });
     if (request.redirectFrom.length === 0) {
-      return {};
+      return { exactAnnotations };
     }
     // no braces around the group, because Flux would substitute them
     const redirectRegex = { regex: '^(https?)://[^/]+', replacement: `${tls === 'none' ? '$1' : 'https'}://${host}`, permanent: true };
     const [redirect] = middleware('redirectFrom', 'redirect', { redirectRegex });
     const router = Object.entries(annotations.all).filter(([key]) => annotations.has(key) && (key === ENTRY_POINTS || key.startsWith(`${PREFIX}/router.tls`)));
-    return { redirectIngress: { annotations: { ...Object.fromEntries(router), [MIDDLEWARES]: redirect } } };
+    return { exactAnnotations, redirectIngress: { annotations: { ...Object.fromEntries(router), [MIDDLEWARES]: redirect } } };
   }
 
   /** Selects the entry point. `router.tls` would discard the entry point's certificate resolver and TLS options. */
@@ -123,6 +125,18 @@ export class TraefikDialect implements IngressDialect {
     backend.emit('traefik.io/v1alpha1', kind, name, spec);
     return `${this.options.safeNaming ? `${namespace}_${name}` : `${namespace}-${name}`.replace(/-+/g, '-')}@kubernetescrd`;
   }
+}
+
+/**
+ * Traefik prefers the longer rule, and the rule for exactly `/api` is shorter than that for the prefix `/`. So exact
+ * paths get the priority that the longest of them would have as a prefix.
+ *
+ * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/routing/rules-and-priority/
+ */
+function priorityOfPrefix(host: string, paths: string[]): number {
+  const pattern = host.replaceAll('.', '\\.').replace('*', '[a-zA-Z0-9-]+');
+  const ofHost = host.startsWith('*') ? `HostRegexp(\`^${pattern}$\`)` : `Host(\`${host}\`)`;
+  return Math.max(...paths.map((path) => `${ofHost} && PathPrefix(\`${path}\`)`.length));
 }
 
 function hasRouterTls(annotations: Annotations): boolean {

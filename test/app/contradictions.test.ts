@@ -1,7 +1,7 @@
 import { ApiObject, Chart, Size } from 'cdk8s';
 import {
-  Capability, Connection, DnsPolicy, Expose, Exposure, FileSource, GatewayController, Health, IngressController, PatternDefaults, Peer,
-  PersistentFolder, PoolMode, StatelessWebAppProps, Tls, Volume,
+  Capability, Connection, DnsPolicy, Expose, FileSource, GatewayController, Health, PatternDefaults, Peer,
+  PersistentFolder, PoolMode, StatelessWebAppProps, Volume,
 } from '../../lib';
 import {
   HOME, aChart, aDatabase, aKeyValueStore, aMigration, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, warningsOf,

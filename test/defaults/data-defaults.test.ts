@@ -1,7 +1,7 @@
 import { Chart, Size } from 'cdk8s';
 import {
-  Account, AppSecret, BackupStore, CloudNativePgDatabase, ClusterProfile, Connection, DatabaseEngine, Edition,
-  FolderBackup, Metrics, MysqlVersion, PatternApp, PatternDefaults, PatternDefaultsProps, PersistentFolder, Stage,
+  Account, AppSecret, BackupStore, CloudNativePgDatabase, ClusterProfile, Connection, Edition,
+  FolderBackup, Metrics, PatternApp, PatternDefaults, PatternDefaultsProps, PersistentFolder, Stage,
   StorageClass, ValkeyPurpose, ZoneSpread,
 } from '../../lib';
 import {

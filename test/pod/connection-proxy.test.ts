@@ -4,7 +4,7 @@ import {
   ClusterProfile, Connection, DatabaseEngine, ForeignWorkload, KeyValueEngine, PatternDefaults, Peer, PostgresVersion, ServerTls,
   ServiceMesh, ValkeyPurpose, ValkeyVersion,
 } from '../../lib';
-import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf, warningsOf } from '../given';
+import { aChart, aDatabase, aKeyValueStore, aOneOffJob, aWebApp, aWorker, objectOf, objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const PROXY = { proxy: true };

@@ -5,6 +5,7 @@ export * from './kube-object';
 export * from './label-selector';
 export * from './library-mark';
 export * from './merge-keys';
+export * from './moving-tag';
 export * from './origin';
 export * from './parse-quantity';
 export * from './pod-template';

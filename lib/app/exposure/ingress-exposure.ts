@@ -147,7 +147,8 @@ export function emitIngress(scope: Construct, app: Exposed, given: IngressExposu
   [host, ...redirectFrom].forEach((one) => ExposedHosts.of(scope).addExposure(scope, one, controller.peer, isInternal));
 
   // with a trailing slash, `/api` doesn't match `/api-internal`. A second Ingress then serves the path itself
-  const exact = exactAnnotations && pathType === IngressPathType.PREFIX ? paths.filter((one) => !one.endsWith('/')) : [];
+  const isByCharacters = exactAnnotations !== undefined && pathType === IngressPathType.PREFIX;
+  const exact = paths.filter((one) => isByCharacters && !one.endsWith('/') && !REGEX.test(one));
   const [first, ...more] = [rewritten.path, ...paths.slice(1)].map((one) => exact.includes(one) ? `${one}/` : one);
   const rules = [
     ...rulesOf([host], { ...rewritten, path: first }, backend.ingressBackend, more),

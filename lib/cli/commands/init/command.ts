@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, writeFileSync } from 'fs';
 import { basename, dirname, join, resolve } from 'path';
-import { isMovingTag } from '../../../core';
+import { isMovingTag } from '../../../analysis/objects';
 import { packageInfo } from '../../system';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 import { packedLibrary } from './packed-library';

@@ -5,7 +5,7 @@ import { ChartRecord, Entry, currentEntries } from './record';
 import { Source, covers, mayBeSameFile } from './source';
 
 const WORKLOADS = ['Cluster', 'CronJob', 'DaemonSet', 'Deployment', 'StatefulSet'];
-/** A location, or the name of a file or a pipe in a record of version 0.2.0. */
+/** A location, or the name of a file or a pipe in a record in the format of e2e04b37. */
 const PLAIN_NAME = /[/: ]|\.(ya?ml|json)$|^stdin$/;
 const UNKNOWN_FILE = 'a file that wasn\'t recorded';
 
@@ -68,7 +68,7 @@ export function filesOutside(source: Source, record?: ChartRecord): Map<string, 
     if (declared.has(idOf(object)) && (hasMoved || files === undefined)) {
       return [];
     }
-    // version 0.2.0 merged all files of one name
+    // a record in the format of e2e04b37 has one chart for all files of one name
     const mayBeMerged = isPlain(record) || !namespaces.has(object.metadata.namespace);
     return files?.filter((file) => !covers(source, file)) ?? (mayBeMerged ? [UNKNOWN_FILE] : []);
   };

@@ -13,7 +13,7 @@ export interface Entry {
   readonly fingerprints: string[];
   /** Whether it had left the manifests at the last success, and wasn't deleted. */
   readonly isLeft?: boolean;
-  /** The locations of the files that have it. Version 0.2.0 recorded neither these nor the fields below. */
+  /** The locations of the files that have it. The format of e2e04b37 has neither these nor the fields below. */
   readonly files?: string[];
   /** Whether it got the mark of the chart. */
   readonly isMarked?: boolean;

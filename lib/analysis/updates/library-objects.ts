@@ -35,7 +35,10 @@ export function componentOf(object: KubeObject): string | undefined {
   return isOfLibrary(object) ? object.metadata.labels['app.kubernetes.io/component'] : undefined;
 }
 
-/** Pods and the objects of 0.5.0 lack the mark. Helm overwrites `managed-by` of an object, but not that of its pods. */
+/**
+ * Pods lack the mark, and so do stored objects in the format of d211080. Helm overwrites `managed-by` of an object, but
+ * not that of its pods.
+ */
 function isOfLibrary(object: KubeObject): boolean {
   const manager = object.metadata.labels?.[MANAGED_BY];
   const ofPods = podTemplateOf(object)?.metadata?.labels?.[MANAGED_BY];

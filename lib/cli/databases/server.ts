@@ -61,7 +61,7 @@ export async function serverCalled(
   const hasChoice = database === undefined && declared.length > 1 && labelOf(members, 'component') === 'database';
   const choices = hasChoice ? declared.map((one) => one.name) : undefined;
   if (choices && found!.name !== wanted) {
-    // releases up to 0.5.0 haven't recorded the order
+    // objects in the format of d211080 don't record the order
     session.warn(`warning: using the database ${found!.name}: select one of ${choices.join(', ')} with --database`);
   }
   return { session, name: name!, engine, client, database: found, choices, pod: await podOf(members, objects) };

@@ -57,7 +57,7 @@ export function encodedHistory(history: NumberedDeploy[]): string {
   return gzipSync(JSON.stringify(history)).toString('base64');
 }
 
-/** Releases up to 0.4.0 write no history, and one that is damaged must not stop a deploy. */
+/** A record in the format of e2e04b37 has no history, and one that is damaged must not stop a deploy. */
 export function decodedHistory(value = ''): NumberedDeploy[] {
   try {
     const history: NumberedDeploy[] = JSON.parse(gunzipSync(Buffer.from(value, 'base64')).toString());

@@ -54,7 +54,7 @@ export function forgottenImage(
   }
   const [{ folder }, commit] = [stage.targets, release.revision?.commit];
   const wasInProgram = (image: string): boolean => hasCommit(folder, commit) && isInProgram(folder, image, commit);
-  // releases up to 0.5.0, and deploys of files, have recorded no variables
+  // a history in the format of 56be101c has no variables, and neither has a deploy of files
   const wasGiven = release.variables ? release.variables.IMAGE !== undefined : !wasInProgram(running!);
   const isGiven = !isSynthesised && (stage.variables.IMAGE === declared || !isInProgram(folder, declared));
   return wasGiven && !isGiven

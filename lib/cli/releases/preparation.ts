@@ -172,7 +172,7 @@ export class Preparation {
   }
 }
 
-/** Leaves out the folder of a whole chart and the fields of earlier versions, so an unchanged deploy only reads. */
+/** Leaves out the folder of a whole chart and the fields of the format of 09f0b19a, so an unchanged deploy only reads. */
 function essenceOf({ entries, isWhole, isUnfinished, workloads, repositories }: ChartRecord): object {
   const objects = entries.map((entry) => ({ ...entry, rewritten: undefined, files: isWhole || entry.files }));
   return { objects, isUnfinished, workloads, repositories };

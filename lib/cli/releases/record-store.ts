@@ -123,7 +123,7 @@ function encoded(records: ChartRecord[]): string {
   return gzipSync(JSON.stringify(records.map((record) => ({ previous: NO_MANIFESTS, ...record })))).toString('base64');
 }
 
-/** Version 0.3.0 had the repository only in the locations of the files. */
+/** A record in the format of 09f0b19a has the repository only in the locations of the files. */
 function upgraded(record: ChartRecord & { account?: string }): ChartRecord {
   const found = record.entries.flatMap(({ files = [] }) => files)
     .flatMap((file) => repositoryOf(file, record.account) ?? []);

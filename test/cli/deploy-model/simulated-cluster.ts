@@ -39,6 +39,14 @@ export class SimulatedCluster {
     }
   }
 
+  /** Adds an object as another cluster has stored it, with its UID. */
+  public restore(object: KubeObject): void {
+    const { uid, resourceVersion } = object.metadata;
+    this.writes = Math.max(this.writes, Number(resourceVersion));
+    this.starts.set(uid, { revision: resourceVersion, at: this.now() });
+    this.objects.set(idOf(object), object);
+  }
+
   public kubectl(args: string[], input = ''): CommandResult {
     const [verb, ...words] = args.filter((word) => !word.startsWith('-'));
     const given: KubeObject[] = input.split('\n').filter(Boolean).map((line) => JSON.parse(line))

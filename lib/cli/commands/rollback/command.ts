@@ -86,7 +86,7 @@ function variablesOf(goal: NumberedDeploy, { stage }: Session, { options }: Invo
   return variablesIn({ ...stage!.variables, IMAGE: mainImageOf(goal) });
 }
 
-/** Deploys of files, and those of releases up to 0.5.0, have no digest. */
+/** A history in the format of 56be101c has no digest, and neither has a deploy of files. */
 function checkSameness(
   goal: NumberedDeploy, { manifests }: Synthesis, commit: string, session: Session, { options, warn }: Invocation,
 ): void {

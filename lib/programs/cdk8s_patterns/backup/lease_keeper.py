@@ -20,7 +20,7 @@ CHECK_SECONDS, OBSERVE_SECONDS = 60, 10
 SILENT_SECONDS = 150
 # Without a request. A lifecycle rule can expire an object after a day.
 RENEW_SECONDS = 6 * 3600
-# An idle PostgreSQL of a release without leases uploads at least every two minutes.
+# To a path without lease.json (the backups of 15708ba), an idle PostgreSQL uploads at least every two minutes.
 SILENT_WITHOUT_LEASE_SECONDS = 170
 # The longest delay of a pod that stops for a hibernation.
 STOP_SECONDS = 5
@@ -145,7 +145,7 @@ class LeaseKeeper:
 
 
 def has_backed_up(status: dict, location: str) -> bool:
-    """Whether a release without leases has backed this cluster up. A copied result is older than its ConfigMap."""
+    """Whether this cluster has backed up to a path without lease.json. A copied result is older than its ConfigMap."""
     success = json.loads((status.get('data') or {}).get('backup.success', '{}'))
     created = calendar.timegm(time.strptime(status['metadata']['creationTimestamp'], '%Y-%m-%dT%H:%M:%SZ'))
     return success.get('location') == location and success['at'] >= created

@@ -29,7 +29,7 @@ REQUEST = 'lease-request.json'
 SEEN, TAKE_OVER = 'cdk8s-patterns/lease-seen', 'cdk8s-patterns/take-over'
 # Recorded in place of a beat while this cluster holds the lease, and when another one has taken it.
 OWN, LOST = 'own', 'lost'
-# Begins the beat of a path without a lease.
+# Begins the beat of a path without lease.json, as in the backups of 15708ba.
 NO_LEASE = 'after '
 # For the write of a cluster that has taken the lease at the same time.
 SETTLE_SECONDS = 2
@@ -58,7 +58,7 @@ class LeaseFile(Protocol):
         """Whether a full backup is stored."""
 
     def newest(self) -> str:
-        """Names the last upload, which is the only sign of life of a release without leases."""
+        """Names the last upload: the only sign of life on a path without lease.json, as in the backups of 15708ba."""
 
 
 class View(NamedTuple):
@@ -157,7 +157,7 @@ class Lease:
         logger.info('took the lease of the backup path')
 
     def renew(self, lease: dict, hibernates: bool = False) -> None:
-        """A copy of version 0.3.0 sends no request. `hibernates` is the field that keeps it from a silent lease."""
+        """In the lease format of 09f0b19a, which has no requests, only `hibernates` keeps a copy from a silent lease."""
         self.file.write({'holder': self.uid, 'term': lease.get('term'), 'beat': secrets.token_hex(8),
                          'at': int(time.time()), 'asleep': hibernates, 'hibernates': True,
                          'namespace': kube_api.read('namespace'), 'host': self.config['hosts'][0]})

@@ -61,7 +61,7 @@ def is_current(copy: Optional[Copy], metadata: dict) -> bool:
 
 
 def read_copy(metadata: dict) -> Copy:
-    """A new ConfigMap continues with what an earlier controller has left on the StatefulSet.
+    """A new ConfigMap continues with the reports that are stored as annotations of the StatefulSet (826254f0).
 
     That excludes `applied`, so that the controller records the apply again, and thereby fills the ConfigMap.
     """

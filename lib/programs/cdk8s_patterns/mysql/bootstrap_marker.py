@@ -10,7 +10,8 @@ from .member_status import Status
 
 RECORD_PREFIX = 'ended-'
 GIVEN_UP = 'given-up'
-# Precedes the final GTID set of a group in the key `restarts`, which a claim overwrites and a primary removes, also in earlier releases.
+# Precedes the final GTID set of a group in `restarts`: the key that a claim overwrites and a primary removes in every
+# format of the marker.
 FINAL_PREFIX = 'after '
 # The keys for `restoreFrom` as it was at the bootstrap, and for restored data until the controller has provisioned it.
 SOURCE, UNPROVISIONED = 'restore-from', 'unprovisioned'

@@ -103,7 +103,7 @@ def parse_history(annotations: dict) -> list[list]:
 
 
 def last_primary(annotations: dict) -> Optional[str]:
-    """Patroni's own record comes first: the members of earlier releases write no other."""
+    """Patroni's history comes first: the objects in the format of d211080 have no other record."""
     history = parse_history(annotations)
     if not history or PROMOTING in history[-1]:
         return annotations.get(LAST_PRIMARY)

@@ -31,7 +31,7 @@ def update_claim(fields: str, condition: str = 'true') -> str:
     """ % (fields, condition)
 
 
-# The release 3786d1e9 has kept the claim in a table.
+# The state of an import in the format of 3786d1e9 has the claim in a table.
 MIGRATE = 'begin;' + LOCK + 'lock cdk8s_import.claim;' + update_claim('') + 'drop table cdk8s_import.claim;' + CLAIM_VIEW + 'commit;'
 OBSERVE = require("select where current_setting('server_version_num')::int >= %d0000" % OLDEST,
                   'the source is older than PostgreSQL %d: copy it with pg_dump' % OLDEST) + r"""

@@ -10,7 +10,7 @@ HASHING = 'rabbit_password_hashing_sha256'
 
 
 def current_grants(management: Management, accounts: List[dict]) -> Dict[str, List[str]]:
-    """Returns the first ownership record. Earlier versions kept none, and managed all tags and permissions of declared accounts."""
+    """Returns the first ownership record. In a broker without one, all tags and permissions of declared accounts are managed."""
     record = {}
     for name in (account['owner'] for account in accounts):
         user = management.get('users', name)

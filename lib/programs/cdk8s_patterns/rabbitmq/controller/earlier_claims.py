@@ -1,6 +1,6 @@
 """Keeps and reports the claims of removed members that were there before this cluster began.
 
-A user can force a bootstrap beside them, and members of earlier releases need no permission for it. Before the
+A user can force a bootstrap beside them, and a stored cluster may have begun without a permit. Before the
 controller provisions a new cluster, it stores the UIDs of such claims in it.
 """
 from typing import Dict, Optional

@@ -16,7 +16,7 @@ def is_bootstrapped() -> bool:
 
 
 def is_original() -> bool:
-    """Markers of earlier releases have no seal."""
+    """A marker in the format of d211080 has no seal."""
     metadata = store().metadata('config')
     annotations = metadata.get('annotations') or {}
     return bool(annotations.get('initialize')) and annotations.get(SEAL) in (None, metadata['uid'])

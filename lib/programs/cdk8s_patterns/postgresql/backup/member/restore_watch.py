@@ -27,7 +27,7 @@ AWAITS_PROVISIONING = """
 
 
 def changed_source(source: Optional[dict], recorded: Optional[str], was_restored: bool) -> Optional[str]:
-    """Returns the problem, or None. Earlier releases have recorded nothing."""
+    """Returns the problem, or None. The objects in the format of 15708ba don't record their source."""
     actual = recorded or (None if was_restored else path_history.NO_SOURCE)
     # the controller reports a cluster that can't become a standby
     return None if actual == STANDBY or (source or {}).get('standby') else path_history.changed_source(actual, source)

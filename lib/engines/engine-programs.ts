@@ -19,7 +19,6 @@ export class EnginePrograms {
       ...entryPoints('common', ...COMMON),
       ...entryPoints('engine', ...SHARED),
       ...entryPoints('engine/member'),
-      ...entryPoints('engine/deprecated', 'hand_over', 'leaving', 'verbs'),
     });
   }
 
@@ -48,7 +47,6 @@ export function controllerAliases(): Files {
     ...entryPoints('daemon', 'apply_status', 'status_report'),
     ...entryPoints('engine'),
     ...entryPoints('engine/controller'),
-    ...entryPoints('engine/deprecated', 'founding', 'leaving', 'promise', 'trouble', 'verbs'),
   };
 }
 

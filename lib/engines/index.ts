@@ -9,6 +9,7 @@ export * from './engine-spec';
 export * from './interpreter';
 export * from './postgres-features';
 export * from './releases';
+export * from './removed-names';
 export * from './reserved-names';
 export * from './server-parameters';
 export * from './server-tls';

@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { Files, entryPoints, optionalModules } from '../pod/config';
 import { Check, Labels } from '../core';
 import { fieldsOf } from '../core/manifest';
-import { BuiltInEngine, ControllerSpec, MOST_MEMBERS, controllerAliases } from '../engines';
+import { BuiltInEngine, ControllerSpec, MOST_MEMBERS, checkRemovedNames, controllerAliases } from '../engines';
 import { NetworkPolicy, Peer } from '../pod/network';
 import { DATA, volumeName } from '../pod';
 import {
@@ -25,10 +25,10 @@ const USERS = '/users';
 const SYSTEM = '/system';
 const CONNECTIONS = '/connections';
 const CONFIG_FILE = 'want.json';
-/** The files of the first release that supported custom engines. An engine may use any other name, so this list never grows. */
+/** Files of the library that an engine can't have. It may use any other name, so this list never grows. */
 const RESERVED_FILES = [
-  'announcement.py', 'controller.py', 'declaration.py', 'founding.py', 'generated_secrets.py', 'kept_secrets.py', 'kube_api.py', 'leaving.py',
-  'objects.py', 'order.py', 'placement.py', 'pods.py', 'promise.py', 'trouble.py', 'verbs.py', 'volumes.py', CONFIG_FILE,
+  'controller.py', 'declaration.py', 'generated_secrets.py', 'kube_api.py', 'objects.py', 'order.py', 'placement.py',
+  'pods.py', 'volumes.py', CONFIG_FILE,
 ];
 const READING = ['get', 'list', 'watch'];
 
@@ -104,6 +104,7 @@ export class Controller extends Construct {
     const programs = { ...spec.programs, ...exporterPrograms(this.cluster) };
     const taken = Object.keys(programs).find((file) => RESERVED_FILES.includes(file));
     this.check.that(taken === undefined, `engine.controller.programs has ${taken}, which every controller has: give it another name`);
+    checkRemovedNames(this.check, 'engine.controller.programs', programs);
     return {
       ...engine instanceof BuiltInEngine ? {} : { ...controllerAliases(), ...backups && entryPoints('backup', 'backup_metrics', 'backup_status') },
       ...entryPoints('engine/controller', 'controller'),

@@ -3,12 +3,14 @@ import type { ApiObject } from 'cdk8s';
 import type { k8s } from 'cdk8s-plus-28';
 import type { Construct } from 'constructs';
 import { Files, emitFiles, emitVersionedFiles, programSources, referenceTo, splitPrograms, targetOf, withImports } from '../pod/config';
-import { pickBy } from '../core';
-import { EnginePrograms, EngineSpec } from '../engines';
+import { Check, pickBy } from '../core';
+import { EnginePrograms, EngineSpec, checkRemovedNames } from '../engines';
 import type { Cluster } from './cluster';
 
-/** In releases, a custom engine's files with these names replaced the library's modules, also for the library's programs. */
-const REPLACEABLE = ['kube_api', 'objects', 'peers', 'renewal', 'role_label', 'supervise', 'volume_lock'];
+/** The library's programs use their own modules of these names, so an engine's file can't replace one. */
+const RESERVED_FILES = [
+  'kube_api.py', 'objects.py', 'peers.py', 'renewal.py', 'role_label.py', 'supervise.py', 'volume_lock.py',
+];
 
 /** The folder of an engine as one volume: the library's programs and the files that members read at their start are immutable, the rest isn't. */
 export class MemberFiles {
@@ -18,9 +20,10 @@ export class MemberFiles {
   /** The ConfigMap whose content changes under the same name. */
   public readonly reloadable?: ApiObject;
 
-  public constructor(scope: Construct, { name: cluster, labels, spec, engine }: Cluster) {
+  public constructor(scope: Construct, check: Check, { name: cluster, labels, spec, engine }: Cluster) {
     const { name, reloadable = [] } = spec.folder!;
-    const declared = withAliases(spec.folder!.files);
+    checkRemovedNames(check, 'engine.folder.files', spec.folder!.files, spec.preStop);
+    const declared = withAliases(check, spec.folder!.files);
     const files = withImports(declared);
     const isFixed = (file: string): boolean => !reloadable.includes(file);
     const { programs, others } = splitPrograms(pickBy(files, isFixed));
@@ -32,7 +35,6 @@ export class MemberFiles {
       configMaps.push(emitVersionedFiles(scope, isMainReloadable ? 'StartupFiles' : 'ConfigMap', metadata, { data: others }));
     }
     if (reloadable.length > 0) {
-      // not `<cluster>-<name>`: pods of earlier releases run their programs from that one, so an update must not change it
       const data = pickBy(files, (file) => reloadable.includes(file));
       this.reloadable = emitFiles(scope, isMainReloadable ? 'ConfigMap' : 'ReloadableFiles', `${cluster}-${name}-reloadable`, labels, data);
       configMaps.push(this.reloadable);
@@ -44,15 +46,15 @@ export class MemberFiles {
 }
 
 /** An engine's own modules import those of the library by their plain names. */
-function withAliases(files: Files): Files {
+function withAliases(check: Check, files: Files): Files {
   const own = Object.keys(splitPrograms(files).others).filter((file) => file.endsWith('.py'));
   if (own.length === 0 || !Object.values(files).some(targetOf)) {
     return files;
   }
-  const library = EnginePrograms.ofMembers();
-  const replaced = REPLACEABLE.filter((name) => own.includes(`${name}.py`) && !files[`${name}.py`].includes(library[`${name}.py`]))
-    .map((name) => [targetOf(library[`${name}.py`]), `import sys, ${name}\nsys.modules[__name__] = ${name}\n`]);
-  return { ...library, ...files, ...Object.fromEntries(replaced) };
+  const taken = own.find((file) => RESERVED_FILES.includes(file));
+  check.that(taken === undefined,
+    `engine.folder.files has ${taken}, which can't replace the library's module: give it another name`);
+  return { ...EnginePrograms.ofMembers(), ...files };
 }
 
 /** Leaves out the library's programs that only the preStop hook names. */

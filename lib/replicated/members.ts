@@ -52,7 +52,7 @@ export class Members {
     this.container = this.serverContainer();
     this.helpers = this.helperContainers();
     this.checkVolumes();
-    this.files = spec.folder && new MemberFiles(scope, cluster);
+    this.files = spec.folder && new MemberFiles(scope, this.check, cluster);
     this.workload = this.createWorkload();
     this.mountVolumes();
     connectStores(cluster, this.workload, stores);

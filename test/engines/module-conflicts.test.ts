@@ -15,12 +15,12 @@ describeWithPython('modules of a custom engine with the names of newer modules o
     controller: { programs: { ...OWN, 'engine.py': 'class Engine: pass\n' } },
   }));
 
-  test.each([['events', 'member', 'hand_over'], ['events-controller', 'controller', 'controller']])('work beside these in %s', (workload, volume, main) => {
+  test.each([['events', 'member', 'switchover'], ['events-controller', 'controller', 'controller']])('work beside these in %s', (workload, volume, main) => {
     const cwd = mkdtempSync(join(tmpdir(), 'modules-'));
     try {
       Object.entries(filesOf(broker, workload, volume)).forEach(([file, source]) => writeFileSync(join(cwd, file), source));
-      const program = `import ${main}, verbs, hooks, retries; print(verbs.Engine.__name__, hooks.NAME, retries.NAME)`;
-      expect(execFileSync('python3', ['-c', program], { cwd, encoding: 'utf8' })).toBe('Engine hooks retries\n');
+      const program = `import ${main}, scale_down, hooks, retries; print(scale_down.ordinal('a-7'), hooks.NAME, retries.NAME)`;
+      expect(execFileSync('python3', ['-c', program], { cwd, encoding: 'utf8' })).toBe('7 hooks retries\n');
     } finally {
       rmSync(cwd, { recursive: true });
     }
@@ -34,11 +34,11 @@ describeWithPython('the programs of a custom engine', () => {
   });
   const mounted = (files: { [file: string]: string }) =>
     filesOf(aBroker(aChart(), () => ({ folder: { name: 'member', path: '/etc/memo', files } })), 'events', 'member');
-  const EVERYWHERE = 'hooks, verbs, kube_api, objects, scale_down, leaving, http_client, observation, retries, log_once';
+  const EVERYWHERE = 'hooks, kube_api, objects, scale_down, http_client, observation, retries, log_once';
 
   test('import the documented modules in the controller, and get those that the library uses', () => {
     const files = filesOf(aBroker(aChart(), () => ({ controller: { programs: { 'engine.py': '' } } })), 'events-controller', 'controller');
-    const modules = `${EVERYWHERE}, declaration, diagnosis, trouble, bootstrap, founding, durability, promise, state, controller`;
+    const modules = `${EVERYWHERE}, declaration, diagnosis, bootstrap, durability, state, controller`;
 
     expect(python(files, '-c', `import ${modules}; print(controller.hooks is hooks)`)).toBe('True\n');
   });
@@ -50,13 +50,17 @@ describeWithPython('the programs of a custom engine', () => {
     expect(python({ ...EnginePrograms.ofMembers(), ...EnginePrograms.ofBackups() }, '-c', program)).toBe('Store\n');
   });
 
-  test.each(['switchover.py', 'hand_over.py'])('are called by %s, also if they replace a module of the first release', (hook) => {
+  test('are called by the preStop hook', () => {
     const files = mounted({
-      [hook]: EnginePrograms.ofMembers()[hook],
-      'peers.py': 'def declared_members(name): return 3\ndef unfinished_scale_down(name): pass\n',
-      'member.py': 'import verbs\nclass Member(verbs.Member):\n  def look(self, declared, away): return verbs.Look(print(self.name, declared))\n',
+      'switchover.py': EnginePrograms.ofMembers()['switchover.py'],
+      'member.py': [
+        'import hooks, peers',
+        'peers.declared_members, peers.unfinished_scale_down = lambda name: 3, lambda name: None',
+        'class Member(hooks.Member):',
+        '  def observe(self, declared, away): return hooks.Observation(print(self.name, declared))',
+      ].join('\n'),
     });
 
-    expect(python(files, hook, '480')).toBe('events-0 3\n');
+    expect(python(files, 'switchover.py', '480')).toBe('events-0 3\n');
   });
 });

@@ -18,7 +18,7 @@ SHARED = [
 ]
 # Each of these is above the shared layers, and imports none of the others.
 INDEPENDENT = [
-    ['jobs'], ['rollback'], ['prove'], ['postgresql.dumps'], ['engine.deprecated'],
+    ['jobs'], ['rollback'], ['prove'], ['postgresql.dumps'],
     ['mysql', 'mysql.member', 'mysql.controller', 'mysql.backup', 'mysql.past'],
     ['postgresql', 'postgresql.member', 'postgresql.controller', 'postgresql.exporter', 'postgresql.importer.catalog', 'postgresql.importer',
      'postgresql.backup', 'postgresql.backup.member', 'postgresql.backup.job', 'postgresql.upgrade', 'postgresql.past'],

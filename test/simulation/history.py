@@ -201,7 +201,7 @@ class History:
         os.environ.update(world.variant.env)
         os.environ[apply_status.DIGEST_VARIABLE] = world.variant.statefulset['metadata']['annotations'][reports.DECLARATION]
         world.report_copies.pop(CONTROLLER, None)
-        process: Any = controller.Controller(world.variant.want_file, NAMESPACE, world.model.ENGINE(NAMESPACE).as_hooks())
+        process: Any = controller.Controller(world.variant.want_file, NAMESPACE, world.model.ENGINE(NAMESPACE))
         process.applied.call = self.record_apply
         act = process.act
 

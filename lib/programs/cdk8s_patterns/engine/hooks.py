@@ -4,7 +4,7 @@ An engine has `engine.py` with a class `Engine` for the controller (controller.p
 hook (switchover.py). Every hook has a default. Hooks that decide are pure functions of `want`, the desired state, and `seen`, the observed state.
 Hooks that act can be interrupted at any time: a step is complete when its effect is observed.
 
-The programs run in the engine's image, and need only Python 3.8 and its standard library.
+The programs run in the engine's image, and need only Python 3.9 and its standard library.
 """
 import functools
 from typing import Any, Dict, Generic, List, Mapping, NamedTuple, Optional, Tuple, TypeVar
@@ -137,10 +137,6 @@ class Engine(Generic[Want, Seen]):
     def act(self, step: str, argument: Any) -> None:
         """Runs one of `STEPS`. The message of an OSError is reported."""
 
-    def as_hooks(self) -> 'Engine':
-        """Returns the object that the shared programs call. Only deprecated/verbs.py overrides it."""
-        return self
-
 
 class Member:
     """The engine's part of the preStop hook."""
@@ -160,7 +156,3 @@ class Member:
 
     def switchover(self, seen: Any, away: bool) -> None:
         """Makes another member the primary. `seen` is the result of `observe`."""
-
-    def as_hooks(self) -> 'Member':
-        """Returns the object that the shared programs call. Only deprecated/verbs.py overrides it."""
-        return self

@@ -197,8 +197,8 @@ def writes(body: Body) -> Iterator[bytes]:
 
 def content_headers(method: str, body: Body) -> Dict[str, str]:
     """A bucket with Object Lock rejects every upload without Content-MD5, although the signature has a SHA-256."""
-    # hashlib.md5() fails in FIPS mode, and doesn't accept this argument in Python 3.8
-    sha256, md5 = hashlib.sha256(), hashlib.new('md5', usedforsecurity=False)  # novermin
+    # without this argument, MD5 fails in FIPS mode
+    sha256, md5 = hashlib.sha256(), hashlib.md5(usedforsecurity=False)
     for piece in pieces(body):
         sha256.update(piece)
         md5.update(piece)

@@ -291,7 +291,7 @@ def main() -> None:
     from engine import Engine  # an entry point in the pod
     main_loop.exit_on_sigterm()
     namespace = kube_api.read('namespace')
-    controller = Controller(sys.argv[1], namespace, Engine(namespace).as_hooks())
+    controller = Controller(sys.argv[1], namespace, Engine(namespace))
     controller.applied.serve()
     controller.serve_metrics()
     main_loop.run(controller.loop)

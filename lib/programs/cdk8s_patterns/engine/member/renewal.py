@@ -16,8 +16,6 @@ class Renewal:
             act()
         self.known = now
 
-    tell = on_change  # deprecated
-
 
 def version(folder):
     """Returns the target of the link that the kubelet replaces after it has written all new files, or None if nothing is mounted."""

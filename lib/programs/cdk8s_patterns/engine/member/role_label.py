@@ -53,6 +53,3 @@ def put(namespace, name, value, timeout=5, keys=(LABEL,), **metadata):
     labels = dict.fromkeys(keys, value)
     kube_api.call('PATCH', '/api/v1/namespaces/%s/pods/%s' % (namespace, name), {'metadata': {'labels': labels, **metadata}},
                   kube_api.MERGE_PATCH, timeout)
-
-
-give_back = release  # deprecated

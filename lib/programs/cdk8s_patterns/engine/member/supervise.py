@@ -17,8 +17,6 @@ RENEWAL_SECONDS = 30
 # The result if the child was killed because of `ends()`, without a SIGTERM.
 ENDED = -1
 
-block = signals.catch  # deprecated
-
 
 def supervise(command, serves, stop_seconds, idle_seconds, before_stop=lambda: None, renewal=None, ends=None, periodic=None):
     """Runs a command, and returns its exit code.

@@ -103,7 +103,7 @@ def run(member, seconds):
 
 def run_with_arguments(member_class: Callable[..., Any]) -> None:
     *arguments, seconds = sys.argv[1:]
-    run(member_class(os.environ['HOSTNAME'], *arguments).as_hooks(), int(seconds))
+    run(member_class(os.environ['HOSTNAME'], *arguments), int(seconds))
 
 
 def main():

@@ -1,1 +1,0 @@
-"""The earlier names of modules, for custom engines."""

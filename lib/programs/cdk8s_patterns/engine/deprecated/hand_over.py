@@ -1,7 +1,0 @@
-"""Deprecated: use switchover.py."""
-from ..member import switchover
-
-main = switchover.main
-
-if __name__ == '__main__':
-    main()

@@ -3,8 +3,7 @@ import type { KubectlCall } from '../system';
 /** Runs inside the member, because network policies allow only the controller to use its management API. */
 const REQUEST_SCRIPT = `
 exec 3<>/dev/tcp/127.0.0.1/15672
-# members of earlier versions have only the variable
-password=$(cat /dev/shm/system-passwords/administrator 2> /dev/null) || password=$ADMINISTRATOR_PASSWORD
+password=$(cat /dev/shm/system-passwords/administrator)
 login=$(printf 'administrator:%s' "$password" | base64 --wrap=0)
 printf '%s /api/%s HTTP/1.0\\r\\nAuthorization: Basic %s\\r\\nContent-Type: application/json\\r\\nContent-Length: %d\\r\\n\\r\\n%s' "$0" "$1" "$login" "$2" "$3" >&3
 timeout 30 cat <&3`;

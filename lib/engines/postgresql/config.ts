@@ -200,7 +200,7 @@ function localConfig(options: PatroniConfigOptions): object {
       use_unix_socket_repl: true,
       remove_data_directory_on_rewind_failure: !confirmDataDeletion,
       remove_data_directory_on_diverged_timelines: !confirmDataDeletion,
-      // as in base_backup.py, for `patronictl reinit --from-leader` and the pods of earlier releases
+      // as in base_backup.py, for `patronictl reinit --from-leader`
       basebackup: ['no-slot', { checkpoint: 'fast' }],
       // also without `standby`, so that a promotion restarts no member
       ...(options.restoreFrom && { restore_standby: { ...restoreMethod(programs, 'standby'), no_leader: true } }),

@@ -13,7 +13,8 @@ def member(state='waiting', names=0, epoch=5, **fields):
         'upstream': 'kv-%d' % names if state == 'replica' else None, 'linked': False, 'promotable': False,
         'replicas': [], 'origin': 'o', 'sentinel': True, 'tls': False, 'accepts': '1', 'uses': '1', 'revision': 'r',
         'rejected': {}, 'needs_restart': False, 'why': None, 'write_fails': False, 'counted': True,
-        'declared': 3, **fields}
+        'declared': 3, 'may_have_keys': False, 'start_fails': False, 'rewrite_fails': False, 'free_bytes': None,
+        'used_bytes': 0, 'memory_limit': 0, 'maxmemory': 0, 'full_syncs': 0, 'buffer_overflows': 0, **fields}
 
 
 def named(*members):

@@ -32,7 +32,7 @@ class Position(TypedDict):
 
 
 class Status(TypedDict):
-    """Members of earlier releases lack the fields that are added later: read those with `get`."""
+    """During an upgrade, the members of the last release lack the fields that were added since."""
 
     name: str
     state: str

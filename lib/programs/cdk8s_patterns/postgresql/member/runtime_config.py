@@ -13,7 +13,6 @@ PRE_PROMOTE = '/dev/shm/pre-promote'
 
 
 def write_hooks(hooks: str, programs: str) -> None:
-    """Not in patroni.yml, which the pods of earlier releases read too. They don't have these programs."""
     python = 'python3 -S ' + hooks
     postgresql = {
         'pre_promote': pipe_hook.command(PRE_PROMOTE),

@@ -16,7 +16,7 @@ def shown(amount: int) -> str:
 
 
 def volume_of(member: Status) -> str:
-    free = member.get('free_bytes')
+    free = member['free_bytes']
     return 'data-' + member['name'] + ('' if free is None else ', which has %s free' % shown(free))
 
 
@@ -27,7 +27,7 @@ def has_ended_without_space(pod: Optional[state.Pod]) -> bool:
 def volume_problems(member: Status, pod: Optional[state.Pod]) -> list[Problem]:
     if member['write_fails'] or has_ended_without_space(pod):
         message = '%s can\'t write to its volume %s: if it is full, set storage.expansion'
-    elif member.get('rewrite_fails'):
+    elif member['rewrite_fails']:
         message = ('%s can\'t rewrite its append-only file, which grows until it fills the volume %s: '
                    'if a copy of the data doesn\'t fit there, set storage.expansion')
     else:
@@ -37,7 +37,7 @@ def volume_problems(member: Status, pod: Optional[state.Pod]) -> list[Problem]:
 
 def memory_problems(primary: Optional[Status], limit: int, persistent: bool) -> list[Problem]:
     """A smaller pod would be OOM-killed while it loads the data. A cache evicts keys as soon as it has the new `maxmemory`."""
-    if primary is None or primary.get('memory_limit', 0) <= limit or primary['used_bytes'] <= FITTING_SHARE * limit:
+    if primary is None or primary['memory_limit'] <= limit or primary['used_bytes'] <= FITTING_SHARE * limit:
         return []
     message = 'the data of %s doesn\'t fit into pods with %s of memory: ' % (primary['name'], shown(limit))
     if persistent:

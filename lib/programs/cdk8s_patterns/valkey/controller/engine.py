@@ -29,7 +29,7 @@ class Engine(hooks.Engine[Want, state.Seen]):
         statuses = observation.poll(lambda _, host: member_status.fetch(host), declaration.hosts(want, pods))
         primary = member_status.primary_of(statuses.values())
         # a member that is in sync has data before it has recorded a position
-        members = {name: status and {**status, 'empty': not (status['position'] or status.get('may_have_keys') or is_serving(status)),
+        members = {name: status and {**status, 'empty': not (status['position'] or status['may_have_keys'] or is_serving(status)),
                                      'primary': primary and primary['name']}
                    for name, status in statuses.items()}
         return {'members': members, 'leader': primary and primary['name']}

@@ -14,7 +14,7 @@ class SyncLoop:
         self.pods: set[str] = set()
 
     def check(self, primary: Optional[Status], members: dict[str, Status], pods: dict[str, state.Pod], persistent: bool) -> list[Problem]:
-        if primary is None or 'full_syncs' not in primary:
+        if primary is None:
             return []
         behind = [one for name, one in members.items() if one['state'] != PRIMARY and name not in primary['replicas']]
         if not behind or self.before is None or not is_same_server(self.before, primary):

@@ -34,7 +34,7 @@ def of_pod() -> int:
 
 def ceiling(limit: int, members: list[Status]) -> Optional[int]:
     """Returns the `maxmemory` of smaller pods. A replica ignores its own, and takes all that a larger primary has."""
-    return min((one['maxmemory'] for one in members if 0 < one.get('memory_limit', 0) < limit), default=None)
+    return min((one['maxmemory'] for one in members if 0 < one['memory_limit'] < limit), default=None)
 
 
 def capped(parameters: dict[str, str], most: Optional[int]) -> dict[str, str]:

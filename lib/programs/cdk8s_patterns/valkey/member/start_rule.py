@@ -48,7 +48,7 @@ class Group(NamedTuple):
     def present(self, name: str) -> Optional[Status]:
         """A member whose server can't load its files counts as away."""
         status = self.peers.get(name)
-        return None if status and status.get('start_fails') else status
+        return None if status and status['start_fails'] else status
 
     def is_majority(self, count: int) -> bool:
         return count > (len(self.peers) + 1) // 2
@@ -75,7 +75,7 @@ def decide_start(group: Group, waited: float, were_newer: Sequence[str] = ()) ->
     unknown = group.silent + [one['name'] for one in group.responding if one['state'] == DOWN]
     if not group.persistent and unknown and waited < CACHE_RETURN_SECONDS:
         return WAIT, 'waits up to %d s for %s, which may have the keys' % (CACHE_RETURN_SECONDS, ' and '.join(unknown))
-    with_keys = [one['name'] for one in group.responding[1:] if one.get('may_have_keys')]
+    with_keys = [one['name'] for one in group.responding[1:] if one['may_have_keys']]
     if with_keys and not me['position']:
         return WAIT, needs(group, with_keys)
     return RESUME if me['position'] else BOOTSTRAP, primary

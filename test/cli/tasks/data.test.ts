@@ -122,9 +122,8 @@ describe('load', () => {
   });
 
   test.each([
-    ['shell a --dump --load', 'join them with a pipe'],
-    ['shell a --replace', '--replace is an option of --load'],
-    ['shell a --load a.sql', 'got \'a.sql\': use a pipe, or < FILE'],
+    ['shell a --dump', 'unknown option \'--dump\''],
+    ['shell a --load', 'unknown option \'--load\''],
     ['load a missing.sql', 'missing.sql can\'t be read'],
     ['load a .', 'is a folder'],
     ['load a b c', 'load takes one FILE'],

@@ -157,15 +157,15 @@ describe('load', () => {
     expect(await sql('target', `${IS_MYSQL ? '' : 'set role target;'} select * from seeds`)).toBe('1');
   });
 
-  test('takes the dump of another kind of server twice, also with the flags of shell', async () => {
+  test('takes the dump of another kind of server twice, also on standard input', async () => {
     await developer.succeeds('cat > foreign', OF_ANOTHER_SERVER);
     await developer.succeeds(`${LOAD} --replace foreign`);
     await sql('target', IS_MYSQL ? 'do 1' : 'alter extension citext set schema public');
 
-    await developer.succeeds('cli shell database --database target --load --replace < foreign');
+    await developer.succeeds('cli load database --database target --replace < foreign');
 
     expect(await sql('target', 'select name from names')).toBe('MÜLLER');
-    expect(await developer.succeeds('cli shell database --database target --dump')).toContain('Müller');
+    expect(await developer.succeeds('cli dump database --database target')).toContain('Müller');
   });
 
   if (IS_MYSQL) {

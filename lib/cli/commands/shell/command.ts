@@ -1,85 +1,53 @@
 import { createReadStream, openSync, statSync } from 'fs';
 import { isatty } from 'tty';
-import { CONFIRM_OPTIONS, NAMESPACE_OPTIONS, openSession } from '../../cluster';
-import {
-  Server, checkDumpOfPast, confirmReplacement, dump, execIn, load, loadCopy, runFed, serverCalled, withClientCommands,
-  writeRows,
-} from '../../databases';
+import { NAMESPACE_OPTIONS, openSession } from '../../cluster';
+import { Server, execIn, loadCopy, runFed, serverCalled, withClientCommands, writeRows } from '../../databases';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
 
 /** `cdk8s-patterns shell`. */
 export const command: Command = {
   usage: [
     'NAME [options] [-- ARGUMENTS...]',
-    'NAME --dump [options] [-- ARGUMENTS...] > FILE',
-    'NAME --load [--replace] [options] < FILE',
     'NAME --at TIME --rows TABLE... [--output FILE] [options]',
   ],
-  details: 'It runs psql, mysql, valkey-cli or rabbitmqctl with all privileges, and ends with the exit code of that client.\n'
-    + 'With --dump, the arguments are those of pg_dump or mysqldump.',
+  details: 'It runs psql, mysql, valkey-cli or rabbitmqctl with all privileges, and ends with the exit code of that client.',
   options: {
-    'dump': { description: 'Writes a dump of PostgreSQL or MySQL to standard output' },
-    'load': { description: 'Loads the dump on standard input, as the owner of the database' },
-    'replace': { description: 'With --load, first drops all tables of the database' },
     'at': { value: 'TIME', description: 'Uses a read-only copy from the backups, as of a time such as \'10m ago\'' },
     'rows': { value: 'TABLE', multiple: true, description: 'With --at, writes a script that inserts the missing rows' },
     'no-triggers': { description: 'With --rows, the script fires no triggers' },
     'output': { value: 'FILE', description: 'With --rows, the file of the script, instead of standard output' },
     'file': { value: 'FILE', description: 'The input of the client, such as a script of --rows' },
     'database': { value: 'NAME', description: 'The database, instead of the first declared one' },
-    ...CONFIRM_OPTIONS,
     ...NAMESPACE_OPTIONS,
   },
   returnsCode: true,
   async run(invocation) {
     const { args: [name, ...args], options, warn } = invocation;
     checkOptions(invocation);
-    const session = await openSession(invocation, { writes: !options.dump, builtInOnly: options.at === undefined });
+    const session = await openSession(invocation, { writes: true, builtInOnly: options.at === undefined });
     // it needs the whole library, which takes a moment to load
     const copy = options.at === undefined ? undefined : new (await loadCopy()).Copy(session, options.at, warn);
     const server = await serverCalled(name, session, options.database, copy && copy.open.bind(copy));
-    if (options.rows.length > 0) {
-      const live = await serverCalled(name, session, server.database?.name).catch(() => undefined);
-      const [tables, withoutTriggers] = [options.rows, options['no-triggers'] === true];
-      await writeRows(server, live, { tables, withoutTriggers, output: options.output ?? process.stdout }, warn);
-    } else if (options.dump) {
-      if (copy) {
-        checkDumpOfPast(server, args, warn);
-      }
-      await dump(server, args, process.stdout, warn);
-    } else if (options.load) {
-      await confirmReplacement(server, invocation);
-      await load(server, process.stdin, options.replace === true, warn);
-    } else {
+    if (options.rows.length === 0) {
       return openClient(server, args, options.file, copy ? () => {} : warn);
     }
+    const live = await serverCalled(name, session, server.database?.name).catch(() => undefined);
+    const [tables, withoutTriggers] = [options.rows, options['no-triggers'] === true];
+    await writeRows(server, live, { tables, withoutTriggers, output: options.output ?? process.stdout }, warn);
     return ExitCode.OK;
   },
 };
 
 function checkOptions({ args, options }: Invocation): void {
-  if (options.dump && options.load) {
-    throw new InputError('--dump and --load are two commands: join them with a pipe');
-  }
-  if (options.at !== undefined && options.load) {
-    throw new InputError('the copy of --at is read-only, so nothing can be loaded into it: leave --at out');
-  }
-  if (options.rows.length > 0 && (options.at === undefined || options.dump || args.length > 1)) {
-    throw new InputError('--rows needs --at, and takes neither --dump nor arguments: repeat it for each table');
+  if (options.rows.length > 0 && (options.at === undefined || args.length > 1)) {
+    throw new InputError('--rows needs --at, and takes no arguments: repeat it for each table');
   }
   const ofRows = ['output', 'no-triggers'].find((option) => options[option] !== undefined);
   if (ofRows !== undefined && options.rows.length === 0) {
     throw new InputError(`--${ofRows} is an option of --rows: add that, or leave it out`);
   }
-  if (options.file !== undefined && (options.dump || options.load || options.rows.length > 0)) {
-    throw new InputError('--file is the input of the client: use the commands dump and load, or --output with --rows');
-  }
-  if (options.replace && !options.load) {
-    throw new InputError('--replace is an option of --load: add that, or leave it out');
-  }
-  if (options.load && (args.length > 1 || isatty(0))) {
-    const given = args.length > 1 ? `'${args[1]}'` : 'a terminal';
-    throw new InputError(`--load reads its dump from standard input, got ${given}: use a pipe, or < FILE`);
+  if (options.file !== undefined && options.rows.length > 0) {
+    throw new InputError('--file is the input of the client: use --output with --rows');
   }
 }
 

@@ -54,11 +54,3 @@ describe('the lock of deploy', () => {
     await expect(first.save()).resolves.toBeUndefined();
   });
 });
-
-test('a record has the reason that the versions up to 0.3.0 expect in place of manifests', async () => {
-  const { first, second } = twoRuns();
-  await first.save([RECORD]);
-  await second.read();
-
-  expect(second.records).toEqual([{ ...RECORD, previous: expect.any(String) }]);
-});

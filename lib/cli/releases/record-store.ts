@@ -13,8 +13,6 @@ const HOLDER = 'cdk8s-patterns/locked-by';
 const RENEWED = 'cdk8s-patterns/lock-renewed';
 /** A lock has expired when a waiting run has seen no renewal for this time. So no clocks are compared. */
 export const LOCK_SECONDS = 30;
-/** Versions up to 0.3.0 expect manifests in a record, or the reason why they can't roll back. */
-const NO_MANIFESTS = 'a later version of cdk8s-patterns has deployed this chart';
 
 /** Another run has written a record since it was read. */
 export class Conflict extends InputError {}
@@ -120,7 +118,7 @@ export class RecordStore {
 const holderOf = (secret?: KubeObject): string | undefined => secret?.metadata.annotations?.[HOLDER];
 
 function encoded(records: ChartRecord[]): string {
-  return gzipSync(JSON.stringify(records.map((record) => ({ previous: NO_MANIFESTS, ...record })))).toString('base64');
+  return gzipSync(JSON.stringify(records)).toString('base64');
 }
 
 /** A record in the format of 09f0b19a has the repository only in the locations of the files. */

@@ -39,7 +39,7 @@ const bundle = (entry) => build({
   outfile: entry,
   bundle: true,
   platform: 'node',
-  target: 'node20', // projects of earlier releases may still have it
+  target: 'node26',
   external: Object.keys(own.peerDependencies),
   plugins: [keepPaths(entry)],
   metafile: true,

@@ -2,7 +2,7 @@ import { existsSync } from 'fs';
 import { Module } from 'module';
 import { dirname, resolve } from 'path';
 
-/** Node.js 20 has no public hook for `require`. ts-node and tsx replace the same function. */
+/** The loader of `require`. ts-node and tsx replace the same function. */
 interface Loader {
   _resolveFilename(request: string, parent?: NodeModule, ...rest: unknown[]): string;
   _load(file: string, parent: null, isMain: boolean): unknown;

@@ -18,7 +18,7 @@ export class Transpiler {
     }
     const { transformSync } = load('esbuild');
     load.extensions['.ts'] = (module: NodeModule & { _compile?(code: string, file: string): void }, file) => {
-      const options = { loader: 'ts', format: 'cjs', target: 'node20', sourcemap: true, sourcefile: file };
+      const options = { loader: 'ts', format: 'cjs', target: 'node26', sourcemap: true, sourcefile: file };
       const { code, map } = transformSync(readFileSync(file, 'utf8'), options);
       this.maps.set(file, map);
       module._compile!(code, file);

@@ -1,5 +1,6 @@
 export * from './bootstrap-job';
 export * from './deprecated-web-app-props';
+export * from './foreign-workload';
 export * from './one-off-job';
 export * from './plain-config-map';
 export * from './program-props';

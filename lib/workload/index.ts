@@ -19,7 +19,6 @@ export * from './disruption-budget';
 export * from './scaling/event-scaling';
 export * from './expansion-controller';
 export * from './foreign-pod';
-export * from './foreign-workload';
 export * from './generated-secrets';
 export * from './controller-workload';
 export * from './job-workload';

@@ -20,6 +20,7 @@ const podOf = (workload: any) => ApiObject.of(workload).toJson().spec.template.s
 const hasProxy = (chart: Chart) => JSON.stringify(chart.toJson()).includes('library/haproxy:');
 const foreign = (chart: Chart, apiVersion: string, kind: string, ports?: object[]) => {
   const template = { metadata: { labels: { app: 'a' } }, spec: { containers: [{ name: 'a', image: 'a:1', ports }] } };
+  PatternDefaults.of(chart).acknowledge('blocked-address', 'it needs only its connection');
   return ForeignWorkload.of(new ApiObject(chart, 'a', { apiVersion, kind, spec: { template } }));
 };
 

@@ -140,6 +140,7 @@ describe('the proxy of a connection', () => {
       { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'r' }, spec });
 
     ForeignWorkload.of(reports).connectTo(aDatabase(chart, { engine }), PROXY);
+    ForeignWorkload.of(reports).networkPolicy.allowTo(Peer.internet(), [443]);
 
     expect(podOf(chart, 'r')).toMatchObject({
       imagePullSecrets: [{ name: 'pull' }],

@@ -43,6 +43,13 @@ export class NetworkPolicy extends Construct {
    */
   public readonly _aliases = new PortAliases();
 
+  /**
+   * The rules that the user has added, with their first port for a range.
+   *
+   * @internal
+   */
+  public readonly _declared: { readonly direction: 'from' | 'to'; readonly peer: Peer; readonly ports: number[] }[] = [];
+
   private readonly check: Check;
   private readonly props: NetworkPolicyProps;
   /** Keyed by content, which removes duplicates. */
@@ -53,6 +60,7 @@ export class NetworkPolicy extends Construct {
   private readonly names = new Map<string, NameRule>();
   private readonly nodes: EntityRule[] = [];
   private hasEntities = false;
+  private latePorts = (): OpenPort[] => [];
 
   public constructor(scope: Construct, id: string, props: NetworkPolicyProps) {
     super(checkScope(scope, id), id);
@@ -86,6 +94,7 @@ export class NetworkPolicy extends Construct {
     );
     check.that(first < last, `allowToRange: last must be above first (${first}), got ${last}: swap them, or use allowTo()`);
     this._allow('to', peer, [{ port: first, endPort: last, protocol: udp ? 'UDP' : 'TCP' }]);
+    this._declared.push({ direction: 'to', peer, ports: [first] });
   }
 
   /**
@@ -108,6 +117,24 @@ export class NetworkPolicy extends Construct {
       this.emitForPlugin(emitCiliumPolicy);
     }
     this.add(direction === 'from' ? this.ingress : this.egress, { peer, ports, aliases: direction === 'from' ? this._aliases : aliases });
+  }
+
+  /**
+   * Opens ports that are known only at synthesis to all sources.
+   *
+   * @internal
+   */
+  public _openLate(produce: () => OpenPort[]): void {
+    this.latePorts = produce;
+  }
+
+  /**
+   * Whether an ingress rule has this port, other than that of `_openLate`.
+   *
+   * @internal
+   */
+  public _opens(port: number): boolean {
+    return [...this.ingress.values()].some(({ ports }) => ports.some((one) => one.port === port));
   }
 
   /**
@@ -253,7 +280,9 @@ export class NetworkPolicy extends Construct {
 
   private renderRules(direction: Direction): ReturnType<typeof renderRule>[] {
     const rules = direction === 'egress' && !this.hasEntities ? new Map([...this.anyApiServer, ...this.egress]) : this[direction];
-    const rendered = [...sorted(rules).filter(({ peer }) => peer._entity === undefined), ...meshRules(this, direction)]
+    const ports = direction === 'ingress' ? this.latePorts() : [];
+    const late = ports.length > 0 ? [{ peer: Peer.anywhere(), ports }] : [];
+    const rendered = [...sorted(rules).filter(({ peer }) => peer._entity === undefined), ...late, ...meshRules(this, direction)]
       .map((rule) => renderRule(this, direction, rule));
     const all = direction === 'egress' ? [...ClusterDns._rules(this), ...rendered] : rendered;
     return pluginOf(this).sharesExceptions ? withExceptedBlocks(all, direction === 'egress' ? 'to' : 'from') : all;
@@ -266,6 +295,7 @@ export class NetworkPolicy extends Construct {
     this.check.list('a rule\'s ports', given, (_, port) => this.check.port('a rule\'s port', port));
     this.check.that(given.length > 0, 'a rule needs at least one port, got none: name the ports');
     this._allow(direction, peer, given.map((port) => ({ port })));
+    this._declared.push({ direction, peer, ports: given });
   }
 
   private add(rules: Map<string, PolicyRule>, { peer, ports: open, aliases }: PolicyRule): void {

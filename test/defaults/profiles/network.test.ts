@@ -142,7 +142,8 @@ describe('a connection to pods behind a Service of the app', () => {
     const [labels, metadata] = [{ app: 'reports', version: 'v2' }, { name: 'reports' }];
     const template = { metadata: { labels }, spec: { containers: [{ name: 'reports' }] } };
     const deployment = new ApiObject(chart, 'pods', { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { selector: { matchLabels: labels }, template } });
-    const { pods } = ForeignWorkload.of(deployment, { podLabels });
+    const { pods, networkPolicy } = ForeignWorkload.of(deployment, { podLabels });
+    networkPolicy.allowTo(Peer.internet(), [443]);
     aWorker(chart).connectTo(Connection.http({ host: 'reports.shop.svc', pods, podPort: 3000 }));
     new ApiObject(chart, 'service', { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: { app: 'reports' }, ...service } });
     return printedBy(() => objectsOf(chart));

@@ -1,7 +1,7 @@
 // @engines postgresql-18
 // @needs readme postgresql-17
 import { ApiObject } from 'cdk8s';
-import { Connection, ForeignWorkload, Health, Port, StatelessWebApp, Worker } from '../../../lib';
+import { Connection, ForeignWorkload, Health, PatternDefaults, Port, StatelessWebApp, Worker } from '../../../lib';
 import { NAMESPACE, OUTSIDE } from '../helpers/cluster';
 import { Endpoints, allOpen, expectBlocked, reach, serviceIp } from '../helpers/reachability';
 import { LOAD_LABELS, IDLE, LOAD_IMAGE, startPod, stopPod } from '../helpers/load';
@@ -48,6 +48,7 @@ describe('network policies for additional ports and for foreign workloads', () =
       new Worker(shop, 'probed', { image: LOAD_IMAGE, pull: PULL, command: listen(8081), replicas: 1, ports: [Port.http('health', 8081)] });
       const foreign = ForeignWorkload.of(foreignObject(shop));
       foreign.connectTo(shop.orders.database('orders'));
+      PatternDefaults.of(shop).acknowledge('blocked-address', 'the foreign pods need only the database');
       const visitor = new Worker(shop, 'visitor', { image: LOAD_IMAGE, pull: PULL, command: IDLE, replicas: 1 });
       visitor.connectTo(several);
       visitor.connectTo(several.port('metrics'));

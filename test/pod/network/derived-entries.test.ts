@@ -3,7 +3,7 @@ import { join } from 'path';
 import { ApiObject, Chart, Size } from 'cdk8s';
 import {
   AppSecret, Connection, Credentials, FileSource, ForeignWorkload, IConnectable, MessageBroker, MysqlSslMode,
-  PostgresSslMode, Variable,
+  Peer, PostgresSslMode, Variable,
 } from '../../../lib';
 import {
   aChart, aDatabase, aKeyValueStore, aMigration, aWebApp, filesOf, mysql, objectOf, objectsOf, rabbitmq, warningsOf,
@@ -116,7 +116,9 @@ describe('a variable with the uri, whose Secret has only the login,', () => {
       const template = { metadata: { labels: { a: 'b' } }, spec: { serviceAccountName, containers: [{ name: 'a' }] } };
       const spec = { template, selector: { matchLabels: { a: 'b' } } };
       const props = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'api' }, spec };
-      ForeignWorkload.of(new ApiObject(chart, 'api', props)).connectTo(managed, { env });
+      const foreign = ForeignWorkload.of(new ApiObject(chart, 'api', props));
+      foreign.connectTo(managed, { env });
+      foreign.networkPolicy.allowTo(Peer.internet(), [443]);
       return chart;
     };
 

@@ -2,14 +2,21 @@ import { mkdtempSync, rmSync, writeFileSync } from 'fs';
 import { tmpdir } from 'os';
 import { join } from 'path';
 import { ApiObject, Chart, Include, JsonPatch } from 'cdk8s';
-import { Connection, ForeignWorkload, IngressController } from '../../lib';
-import { aChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
+import { Connection, ForeignWorkload, IngressController, PatternDefaults } from '../../lib';
+import { aChart as aPlainChart, aDatabase, aWebApp, objectOf, objectsOf } from '../given';
 import { brokenReferences } from '../../lib/replicated/references';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 
 const LABELS = { app: 'reports' };
 const tcp = (...ports: number[]) => ports.map((port) => ({ protocol: 'TCP', port }));
 const untyped = (value: unknown): any => value;
+
+/** foreign-traffic.test.ts has the warnings of lost connections. */
+function aChart(): Chart {
+  const chart = aPlainChart();
+  PatternDefaults.of(chart).acknowledge('blocked-address', 'the pods need only their connections');
+  return chart;
+}
 
 function aPodSpec(more: object = {}): any {
   return { containers: [{ name: 'reports', image: 'ghcr.io/acme/reports:2.0.0', env: [{ name: 'MODE', value: 'all' }] }, { name: 'proxy', image: 'ghcr.io/acme/proxy:1.0.0' }], ...more };
@@ -133,8 +140,8 @@ describe('invalid foreign workloads', () => {
   const of = (given: Parameters<typeof aDeployment>[1]) => (chart: Chart) => ForeignWorkload.of(aDeployment(chart, given));
 
   test.each<[string, (chart: Chart) => unknown, string]>([
-    ['undefined', () => ForeignWorkload.of(untyped(undefined)), '[] ForeignWorkload.of() needs an ApiObject, got undefined: pass one, such as an object of Include or Helm'],
-    ['a construct', (chart) => ForeignWorkload.of(untyped(chart)), '[] ForeignWorkload.of() needs an ApiObject, got an instance of Chart: pass one, such as an object of Include or Helm'],
+    ['undefined', () => ForeignWorkload.of(untyped(undefined)), '[] ForeignWorkload.of() needs an ApiObject, or a construct whose default child is one, got undefined: pass a workload of cdk8s-plus, or one of the apiObjects of Include or Helm'],
+    ['a construct', (chart) => ForeignWorkload.of(untyped(chart)), '[] ForeignWorkload.of() needs an ApiObject, or a construct whose default child is one, got an instance of Chart: pass a workload of cdk8s-plus, or one of the apiObjects of Include or Helm'],
     ['an object of the library', (chart) => ForeignWorkload.of(aWebApp(chart).deployment),
       '[shop/api/Workload/Resource] ForeignWorkload.of(): it is one of the library\'s objects: call connectTo of the construct that created it'],
     ['a Service', (chart) => ForeignWorkload.of(new ApiObject(chart, 'reports', { apiVersion: 'v1', kind: 'Service', metadata: { name: 'reports' } })),

@@ -3,11 +3,10 @@ import { Construct } from 'constructs';
 import { Check, Labels, quote } from '../core';
 import { Names, isEmitted } from '../core/manifest';
 import { ConnectOptions, IConnectable, NetworkPolicy, Peer } from '../pod/network';
-import { AppObjects } from './app-objects';
-import { Connector } from './connector';
-import { ForeignPod, templateOf } from './foreign-pod';
-import { addInputsDigest } from './pod-inputs';
-import { IWorkload, setOrdered } from './workload';
+import { AppObjects, Connector, ForeignPod, IWorkload, addInputsDigest, setOrdered, templateOf } from '../workload';
+import { checkForeignEgress } from './foreign-egress';
+import { keepForeignIngress } from './foreign-ingress';
+import { ForeignNeighbours } from './foreign-neighbours';
 
 /** Options of `ForeignWorkload.of()`. */
 export interface ForeignWorkloadOptions {
@@ -31,22 +30,24 @@ const ID = 'ForeignWorkload';
 const ROLLED = ['DaemonSet', 'Deployment', 'Rollout', 'StatefulSet'];
 
 /**
- * Adds a NetworkPolicy and `connectTo` to a workload that this library didn't create, such as one from a Helm chart or a YAML file.
+ * Adds a NetworkPolicy and `connectTo` to a workload that this library didn't create, such as one of cdk8s-plus or of a Helm chart.
  *
  *     const [deployment] = new Include(chart, 'reports', { url: 'reports.yaml' }).apiObjects.filter(({ kind }) => kind === 'Deployment');
  *     ForeignWorkload.of(deployment).connectTo(orders);
  *
- * Use `networkPolicy` to allow any other traffic that its pods need.
+ * A port that an Ingress, a route or a load balancer of the app leads to stays open. Use `networkPolicy` to allow any other traffic.
  */
 export class ForeignWorkload extends Construct implements IWorkload {
   /**
    * Returns the instance for a Deployment, StatefulSet, DaemonSet, Job, CronJob, Pod, or any other object with a pod template.
    *
-   * Only the first call for an object may have `options`.
+   * `workload` is an `ApiObject`, or a construct whose default child is one, as with cdk8s-plus. Only the first call for it may have `options`.
    */
-  public static of(apiObject: ApiObject, options?: ForeignWorkloadOptions): ForeignWorkload {
-    if (!Construct.isConstruct(apiObject) || !ApiObject.isApiObject(apiObject)) {
-      throw new Error(`[] ForeignWorkload.of() needs an ApiObject, got ${quote(apiObject)}: pass one, such as an object of Include or Helm`);
+  public static of(workload: Construct, options?: ForeignWorkloadOptions): ForeignWorkload {
+    const apiObject = mainObjectOf(workload);
+    if (apiObject === undefined) {
+      throw new Error(`[] ForeignWorkload.of() needs an ApiObject, or a construct whose default child is one, got ${quote(workload)}: `
+        + 'pass a workload of cdk8s-plus, or one of the apiObjects of Include or Helm');
     }
     const known = apiObject.node.tryFindChild(ID) as ForeignWorkload | undefined;
     new Check(apiObject).that(known === undefined || options === undefined, 'ForeignWorkload.of(): it was already called for this object: pass options only in the first call');
@@ -86,6 +87,9 @@ export class ForeignWorkload extends Construct implements IWorkload {
     const client = { name, policyName: `${name}-connections`, labels, longRunning, isImmutable: ['Job', 'Pod'].includes(object.kind) };
     this.connector = new Connector(object, this, pod, client);
     this.networkPolicy = this.connector.networkPolicy;
+    const neighbours = new ForeignNeighbours(object, read);
+    keepForeignIngress(neighbours, this.networkPolicy);
+    checkForeignEgress(neighbours, this.networkPolicy);
     setOrdered(this, { object, pod });
     this.pods = Peer._isolated(selector, Chart.of(this).namespace, this.networkPolicy);
   }
@@ -98,6 +102,13 @@ export class ForeignWorkload extends Construct implements IWorkload {
   public connectTo(target: IConnectable, options?: ConnectOptions): void {
     this.connector.connectTo(target, options);
   }
+}
+
+function mainObjectOf(construct: unknown): ApiObject | undefined {
+  if (!Construct.isConstruct(construct)) {
+    return undefined;
+  }
+  return ApiObject.isApiObject(construct) ? construct : mainObjectOf(construct.node.defaultChild);
 }
 
 /** Restarts the pods when a binding changes. Their other inputs are left to their chart, which may reload them. */
@@ -124,7 +135,7 @@ function selectorOf(check: Check, object: ApiObject, podLabels: { [label: string
     `ForeignWorkload.of(): it is in the namespace ${quote(manifest.metadata.namespace)}, and its chart in ${quote(namespace)}: put it into a chart of its namespace`);
   const own = template!.metadata?.labels ?? {};
   const { matchLabels, matchExpressions } = manifest.spec.selector ?? {};
-  check.that(podLabels !== undefined || matchExpressions === undefined, 'ForeignWorkload.of(): its selector has matchExpressions, which aren\'t supported: name labels in podLabels');
+  check.that(podLabels !== undefined || !matchExpressions?.length, 'ForeignWorkload.of(): its selector has matchExpressions, which aren\'t supported: name labels in podLabels');
   const selector = podLabels ?? matchLabels ?? own;
   check.labels('podLabels', selector);
   check.that(Object.keys(selector).length > 0, 'ForeignWorkload.of(): its pods have no labels, by which a policy could select them: give them one');

@@ -25,6 +25,8 @@ const CHANGED_FIELDS = / \(changed: .*\)$/;
 /** What a deploy changes and deletes, and the findings of `diff` for that. */
 export interface Plan extends UpdateReport, Leftovers {
   readonly strays: Strays;
+  /** Whether nothing of the source runs yet. */
+  readonly isFirst: boolean;
 }
 
 /** Compares the manifests with the cluster. `ofSource`: the findings of the files themselves. */
@@ -43,14 +45,16 @@ export function planOf(inventory: Inventory, options: Invocation['options'], ofS
   const { findings, objects } = analyzeUpdate([...previous], manifests, { serverSide, others });
   const wasRecalled = (object: KubeObject): boolean => recallConflict(object, live.get(idOf(object))) !== undefined;
   const released = (serverSide ? manifests.filter(wasRecalled) : releasedReplicas(manifests, live)).map(idOf);
-  const isFirst = previous.size === 0;
+  // `secrets set` may have created the Namespace, and another stage the objects of the whole cluster
+  const isInNamespace = ({ metadata }: KubeObject): boolean => metadata.namespace !== undefined;
+  const isFirst = previous.size === 0 || (manifests.some(isInNamespace) && ![...previous].some(isInNamespace));
   const relevant = [...ofSource, ...findings, ...remnants(inventory)]
     .filter(({ rule, object }) => rule === 'data-renamed' || !strays.replaced.includes(live.get(idOf(object))!))
     .filter(({ rule, object }) => !(rule === 'replicas-reset' && released.includes(idOf(object))))
     .filter(({ rule, severity, object }) => !(OF_PRUNING.includes(rule) && severity === 'warning' && removed.includes(live.get(idOf(object))!)))
     .filter(({ rule, object }) => !(OF_PRUNING.includes(rule) && leftovers.keep.has(live.get(idOf(object))!)))
     .filter(({ severity }) => !(isFirst && severity === 'note'));
-  return { ...leftovers, strays, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
+  return { ...leftovers, strays, isFirst, findings: acknowledge(relevant, options.allow), objects: objects.filter(({ action }) => action !== 'removed') };
 }
 
 /** Returns the manifests for which a client-side apply would send nothing. Each would cost a request, also in a dry run. */
@@ -89,7 +93,7 @@ export function planText(plan: Plan, inventory: Inventory, flags: string[], opti
     .map((found) => ({ ...found, message: found.message.replace(CHANGED_FIELDS, '') }));
   const forCluster = (line: string): string => line.replace(/(?<=^|\$\()kubectl/g, () => commandLine('kubectl', ...flags));
   const added = objects.filter(({ action }) => action === 'added');
-  const shown = added.length < manifests.length || options['dry-run'] ? objects : [];
+  const shown = plan.isFirst && !options.verbose ? objects.filter(({ action }) => action !== 'added') : objects;
   const lines = [
     ...summaryOf(plan, manifests, prune, live),
     ...replacedMigrations(inventory).jobs.map((job) => `the unfinished ${displayName(job)} gets no further attempt`),

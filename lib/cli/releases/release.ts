@@ -13,7 +13,7 @@ const RENEW_MS = LOCK_SECONDS * 1000 / 4;
 /** The options of `deploy` and `rollback`. */
 export const RELEASE_OPTIONS: Command['options'] = {
   'dry-run': { description: 'Shows the plan, lets the API server check it, and changes nothing' },
-  'verbose': { short: 'v', description: 'Lists the changed fields of each object in the plan' },
+  'verbose': { short: 'v', description: 'Lists the changed fields in the plan, and the objects of a first one' },
   'yes': { short: 'y', description: 'Deletes without a confirmation, as it does without a terminal' },
   'allow': {
     value: 'RULE[:KIND/NAME]',

@@ -23,6 +23,18 @@ const release = (...args: Parameters<typeof objectsOf>): string => shop(objectsO
 const outputOf = async (...args: string[]): Promise<string> => (await mockWorld.deploy(args)).output;
 const history = async (...args: string[]): Promise<string> => (await invoke('history', '-n', 'shop', ...args)).stdout;
 
+test('the first plan has the count of its objects, also if the Namespace exists', async () => {
+  const namespace = [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }];
+  await deploy(shop(namespace));
+  const source = shop(namespace, objectsOf(1));
+
+  expect(await outputOf(source, '--dry-run', '--verbose')).toMatch(/^ {2}\+ .*api$/m);
+  for (const output of [await outputOf(source, '--dry-run'), await outputOf(source)]) {
+    expect(output).toMatch(/^Plan: \d\d to add, 0 to change, 0 to delete$/m);
+    expect(output).not.toMatch(/^ {2}\+ /m);
+  }
+});
+
 describe('a release', () => {
   beforeEach(() => deploy(release(1)));
 

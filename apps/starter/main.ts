@@ -5,20 +5,20 @@ import {
 } from '../../lib';
 import { StageValues, synthesize } from './stages';
 
-// The settings that all your programs share.
-const program: ProgramProps = {
-  // A pipeline passes the image of a release in the variable IMAGE.
-  image: process.env.IMAGE ?? 'registry.example.com/starter:1.0.0',
-  // A container that uses more memory is killed.
-  resources: { memory: Size.mebibytes(512) },
-  // Environment variables that aren't secret.
-  env: {},
-  // Each key of the Secret `settings` becomes a variable too. deploy checks that it has those of this list.
-  envFrom: [EnvFrom.secret(AppSecret.existing('settings', ['SECRET_KEY']))],
-};
-
 // Declares the app for one stage. stages.ts has the values of each stage, and the facts of your cluster.
-function declareApp({ chart, expose, data, tls }: StageValues): void {
+function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {
+  // The settings that all your programs share.
+  const program: ProgramProps = {
+    // A pipeline passes the image of a release in the variable IMAGE.
+    image: process.env.IMAGE ?? 'registry.example.com/starter:1.0.0',
+    // A container that uses more memory is killed.
+    resources: { memory: Size.mebibytes(512) },
+    // Environment variables that aren't secret, with those of the stage. stage.host is the app's host name.
+    env: { ...stage.env },
+    // Each key of the Secret `settings` becomes a variable too. deploy checks that it has those of this list.
+    envFrom: [EnvFrom.secret(AppSecret.existing('settings', ['SECRET_KEY']))],
+  };
+
   // The web server runs the default command of the image.
   const web = new StatelessWebApp(chart, 'web', {
     ...program,

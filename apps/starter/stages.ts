@@ -69,6 +69,9 @@ function production(
   return {
     chart,
     expose: publicHost(host),
+    host,
+    // The environment variables of this stage, such as PUBLIC_URL: `https://${host}`.
+    env: {},
     data: {
       // A member derives its caches from its memory.
       resources: { memory: Size.gibibytes(2) },
@@ -86,6 +89,8 @@ function development(app: App): StageValues {
   PatternDefaults.of(app).set({ edition: Edition.V2027, stage: Stage.DEVELOPMENT });
   return {
     chart: chartIn(app, 'starter-development'),
+    host: 'localhost',
+    env: {},
     data: {
       resources: { cpu: '100m' },
       storage: { size: Size.gibibytes(10) },
@@ -108,9 +113,12 @@ function preview(app: App): StageValues {
     subjects: [ciAccount],
   });
 
+  const host = process.env.HOST ?? `${chart.namespace}.preview.starter.example.com`;
   return {
     chart,
-    expose: publicHost(process.env.HOST ?? `${chart.namespace}.preview.starter.example.com`),
+    expose: publicHost(host),
+    host,
+    env: {},
     data: {
       resources: { cpu: '100m' },
       storage: { size: Size.gibibytes(10), storageClass: temporaryClass },
@@ -140,6 +148,8 @@ function chartIn(app: App, namespace: string): Chart {
 export interface StageValues {
   readonly chart: Chart;
   readonly expose?: Expose;
+  readonly host: string;
+  readonly env: { readonly [name: string]: string };
   // The props of the database and of Valkey.
   readonly data: Omit<ReplicatedWorkloadOptions, 'engine'> & { readonly storage: MemberStorage };
   readonly tls?: ServerTls;

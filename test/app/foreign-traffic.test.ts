@@ -115,7 +115,7 @@ describe('a foreign workload gets a warning', () => {
     expect([isOpen(chart), isOpen(chart, 9090)]).toEqual([true, false]);
   });
 
-  test.each([[false, 0], [true, 1]])('for a port with connectTo, if the app has other workloads: %s', (others, count) => {
+  test.each([[false, 0], [true, 1]])('for a port with connectTo, beside other workloads: %s', (others, count) => {
     const chart = aChart();
     const { pods } = foreignOf(aDeployment(chart));
     aWorker(chart).connectTo(Connection.http({ host: 'reports', pods, podPort: 3000 }));

@@ -3,7 +3,8 @@ import { aChart, aWebApp, objectOf } from '../given';
 
 const host = 'shop.example.com';
 const containerOf = (app) => objectOf(app, 'Deployment', 'api').spec.template.spec.containers[0];
-const headersOf = ({ httpGet }) => Object.fromEntries((httpGet.httpHeaders ?? []).map(({ name, value }) => [name, value]));
+const headersOf = ({ httpGet }) =>
+  Object.fromEntries((httpGet.httpHeaders ?? []).map(({ name, value }) => [name, value]));
 
 describe('the HTTP probes of an app', () => {
   test.each([

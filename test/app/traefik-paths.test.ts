@@ -37,7 +37,8 @@ describe('a path of an Ingress on Traefik', () => {
     const annotations = { 'traefik.ingress.kubernetes.io/router.middlewares': 'shop-login@kubernetescrd' };
     const app = aWebApp(aChart(), exposed({ path: '/api', stripPrefix: true, plainHttp: PlainHttp.DENY, annotations }));
     const [main, exact] = ['api', 'api-exact'].map((name) => objectOf(app, 'Ingress', name));
-    const keysOf = ({ metadata }, pattern: RegExp) => Object.entries(metadata.annotations).filter(([key]) => pattern.test(key));
+    const keysOf = ({ metadata }, pattern: RegExp) =>
+      Object.entries(metadata.annotations).filter(([key]) => pattern.test(key));
 
     expect(keysOf(exact, /middlewares|entrypoints/)).toEqual(keysOf(main, /middlewares|entrypoints/));
     expect(keysOf(exact, /middlewares/)[0][1]).toMatch(/shop-login.*strip-prefix/);

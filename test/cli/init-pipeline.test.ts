@@ -55,7 +55,7 @@ describe('the workflow of init', () => {
   });
 
   test.each(Object.keys(PROFILES))('has an account with rights for the objects of the profile %s', async (profile) => {
-    const project = await newProject(`--cache=none --profile=${profile}`);
+    const project = await newProject(`--cache=none --profile=${profile} --network-policies=enforced`);
     const granted = accountsOf(project).flatMap(({ rules = [] }) => rules.flatMap(({ apiGroups }: any) => apiGroups));
     const ofAdmin = ['v1', 'apps', 'autoscaling', 'batch', 'policy', 'networking.k8s.io'];
 

@@ -9,9 +9,10 @@ import { sampleOf, testIfFull } from '../sweep';
 import { folderWith, invoke } from './invoke';
 import { Project, edited, newProject, stagesOf, typeErrorsOf } from './new-project';
 
+const ENFORCED = '--network-policies=enforced';
 /** Each pair of choices is in one of them. */
 const FLAGS = Object.keys(PROFILES).flatMap((profile, i) => Object.keys(CACHES).map((cache, k) =>
-  `--profile=${profile} --cache=${cache} --engine=${Object.keys(ENGINES)[(i + k) % 2]}`));
+  `--profile=${profile} ${ENFORCED} --cache=${cache} --engine=${Object.keys(ENGINES)[(i + k) % 2]}`));
 /** Two CPUs, without what the pods of kind request. */
 const FREE_CPU = 2 - 0.95;
 const PREVIEW = { STAGE: 'preview', NAMESPACE: 'shop-pr-7', HOST: 'pr-7.example.com', IMAGE: 'acme/shop:pr-7' };
@@ -51,7 +52,7 @@ describe('the project of init', () => {
   });
 
   test.each(sampleOf(Object.keys(PROFILES), 3))('stays in its namespace on request, with %s', async (profile) => {
-    const project = await newProject(`--namespace-only --profile=${profile}`);
+    const project = await newProject(`--namespace-only --profile=${profile} ${ENFORCED}`);
     let objects: any[] = [];
     const warnings = warningsOf(() => objects = Object.values(stagesOf(project)).flat());
 
@@ -60,8 +61,28 @@ describe('the project of init', () => {
   });
 
   test('is quiet with the choices of its comments too', async () => {
-    const { production } = stagesOf(withChoices(await newProject('--profile=eks')), { STAGE: 'production' });
+    const project = withChoices(await newProject(`--profile=eks ${ENFORCED}`));
+    const { production } = stagesOf(project, { STAGE: 'production' });
     expect(production.filter(({ kind }) => kind === 'Certificate')).toHaveLength(1);
+  });
+
+  test.each(['generic', 'aks', 'eks'])('acknowledges on request that %s ignores NetworkPolicies', async (profile) => {
+    const project = await newProject(`--cache=none --profile=${profile} --network-policies=ignored`);
+
+    expect(project['stages.ts'].match(/networkPoliciesEnforced: \w+/g)).toEqual(['networkPoliciesEnforced: false']);
+    expect(Object.keys({ ...stagesOf(project), ...stagesOf(project, PREVIEW) })).toHaveLength(3);
+  });
+
+  test('passes the variables and the host of a stage to all programs, with one edit for each', async () => {
+    const withUrl = edited(await newProject('--cache=none'), 'env: {},', 'env: { PUBLIC_URL: `https://${host}` },');
+    const stages = stagesOf(edited(withUrl, '...stage.env', '...stage.env, OWN_HOST: stage.host'));
+    const valuesOf = (objects: any[], variable: string) => objects
+      .flatMap((object) => object.kind === 'ReplicaSet' ? [] : containersOf(podTemplateOf(object)?.spec))
+      .flatMap(({ env = [] }) => env.filter(({ name }) => name === variable).map(({ value }) => value));
+
+    expect(valuesOf(stages.production, 'PUBLIC_URL')).toEqual(Array(4).fill('https://my-shop.example.com'));
+    expect(valuesOf(stages.development, 'PUBLIC_URL')).toEqual([]);
+    expect(valuesOf(stages.development, 'OWN_HOST')).toEqual(Array(4).fill('localhost'));
   });
 
   test('takes the image, the stage, and the namespace and host of a preview from a pipeline', async () => {
@@ -81,7 +102,8 @@ describe('the project of init', () => {
   });
 
   testIfFull('compiles with all flags, and has one error for a wrong value, at its line', async () => {
-    const projects = await Promise.all([...FLAGS, '--namespace-only --profile=gke', '--namespace-only']
+    const others = ['--namespace-only --profile=gke --network-policies=ignored', '--namespace-only'];
+    const projects = await Promise.all([...FLAGS, ...others]
       .map(async (flags) => withChoices(await newProject(flags))));
     const wrong = edited(projects[0], 'Size.mebibytes(512)', '\'512Mi\'');
     const line = wrong['main.ts'].split('\n').findIndex((text) => text.includes('512Mi')) + 1;
@@ -106,6 +128,8 @@ describe('init writes nothing', () => {
     ['--image needs a fixed tag', ['--name=shop', '--image=acme/shop:latest']],
     ['--image needs a fixed tag', ['--name=shop', '--image=acme/shop:main']],
     ['--image needs a fixed tag', ['--name=shop', '--image=a\', b: \'c:1']],
+    ...['eks', 'eks-auto-mode', 'gke', 'aks'].map((profile): [string, string[]] =>
+      [`the profile ${profile} ignores NetworkPolicies by default`, ['--name=shop', `--profile=${profile}`]]),
     ['the name must begin with a letter', ['--name=1Shop']],
     ['init takes one folder', ['acme/shop:1']],
   ])('if %s', async (message, args) => {

@@ -1,8 +1,8 @@
 import { aChart, aWebApp, objectOf } from '../given';
 
 const DIGEST = `@sha256:${'a'.repeat(64)}`;
-const imageOf = (tag: string) =>
-  objectOf(aWebApp(aChart(), { image: `acme/shop:${tag}` }), 'Deployment', 'api').spec.template.spec.containers[0].image;
+const imageOf = (tag: string) => objectOf(aWebApp(aChart(), { image: `acme/shop:${tag}` }), 'Deployment', 'api')
+  .spec.template.spec.containers[0].image;
 
 describe('the tag of an image', () => {
   test.each([

@@ -1,12 +1,12 @@
 import { basename } from 'path';
 import type { KubeObject } from '../../analysis/objects';
 import { SEVERITIES, acknowledge, allowanceProblem, analyzeUpdate, failures } from '../../analysis/updates';
-import { findingLines, parseManifests, readManifests } from '..';
+import { findingLines, readManifests } from '..';
+import { ManifestSource, objectsOf } from './manifest-source';
+import { withProgramDigests } from './program-digests';
+import { SnapshotContext, compareWithFile } from './snapshot-file';
 
 const OPTIONS = ['allow', 'failOn', 'namespace', 'serverSide'];
-
-/** A cdk8s `App` or `Chart`, a list of objects, YAML with several lines, a file, a folder, or `REVISION:PATH` in git. */
-export type ManifestSource = string | readonly object[] | { toJson(): unknown } | { synthYaml(): string };
 
 /** The options of `toBeSafeUpdateOf`, which are those of `cdk8s-patterns diff`. */
 export interface SafeUpdateOptions {
@@ -26,6 +26,8 @@ declare global {
     interface Matchers<R> {
       /** Checks that Kubernetes accepts the manifests over the previous manifests, without a loss of data, a quorum or clients. */
       toBeSafeUpdateOf(previous: ManifestSource, options?: SafeUpdateOptions): R;
+      /** Compares the manifests with a snapshot in a YAML file, which `jest -u` updates. */
+      toMatchManifests(file: string): R;
     }
   }
 }
@@ -42,6 +44,12 @@ export const matchers = {
         ? `expected an unsafe update, but no finding has the severity ${failOn} or higher`
         : ['expected a safe update, but found:', '', ...findingLines(failed)].join('\n'),
     };
+  },
+
+  toMatchManifests(received: ManifestSource, file: string): { pass: boolean; message: () => string } {
+    // jest's own type for `this` lacks the state of snapshots
+    const difference = compareWithFile(this as unknown as SnapshotContext, withProgramDigests(received), file);
+    return { pass: difference === undefined, message: () => difference ?? '' };
   },
 };
 
@@ -70,17 +78,4 @@ function previousObjects(previous: ManifestSource, received: any): KubeObject[] 
   const { objects, origins } = readManifests(previous, console.warn);
   const own = objects.filter((object) => basename(origins.get(object)!.file).replace(/^\d{4}-/, '') === `${received.node.id}.k8s.yaml`);
   return own.length > 0 ? own : objects;
-}
-
-/** Returns the objects of a source. `name`: what it is called in error messages. */
-export function objectsOf(source: any, name: string): KubeObject[] {
-  if (typeof source === 'string' && !source.includes('\n')) {
-    return readManifests(source, console.warn).objects;
-  }
-  const rendered = source?.synthYaml?.() ?? source?.toJson?.() ?? source;
-  if (typeof rendered !== 'string' && !Array.isArray(rendered)) {
-    throw new Error(`${name} must be an App, a Chart, a list of objects, YAML or a path`);
-  }
-  const text = typeof rendered === 'string' ? rendered : rendered.map((object) => JSON.stringify(object)).join('\n');
-  return parseManifests([{ path: name, content: Buffer.from(text), inFolder: false }], console.warn).objects;
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'crypto';
 import type { KubeObject } from '../../analysis/objects';
 import { componentOf } from '../../analysis/updates';
-import { ManifestSource, objectsOf } from './matchers';
+import { ManifestSource, objectsOf } from './manifest-source';
 
 const DIGEST_LENGTH = 12;
 /** It marks the programs of a `Migration` or a `BootstrapJob`, whose ConfigMap has the labels of the user's files. */

@@ -113,7 +113,7 @@ describe('the everyday tasks', () => {
 
   scenario('give the app a bucket', async () => {
     project.edit('deploy/main.ts', ['// clients.forEach', 'clients.forEach'],
-      ['env: {}', `env: { BUCKET: 'uploads' }`]);
+      ['...stage.env', `$&, BUCKET: 'uploads'`]);
 
     await project.type(blocks('Keep uploads in a bucket')[0]);
 
@@ -125,7 +125,7 @@ describe('the everyday tasks', () => {
     project.edit('deploy/stages.ts', ['// staging:', 'staging:']);
     await project.type(blocks('Add staging')[0]);
     const [{ spec }] = await list('pods', 'app.kubernetes.io/component=database', '-n', `${NAMESPACE}-staging`);
-    expect([spec.priority, await project.type('grep -c "manifests of staging" __snapshots__/*')]).toEqual([100, '1\n']);
+    expect([spec.priority, await project.type('ls snapshots | grep -c staging')]).toEqual([100, '1\n']);
 
     await project.type(blocks('Remove a stage')[0]);
 

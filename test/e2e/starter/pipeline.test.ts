@@ -55,7 +55,7 @@ describe('the workflow of init', () => {
   });
 
   scenario('plans a pull request without credentials', async () => {
-    project.edit('deploy/main.ts', ['env: {}', `env: { RELEASE: '2' }`]);
+    project.edit('deploy/main.ts', ['...stage.env', `$&, RELEASE: '2'`]);
     await project.type('npm test -- -u');
     await project.commit();
 

@@ -23,7 +23,7 @@ export class Project {
     const small = JSON.stringify({ cpu: '20m' });
     this.edit('main.ts',
       ['SECRET_KEY', 'DJANGO_SECRET_KEY'],
-      ['env: {}', `env: { DJANGO_ALLOWED_HOSTS: '${HOST}' }`],
+      ['...stage.env', `$&, DJANGO_ALLOWED_HOSTS: '${HOST}'`],
       [/Health\.http\(.*\)/, `Health.single('/admin/login/', { headers: { Host: '${HOST}' } })`],
       ['8080', '8000'],
       [`['bin/worker']`, `['sh', '-c', '${work}']`],
@@ -54,7 +54,7 @@ export class Project {
   /** Changes a variable, and adds the newest migration. */
   public editRelease(): void {
     this.edit('main.ts',
-      [FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['env: { DJ', `env: { RELEASE: '2', DJ`]);
+      [FIRST_MIGRATION, `['python', 'manage.py', 'migrate']`], ['...stage.env', `$&, RELEASE: '2'`]);
   }
 
   public type(commands: string): Promise<string> {

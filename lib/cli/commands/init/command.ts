@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from 'path';
 import { isMovingTag } from '../../../analysis/objects';
 import { packageInfo } from '../../system';
 import { Command, ExitCode, InputError, Invocation } from '../../terminal';
+import { ENFORCEMENTS, networkPolicies } from './network-policies';
 import { packedLibrary } from './packed-library';
 import { KUBECONFIG_SCRIPT, WITHOUT_PREVIEW_ACCOUNT, pipelineFiles } from './pipeline';
 import { PROFILES, namespaceOnly } from './profiles';
@@ -24,6 +25,9 @@ export const command: Command = {
     'engine': { choices: Object.keys(ENGINES), default: 'postgresql', description: 'The database' },
     'cache': { choices: Object.keys(CACHES), default: 'queue', description: 'The purpose of Valkey' },
     'profile': { choices: Object.keys(PROFILES), default: 'generic', description: 'The production cluster' },
+    'network-policies': {
+      choices: ENFORCEMENTS, description: 'What that cluster does with them. Required for EKS, GKE Standard and AKS',
+    },
     'name': { value: 'NAME', description: 'The start of the namespaces, instead of the name of the folder' },
     'namespace-only': { description: 'Declares nothing that needs the cluster\'s administrator' },
     'no-workflow': { description: 'Writes no workflow for GitHub Actions, and no accounts for it' },
@@ -41,7 +45,8 @@ export const command: Command = {
       image,
       library: options.library || `file:${tarball}`,
       variants: [
-        PROFILES[options.profile], options['namespace-only'] ? namespaceOnly(options.profile) : {},
+        PROFILES[options.profile], networkPolicies(options.profile, options['network-policies']),
+        options['namespace-only'] ? namespaceOnly(options.profile) : {},
         ENGINES[options.engine], CACHES[options.cache], hasPreviews ? {} : WITHOUT_PREVIEW_ACCOUNT,
       ],
     };

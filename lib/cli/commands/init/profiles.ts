@@ -13,9 +13,7 @@ const ZONES = `
 // A disk keeps its member in one zone, so each member must start in another zone.
 const scheduling = { priorityClass, zoneSpread: ZoneSpread.REQUIRED };`;
 
-const enforced = (profile: string): string => `
-// Enable NetworkPolicies in the production cluster, which ignores them by default.
-const cluster = ClusterProfile.${profile}().withFacts({ networkPoliciesEnforced: true });`;
+const preset = (profile: string): string => `\nconst cluster = ClusterProfile.${profile}();`;
 
 const classes = (ofProduction: string, temporary = 'clusterDefault()'): string => `
 // The StorageClass of production, which only manual steps change later. That of previews must delete its disks.
@@ -25,7 +23,7 @@ const temporaryClass = StorageClass.${temporary};`;
 function aws(profile: string, needs: string): Variant {
   return {
     declarations: {
-      cluster: enforced(profile),
+      cluster: preset(profile),
       storageClass: classes('awsEbs()', `awsEbs({ name: 'ebs-gp3-temporary', retain: false })`),
       store: `
 ${KEEP_A_COPY}
@@ -49,10 +47,10 @@ function publicHost(host: string): Expose {
   };
 }
 
-function google(cluster: string): Variant {
+function google(profile: string): Variant {
   return {
     declarations: {
-      cluster,
+      cluster: preset(profile),
       storageClass: classes('gcePd()'),
       store: `
 ${KEEP_A_COPY}
@@ -76,11 +74,8 @@ function publicHost(host: string): Expose {
 const AKS: Variant = {
   declarations: {
     cluster: `
-// Enable NetworkPolicies in the production cluster, which ignores them by default, and install Traefik.
-const cluster = ClusterProfile.aks().withFacts({
-  networkPoliciesEnforced: true,
-  ingressController: IngressController.traefik(),
-});`,
+// Install Traefik in the production cluster.
+const cluster = ClusterProfile.aks().withFacts({ ingressController: IngressController.traefik() });`,
     storageClass: classes('azureDisk()'),
     store: `
 ${KEEP_A_COPY}
@@ -99,7 +94,7 @@ const store = BackupStore.s3({
 
 const K3S: Variant = {
   declarations: {
-    cluster: '\nconst cluster = ClusterProfile.k3s();',
+    cluster: preset('k3s'),
     storage: `
 // A local volume of k3s shares its node's disk, and can't grow.
 const storage = { size: Size.gibibytes(10) };`,
@@ -111,8 +106,8 @@ export const PROFILES: Variants = {
   'generic': {},
   'eks': aws('eks', 'the EBS driver, the AWS Load Balancer Controller'),
   'eks-auto-mode': aws('eksAutoMode', 'an IngressClass `alb` with the controller `eks.amazonaws.com/alb`'),
-  'gke': google(enforced('gke')),
-  'gke-autopilot': google('\nconst cluster = ClusterProfile.gkeAutopilot();'),
+  'gke': google('gke'),
+  'gke-autopilot': google('gkeAutopilot'),
   'aks': AKS,
   'k3s': K3S,
 };

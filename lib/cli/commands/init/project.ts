@@ -51,13 +51,14 @@ export function templateFile(file: string): string {
   return readFileSync(join(TEMPLATE, file), 'utf8').replace(/\r\n/g, '\n');
 }
 
-function apply({ declarations = {}, readme = [] }: Variant, files: Files): void {
+function apply({ declarations = {}, stages = [], readme = [] }: Variant, files: Files): void {
   for (const [name, text] of Object.entries(declarations)) {
     const paragraph = paragraphWith(name);
     const file = PROGRAMS.find((one) => paragraph.test(files[one])) ?? PROGRAMS[0];
     const indent = paragraph.exec(files[file])?.[1] ?? '';
     files[file] = replaced(files[file], paragraph, text && `${text.replace(/\n/g, `\n${indent}`)}\n`);
   }
+  files['stages.ts'] = stages.reduce((text, [old, next]) => replaced(text, old, next), files['stages.ts']);
   files['README.md'] = readme.reduce((text, [old, next]) => replaced(text, old, next), files['README.md']);
 }
 
@@ -76,7 +77,7 @@ function withImports(program: string): string {
 
 /** Replaces a part of a template's file, which must have it. */
 export function replaced(text: string, old: string | RegExp, next: string): string {
-  if (typeof old === 'string' ? !text.includes(old) : !old.test(text)) {
+  if (typeof old === 'string' ? !text.includes(old) : text.search(old) < 0) {
     throw new Error(`the template has no ${old}`);
   }
   return text.replace(old, () => next);

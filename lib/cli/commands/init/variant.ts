@@ -5,6 +5,8 @@ export interface Variant {
    * An empty text removes that paragraph.
    */
   readonly declarations?: { readonly [name: string]: string };
+  /** Replacements in stages.ts. */
+  readonly stages?: [old: string | RegExp, next: string][];
   /** Replacements in the README. */
   readonly readme?: [old: string | RegExp, next: string][];
 }

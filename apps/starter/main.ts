@@ -1,7 +1,7 @@
 import { Duration, Size } from 'cdk8s';
 import {
   AppSecret, DatabaseEngine, EnvFrom, Health, KeyValueEngine, KeyValueStore, Migration, PostgresVersion, ProgramProps,
-  ReplicatedDatabase, Rollout, ScheduledJob, StatelessWebApp, ValkeyPurpose, ValkeyVersion, Worker,
+  ReplicatedDatabase, ScheduledJob, StatelessWebApp, ValkeyPurpose, ValkeyVersion, Worker,
 } from '../../lib';
 import { StageValues, synthesize } from './stages';
 
@@ -34,8 +34,6 @@ function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {
     command: ['bin/worker'],
     // The time for its longest job.
     lifecycle: { shutdownTimeout: Duration.minutes(1) },
-    // The time that a new pod must run before it counts as healthy.
-    rollout: Rollout.rolling({ minReady: Duration.seconds(20) }),
   });
 
   const nightly = new ScheduledJob(chart, 'nightly', {
@@ -81,8 +79,6 @@ function declareApp({ chart, expose, data, tls, ...stage }: StageValues): void {
       version: ValkeyVersion.V9_1,
       purpose: ValkeyPurpose.DATA,
     }),
-    // It has no log of changes, so it gets a backup each hour.
-    backup: data.backup && { ...data.backup, schedule: '0 * * * *' },
   });
   clients.forEach((client) => client.connectTo(valkey, { env: { REDIS_URL: 'uri' } }));
 }

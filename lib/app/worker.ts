@@ -107,6 +107,9 @@ export interface WorkerProps extends ProgramProps {
   readonly verticalScaling?: VerticalScaling;
 }
 
+/** Without a probe, a pod is ready at once, and a rollout notices a crash only within this time. */
+const UNPROBED_READY_SECONDS = 20;
+
 /** The props that only a worker has, with all defaults applied. */
 interface ResolvedWorker {
   readonly ports: ResolvedPort[];
@@ -195,7 +198,8 @@ function checkWorker(worker: Construct, props: WorkerProps, program: Program): R
     check.instance('health', probes, Health, 'a factory such as Health.exec([\'check\'])');
     return probes._resolve(check, program.plain, program.probedPorts(ports.get()));
   });
-  const rollout = attempt(() => resolveRollout(check, strategy, health.ifValid?.startSeconds));
+  const readySeconds = health.ifValid?.readiness === undefined ? UNPROBED_READY_SECONDS : undefined;
+  const rollout = attempt(() => resolveRollout(check, strategy, health.ifValid?.startSeconds, readySeconds));
   const scale = attempt(() => singleton === true ? resolveSingleton(check, props) : resolveScale(worker, props, program.resources.ifValid));
   check.all(
     () => program.validate(),

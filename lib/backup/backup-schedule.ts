@@ -24,7 +24,7 @@ export interface BackupSchedule {
   /**
    * The cron schedule of full backups.
    *
-   * @default '0 2 * * *'
+   * @default - `0 2 * * *`; each hour for the backups of a `KeyValueStore` to a bucket, unless `retention` has a `count`
    */
   readonly schedule?: string;
 

@@ -126,15 +126,17 @@ export interface ResolvedBackup extends ResolvedSchedule {
   readonly scratchClassName?: string;
 }
 
-/** Checks the prop `backup` of the cluster with this name, and applies the defaults. */
-export function resolveBackup(scope: Construct, name: string, given: ClusterBackup): ResolvedBackup {
+/** Checks the prop `backup` of the cluster with this name, and applies the defaults. `frequent` replaces the nightly schedule. */
+export function resolveBackup(scope: Construct, name: string, given: ClusterBackup, frequent?: string): ResolvedBackup {
   const check = new Check(scope);
   const { namespace } = Chart.of(scope);
   const stated = check.props('backup', given);
   const props = { ...stated, path: stated.path ?? `${namespace}/${name}` };
+  // more backups would shorten the time that a count covers
+  const { schedule: cron = props.retention?.count === undefined ? frequent : undefined } = props;
   const [access, schedule, drillSchedule, scratchClassName] = check.all(
     () => resolveAccess(scope, 'backup', props, 'store'),
-    () => resolveSchedule(check, 'backup', props),
+    () => resolveSchedule(check, 'backup', { ...props, schedule: cron }),
     () => drillScheduleOf(check, props.drill),
     () => scratchClassOf(scope, props.scratchStorage),
     () => check.each(['differentialSchedule', 'incrementalSchedule'] as const, (prop) => props[prop] === undefined || checkSchedule(check, `backup.${prop}`, props[prop]!)),
@@ -144,7 +146,7 @@ export function resolveBackup(scope: Construct, name: string, given: ClusterBack
   );
   const { differentialSchedule, incrementalSchedule } = props;
   Object.entries({ differentialSchedule, incrementalSchedule, 'drill.schedule': drillSchedule })
-    .forEach(([prop, cron]) => cron && warnOfClockChanges(check, `backup.${prop}`, cron, schedule.timeZone));
+    .forEach(([prop, other]) => other && warnOfClockChanges(check, `backup.${prop}`, other, schedule.timeZone));
   const { retentionDays, retentionCount } = schedule;
   const facts = { location: access.location, retentionDays, retentionCount, autoRecover: props.autoRecover || undefined };
   return { ...schedule, props, access, drillSchedule, scratchClassName, facts };

@@ -25,6 +25,8 @@ export interface ClusterKind {
   readonly exampleEngine: string;
   /** Whether its props may lack `storage`. */
   readonly isStorageOptional?: boolean;
+  /** The default of `backup.schedule`, if a nightly backup would lose too much. */
+  readonly backupSchedule?: string;
   resolveLogins(scope: Construct, cluster: string, props: LoginProps): Login[];
   /** Refuses an engine of another kind. */
   checkEngine?(check: Check, product: string, spec: EngineSpec, props: LoginProps): void;
@@ -57,6 +59,8 @@ const KEY_VALUE_STORE: ClusterKind = {
   struct: 'KeyValueStoreProps',
   exampleEngine: 'KeyValueEngine.valkey() or a class that extends Engine',
   isStorageOptional: true,
+  // it archives no log, so a restore loses all writes since the last backup
+  backupSchedule: '0 * * * *',
   resolveLogins: (scope, cluster, { accounts = [{ name: cluster }] }) => resolveKeyValueAccounts(scope, cluster, accounts),
   checkEngine: (check, product, spec, props) => {
     const { keyValueSupport: support } = spec;

@@ -102,7 +102,7 @@ export function resolveSettings(scope: Construct, id: string, props: Props, kind
       check.dnsLabel('name', name, RESERVED_FOR_DERIVED_NAMES);
       return check.all(
         () => kind.resolveLogins(scope, name, props),
-        () => props.backup === undefined || usesSnapshots(props.backup) ? undefined : resolveBackup(scope, name, props.backup),
+        () => props.backup === undefined || usesSnapshots(props.backup) ? undefined : resolveBackup(scope, name, props.backup, kind.backupSchedule),
       );
     },
     () => checkEngine(check, engine, kind),

@@ -6,7 +6,7 @@ export interface RolloutOptions {
   /**
    * How long a new pod must be ready before it counts as available (`minReadySeconds`). A pod that crashes earlier stops the rollout.
    *
-   * @default Duration.seconds(5)
+   * @default - 5 seconds; 20 for a `Worker` without a readiness probe
    */
   readonly minReady?: Duration;
 
@@ -98,8 +98,8 @@ export class Rollout {
    *
    * @internal
    */
-  public _resolve(check: Check, startSeconds: number): ResolvedRollout {
-    const { minReady = Duration.seconds(ROLLING.minReadySeconds), revisions = ROLLING.revisions, progressDeadline } =
+  public _resolve(check: Check, startSeconds: number, readySeconds = ROLLING.minReadySeconds): ResolvedRollout {
+    const { minReady = Duration.seconds(readySeconds), revisions = ROLLING.revisions, progressDeadline } =
       check.props('rollout', this.options, this.recreates ? 'RolloutOptions' : 'RollingOptions');
     const [pace, , minReadySeconds, givenDeadline] = check.all(
       () => resolvePace(check, this.options),
@@ -135,7 +135,7 @@ function resolvePace(check: Check, options: RollingOptions): Pick<ResolvedRollou
 }
 
 /** Checks the `rollout` prop. `startSeconds` is the time that the startup probe allows. */
-export function resolveRollout(check: Check, rollout: Rollout, startSeconds = 0): ResolvedRollout {
+export function resolveRollout(check: Check, rollout: Rollout, startSeconds = 0, readySeconds?: number): ResolvedRollout {
   check.instance('rollout', rollout, Rollout, 'Rollout.rolling() or Rollout.recreate()');
-  return rollout._resolve(check, startSeconds);
+  return rollout._resolve(check, startSeconds, readySeconds);
 }

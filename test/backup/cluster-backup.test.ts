@@ -2,7 +2,7 @@ import { Size } from 'cdk8s';
 import { Account, AppSecret, BackupStore, ClusterBackup, Metrics, PatternDefaults, Peer, RecoveryTarget, ReplicatedDatabase, StorageClass } from '../../lib';
 import { withoutOnDemand } from '../../lib/analysis/objects';
 import { brokenReferences } from '../../lib/replicated/references';
-import { aChart, objectOf, objectsOf } from '../given';
+import { aChart, aKeyValueStore, objectOf, objectsOf } from '../given';
 import { KUBERNETES_MINORS, schemaErrors } from '../schemas/kubernetes-schema';
 import { CIDRS, COMPLETE, MINIMAL, PASSPHRASE, aCluster, aStore } from './given';
 
@@ -130,4 +130,13 @@ describe('a restored cluster', () => {
   test.each([true, false])('suspends its CronJobs exactly if it is a standby: %s', (standby) => {
     expect(cronJobsOf(aCluster({ backup: { store }, restoreFrom: { store, path: 'shop/orders-1', standby } })).map(({ spec }) => spec.suspend)).toEqual([standby, standby]);
   });
+});
+
+test.each([
+  [{}, '0 * * * *'], [{ retention: { days: 3 } }, '0 * * * *'], [{ retention: { count: 7 } }, '0 2 * * *'],
+  [{ schedule: '30 4 * * *' }, '30 4 * * *'],
+])('the backups of Valkey with %j have the schedule %s', (backup, schedule) => {
+  const store = aKeyValueStore(aChart(), { backup: { store: aStore(), ...backup } });
+
+  expect(objectOf(store, 'CronJob', 'jobs-backup').spec.schedule).toBe(schedule);
 });

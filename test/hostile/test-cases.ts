@@ -180,8 +180,8 @@ export class TestCases {
     return ensureEntry(this.factoriesByType, declaration.fqn, () => Object.values(this.api).flatMap((of) => (of.methods ?? [])
       .filter((method) => method.static && this.isA(method.returns?.type.fqn, declaration))
       .map(({ name, parameters = [] }) => ({ of, name, parameters })))
-      // an ApiObject isn't valid at all places
-      .filter(({ parameters }) => !parameters.some(({ type }) => type.fqn === 'cdk8s.ApiObject')));
+      // an ApiObject isn't valid at all places, and neither is the construct around one
+      .filter(({ parameters }) => !parameters.some(({ name, type }) => type.fqn === 'cdk8s.ApiObject' || name === 'workload')));
   }
 
   private isA(fqn: string | undefined, wanted: Declaration): boolean {

@@ -1,8 +1,8 @@
 import { Chart, Size } from 'cdk8s';
 import type { Construct } from 'constructs';
 import {
-  AppSecret, Connection, DatabaseEngine, EgressByName, Expose, FileSource, Health, IngressController, PersistentFolder, Port, PostgresVersion,
-  ReplicatedDatabase, Rollout, StatelessWebApp, StatelessWebAppProps, Tls, Variable, Volume,
+  AppSecret, Connection, DatabaseEngine, EgressByName, Expose, FileSource, Health, IngressController, PatternDefaults, PersistentFolder, Port,
+  PostgresVersion, ReplicatedDatabase, Rollout, StatelessWebApp, StatelessWebAppProps, Tls, Variable, Volume,
 } from '../../../lib';
 
 const DATA_SOURCE = 'postgres://$(DB_USER):$(DB_PASSWORD)@$(DB_HOST):$(DB_PORT)/$(DB_NAME)';
@@ -14,6 +14,10 @@ export class Mattermost extends Chart {
   public constructor(scope: Construct, id: string, props: { readonly managed?: boolean } = {}) {
     super(scope, id, { namespace: 'mattermost' });
     EgressByName.of(this).useCilium();
+    if (props.managed) {
+      // the password of RDS can have any characters, and the init container that encodes it calls the API server
+      PatternDefaults.of(this).set({ apiServer: { cidrs: ['10.20.0.0/24'] } });
+    }
     const login = AppSecret.existing('login', ['gitlab-secret']);
     const plugins = Volume.scratch(Size.gibibytes(1));
 
@@ -45,7 +49,7 @@ export class Mattermost extends Chart {
       chat.connectTo(Connection.postgresql({
         name: 'database', host: 'chat.abc123.eu-central-1.rds.amazonaws.com', cidrs: ['10.20.0.0/16'], database: 'mattermost',
         secret: AppSecret.existing('rds', ['username', 'password']),
-      }), { env: DATABASE });
+      }), { env: { ...DATABASE, DB_PASSWORD: 'encoded-password' } });
       chat.connectTo(Connection.s3({
         name: 'files', host: 's3.eu-central-1.amazonaws.com', bucket: 'acme-chat', region: 'eu-central-1',
         secret: AppSecret.existing('bucket', ['id', 'key']), keys: { 'access-key-id': 'id', 'secret-access-key': 'key' },

@@ -16,6 +16,9 @@ const APP_MODULES = ['test/e2e/helpers/engine.ts', 'test/e2e/engine.ts', 'test/e
 const WITH_LENIENT_MYSQL = /^(447f567|15708ba)/;
 const MYSQL_IMAGE = process.env.E2E_BEFORE_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7.2';
 
+/** The image of MySQL that a release needs instead of its default, if there is one. */
+export const mysqlImageOf = (ref: string): string | undefined => WITH_LENIENT_MYSQL.test(ref) ? MYSQL_IMAGE : undefined;
+
 /** Whether this release starts only with a stand-in. The public image with the same tag isn't lenient. */
 export const needsStandIn = (ref: string): boolean =>
   process.env.E2E_ENGINE === 'mysql' && WITH_LENIENT_MYSQL.test(ref) && !process.env.E2E_BEFORE_MYSQL_IMAGE;

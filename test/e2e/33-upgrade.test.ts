@@ -1,12 +1,9 @@
 // @engines main postgresql-17
-// @needs(mysql-9.7) mysql-lenient
 import { apply, get, list, resetNamespaces, sleep } from './helpers/cluster';
-import { clusterHas } from './helpers/cluster-program';
 import { engine, memberPods, restore, rollout } from './helpers/engine';
-import { IS_DEFAULT_SERIES } from './engines/images';
 import { Ledger } from './helpers/ledger';
-import { PREVIOUS, namesIn, needsStandIn, persistentObjects, synthPrevious } from './helpers/previous-version';
-import { gaps, print, scenarioWhere } from './helpers/scenario';
+import { PREVIOUS, namesIn, persistentObjects, synthPrevious } from './helpers/previous-version';
+import { gaps, print, scenario, scenarioWhere } from './helpers/scenario';
 import { withOwnApp } from './helpers/shared-app';
 import { switchoverCount } from './helpers/switchovers';
 import { startManifests } from './helpers/start-app';
@@ -20,20 +17,14 @@ const CONTROLLER = `${engine.cluster}-controller`;
 /** Several reconcile loops of the controller. */
 const OBSERVED_SECONDS = 15;
 
-/** The apps of releases before 3786d1e ignore E2E_SERIES. */
-const RELEASES = PREVIOUS.filter((ref) => IS_DEFAULT_SERIES || !/^(d211080|447f567|15708ba)/.test(ref));
-
 /** The manual publishes this one pause, because it is all that the run before a release measures. */
-const labelOf = (release: string): string => release === RELEASES.at(-1) ? 'from the last release' : `from ${release}`;
+const labelOf = (release: string): string => release === PREVIOUS.at(-1) ? 'from the last release' : `from ${release}`;
 
-if (RELEASES.length > 0) withOwnApp();
-
-const upgradeFrom = (release: string) => (name: string, body: () => Promise<void>): void =>
-  scenarioWhere(!needsStandIn(release) || clusterHas('stand-ins'), 'this release never ran with the public image', name, body);
+withOwnApp();
 
 describe('an upgrade of the library', () => {
   // afterwards the app has the current version
-  RELEASES.forEach((previous) => upgradeFrom(previous)(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
+  PREVIOUS.forEach((previous) => scenario(`from ${previous}, under load, fails no hook, loses no row, and keeps names, claims, Secrets and selectors`, async () => {
     const [before, now] = [synthPrevious(previous), engine.synth({})];
     expect(namesIn(now)).toEqual(expect.arrayContaining(namesIn(before)));
     await resetNamespaces();

@@ -17,10 +17,6 @@ export const MYSQL_VERSION = versionOf('mysql', MysqlVersion, MysqlVersion.V9_7)
 export const RABBITMQ_VERSION = versionOf('rabbitmq', RabbitmqVersion, RabbitmqVersion.V4_3);
 export const VALKEY_VERSION = versionOf('valkey', ValkeyVersion, ValkeyVersion.V9_1);
 
-/** Whether E2E_SERIES changes nothing. */
-export const IS_DEFAULT_SERIES = POSTGRES_VERSION === PostgresVersion.V17 && MYSQL_VERSION === MysqlVersion.V9_7
-  && RABBITMQ_VERSION === RabbitmqVersion.V4_3;
-
 export const MYSQL_IMAGE = E2E_MYSQL_IMAGE ? MysqlImage.of({ image: E2E_MYSQL_IMAGE }) : MysqlImage.official(MYSQL_VERSION);
 export const RABBITMQ_IMAGE = E2E_RABBITMQ_IMAGE ? RabbitmqImage.of({ image: E2E_RABBITMQ_IMAGE }) : RabbitmqImage.official(RABBITMQ_VERSION);
 export const VALKEY_IMAGE = E2E_VALKEY_IMAGE ? ValkeyImage.of({ image: E2E_VALKEY_IMAGE }) : ValkeyImage.official(VALKEY_VERSION);

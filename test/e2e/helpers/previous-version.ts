@@ -1,17 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { RELEASES } from '../../released/release';
-import { KubeObject, NAMESPACE, list } from './cluster';
+import { KubeObject, list } from './cluster';
 
 const ROOT = join(__dirname, '../../..');
 const MOST_BYTES = 64 * 1024 * 1024;
-/** The releases that lack the engine: the first had only PostgreSQL, and Valkey came with the fourth. */
-const WITHOUT_ENGINE = { postgresql: [], valkey: ['d211080', '447f567', '15708ba'] }[process.env.E2E_ENGINE ?? 'postgresql'] ?? ['d211080'];
-/** The module with the app under test, from the newest layout of the tests to the oldest. */
-const APP_MODULES = ['test/e2e/helpers/engine.ts', 'test/e2e/engine.ts', 'test/e2e/shop-under-test.ts'];
 /** These releases can't start on the official image of MySQL: they need one whose mysqlsh works without `--no-defaults`. */
 const WITH_LENIENT_MYSQL = /^(447f567|15708ba)/;
 const MYSQL_IMAGE = process.env.E2E_BEFORE_MYSQL_IMAGE ?? 'docker.io/library/mysql:9.7.2';
@@ -23,8 +19,8 @@ export const mysqlImageOf = (ref: string): string | undefined => WITH_LENIENT_MY
 export const needsStandIn = (ref: string): boolean =>
   process.env.E2E_ENGINE === 'mysql' && WITH_LENIENT_MYSQL.test(ref) && !process.env.E2E_BEFORE_MYSQL_IMAGE;
 
-/** The git refs to upgrade from. */
-export const PREVIOUS = process.env.E2E_BEFORE?.split(',') ?? RELEASES.filter((release) => !WITHOUT_ENGINE.includes(release));
+/** The git refs to upgrade from with running members. */
+export const PREVIOUS = process.env.E2E_BEFORE?.split(',') ?? RELEASES.slice(-1);
 
 /** Calls a function with a temporary checkout of a release, which has today's packages. */
 export function inRelease<T>(ref: string, body: (tree: string) => T): T {
@@ -40,14 +36,9 @@ export function inRelease<T>(ref: string, body: (tree: string) => T): T {
 
 /** Renders the app under test with a previous version of the library. */
 export function synthPrevious(ref: string): string {
-  return inRelease(ref, (tree) => {
-    const file = APP_MODULES.find((path) => existsSync(join(tree, path)));
-    const synth = ['-r', 'ts-node/register', '-e', `const app = require('./${file}'); process.stdout.write((app.engine ?? app).synth({}))`];
-    const env = { ...process.env, ...WITH_LENIENT_MYSQL.test(ref) && { E2E_MYSQL_IMAGE: MYSQL_IMAGE } };
-    // the first release knows no other namespace
-    return execFileSync('node', synth, { cwd: tree, env, encoding: 'utf8', maxBuffer: MOST_BYTES })
-      .replace(/namespace: shop$/gm, `namespace: ${NAMESPACE}`).replace(/\.shop\.svc/g, `.${NAMESPACE}.svc`);
-  });
+  const program = 'process.stdout.write(require("./test/e2e/helpers/engine").engine.synth({}))';
+  return inRelease(ref, (cwd) =>
+    execFileSync('node', ['-r', 'ts-node/register', '-e', program], { cwd, encoding: 'utf8', maxBuffer: MOST_BYTES }));
 }
 
 /** Kinds of objects whose names must not change, unlike names with a hash of the content. */

@@ -45,7 +45,9 @@ function synth(tree: string, declared: Declared, mysqlImage: string, defaults?: 
       return { store: lib.BackupStore.s3(store), path, passphrase: keys };
     };
     const props = {
-      members, storage: { size: Size.gibibytes(10) }, resources: { cpu: '100m' },
+      members, resources: { cpu: '100m' },
+      // with this policy, a careless stop deletes the claims of a pre-release
+      storage: { size: Size.gibibytes(10), whenScaled: lib.ClaimRetention.DELETE },
       ...backup && { backup: location(backup) }, ...restoreFrom && { restoreFrom: location(restoreFrom) },
     };
     ${construct(mysqlImage)};
